@@ -169,15 +169,14 @@ impl TinyCourse {
 
     /// The compiled dependency whose file begins and ends like this.
     pub fn library(&self, begin: &str, end: &str) -> PathBuf {
-        let folder = self.path("target/grader/deps/debug/deps");
         let is_it = |path: &Path| {
             let name = path.file_name().unwrap_or_default().to_string_lossy();
             name.starts_with(begin) && name.ends_with(end)
         };
-        let files = std::fs::read_dir(folder).expect("dependencies were built");
-        files
+        walkdir::WalkDir::new(self.path("target/grader/deps"))
+            .into_iter()
             .flatten()
-            .map(|entry| entry.path())
+            .map(walkdir::DirEntry::into_path)
             .find(|path| is_it(path))
             .expect("the dependency was built")
     }

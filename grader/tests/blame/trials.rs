@@ -35,9 +35,13 @@ pub fn run() -> ! {
         let code = again.expect("it starts again").code().unwrap_or(101);
         std::process::exit(code);
     }
-    let trials: [(&str, fn()); 10] = [
+    let trials: [(&str, fn()); 11] = [
         ("the_machine_s_settings_change_no_point", settings),
         ("a_damaged_dependency_is_built_again", damaged_dependency),
+        (
+            "the_library_of_instances_changes_no_result",
+            library_of_instances,
+        ),
         (
             "a_dependency_that_goes_while_a_class_is_graded_is_nobody_s_fault",
             lost_dependency,
@@ -98,7 +102,7 @@ fn settings() {
     check_points(&course.verdict_on(CORRECT), "100");
     let recipe = std::fs::read_to_string(course.path("target/grader/recipes/adder.json"));
     let recipe = recipe.expect("the recipe is kept");
-    for odd in ["overflow-checks", "panic", "opt-level", "elsewhere"] {
+    for odd in ["overflow-checks=off", "panic", "opt-level", "elsewhere"] {
         assert!(!recipe.contains(odd), "{recipe}");
     }
 }
@@ -113,6 +117,36 @@ fn damaged_dependency() {
     check_points(&course.verdict_on(CORRECT), "100");
     std::fs::write(course.library("libhelper", ".rlib"), "").unwrap();
     check_points(&course.verdict_on(CORRECT), "100");
+}
+
+fn library_of_instances() {
+    let course = TinyCourse::new();
+    let libraries = || {
+        let files = std::fs::read_dir(course.path("target/grader/instances/adder"));
+        let files = files.into_iter().flatten().flatten();
+        files.map(|file| file.path()).collect::<Vec<_>>()
+    };
+    let unfinished = CORRECT.replace("sum += part", "sum += parts");
+    let without = course.verdict_on(&unfinished);
+    assert_eq!(without.outcome, Outcome::DoesNotCompile);
+    for _ in 2..8 {
+        check_points(&course.verdict_on(CORRECT), "100");
+    }
+    assert_eq!(libraries().len(), 0, "seven submissions do not repay it");
+
+    check_points(&course.verdict_on(CORRECT), "100");
+    let wraps = CORRECT.replace("sum += part", "sum = sum.wrapping_add(*part)");
+    check_points(&course.verdict_on(&wraps), "50");
+    assert_eq!(course.verdict_on(&unfinished).findings, without.findings);
+    assert_eq!(
+        libraries().len(),
+        1,
+        "the eighth builds it, and it is of use"
+    );
+
+    std::fs::write(&libraries()[0], "no library").unwrap();
+    check_points(&course.verdict_on(CORRECT), "100");
+    assert_eq!(libraries().len(), 0, "a damaged one is removed");
 }
 
 fn lost_dependency() {

@@ -13,6 +13,7 @@ mod record;
 mod settings;
 mod slots;
 mod toolchain;
+mod tuning;
 mod unlinked;
 mod warnings;
 
@@ -74,7 +75,7 @@ pub fn compile(
         .map_err(|error| CompileFault::io(&parent, &error))?;
     let path = folder.path().join("tests");
     let output =
-        slots::COMPILERS.run(|| command(recipe, staged, folder.path(), &path).run(profile))?;
+        slots::COMPILERS.run(|| command(recipe, staged, Kind::Program, &path).run(profile))?;
     if output.success() && path.exists() {
         return Ok(Compiled::Binary(Binary {
             _folder: folder,
@@ -97,6 +98,25 @@ pub fn compile(
     stopped(&output)
 }
 
+/// Compiles staged sources of the course itself into the library `to`, which is whole or absent afterwards.
+pub(crate) fn library(recipe: &Recipe, staged: &Staged, to: &Path) -> Option<()> {
+    let parent = to.parent()?;
+    std::fs::create_dir_all(parent).ok()?;
+    let folder = tempfile::tempdir_in(parent).ok()?;
+    let path = folder.path().join("library");
+    let output =
+        slots::COMPILERS.run(|| command(recipe, staged, Kind::Library, &path).run(Profile::Off));
+    output.ok().filter(Output::success)?;
+    std::fs::rename(path, to).ok()
+}
+
+/// What the compiler makes.
+#[derive(Clone, Copy)]
+enum Kind {
+    Program,
+    Library,
+}
+
 fn stopped(output: &Output) -> Result<Compiled, CompileFault> {
     let why = match output.ending {
         Ending::TimedOut | Ending::CpuExhausted => "did not finish in time",
@@ -114,12 +134,14 @@ fn stopped(output: &Output) -> Result<Compiled, CompileFault> {
     )))
 }
 
-fn command(recipe: &Recipe, staged: &Staged, folder: &Path, binary: &Path) -> Command {
+fn command(recipe: &Recipe, staged: &Staged, kind: Kind, to: &Path) -> Command {
+    let folder = to.parent().expect("what is compiled lies in a folder");
     let mut command = Command::new(&recipe.rustc)
-        .args(arguments(recipe, staged, binary))
+        .args(arguments(recipe, staged, kind, to))
         .env("TMPDIR", folder.display().to_string())
         // The compiler finds the linker by it.
         .env("PATH", std::env::var("PATH").unwrap_or_default())
+        .env(tuning::HUGE_PAGES.0, tuning::HUGE_PAGES.1)
         .folder(staged.folder())
         .system()
         .readable(&recipe.sysroot)
@@ -136,16 +158,21 @@ fn command(recipe: &Recipe, staged: &Staged, folder: &Path, binary: &Path) -> Co
 
 /// The compiler's arguments. The crate is compiled as a program with our `main`, not with libtest:
 /// what passed is never read from a test runner's output.
-fn arguments(recipe: &Recipe, staged: &Staged, binary: &Path) -> Vec<String> {
+fn arguments(recipe: &Recipe, staged: &Staged, kind: Kind, to: &Path) -> Vec<String> {
+    let (name, crate_type) = match kind {
+        Kind::Program => (recipe.crate_name.as_str(), "bin"),
+        Kind::Library => ("instances", "rlib"),
+    };
     let mut arguments = vec![
         "--crate-name".to_owned(),
-        recipe.crate_name.clone(),
+        name.to_owned(),
         staged.root.display().to_string(),
-        "--crate-type=bin".to_owned(),
+        format!("--crate-type={crate_type}"),
         "--emit=link".to_owned(),
         "--error-format=json".to_owned(),
+        "-Cembed-bitcode=no".to_owned(),
         "-o".to_owned(),
-        binary.display().to_string(),
+        to.display().to_string(),
     ];
     // Warnings are the student's business, and the author's in CI; a grade shows none.
     arguments.extend(["-Awarnings", "-Funsafe_code"].map(str::to_owned));

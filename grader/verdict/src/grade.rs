@@ -8,6 +8,7 @@ mod advice;
 mod batch;
 mod control;
 mod examiner;
+mod instances;
 mod judge;
 mod kit;
 mod mishaps;

@@ -11,7 +11,7 @@ use super::lock;
 use crate::course::{Course, Exercise};
 
 /// The way in which calls are recorded: another one makes every recipe void.
-const RECORDING: u8 = 3;
+const RECORDING: u8 = 4;
 
 /// A digest over everything that could change how an exercise is compiled: the compiler, the
 /// manifests, its part of the lock file, and the sources of the checkout's packages that it is compiled

@@ -19,6 +19,7 @@ use super::fingerprint;
 use super::libraries::{self, Library};
 use super::record::{self, Build};
 use super::toolchain::Toolchain;
+use super::tuning::Tuning;
 use crate::cache::Cache;
 use crate::course::{Course, Exercise};
 
@@ -66,6 +67,17 @@ impl Recipe {
         Ok(recipe)
     }
 
+    /// The same call with one more `library`, under this `name`.
+    pub(crate) fn with_library(&self, name: &str, library: &Path) -> Self {
+        let mut recipe = self.clone();
+        let named = format!("{name}={}", library.display());
+        recipe.arguments.extend(["--extern".to_owned(), named]);
+        recipe
+            .dependency_folders
+            .extend(library.parent().map(Path::to_owned));
+        recipe
+    }
+
     /// A compiled dependency that is gone or cut short since the call was recorded.
     pub(super) fn lost_library(&self) -> Option<&Path> {
         libraries::first_lost(&self.libraries)
@@ -109,9 +121,10 @@ impl Recipe {
     ) -> Result<Self, CompileFault> {
         let folder = course.work_folder().join("deps");
         std::fs::create_dir_all(&folder).map_err(|error| CompileFault::io(&folder, &error))?;
-        let build = || record::build(course, exercise, toolchain, &folder);
+        let tuning = Tuning::of(toolchain);
+        let build = || record::build(course, exercise, toolchain, &tuning, &folder);
         let tried = |build: &Build| {
-            let recipe = Self::of_build(build, exercise, toolchain, fingerprint)?;
+            let recipe = Self::of_build(build, exercise, toolchain, &tuning, fingerprint)?;
             usable::check(&recipe, &course.work_folder()).map(|()| recipe)
         };
         let first = build()?;
@@ -128,6 +141,7 @@ impl Recipe {
         build: &Build,
         exercise: &Exercise,
         toolchain: &Toolchain,
+        tuning: &Tuning,
         fingerprint: &str,
     ) -> Result<Self, CompileFault> {
         let Some(call) = &build.call else {
@@ -136,7 +150,8 @@ impl Recipe {
                 said: build.said.clone(),
             });
         };
-        let arguments = kept_arguments(&call.arguments);
+        let mut arguments = kept_arguments(&call.arguments);
+        arguments.extend(tuning.submission.iter().map(ToString::to_string));
         let dependency_folders = search_folders(&arguments);
         Ok(Self {
             fingerprint: fingerprint.to_owned(),

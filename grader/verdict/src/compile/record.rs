@@ -9,6 +9,7 @@ use super::fault::CompileFault;
 use super::libraries::{self, Library};
 use super::settings;
 use super::toolchain::Toolchain;
+use super::tuning::{HUGE_PAGES, Tuning};
 use crate::course::{Course, Exercise};
 
 /// Set for cargo, and through it for the program that stands in for `rustc`: where to write.
@@ -101,17 +102,25 @@ pub(super) fn build(
     course: &Course,
     exercise: &Exercise,
     toolchain: &Toolchain,
+    tuning: &Tuning,
     target: &Path,
 ) -> Result<Build, CompileFault> {
     let to = target.join(format!("{}.call.json", exercise.name));
     let _ = std::fs::remove_file(&to);
     let program = std::env::current_exe().map_err(|error| CompileFault::io(target, &error))?;
     let mut cargo = Command::new(toolchain.cargo());
-    settings::confine(&mut cargo, course.root(), &course.work_folder())?;
+    settings::confine(
+        &mut cargo,
+        course.root(),
+        &course.work_folder(),
+        &tuning.libraries,
+    )?;
     let output = cargo
         .args(["test", "--no-run", "--lib", "--quiet"])
         .arg("--message-format=json-render-diagnostics")
         .args(["--package", &exercise.name])
+        // With a target, cargo gives the compiler's flags to no macro and no build script.
+        .args(["--target", toolchain.host()])
         .args(MACROS_UNOPTIMISED)
         .arg("--manifest-path")
         .arg(course.root().join("Cargo.toml"))
@@ -120,6 +129,7 @@ pub(super) fn build(
         // Debug information would cost half of every compile and be shown to nobody.
         .env("CARGO_PROFILE_DEV_DEBUG", "0")
         .env("CARGO_PROFILE_TEST_DEBUG", "0")
+        .env(HUGE_PAGES.0, HUGE_PAGES.1)
         .env("RUSTC", toolchain.rustc())
         .env("RUSTC_WRAPPER", program)
         .env(RECORD_TO, &to)

@@ -41,11 +41,12 @@ const PATHS: [&str; 4] = ["cainfo", "directory", "local-registry", "proxy-cainfo
 const FILES: [&str; 2] = ["config", "config.toml"];
 
 /// Lets `cargo` run in the root folder, with no settings but those for where the crates of the course
-/// at `root` come from.
+/// at `root` come from, and with these `flags` for the compiler.
 pub(super) fn confine(
     cargo: &mut Command,
     root: &Path,
     work_folder: &Path,
+    flags: &[&str],
 ) -> Result<(), CompileFault> {
     for (name, _) in std::env::vars_os().filter(|(name, _)| alters_a_build(name)) {
         cargo.env_remove(name);
@@ -61,10 +62,11 @@ pub(super) fn confine(
         "--remap-path-prefix={}=",
         home.join("registry/src").display()
     );
+    let flags = [&[remap.as_str()], flags].concat();
     cargo
         .current_dir(top)
         .env("CARGO_HOME", &home)
-        .env("CARGO_ENCODED_RUSTFLAGS", remap);
+        .env("CARGO_ENCODED_RUSTFLAGS", flags.join("\x1f"));
     Ok(())
 }
 

@@ -25,6 +25,13 @@ impl Toolchain {
         self.program("rustc")
     }
 
+    /// The platform that the compiler runs on, as `--target` names it.
+    pub(super) fn host(&self) -> &str {
+        let mut lines = self.version.lines();
+        let host = lines.find_map(|line| line.strip_prefix("host: "));
+        host.unwrap_or("host-tuple")
+    }
+
     /// The cargo that runs this program, or else the toolchain's own.
     pub(super) fn cargo(&self) -> OsString {
         let own = self.program("cargo");

@@ -3,7 +3,7 @@
 
 use super::kit::Kit;
 use super::options::Options;
-use crate::compile::{self, Binary, CompileFault, Compiled, Diagnostic};
+use crate::compile::{self, Binary, CompileFault, Compiled, Diagnostic, Recipe};
 use crate::run::{self, Case, NegativeControls, TestDeadlines};
 use crate::score::TestResult;
 use crate::stage::{self, Names, Plan, StageFault, StagedTest, Suite};
@@ -73,6 +73,16 @@ pub enum BuildFault {
 ///
 /// The machine's or the grader's failure. Sources that do not compile are no fault.
 pub fn build(kit: &Kit, order: &Order<'_>, profile: Profile) -> Result<Built, BuildFault> {
+    build_by(&kit.recipe, kit, order, profile)
+}
+
+/// The same by another recipe than the kit's.
+pub(super) fn build_by(
+    recipe: &Recipe,
+    kit: &Kit,
+    order: &Order<'_>,
+    profile: Profile,
+) -> Result<Built, BuildFault> {
     let plan = Plan {
         own_name: order.own_name,
         files: order.files,
@@ -82,7 +92,7 @@ pub fn build(kit: &Kit, order: &Order<'_>, profile: Profile) -> Result<Built, Bu
     };
     let folder = kit.workplace.folder();
     let staged = stage::stage(&folder.join("stage"), &plan)?;
-    let compiled = compile::compile(&kit.recipe, &staged, profile, folder)?;
+    let compiled = compile::compile(recipe, &staged, profile, folder)?;
     Ok(match compiled {
         Compiled::Binary(binary) => Built::Ready(Ready {
             binary,
