@@ -8,7 +8,7 @@ use grader::report::{self, Format, Style, html};
 use grader::score::Verdict;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use platforms::download::{HandIn, Platform};
-use platforms::feedback::{Feedback, FeedbackFault, Layout, address, write_folder, write_zip};
+use platforms::feedback::{Feedback, FeedbackFault, Layout, Writer, address};
 use platforms::note::Note;
 use platforms::person::Person;
 use platforms::table::Table;
@@ -19,13 +19,15 @@ use crate::standings::{Absent, Entry, Standings};
 use crate::tables::key;
 
 /// What one person is told of one exercise.
-#[derive(Clone, Copy)]
 enum Part<'a> {
     /// The results of the tests.
-    Tested(&'a Standings, &'a Entry),
+    Tested(&'a Standings, Box<Entry>),
     /// A correction without a hand-in.
     Given(&'a Standings, &'a Absent),
 }
+
+/// Gives an entry with its whole verdicts.
+type Detailed<'a, E> = &'a dyn Fn(&Standings, &Entry) -> Result<Entry, E>;
 
 /// The readers of a feedback file.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -47,16 +49,41 @@ pub fn write_feedback(
     lists: &[impl AsRef<Path>],
     to: &Path,
 ) -> Result<Vec<Note>, FeedbackFault> {
+    write(run, standings, &|_, entry| Ok(entry.clone()), lists, to)
+}
+
+/// As [`write_feedback`], one hand-in at a time.
+pub(crate) fn write<E: From<FeedbackFault>>(
+    run: &Run,
+    standings: &[Standings],
+    detailed: Detailed<'_, E>,
+    lists: &[impl AsRef<Path>],
+    to: &Path,
+) -> Result<Vec<Note>, E> {
     let layout = layout(run.platform);
+    let mut writer = match to.extension() {
+        Some(end) if end.eq_ignore_ascii_case("zip") => Writer::zip(layout, to)?,
+        _ => Writer::folder(layout, to),
+    };
     let mut notes = Vec::new();
+    // `items` are written last: Moodle's worksheet says where they belong.
     let (mut items, mut differing) = (Vec::new(), Vec::new());
     for (hand_in, owners) in run.hand_ins.iter().zip(&run.owners) {
-        let own = owners
-            .iter()
-            .map(|&owner| (owner, parts(standings, owner, Some(&hand_in.label))));
-        let own: Vec<(StudentKey, Vec<Part<'_>>)> =
-            own.filter(|(_, parts)| !parts.is_empty()).collect();
-        items.extend(for_members(hand_in, layout, &own, &mut differing));
+        let mut own = Vec::new();
+        for &owner in owners {
+            own.push((
+                owner,
+                parts(standings, detailed, owner, Some(&hand_in.label))?,
+            ));
+        }
+        own.retain(|(_, parts)| !parts.is_empty());
+        for item in for_members(hand_in, layout, &own, &mut differing) {
+            if layout == Layout::Moodle && !item.has_moodle_folder() {
+                items.push(item);
+            } else {
+                writer.add(&item)?;
+            }
+        }
     }
     let present: BTreeSet<StudentKey> = run.owners.iter().flatten().copied().collect();
     // A correction is told also where this download has no hand-in.
@@ -82,7 +109,7 @@ pub fn write_feedback(
             items.push(Feedback {
                 person: person.clone(),
                 label: called(person),
-                files: files(&parts(standings, key, None), Reader::Student),
+                files: files(&parts(standings, detailed, key, None)?, Reader::Student),
             });
         }
     }
@@ -112,14 +139,8 @@ pub fn write_feedback(
             .find_map(|list| address(&mut items, &list).ok());
         notes.extend(addressed.into_iter().flatten());
     }
-    let is_zip = to
-        .extension()
-        .is_some_and(|end| end.eq_ignore_ascii_case("zip"));
-    notes.extend(if is_zip {
-        write_zip(layout, &items, to)?
-    } else {
-        write_folder(layout, &items, to)?
-    });
+    items.iter().try_for_each(|item| writer.add(item))?;
+    notes.extend(writer.finish()?);
     Ok(notes)
 }
 
@@ -133,26 +154,27 @@ fn layout(platform: Platform) -> Layout {
 }
 
 /// What a student is told of the hand-in at `label`, or of their corrections if it is not in the download.
-fn parts<'a>(
+fn parts<'a, E>(
     standings: &'a [Standings],
+    detailed: Detailed<'_, E>,
     student: StudentKey,
     label: Option<&str>,
-) -> Vec<Part<'a>> {
+) -> Result<Vec<Part<'a>>, E> {
     let part = |one: &'a Standings| {
         let tested = one.entries.iter().find(|entry| {
-            let is_meant = match label {
+            let is_meant = || match label {
                 Some(label) => entry.standing.latest.verdict.submission == label,
                 None => entry.standing.correction.is_some(),
             };
-            entry.student.key == student && is_meant
+            entry.student.key == student && is_meant()
         });
         let given = one
             .absent
             .iter()
             .find(|absent| absent.student.key == student && absent.correction.is_some());
         tested
-            .map(|entry| Part::Tested(one, entry))
-            .or(given.map(|absent| Part::Given(one, absent)))
+            .map(|entry| Ok(Part::Tested(one, Box::new(detailed(one, entry)?))))
+            .or(given.map(|absent| Ok(Part::Given(one, absent))))
     };
     standings.iter().filter_map(part).collect()
 }
@@ -195,7 +217,7 @@ fn for_members(
     for_all(&shared)
 }
 
-fn person<'a>(parts: &[Part<'a>]) -> Option<&'a Person> {
+fn person<'a>(parts: &'a [Part<'_>]) -> Option<&'a Person> {
     parts.first().map(|part| match part {
         Part::Tested(_, entry) => &entry.student.person,
         Part::Given(_, absent) => &absent.student.person,

@@ -2,7 +2,7 @@
 
 use gradebook::{Gradebook, GradebookFault};
 use grader::report::html;
-use grader::score::{Outcome, Status, Verdict};
+use grader::score::{Outcome, Row, Status, Verdict};
 use jiff::Zoned;
 use platforms::person::Person;
 
@@ -24,7 +24,26 @@ pub fn overview(
     asked: &str,
     open: &[Question],
 ) -> Result<Overview, GradebookFault> {
-    let mut exercises: Vec<page::Exercise> = standings.iter().map(exercise).collect();
+    let exercises = standings.iter().map(|one| {
+        let entries = one.entries.iter().map(|entry| {
+            let report = html::fragment(&entry.standing.attempt.verdict, REPORT_HEADING);
+            Ok((entry.clone(), report))
+        });
+        exercise(one, entries)
+    });
+    let exercises = exercises.collect::<Result<_, _>>()?;
+    of_exercises(title, gradebook, standings, exercises, asked, open)
+}
+
+/// The overview around `exercises`, which are those of `standings`.
+pub(crate) fn of_exercises(
+    title: &str,
+    gradebook: &Gradebook,
+    standings: &[Standings],
+    mut exercises: Vec<page::Exercise>,
+    asked: &str,
+    open: &[Question],
+) -> Result<Overview, GradebookFault> {
     let place = standings.iter().position(|one| one.exercise.name == asked);
     if let Some(place) = place {
         let people = open.iter().flat_map(|question| {
@@ -58,20 +77,25 @@ pub fn overview(
     })
 }
 
-fn exercise(standings: &Standings) -> page::Exercise {
+/// One exercise, from each of its `entries` with whole verdicts and with its report.
+pub(crate) fn exercise(
+    standings: &Standings,
+    entries: impl Iterator<Item = Result<(Entry, String), GradebookFault>>,
+) -> Result<page::Exercise, GradebookFault> {
     let spec = &standings.exercise.spec;
-    let verdicts = || {
-        standings
-            .entries
-            .iter()
-            .map(|entry| &entry.standing.attempt.verdict)
-    };
-    let graded: Vec<&Verdict> = verdicts()
-        .filter(|verdict| verdict.outcome == Outcome::Graded)
-        .collect();
-    let last = verdicts().filter_map(|verdict| verdict.provenance.as_ref());
-    let last = last.map(|provenance| provenance.graded_at.as_str()).max();
-    page::Exercise {
+    let (mut hand_ins, mut tally, mut last) = (Vec::new(), Tally::default(), None);
+    for entry in entries {
+        let (entry, report) = entry?;
+        let verdict = &entry.standing.attempt.verdict;
+        if verdict.outcome == Outcome::Graded {
+            tally.add(verdict);
+        }
+        let provenance = verdict.provenance.as_ref();
+        last = last.max(provenance.map(|provenance| provenance.graded_at.clone()));
+        hand_ins.push(hand_in(standings, &entry, report));
+    }
+    hand_ins.extend(standings.absent.iter().filter_map(corrected));
+    Ok(page::Exercise {
         id: spec.id.clone(),
         title: spec.title.clone(),
         scale: page::Scale {
@@ -79,15 +103,10 @@ fn exercise(standings: &Standings) -> page::Exercise {
             passing: standings.scale.of(f64::from(spec.passing_score)),
         },
         graded_at: last.map(|time| time.replace('T', " ").replace('Z', " UTC")),
-        hand_ins: standings
-            .entries
-            .iter()
-            .map(|entry| hand_in(standings, entry))
-            .chain(standings.absent.iter().filter_map(corrected))
-            .collect(),
-        criteria: criteria(&graded),
-        tests: tests(&graded),
-    }
+        hand_ins,
+        criteria: tally.criteria(),
+        tests: tally.tests,
+    })
 }
 
 /// A hand-in without a verdict, since only the instructor can say what is meant.
@@ -124,7 +143,7 @@ fn corrected(absent: &Absent) -> Option<page::HandIn> {
     })
 }
 
-fn hand_in(standings: &Standings, entry: &Entry) -> page::HandIn {
+fn hand_in(standings: &Standings, entry: &Entry, report: String) -> page::HandIn {
     let (standing, verdict) = (&entry.standing, &entry.standing.attempt.verdict);
     let before = verdict
         .points
@@ -144,50 +163,61 @@ fn hand_in(standings: &Standings, entry: &Entry) -> page::HandIn {
             }),
         remarks: Vec::new(),
         seconds: verdict.times.total_ms / 1000.0,
-        report: html::fragment(verdict, REPORT_HEADING),
+        report,
     }
 }
 
-fn criteria(graded: &[&Verdict]) -> Vec<page::Criterion> {
-    let rows = graded.first().map_or(&[][..], |verdict| &verdict.criteria);
-    let row = |at: usize| {
-        graded
-            .iter()
-            .filter_map(move |verdict| verdict.criteria.get(at))
-    };
-    rows.iter()
-        .enumerate()
-        .map(|(at, first)| page::Criterion {
-            name: first.name.clone(),
-            maximum: f64::from(first.max),
-            average: row(at).map(|row| f64::from(row.points)).sum::<f64>() / graded.len() as f64,
-            full: row(at).filter(|row| row.points.reaches(row.max)).count(),
-            graded: graded.len(),
-        })
-        .collect()
+/// How the class did in the criteria and tests of its first graded verdict.
+#[derive(Default)]
+struct Tally {
+    graded: usize,
+    /// With the sum of all points in place of the average.
+    sums: Vec<page::Criterion>,
+    tests: Vec<page::Test>,
 }
 
-fn tests(graded: &[&Verdict]) -> Vec<page::Test> {
-    let rows = graded.first().map_or(&[][..], |verdict| &verdict.criteria);
-    let results = |name: &str| {
-        let tests = graded.iter().flat_map(|verdict| &verdict.criteria);
-        let tests = tests.flat_map(|row| &row.tests);
-        let ran = tests.filter(|test| test.name == name && test.status != Status::NotRun);
-        ran.map(|test| test.status == Status::Passed)
-            .collect::<Vec<_>>()
-    };
-    let tests = rows
-        .iter()
-        .flat_map(|row| row.tests.iter().map(move |test| (row, test)));
-    tests
-        .map(|(row, test)| {
-            let results = results(&test.name);
-            page::Test {
-                name: test.name.clone(),
-                criterion: row.name.clone(),
-                passed: results.iter().filter(|passed| **passed).count(),
-                ran: results.len(),
+impl Tally {
+    fn add(&mut self, verdict: &Verdict) {
+        if self.graded == 0 {
+            verdict.criteria.iter().for_each(|row| self.begin(row));
+        }
+        self.graded += 1;
+        for (sum, row) in self.sums.iter_mut().zip(&verdict.criteria) {
+            sum.average += f64::from(row.points);
+            sum.full += usize::from(row.points.reaches(row.max));
+        }
+        let results = verdict.criteria.iter().flat_map(|row| &row.tests);
+        for result in results.filter(|result| result.status != Status::NotRun) {
+            let tests = self.tests.iter_mut();
+            for test in tests.filter(|test| test.name == result.name) {
+                test.ran += 1;
+                test.passed += usize::from(result.status == Status::Passed);
             }
-        })
-        .collect()
+        }
+    }
+
+    fn begin(&mut self, row: &Row) {
+        self.sums.push(page::Criterion {
+            name: row.name.clone(),
+            maximum: f64::from(row.max),
+            average: 0.0,
+            full: 0,
+            graded: 0,
+        });
+        self.tests.extend(row.tests.iter().map(|test| page::Test {
+            name: test.name.clone(),
+            criterion: row.name.clone(),
+            passed: 0,
+            ran: 0,
+        }));
+    }
+
+    fn criteria(&self) -> Vec<page::Criterion> {
+        let averaged = |sum: &page::Criterion| page::Criterion {
+            average: sum.average / self.graded as f64,
+            graded: self.graded,
+            ..sum.clone()
+        };
+        self.sums.iter().map(averaged).collect()
+    }
 }

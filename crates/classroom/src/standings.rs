@@ -42,6 +42,24 @@ pub struct Entry {
     pub grade: f64,
 }
 
+impl Entry {
+    /// The same with whole verdicts, whatever [`Detail`] it was read with.
+    pub(crate) fn with_details(
+        &self,
+        gradebook: &Gradebook,
+        exercise: &Exercise,
+    ) -> Result<Self, GradebookFault> {
+        let stored = gradebook.attempts_of(&exercise.name, self.student.key)?;
+        let mut entry = self.clone();
+        for attempt in [&mut entry.standing.attempt, &mut entry.standing.latest] {
+            if let Some(whole) = stored.iter().find(|one| one.number == attempt.number) {
+                attempt.verdict = of_today(&exercise.spec, &whole.verdict);
+            }
+        }
+        Ok(entry)
+    }
+}
+
 /// A student without an attempt at an exercise.
 #[derive(Debug, Clone)]
 pub struct Absent {
@@ -58,9 +76,9 @@ pub struct Absent {
 /// How much of each verdict the standings hold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Detail {
-    /// All of it, for feedback, the page and JUnit.
+    /// All of it.
     Reports,
-    /// What the summary and the tables of grades need: see [`Verdict::drop_details`].
+    /// What the summary, the tables of grades and [`Reports`](crate::Reports) need: see [`Verdict::drop_details`].
     Points,
 }
 

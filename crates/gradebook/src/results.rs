@@ -7,6 +7,9 @@ use rusqlite::{OptionalExtension, Transaction, params};
 use crate::fault::GradebookFault;
 use crate::store::Gradebook;
 
+/// How many results of another gradebook are in memory at a time.
+const RESULTS_AT_ONCE: usize = 100;
+
 impl Gradebook {
     /// The verdict that a fingerprint got, if it was graded before.
     ///
@@ -40,26 +43,33 @@ impl Gradebook {
     ///
     /// # Errors
     ///
-    /// One of the files cannot be used.
+    /// One of the files cannot be used. The results that were taken until then stay.
     pub fn take_results_of(&mut self, other: &Self) -> Result<usize, GradebookFault> {
         let mut query = other
             .connection
             .prepare("SELECT fingerprint, report FROM result")
             .map_err(|error| other.fault(error))?;
-        let rows = query
+        let mut verdicts = query
             .query_map([], |row| Ok((row.get(0)?, row.get(1)?)))
-            .and_then(Iterator::collect::<rusqlite::Result<Vec<(String, String)>>>)
-            .map_err(|error| other.fault(error))?;
-        let results = rows
-            .into_iter()
-            .map(|(fingerprint, report)| Ok((fingerprint, other.verdict(&report)?)))
-            .collect::<Result<Vec<_>, GradebookFault>>()?;
-        self.in_one_step(|step| {
-            for (fingerprint, verdict) in &results {
-                keep(step, fingerprint, verdict)?;
+            .map_err(|error| other.fault(error))?
+            .map(|row| {
+                let (fingerprint, report): (String, String) =
+                    row.map_err(|error| other.fault(error))?;
+                Ok((fingerprint, other.verdict(&report)?))
+            });
+        let mut taken = 0;
+        loop {
+            let batch = verdicts.by_ref().take(RESULTS_AT_ONCE);
+            let batch = batch.collect::<Result<Vec<_>, GradebookFault>>()?;
+            if batch.is_empty() {
+                return Ok(taken);
             }
-            Ok(results.len())
-        })
+            self.in_one_step(|step| {
+                let mut results = batch.iter();
+                results.try_for_each(|(fingerprint, verdict)| keep(step, fingerprint, verdict))
+            })?;
+            taken += batch.len();
+        }
     }
 
     pub(crate) fn verdict(&self, report: &str) -> Result<Verdict, GradebookFault> {

@@ -1,18 +1,16 @@
 //! Feedback files, packed so that a platform hands each to the right person.
 
 mod names;
+mod writer;
 
-use std::collections::HashMap;
-use std::fs;
-use std::io::{self, Write};
+use std::io;
 use std::path::{Path, PathBuf};
 
-use zip::ZipWriter;
-use zip::write::SimpleFileOptions;
+pub use writer::Writer;
 
 use crate::download::HandIn;
 use crate::grades::{FillFault, participants};
-use crate::note::{Causes, Note, called};
+use crate::note::Note;
 use crate::person::Person;
 use crate::table::Table;
 
@@ -41,6 +39,12 @@ pub struct Feedback {
 }
 
 impl Feedback {
+    /// Whether its label is a folder of Moodle's download; if not, [`address`] finds out where it belongs.
+    #[must_use]
+    pub fn has_moodle_folder(&self) -> bool {
+        self.label.contains(names::SUBMISSION)
+    }
+
     /// Feedback on a hand-in for one of its members.
     #[must_use]
     pub fn on(
@@ -81,9 +85,7 @@ pub struct FeedbackFault {
 ///
 /// If this is no worksheet of Moodle's.
 pub fn address(items: &mut [Feedback], worksheet: &Table) -> Result<Vec<Note>, FillFault> {
-    let without_folder = items
-        .iter_mut()
-        .filter(|item| !item.label.contains(names::SUBMISSION));
+    let without_folder = items.iter_mut().filter(|item| !item.has_moodle_folder());
     let mut people: Vec<&mut Person> = without_folder.map(|item| &mut item.person).collect();
     participants(worksheet, &mut people)
 }
@@ -98,29 +100,7 @@ pub fn write_zip(
     items: &[Feedback],
     to: &Path,
 ) -> Result<Vec<Note>, FeedbackFault> {
-    let (files, notes) = arrange(layout, items);
-    let write = || {
-        let folder = to
-            .parent()
-            .filter(|folder| !folder.as_os_str().is_empty())
-            .unwrap_or(Path::new("."));
-        fs::create_dir_all(folder)?;
-        let mut builder = tempfile::Builder::new();
-        // Ordinary permissions: a temporary file is the user's alone otherwise.
-        #[cfg(unix)]
-        builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o666));
-        let mut zip = ZipWriter::new(builder.tempfile_in(folder)?);
-        for (path, content) in files {
-            zip.start_file(path, SimpleFileOptions::default().unix_permissions(0o644))?;
-            zip.write_all(content)?;
-        }
-        zip.finish()?.persist(to)?;
-        Ok(())
-    };
-    write().map(|()| notes).map_err(|cause| FeedbackFault {
-        path: to.to_owned(),
-        cause,
-    })
+    write_all(Writer::zip(layout, to)?, items)
 }
 
 /// Writes the same files into a folder, over those of the same names.
@@ -133,62 +113,10 @@ pub fn write_folder(
     items: &[Feedback],
     to: &Path,
 ) -> Result<Vec<Note>, FeedbackFault> {
-    let (files, notes) = arrange(layout, items);
-    for (path, content) in files {
-        let path = to.join(path);
-        let folder = path.parent().unwrap_or(to);
-        let written = fs::create_dir_all(folder).and_then(|()| fs::write(&path, content));
-        written.map_err(|cause| FeedbackFault {
-            path: path.clone(),
-            cause,
-        })?;
-    }
-    Ok(notes)
+    write_all(Writer::folder(layout, to), items)
 }
 
-/// Every file with its path, and notes about those that have none.
-fn arrange(layout: Layout, items: &[Feedback]) -> (Vec<(String, &[u8])>, Vec<Note>) {
-    let mut files: Vec<(String, &[u8])> = Vec::new();
-    let mut taken: HashMap<String, &[u8]> = HashMap::new();
-    let mut causes = Causes::default();
-    let mut twice = Vec::new();
-    for item in items {
-        let name = called(&item.person);
-        let prefix = match names::prefix(layout, item) {
-            Ok(prefix) => prefix,
-            Err(why) => {
-                causes.add(why, name);
-                continue;
-            }
-        };
-        for (file, content) in &item.files {
-            let path = prefix.clone() + &names::safe(file);
-            // Some systems do not tell capitals apart.
-            match taken.insert(path.to_lowercase(), content) {
-                None => files.push((path, content)),
-                // Members of a group may share what they get.
-                Some(there) if there == content => {}
-                Some(_) => twice.push(name.clone()),
-            }
-        }
-    }
-    let mut notes = Vec::new();
-    causes.tell(&mut notes);
-    twice.dedup();
-    Note::add(
-        &mut notes,
-        "Several different files have the same destination, so only the first was written",
-        twice,
-    );
-    if layout == Layout::Moodle && !files.is_empty() {
-        notes.push(Note::on_file(
-            "Upload the grading worksheet first and this second: Moodle skips the grades otherwise",
-        ));
-    }
-    if layout == Layout::Canvas && !files.is_empty() {
-        notes.push(Note::on_file(
-            "Canvas shows each file under the name of the one that was handed in, such as lib.rs",
-        ));
-    }
-    (files, notes)
+fn write_all(mut writer: Writer, items: &[Feedback]) -> Result<Vec<Note>, FeedbackFault> {
+    items.iter().try_for_each(|item| writer.add(item))?;
+    writer.finish()
 }

@@ -75,8 +75,12 @@ pub fn grade(program: &dyn Program, arguments: &GradeArgs) -> Result<u8, Failure
         (Some(maximum), [exercise]) => rules.with_maximum(&exercise.name, maximum),
         _ => rules,
     };
-    let all =
-        classroom::all_standings_with(&mut gradebook, &rules, session.course(), outputs.detail());
+    let all = classroom::all_standings_with(
+        &mut gradebook,
+        &rules,
+        session.course(),
+        classroom::Detail::Points,
+    );
     let all = all.map_err(failure)?;
     let is_of_run = |one: &&Standings| {
         let mut exercises = run.exercises.iter();

@@ -4,7 +4,7 @@ use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
 use classroom::similar::{self, Similarity};
-use classroom::{Detail, Run, Standings, page, tables};
+use classroom::{Reports, Run, Standings, tables};
 use commands::cli::{ClassArgs, Decimal};
 use commands::exit::Failure;
 use gradebook::{Gradebook, Rules};
@@ -52,36 +52,30 @@ impl<'a> Outputs<'a> {
         })
     }
 
-    /// How much of each verdict these files show.
-    pub fn detail(&self) -> Detail {
-        if self.html.is_some() || self.junit.is_some() || self.arguments.feedback.is_some() {
-            Detail::Reports
-        } else {
-            Detail::Points
-        }
-    }
-
     /// Writes them all; gives what the instructor has to know about them.
     pub fn write(&self, results: &Results<'_>) -> Result<String, Failure> {
         let standings = results.standings;
+        let gradebook = results.gradebook;
+        let reports = Reports {
+            gradebook,
+            standings,
+        };
         let mut said = String::new();
         if let Some(outlet) = &self.html {
             let asked = match results.run.exercises.as_slice() {
                 [one] => one.name.as_str(),
                 _ => "",
             };
-            let overview = classroom::overview(
-                results.title,
-                results.gradebook,
-                results.all,
-                asked,
-                &results.run.questions,
-            );
+            let all = Reports {
+                gradebook,
+                standings: results.all,
+            };
+            let overview = all.overview(results.title, asked, &results.run.questions);
             let mut overview = overview.map_err(Failure::setup)?;
             overview.without_names = self.arguments.without_names;
             overview.similar.clone_from(&self.similar);
             outlet
-                .write(&page::render(&overview))
+                .write_with(|file| all.write_page(&overview, file))
                 .map_err(Failure::setup)?;
             tell(
                 &mut said,
@@ -107,7 +101,7 @@ impl<'a> Outputs<'a> {
         }
         if let Some(outlet) = &self.junit {
             outlet
-                .write(&tables::junit(standings))
+                .write_with(|file| reports.write_junit(file))
                 .map_err(Failure::setup)?;
             tell(
                 &mut said,
@@ -119,7 +113,7 @@ impl<'a> Outputs<'a> {
         if let Some(folder) = &self.arguments.feedback {
             let lists = self.arguments.roster.iter().chain(&self.arguments.grades);
             let lists: Vec<&PathBuf> = lists.collect();
-            let notes = classroom::write_feedback(results.run, standings, &lists, folder);
+            let notes = reports.write_feedback(results.run, &lists, folder);
             let notes = notes.map_err(Failure::setup)?;
             tell(
                 &mut said,

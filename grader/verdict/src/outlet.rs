@@ -2,7 +2,7 @@
 //! not at all.
 
 use std::fs::{self, File, OpenOptions, Permissions};
-use std::io::{self, Write};
+use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
 use tempfile::{Builder, NamedTempFile};
@@ -99,27 +99,41 @@ impl Outlet {
     ///
     /// As for [`write`](Self::write).
     pub fn write_bytes(&self, bytes: &[u8]) -> Result<(), OutletFault> {
-        self.written(bytes).map_err(|error| OutletFault::Io {
+        self.write_with(|file| file.write_all(bytes))
+    }
+
+    /// Lets `content` write the file piece by piece.
+    ///
+    /// # Errors
+    ///
+    /// As for [`write`](Self::write), also for an error of `content`.
+    pub fn write_with(
+        &self,
+        content: impl FnOnce(&mut dyn Write) -> io::Result<()>,
+    ) -> Result<(), OutletFault> {
+        self.written(content).map_err(|error| OutletFault::Io {
             path: self.path.clone(),
             error,
         })
     }
 
-    fn written(&self, text: &[u8]) -> io::Result<()> {
+    fn written(&self, content: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
+        let fill = |file: &File| {
+            let mut buffered = BufWriter::new(file);
+            content(&mut buffered)?;
+            buffered.flush()
+        };
         match &self.way {
             Way::Moved(permissions) => {
-                let mut file = beside(&self.path, permissions.as_ref())?;
-                file.write_all(text)?;
+                let file = beside(&self.path, permissions.as_ref())?;
+                fill(file.as_file())?;
                 // A disk may only find out now that it is full.
                 file.as_file().sync_all()?;
                 file.persist(&self.path)?;
                 Ok(())
             }
-            Way::Overwritten => File::create(&self.path)?.write_all(text),
-            Way::Appended => {
-                let mut file = OpenOptions::new().append(true).open(&self.path)?;
-                file.write_all(text)
-            }
+            Way::Overwritten => fill(&File::create(&self.path)?),
+            Way::Appended => fill(&OpenOptions::new().append(true).open(&self.path)?),
         }
     }
 }

@@ -5,7 +5,7 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use classroom::simulation::{Answer, Platform};
-use classroom::{Detail, Standings};
+use classroom::{Detail, Reports, Standings};
 use gradebook::{Gradebook, Rules};
 use grader::course::Course;
 use libtest_mimic::{Arguments, Trial};
@@ -169,6 +169,34 @@ fn without_details() {
         )
     };
     assert_eq!(texts(&brief), texts(&whole));
+
+    // Reports are read from the gradebook, one at a time, and the files are the same.
+    let reports = Reports {
+        gradebook: &gradebook,
+        standings: &brief,
+    };
+    let written = |write: &dyn Fn(&mut Vec<u8>) -> std::io::Result<()>| {
+        let mut bytes = Vec::new();
+        write(&mut bytes).expect("the gradebook can be read");
+        String::from_utf8(bytes).expect("it is text")
+    };
+    let junit = written(&|to| reports.write_junit(to));
+    assert_eq!(junit, classroom::tables::junit(&whole));
+
+    let mut overview = reports.overview("Class", "", &[]).unwrap();
+    let mut expected = classroom::overview("Class", &gradebook, &whole, "", &[]).unwrap();
+    (overview.made_at, expected.made_at) = (None, None);
+    let page = written(&|to| reports.write_page(&overview, to));
+    assert_eq!(page, classroom::page::render(&expected));
+
+    let (one_by_one, at_once) = (class.at("one-by-one.zip"), class.at("at-once.zip"));
+    let no_lists: [&Path; 0] = [];
+    reports
+        .write_feedback(&run, &no_lists, &one_by_one)
+        .unwrap();
+    classroom::write_feedback(&run, &whole, &no_lists, &at_once).unwrap();
+    let [found, expected] = [one_by_one, at_once].map(|zip| std::fs::read(zip).unwrap());
+    assert!(found == expected, "expected the same zip of feedback");
 }
 
 fn twice() {

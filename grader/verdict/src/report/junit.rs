@@ -11,6 +11,11 @@ use super::markup::escaped;
 use super::{reasons, words};
 use crate::score::{Outcome, Row, Status, TestResult, Verdict};
 
+/// What a file begins with, before the [`suite`]s.
+pub const BEFORE_SUITES: &str = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n";
+/// What a file ends with.
+pub const AFTER_SUITES: &str = "</testsuites>\n";
+
 /// The case that stands for the verdict itself.
 const PASSING: &str = "the passing score is reached";
 
@@ -23,12 +28,13 @@ pub(super) fn render(verdicts: &[Verdict]) -> String {
 /// name, also from several files.
 #[must_use]
 pub fn of_class<'a>(verdicts: impl IntoIterator<Item = (&'a str, &'a Verdict)>) -> String {
-    let mut xml = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n".to_owned();
-    for (key, verdict) in verdicts {
-        suite(&mut xml, key, verdict);
-    }
-    xml.push_str("</testsuites>\n");
-    xml
+    let suites = verdicts
+        .into_iter()
+        .map(|(key, verdict)| suite(key, verdict));
+    format!(
+        "{BEFORE_SUITES}{}{AFTER_SUITES}",
+        suites.collect::<String>()
+    )
 }
 
 /// How a case ended.
@@ -49,7 +55,10 @@ struct Case {
     end: End,
 }
 
-fn suite(xml: &mut String, key: &str, verdict: &Verdict) {
+/// The suite of one verdict, called by the `key` of the student.
+#[must_use]
+pub fn suite(key: &str, verdict: &Verdict) -> String {
+    let mut xml = String::new();
     // Readers take what stands before the last dot for a package.
     let undotted = |name: &str| name.replace('.', "_");
     let class = format!("{}.{}", undotted(key), undotted(&verdict.exercise));
@@ -73,9 +82,9 @@ fn suite(xml: &mut String, key: &str, verdict: &Verdict) {
     )
     .expect("a string takes all");
     for case in &cases {
-        case.write(xml);
+        case.write(&mut xml);
     }
-    xml.push_str("  </testsuite>\n");
+    xml + "  </testsuite>\n"
 }
 
 /// The case for the verdict itself, with what the stages before the tests found.

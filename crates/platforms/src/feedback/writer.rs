@@ -1,0 +1,149 @@
+//! Writes feedback one person at a time, so that a large class need not fit into memory.
+
+use std::collections::HashMap;
+use std::collections::hash_map::RandomState;
+use std::fs;
+use std::hash::BuildHasher;
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+
+use tempfile::NamedTempFile;
+use zip::ZipWriter;
+use zip::write::SimpleFileOptions;
+
+use super::{Feedback, FeedbackFault, Layout, names};
+use crate::note::{Causes, Note, called};
+
+/// A zip or a folder of feedback that is being written.
+pub struct Writer {
+    layout: Layout,
+    to: PathBuf,
+    /// None for a folder.
+    zip: Option<ZipWriter<NamedTempFile>>,
+    /// A hash of each file's content, by its path in small letters: some systems do not tell capitals apart.
+    taken: HashMap<String, u64>,
+    hasher: RandomState,
+    causes: Causes,
+    twice: Vec<String>,
+}
+
+impl Writer {
+    /// Writes into a folder, over files of the same names.
+    #[must_use]
+    pub fn folder(layout: Layout, to: &Path) -> Self {
+        Self {
+            layout,
+            to: to.to_owned(),
+            zip: None,
+            taken: HashMap::new(),
+            hasher: RandomState::new(),
+            causes: Causes::default(),
+            twice: Vec::new(),
+        }
+    }
+
+    /// Writes one zip to upload. A file that is there stays whole until [`finish`](Self::finish) replaces it.
+    ///
+    /// # Errors
+    ///
+    /// If no file can be made beside `to`.
+    pub fn zip(layout: Layout, to: &Path) -> Result<Self, FeedbackFault> {
+        let file = beside(to).map_err(fault_at(to))?;
+        Ok(Self {
+            zip: Some(ZipWriter::new(file)),
+            ..Self::folder(layout, to)
+        })
+    }
+
+    /// Writes the files of one person.
+    ///
+    /// # Errors
+    ///
+    /// If a file cannot be written.
+    pub fn add(&mut self, item: &Feedback) -> Result<(), FeedbackFault> {
+        let name = called(&item.person);
+        let prefix = match names::prefix(self.layout, item) {
+            Ok(prefix) => prefix,
+            Err(why) => {
+                self.causes.add(why, name);
+                return Ok(());
+            }
+        };
+        for (file, content) in &item.files {
+            let path = prefix.clone() + &names::safe(file);
+            let hash = self.hasher.hash_one(content);
+            match self.taken.insert(path.to_lowercase(), hash) {
+                None => self.write(&path, content)?,
+                // Members of a group may share what they get.
+                Some(there) if there == hash => {}
+                Some(_) => self.twice.push(name.clone()),
+            }
+        }
+        Ok(())
+    }
+
+    fn write(&mut self, path: &str, content: &[u8]) -> Result<(), FeedbackFault> {
+        if let Some(zip) = &mut self.zip {
+            let options = SimpleFileOptions::default().unix_permissions(0o644);
+            let started = zip.start_file(path, options).map_err(io::Error::from);
+            let written = started.and_then(|()| zip.write_all(content));
+            return written.map_err(fault_at(&self.to));
+        }
+        let path = self.to.join(path);
+        fs::create_dir_all(path.parent().unwrap_or(&self.to))
+            .and_then(|()| fs::write(&path, content))
+            .map_err(fault_at(&path))
+    }
+
+    /// Completes the zip, and returns what the platform will not take.
+    ///
+    /// # Errors
+    ///
+    /// If the zip cannot be written.
+    pub fn finish(mut self) -> Result<Vec<Note>, FeedbackFault> {
+        if let Some(zip) = self.zip {
+            let file = zip.finish().map_err(io::Error::from);
+            file.and_then(|file| Ok(file.persist(&self.to)?))
+                .map_err(fault_at(&self.to))?;
+        }
+        let mut notes = Vec::new();
+        self.causes.tell(&mut notes);
+        self.twice.dedup();
+        Note::add(
+            &mut notes,
+            "Several different files have the same destination, so only the first was written",
+            self.twice,
+        );
+        let advice = match self.layout {
+            _ if self.taken.is_empty() => None,
+            Layout::Moodle => Some(
+                "Upload the grading worksheet first and this second: Moodle skips the grades otherwise",
+            ),
+            Layout::Canvas => Some(
+                "Canvas shows each file under the name of the one that was handed in, such as lib.rs",
+            ),
+            Layout::Ilias | Layout::Plain => None,
+        };
+        notes.extend(advice.map(Note::on_file));
+        Ok(notes)
+    }
+}
+
+/// A temporary file in the folder of `path`.
+fn beside(path: &Path) -> io::Result<NamedTempFile> {
+    let folder = path
+        .parent()
+        .filter(|folder| !folder.as_os_str().is_empty())
+        .unwrap_or(Path::new("."));
+    fs::create_dir_all(folder)?;
+    let mut builder = tempfile::Builder::new();
+    // Ordinary permissions: a temporary file is the user's alone otherwise.
+    #[cfg(unix)]
+    builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o666));
+    builder.tempfile_in(folder)
+}
+
+fn fault_at(path: &Path) -> impl FnOnce(io::Error) -> FeedbackFault {
+    let path = path.to_owned();
+    |cause| FeedbackFault { path, cause }
+}
