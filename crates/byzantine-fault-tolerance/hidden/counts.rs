@@ -1,8 +1,6 @@
 //! Criterion "counts": how many replicas must agree.
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 use testbed::{check, check_eq, lockstep};
 
 use crate::{PbftReplica, max_faults_for_nodes, minimum_nodes_for_faults};
@@ -104,7 +102,7 @@ fn a_third_of_the_nodes_is_too_many() {
     );
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let reply = (
         0_u64..8,
         0_u8..2,

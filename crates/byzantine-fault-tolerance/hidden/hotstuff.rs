@@ -1,8 +1,6 @@
 //! Criterion "hotstuff": a lock gives way only to a newer certificate.
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
 use testbed::{BrokenRule, lockstep, until_broken};
 
 use super::hotstuff_states::{BLOCKS, HotStuff};
@@ -38,7 +36,7 @@ struct Call {
     signers: Vec<u64>,
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let ballot = || {
         (
             select(vec![0_usize, 0, 1, 1, 2, 2, 3]),

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use proptest::collection::{btree_map, vec};
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::{select, subsequence};
+use proptest::collection::btree_map;
+use testbed::strategy::{
+    BoxedStrategy, Just, Strategy, any, from_proptest, prop_oneof, select, subsequence, vec,
+};
 
 pub(super) mod reference_side {
     use super::super::reference as api;
@@ -118,7 +119,7 @@ pub(super) enum Wrong {
 }
 
 /// A number and a request. Most often it is the same pair.
-fn ballot() -> impl Strategy<Value = (u64, Request)> {
+fn ballot() -> BoxedStrategy<(u64, Request)> {
     let pairs = vec![
         (1, 2),
         (1, 2),
@@ -132,28 +133,28 @@ fn ballot() -> impl Strategy<Value = (u64, Request)> {
     select(pairs)
 }
 
-fn defects() -> impl Strategy<Value = Defect> {
+fn defects() -> BoxedStrategy<Defect> {
     prop_oneof![8 => Just(Defect::None), 1 => Just(Defect::Signature), 1 => Just(Defect::Digest)]
 }
 
 /// Most replicas, with one that does not exist now and then.
-fn senders() -> impl Strategy<Value = Vec<u64>> {
+fn senders() -> BoxedStrategy<Vec<u64>> {
     let all: Vec<u64> = (0..8).collect();
     prop_oneof![3 => Just(all.clone()), 2 => subsequence(all, 1..=7)]
 }
 
-fn prepared() -> impl Strategy<Value = Prepared> {
-    btree_map(1_u64..5, 0_u64..3, 0..3)
+fn prepared() -> BoxedStrategy<Prepared> {
+    from_proptest(btree_map(1_u64..5, 0_u64..3, 0..3))
 }
 
-fn start() -> impl Strategy<Value = Call> {
+fn start() -> BoxedStrategy<Call> {
     let sizes = vec![4_u32, 4, 4, 5, 6, 7];
     (select(vec![0_u64, 1, 1, 2, 3]), select(sizes))
         .prop_map(|(id, total_nodes)| Call::Start { id, total_nodes })
 }
 
 /// Requests are ordered and prepared.
-fn prepares() -> impl Strategy<Value = Call> {
+fn prepares() -> BoxedStrategy<Call> {
     prop_oneof![
         1 => (1_u64..4).prop_map(Call::Request),
         3 => (ballot(), defects()).prop_map(|((seq, request), defect)| Call::PrePrepare {
@@ -168,7 +169,7 @@ fn prepares() -> impl Strategy<Value = Call> {
 }
 
 /// They are also committed and executed.
-fn normal() -> impl Strategy<Value = Call> {
+fn normal() -> BoxedStrategy<Call> {
     prop_oneof![
         14 => prepares(),
         6 => (ballot(), senders(), defects()).prop_map(|((seq, request), from, defect)| {
@@ -188,15 +189,15 @@ fn normal() -> impl Strategy<Value = Call> {
     ]
 }
 
-fn checkpoint() -> impl Strategy<Value = u64> {
+fn checkpoint() -> BoxedStrategy<u64> {
     select(vec![0, 0, 0, 1, 2, 4])
 }
 
-fn later() -> impl Strategy<Value = u64> {
+fn later() -> BoxedStrategy<u64> {
     select(vec![1, 1, 1, 1, 2, 2, 3, 4, 0])
 }
 
-fn view_changes() -> impl Strategy<Value = Call> {
+fn view_changes() -> BoxedStrategy<Call> {
     let wrong = prop_oneof![
         12 => Just(Wrong::Nothing),
         1 => Just(Wrong::Repeated),
@@ -229,15 +230,15 @@ fn view_changes() -> impl Strategy<Value = Call> {
     ]
 }
 
-pub(super) fn prepare_calls() -> impl Strategy<Value = Vec<Call>> {
+pub(super) fn prepare_calls() -> BoxedStrategy<Vec<Call>> {
     (start(), vec(prepares(), 1..16)).prop_map(|(start, calls)| [vec![start], calls].concat())
 }
 
-pub(super) fn normal_calls() -> impl Strategy<Value = Vec<Call>> {
+pub(super) fn normal_calls() -> BoxedStrategy<Vec<Call>> {
     (start(), vec(normal(), 1..24)).prop_map(|(start, calls)| [vec![start], calls].concat())
 }
 
-pub(super) fn view_change_calls() -> impl Strategy<Value = Vec<Call>> {
+pub(super) fn view_change_calls() -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![prepares(), view_changes()];
     (start(), vec(call, 1..24)).prop_map(|(start, calls)| [vec![start], calls].concat())
 }

@@ -215,9 +215,11 @@ impl Storm {
                         });
                     }
                     return Err(format!(
-                        "number {seq}: replica {} has executed {:?}, and replica {id} {request:?}; \
+                        "number {seq}: replica {} has executed {}, and replica {id} {}; \
                          expected the same request: no two correct replicas may differ (1.5)",
-                        first.0, first.1
+                        first.0,
+                        described(&first.1),
+                        described(&request)
                     ));
                 }
             }
@@ -276,6 +278,20 @@ fn client_of(request: Option<&PbftMessage>) -> String {
     match request {
         Some(PbftMessage::Request { client_id, .. }) => format!("r{client_id}"),
         _ => "null".to_owned(),
+    }
+}
+
+fn described(request: &PbftMessage) -> String {
+    match request {
+        PbftMessage::Request {
+            client_id,
+            operation,
+            timestamp,
+        } => {
+            let operation = String::from_utf8_lossy(operation);
+            format!("{operation:?} of client {client_id} with timestamp {timestamp}")
+        }
+        other => name(other),
     }
 }
 

@@ -1,8 +1,6 @@
 //! Criterion "tendermint": a lock gives way only to a quorum of prevotes that is not older.
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::{select, subsequence};
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, subsequence, vec};
 use testbed::{BrokenRule, lockstep, until_broken};
 
 use super::one_of;
@@ -39,7 +37,7 @@ enum Call {
     Commit,
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let valid_round = select(vec![
         None,
         None,

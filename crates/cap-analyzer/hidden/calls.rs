@@ -2,9 +2,7 @@
 
 use std::time::Duration;
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, any};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, any, select, vec};
 
 use super::reference::{CapClassification, ConsistencyLevel, SessionGuarantees};
 
@@ -98,14 +96,17 @@ pub(crate) fn rounds<const KINDS: usize>(
     classifications: &[CapClassification],
     kinds: [(usize, Vec<Call>); KINDS],
     most: usize,
-) -> impl Strategy<Value = Vec<Call>> + use<KINDS> {
+) -> BoxedStrategy<Vec<Call>> {
     let round = kinds.map(|(chance, calls)| {
         let none = std::iter::repeat_n(None, (8 - chance) * calls.len());
         let some = calls.iter().cycle().take(chance * calls.len());
         select(none.chain(some.cloned().map(Some)).collect::<Vec<_>>())
     });
     // What takes several steps is rare with many keys and clients.
-    let system = (select(systems(classifications)), any::<(bool, bool)>());
+    let system = (
+        select(systems(classifications)),
+        (any::<bool>(), any::<bool>()),
+    );
     (system, vec(round, 1..most)).prop_map(|((system, narrow), rounds)| {
         let Call::New { nodes, .. } = system else {
             return Vec::new();

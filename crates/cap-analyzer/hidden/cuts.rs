@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use proptest::prelude::Strategy;
 use testbed::View;
+use testbed::strategy::BoxedStrategy;
 
 use super::calls::{Call, Client, KEYS, for_each_node, partitions, reads, rounds, writes};
 use super::reference::{
@@ -14,7 +14,7 @@ use super::systems::{Breach, Made, Outcome, check_rule, compare};
 
 const NEW: &[Client] = &[Client::New];
 
-fn partition_calls() -> impl Strategy<Value = Vec<Call>> {
+fn partition_calls() -> BoxedStrategy<Vec<Call>> {
     let kinds = [
         (5, partitions(Call::CreatePartition, &Call::HealPartition)),
         (1, vec![Call::Reconnect]),
@@ -63,7 +63,7 @@ fn partitions_agree_with_the_reference() {
     compare("partitions", 300, partition_calls, show);
 }
 
-fn served_calls() -> impl Strategy<Value = Vec<Call>> {
+fn served_calls() -> BoxedStrategy<Vec<Call>> {
     let kinds = [
         (4, partitions(Call::Cut, &Call::Reconnect)),
         (4, for_each_node(Call::ClientAt)),

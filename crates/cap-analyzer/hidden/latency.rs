@@ -1,7 +1,7 @@
 //! Criterion "latency": what consistency costs without a failure.
 
-use proptest::prelude::Strategy;
 use testbed::View;
+use testbed::strategy::BoxedStrategy;
 
 use super::calls::{Call, Client, delays, for_each_node, partitions, reads, rounds, writes};
 use super::reference::{
@@ -10,7 +10,7 @@ use super::reference::{
 };
 use super::systems::{Made, Outcome, compare};
 
-fn latency_calls() -> impl Strategy<Value = Vec<Call>> {
+fn latency_calls() -> BoxedStrategy<Vec<Call>> {
     let ada = &[Client::Ada];
     let levels = [Linearizable, Sequential, Causal, Session, Eventual];
     let kinds = [

@@ -1,7 +1,6 @@
 //! Criterion "quorums": which read quorums overlap with which write quorums.
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, vec};
 use testbed::{Step, lockstep_with};
 
 use super::reference;
@@ -14,11 +13,11 @@ enum Call {
     Available(u32),
 }
 
-fn nodes() -> impl Strategy<Value = u32> {
+fn nodes() -> BoxedStrategy<u32> {
     prop_oneof![8 => 1..10_u32, 1 => 1..=i32::MAX as u32]
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     // From 0, around the half, or around n.
     let size = || (0..3_u32, 0..5_u32);
     let sizes = (nodes(), size(), size()).prop_map(|(n, w, r)| {

@@ -3,9 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::select;
 use testbed::View;
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select};
 
 use super::calls::{CRASHES, Call, Client, for_each_node, only, partitions, reads, rounds, writes};
 use super::reference::{
@@ -35,7 +34,7 @@ fn new_sessions() -> Vec<Call> {
 }
 
 /// Ada reads a photo that one or two nodes have missed, moves to another node, and reads it again.
-fn moves() -> impl Strategy<Value = Vec<Call>> {
+fn moves() -> BoxedStrategy<Vec<Call>> {
     let systems = [CP, CP, AP].map(|classification| Call::New {
         nodes: 3,
         classification,
@@ -63,10 +62,10 @@ fn moves() -> impl Strategy<Value = Vec<Call>> {
         places(),
         read(),
     ];
-    story.into_iter().map(select).collect::<Vec<_>>()
+    story.into_iter().map(select).collect::<Vec<_>>().boxed()
 }
 
-fn session_calls() -> impl Strategy<Value = Vec<Call>> {
+fn session_calls() -> BoxedStrategy<Vec<Call>> {
     let copies = [(Client::Ada, Client::Bob), (Client::Bob, Client::Ada)];
     let copies = copies.map(|(from, to)| Call::CopySession { from, to });
     let kinds = [
@@ -223,7 +222,7 @@ fn text(version: Option<Version>) -> String {
     })
 }
 
-fn moving_calls() -> impl Strategy<Value = Vec<Call>> {
+fn moving_calls() -> BoxedStrategy<Vec<Call>> {
     let kinds = [
         (3, partitions(Call::Cut, &Call::Reconnect)),
         (4, for_each_node(Call::ClientAt)),
@@ -283,7 +282,7 @@ fn lost_breach(clients: &mut Clients, made: &Made<'_>) -> Option<Breach> {
     breach
 }
 
-fn unfinished_calls() -> impl Strategy<Value = Vec<Call>> {
+fn unfinished_calls() -> BoxedStrategy<Vec<Call>> {
     let kinds = [
         (4, partitions(Call::Cut, &Call::Reconnect)),
         (6, for_each_node(Call::ClientAt)),
@@ -301,7 +300,7 @@ fn half_a_write_does_not_win_over_a_later_one() {
 
 /// Ada comments on her photo, changes it while node 3 is cut off, and writes about that. Bob answers, and another
 /// client reads the answer and the old comment at node 3.
-fn stories() -> impl Strategy<Value = Vec<Call>> {
+fn stories() -> BoxedStrategy<Vec<Call>> {
     let systems = [CP, CP, AP].map(|classification| Call::New {
         nodes: 3,
         classification,
@@ -335,7 +334,7 @@ fn stories() -> impl Strategy<Value = Vec<Call>> {
         places(),
         read(own, "photo", &[Causal, Causal, Linearizable]),
     ];
-    story.into_iter().map(select).collect::<Vec<_>>()
+    story.into_iter().map(select).collect::<Vec<_>>().boxed()
 }
 
 #[test]
@@ -365,7 +364,7 @@ fn needless_breach(clients: &mut Clients, made: &Made<'_>) -> Option<Breach> {
     breach
 }
 
-fn weak_calls() -> impl Strategy<Value = Vec<Call>> {
+fn weak_calls() -> BoxedStrategy<Vec<Call>> {
     let clients = &[Client::Ada, Client::Bob];
     let kinds = [
         (3, partitions(Call::Cut, &Call::Reconnect)),

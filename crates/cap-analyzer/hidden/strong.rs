@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use proptest::prelude::Strategy;
 use testbed::View;
+use testbed::strategy::BoxedStrategy;
 
 use super::calls::{
     CRASHES, Call, Client, delays, for_each_node, only, partitions, reads, rounds, writes,
@@ -19,7 +19,7 @@ use super::systems::{Breach, Made, Outcome, check_rule, compare};
 const NEW: &[Client] = &[Client::New];
 const STRONG: &[ConsistencyLevel] = &[Linearizable, Sequential];
 
-fn strong_calls() -> impl Strategy<Value = Vec<Call>> {
+fn strong_calls() -> BoxedStrategy<Vec<Call>> {
     let kinds = [
         (3, partitions(Call::Cut, &Call::Reconnect)),
         (3, delays()),
@@ -67,7 +67,7 @@ struct Registers {
     newest: BTreeMap<&'static str, (Version, String)>,
 }
 
-fn crashing_calls() -> impl Strategy<Value = Vec<Call>> {
+fn crashing_calls() -> BoxedStrategy<Vec<Call>> {
     let operations = [writes(NEW), reads(NEW, STRONG), reads(NEW, STRONG)];
     let kinds = [
         (4, partitions(Call::Cut, &Call::Reconnect)),

@@ -9,7 +9,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::rc::Rc;
 use std::time::Duration;
 
-use proptest::strategy::Strategy;
+use testbed::strategy::BoxedStrategy;
 use testbed::{Step, View};
 
 use super::calls::{Call, Client, KEYS};
@@ -323,14 +323,12 @@ impl Outcome {
 /// Compares the submission with the reference. `show` says what a caller can see of a call; it is
 /// called for each side.
 #[track_caller]
-pub(crate) fn compare<S>(
+pub(crate) fn compare(
     name: &str,
     sequences: u32,
-    calls: impl FnOnce() -> S + Send + 'static,
+    calls: impl FnOnce() -> BoxedStrategy<Vec<Call>> + Send + 'static,
     show: fn(&Made<'_>, &mut View),
-) where
-    S: Strategy<Value = Vec<Call>>,
-{
+) {
     testbed::compare(name, sequences, calls, move |calls| {
         let mut reference = Reference::default();
         each_call(
@@ -365,14 +363,12 @@ pub(crate) struct Breach {
 
 /// Checks a rule after each call. `breach` keeps what it must remember in `T`.
 #[track_caller]
-pub(crate) fn check_rule<S, T: Default + 'static>(
+pub(crate) fn check_rule<T: Default + 'static>(
     name: &str,
     sequences: u32,
-    calls: impl FnOnce() -> S + Send + 'static,
+    calls: impl FnOnce() -> BoxedStrategy<Vec<Call>> + Send + 'static,
     breach: fn(&mut T, &Made<'_>) -> Option<Breach>,
-) where
-    S: Strategy<Value = Vec<Call>>,
-{
+) {
     testbed::compare(name, sequences, calls, move |calls| {
         let mut known = T::default();
         // A submission that panics breaks another rule.

@@ -6,9 +6,7 @@ use std::sync::{Arc, Mutex};
 use axum::Router;
 use axum::routing::get;
 use http::{StatusCode, Uri};
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
 use tokio::time::{Duration, Instant, sleep};
 
 use super::check;
@@ -192,7 +190,7 @@ async fn the_id_of_a_follower_can_be_any_text() {
     );
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let answers = prop_oneof![
         6 => Just(Answer::Right),
         2 => select(vec![500, 503, 404, 204]).prop_map(Answer::Status),

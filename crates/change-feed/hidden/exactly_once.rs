@@ -1,9 +1,7 @@
 //! Criterion "exactly once": each change is applied, and none twice.
 
 use http::Method;
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 use tokio::time::{Duration, sleep};
 
 use super::following::{Answer, Call, Following, lock};
@@ -200,7 +198,7 @@ async fn a_follower_that_is_stopped_goes_on_where_it_was() {
 }
 
 /// What happens to a follower and its leader.
-fn events() -> impl Strategy<Value = Vec<Call>> {
+fn events() -> BoxedStrategy<Vec<Call>> {
     let answers = select(vec![
         Answer::Right,
         Answer::Right,
@@ -259,7 +257,7 @@ fn a_follower_applies_each_change_once() {
     });
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![
         4 => select(vec![1, 2, 99, 101, 250]).prop_map(Call::Put),
         2 => (1..9_u64).prop_map(Call::Delete),

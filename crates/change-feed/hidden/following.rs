@@ -13,6 +13,7 @@ use tokio::runtime::Runtime;
 use tokio::sync::Notify;
 use tokio::time::{Duration, Instant, sleep, timeout_at};
 
+use super::Run as _;
 use super::nodes::address;
 use super::sides::{Progress, Replica, Settings, metrics, order, paused_runtime};
 
@@ -312,7 +313,7 @@ impl<N: Replica> Following<N> {
             shown: (0, None),
             was_copy: false,
         };
-        following.runtime.block_on(async {
+        following.runtime.run(async {
             // A failure shows with the first change.
             let _ = following.node.start().await;
         });
@@ -324,7 +325,7 @@ impl<N: Replica> Following<N> {
         self.machine.kill(seed);
         self.node = start(&mut self.machine, &self.settings);
         drop(entered);
-        self.runtime.block_on(async {
+        self.runtime.run(async {
             let _ = self.node.start().await;
         });
     }
@@ -383,7 +384,7 @@ impl<N: Replica> Following<N> {
                 });
             }
             Call::Answers(answer) => lock(&self.script).answer = *answer,
-            Call::Requests(count) => self.runtime.block_on(async {
+            Call::Requests(count) => self.runtime.run(async {
                 let before = lock(&self.script).requests.len();
                 let start = Instant::now();
                 // After a copy, a follower may ask at once, or after the usual wait.
@@ -400,10 +401,10 @@ impl<N: Replica> Following<N> {
             }),
             Call::Wait { seconds } => {
                 let wait = sleep_for(Duration::from_secs(*seconds));
-                self.runtime.block_on(wait);
+                self.runtime.run(wait);
             }
             Call::Restart { seed } => self.restart(*seed),
-            Call::StopAndStart => self.runtime.block_on(async {
+            Call::StopAndStart => self.runtime.run(async {
                 self.node.stop().await;
                 let _ = self.node.start().await;
             }),
@@ -418,9 +419,9 @@ impl<N: Replica> Following<N> {
 
     /// The same while the follower is stopped: between two commits.
     pub(crate) fn look_closely(&self) -> (Records, Progress) {
-        self.runtime.block_on(self.node.stop());
+        self.runtime.run(self.node.stop());
         let found = self.look(|_| true);
-        self.runtime.block_on(async {
+        self.runtime.run(async {
             let _ = self.node.start().await;
         });
         found
@@ -432,7 +433,7 @@ impl<N: Replica> Following<N> {
             let script = lock(&self.script);
             (script.orders, script.customers)
         };
-        self.runtime.block_on(async {
+        self.runtime.run(async {
             let mut records = Records::new();
             for id in (0..orders).filter(|id| is_wanted(*id)) {
                 if let Ok(Some(item)) = self.node.order(id).await {
@@ -456,14 +457,14 @@ impl<N: Replica> Following<N> {
         self.settings.customers = true;
         self.restart(0);
         let right = lock(&self.script).records();
-        let start = self.runtime.block_on(async { Instant::now() });
+        let start = self.runtime.run(async { Instant::now() });
         loop {
             let (records, _) = self.look(|_| true);
-            let elapsed = self.runtime.block_on(async { start.elapsed() });
+            let elapsed = self.runtime.run(async { start.elapsed() });
             if records == right || elapsed > within {
                 return records;
             }
-            self.runtime.block_on(sleep_for(Duration::from_secs(1)));
+            self.runtime.run(sleep_for(Duration::from_secs(1)));
         }
     }
 
@@ -584,7 +585,7 @@ fn show_progress(progress: &Progress, is_waiting: bool, view: &mut View) {
 
 impl<N: Replica> Following<N> {
     fn show_metrics(&self, view: &mut View) {
-        let metrics = self.runtime.block_on(metrics(&self.network, &self.machine));
+        let metrics = self.runtime.run(metrics(&self.network, &self.machine));
         let names = [
             "changes_applied_total",
             "follower_connected",

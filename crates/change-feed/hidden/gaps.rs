@@ -6,9 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use axum::Router;
 use axum::routing::get;
 use http::StatusCode;
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 use tokio::time::{Duration, sleep};
 
 use super::following::{Answer, Call, Following, lock};
@@ -325,7 +323,7 @@ async fn a_copy_with_an_unknown_collection_stops_a_follower_too() {
 }
 
 /// What happens to a follower and its leaders.
-fn events() -> impl Strategy<Value = Vec<Call>> {
+fn events() -> BoxedStrategy<Vec<Call>> {
     let answers = select(vec![
         Answer::Right,
         Answer::Right,
@@ -431,7 +429,7 @@ fn a_follower_skips_no_change() {
     });
 }
 
-fn calls() -> impl Strategy<Value = Vec<leading::Call>> {
+fn calls() -> BoxedStrategy<Vec<leading::Call>> {
     use leading::Call;
     let after = prop_oneof![
         2 => Just(After::Nothing),

@@ -2,9 +2,7 @@
 
 use std::sync::Arc;
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
 use tokio::time::{Duration, sleep};
 
 use super::check;
@@ -162,7 +160,7 @@ async fn the_leader_sees_who_is_behind() {
     check(behind == 5, done, &behind, "5: it lacks all changes");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let answers = select(vec![Answer::Right, Answer::Nothing]);
     let call = prop_oneof![
         2 => select(vec![1, 120]).prop_map(Call::Put),
@@ -185,7 +183,7 @@ fn a_follower_is_as_far_behind_as_that_of_the_reference() {
     });
 }
 
-fn requests() -> impl Strategy<Value = Vec<leading::Call>> {
+fn requests() -> BoxedStrategy<Vec<leading::Call>> {
     use leading::Call;
     let after = prop_oneof![
         1 => Just(After::Nothing),

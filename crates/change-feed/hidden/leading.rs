@@ -9,6 +9,7 @@ use testbed::{Side, View};
 use tokio::runtime::Runtime;
 use tokio::time::{Duration, sleep};
 
+use super::Run as _;
 use super::nodes::address;
 use super::sides::{Replica, Settings, ask, metrics, paused_runtime};
 
@@ -98,7 +99,7 @@ impl<N: Replica> Leading<N> {
 
     fn ask(&self, method: Method, path: &str, body: &str) -> (u16, String) {
         let answer = ask(&self.network, &self.machine, method, path, body);
-        self.runtime.block_on(answer)
+        self.runtime.run(answer)
     }
 
     fn get_changes(
@@ -136,7 +137,7 @@ impl<N: Replica> Leading<N> {
             // More than the last changes may be kept.
             let next = answer["changes"][0]["id"].as_str().unwrap_or_default();
             let is_next = next == format!("{}-{:020}", self.feed, known + 1);
-            let name = format!("{name} is 410, or it begins with the next change,");
+            let name = format!("{name} is 410, or it begins with the next change");
             view.holds(name, status == 410 || is_next, rule);
             return;
         }
@@ -197,7 +198,7 @@ fn start<N: Replica>(runtime: &Runtime, machine: &mut Machine, settings: &Settin
     });
     machine.start(node.router(), std::future::pending());
     // A failure shows with the first write.
-    let _ = runtime.block_on(node.start());
+    let _ = runtime.run(node.start());
     node
 }
 
@@ -208,7 +209,7 @@ impl<N: Replica> Side<Call> for Leading<N> {
             Call::Put(count) => {
                 for _ in 0..*count {
                     let put = self.node.put_order(self.next, "tea");
-                    let put = self.runtime.block_on(put);
+                    let put = self.runtime.run(put);
                     if put.is_err() {
                         view.equal("put", put, written);
                         return;
@@ -239,12 +240,12 @@ impl<N: Replica> Side<Call> for Leading<N> {
                 if !self.orders.remove(&id) {
                     return;
                 }
-                let deleted = self.runtime.block_on(self.node.delete_order(id));
+                let deleted = self.runtime.run(self.node.delete_order(id));
                 view.equal("delete", deleted, written);
                 self.changes += 1;
             }
             Call::PutCustomer => {
-                let put = self.runtime.block_on(self.node.put_customer("Ada"));
+                let put = self.runtime.run(self.node.put_customer("Ada"));
                 view.equal("put of a customer", put, written);
                 self.changes += 1;
             }
@@ -259,7 +260,7 @@ impl<N: Replica> Side<Call> for Leading<N> {
                     (status, answer),
                     "200 with the record, or 404 (1.7)",
                 );
-                let found = self.runtime.block_on(self.node.order(id));
+                let found = self.runtime.run(self.node.order(id));
                 view.equal("get", found, "the record with this id (1.2)");
             }
             Call::Request { method, path, body } => {
@@ -303,7 +304,7 @@ impl<N: Replica> Side<Call> for Leading<N> {
                 );
             }
             Call::Drift => {
-                let progress = self.runtime.block_on(self.node.progress());
+                let progress = self.runtime.run(self.node.progress());
                 let rule = "changes that the slowest follower has not confirmed (1.6)";
                 match self.is_restarted {
                     true => view.open("outbox_drift"),
@@ -316,7 +317,7 @@ impl<N: Replica> Side<Call> for Leading<N> {
                 );
             }
             Call::Metrics => {
-                let metrics = self.runtime.block_on(metrics(&self.network, &self.machine));
+                let metrics = self.runtime.run(metrics(&self.network, &self.machine));
                 for name in ["changes_pending", "active_followers"] {
                     match self.is_restarted {
                         true => view.open(name),
@@ -333,7 +334,7 @@ impl<N: Replica> Side<Call> for Leading<N> {
             }
             Call::Wait { seconds } => {
                 let seconds = Duration::from_secs(*seconds);
-                self.runtime.block_on(async { sleep(seconds).await });
+                self.runtime.run(async { sleep(seconds).await });
             }
         }
     }

@@ -1,11 +1,10 @@
 //! Criterion "roles": only the leader accepts writes, and an old leader drops what only it had.
 
 use http::Method;
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 use tokio::time::{Duration, Instant, sleep};
 
+use super::Run as _;
 use super::leading::{self, Leading};
 use super::nodes::{Customer, Nodes, Order, address};
 use super::sides::{ReferenceNode, SubmittedNode, paused_runtime};
@@ -267,7 +266,7 @@ async fn wrong_requests_are_refused() {
     );
 }
 
-fn requests() -> impl Strategy<Value = Vec<leading::Call>> {
+fn requests() -> BoxedStrategy<Vec<leading::Call>> {
     use leading::Call;
     let orders = "/collections/orders";
     let requests = vec![
@@ -336,7 +335,7 @@ enum Event {
     },
 }
 
-fn events() -> impl Strategy<Value = Vec<Event>> {
+fn events() -> BoxedStrategy<Vec<Event>> {
     let event = prop_oneof![
         4 => (0..8_u64, any::<bool>()).prop_map(|(ids, cut_off)| Event::Put { ids, cut_off }),
         3 => (1..4_u64).prop_map(|seconds| Event::Wait { seconds }),
@@ -440,7 +439,7 @@ fn all_nodes_end_with_the_data_of_the_last_leader() {
     let name = "all_nodes_end_with_the_data_of_the_last_leader";
     testbed::compare(name, 40, events, |events| {
         let runtime = paused_runtime();
-        let mut world = runtime.block_on(async {
+        let mut world = runtime.run(async {
             let nodes = Nodes::new(3);
             nodes.put_all(0..4).await;
             nodes.until_equal(1, 0..4).await;
@@ -453,7 +452,7 @@ fn all_nodes_end_with_the_data_of_the_last_leader() {
         });
         let events: Vec<_> = events.iter().map(Some).chain([None]).collect();
         until_broken(&events, |event| {
-            runtime.block_on(async {
+            runtime.run(async {
                 match event {
                     Some(event) => world.happen(event).await,
                     None => world.compare().await,

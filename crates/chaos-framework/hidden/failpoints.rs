@@ -2,10 +2,7 @@
 
 use std::sync::Arc;
 
-use proptest::collection::vec;
-use proptest::option;
-use proptest::prelude::{BoxedStrategy, Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, option, prop_oneof, select, vec};
 use tokio::time::Instant;
 
 use super::hits::{chance, failing, hits, hits_of, ones, point};
@@ -205,7 +202,7 @@ mod submission_side {
 }
 
 /// Probabilities are 0 or 1: which hits act at others is up to the registry.
-fn actions() -> impl Strategy<Value = Action> {
+fn actions() -> BoxedStrategy<Action> {
     let simple = || {
         prop_oneof![
             3 => Just(Action::Return),
@@ -244,7 +241,7 @@ fn actions() -> impl Strategy<Value = Action> {
     ]
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let condition = prop_oneof![
         1 => Just(Condition::Always),
         1 => select(vec![0.0, 1.0]).prop_map(Condition::WithProbability),

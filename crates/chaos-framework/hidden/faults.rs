@@ -3,10 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use proptest::collection::vec;
-use proptest::option;
-use proptest::prelude::{Just, Strategy, prop_oneof};
-use proptest::sample::{select, subsequence};
+use testbed::strategy::{
+    BoxedStrategy, Just, Strategy, option, prop_oneof, select, subsequence, vec,
+};
 use tokio::sync::Notify;
 
 use super::{Lab, act, check, check_notes, fault, id, lasting, ms, on, said, scenario};
@@ -313,7 +312,7 @@ mod submission_side {
 }
 
 /// Steps come at multiples of 10 ms, and faults end between them.
-fn steps() -> impl Strategy<Value = Vec<Step>> {
+fn steps() -> BoxedStrategy<Vec<Step>> {
     let kind = prop_oneof![
         Just(Kind::Partition),
         Just(Kind::PartitionAtoB),

@@ -1,6 +1,6 @@
 //! Criterion "linearizability".
 
-use proptest::strategy::Strategy;
+use testbed::strategy::{Strategy, any, vec};
 
 use super::orders::{agrees, choices};
 use super::recorded::{Mix, histories, reference_side, submission_side};
@@ -208,7 +208,7 @@ impl Model for Machine {
 
 #[test]
 fn verdicts_agree_for_machines_of_every_kind() {
-    let machine = proptest::collection::vec((0..3_usize, proptest::bool::ANY), 9);
+    let machine = vec((0..3_usize, any::<bool>()), 9);
     testbed::property(
         "linearizability::verdicts_agree_for_machines_of_every_kind",
         1_000,

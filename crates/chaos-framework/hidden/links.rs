@@ -1,9 +1,6 @@
 //! Criterion "links": latency, losses, damage and bandwidth.
 
-use proptest::collection::vec;
-use proptest::option;
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, option, prop_oneof, select, vec};
 use tokio::time::Instant;
 
 use super::{check, id, ms, network, quiet_network, said, slower};
@@ -173,7 +170,7 @@ mod submission_side {
 }
 
 /// A network, then rules and messages. Rates are 0 or 1: which messages others hit is up to the network.
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let time = || select(vec![0_u64, 20, 100, 700]);
     let bandwidth = option::of(select(vec![1_000_u64, 10_000]));
     let network = (time(), bandwidth).prop_map(|(base_latency_ms, bandwidth)| Call::Configure {

@@ -1,9 +1,6 @@
 //! Random work on two machines under random faults, on the reference and on the submission.
 
-use proptest::collection::vec;
-use proptest::option;
-use proptest::prelude::{BoxedStrategy, Just, Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, option, prop_oneof, select, vec};
 
 pub(super) const NODES: [&str; 2] = ["a", "b"];
 pub(super) const FAULTS: [&str; 3] = ["one", "two", "three"];
@@ -175,7 +172,7 @@ fn work(topic: Topic) -> BoxedStrategy<Request> {
     }
 }
 
-fn plays(topic: Topic) -> impl Strategy<Value = Vec<Play>> {
+fn plays(topic: Topic) -> BoxedStrategy<Vec<Play>> {
     // Work on storage takes no time: more of it meets more faults.
     let (waits, most) = match topic {
         Topic::Storage => (vec![10, 10, 20], 14),

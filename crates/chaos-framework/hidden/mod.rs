@@ -68,8 +68,7 @@ impl PausedTime {
     }
 
     fn run<T>(&self, work: impl Future<Output = T>) -> T {
-        let work: Pin<Box<dyn Future<Output = T> + '_>> = Box::pin(work);
-        self.0.block_on(work)
+        testbed::output_of(work, |work| self.0.block_on(work))
     }
 
     fn spawn<T: Send + 'static>(

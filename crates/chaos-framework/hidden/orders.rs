@@ -2,7 +2,7 @@
 
 use std::fmt::Debug;
 
-use proptest::strategy::Strategy;
+use testbed::strategy::{BoxedStrategy, Strategy, vec};
 
 use super::script::word;
 use crate::{History, LinearizabilityChecker, Model, Verdict};
@@ -20,9 +20,9 @@ pub(super) struct Choice<O> {
 }
 
 /// Histories of up to nine operations or so, of a random mix of these; one answer in six is stale.
-pub(super) fn choices<O: Clone + Debug>(
+pub(super) fn choices<O: Clone + Debug + 'static>(
     op: impl Strategy<Value = O>,
-) -> impl Strategy<Value = Vec<Choice<O>>> {
+) -> BoxedStrategy<Vec<Choice<O>>> {
     let choice = (0..4_usize, op, 0..18_usize, 0..8_u64);
     let choice = choice.prop_map(|(client, op, stale, late)| Choice {
         client,
@@ -30,7 +30,7 @@ pub(super) fn choices<O: Clone + Debug>(
         stale: stale.saturating_sub(14),
         returns: late > 0,
     });
-    proptest::collection::vec(choice, 0..28)
+    vec(choice, 0..28)
 }
 
 /// What was asked, what is answered once it has taken effect, and whether that came back.

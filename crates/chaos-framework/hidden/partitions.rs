@@ -1,9 +1,6 @@
 //! Criterion "partitions".
 
-use proptest::collection::vec;
-use proptest::option;
-use proptest::prelude::{Just, Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, option, prop_oneof, select, vec};
 use tokio::time::Instant;
 
 use super::{check, id, network, quiet_network};
@@ -98,7 +95,7 @@ mod submission_side {
     include!("partitions_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let kind = select(vec![
         Kind::Bidirectional,
         Kind::AsymmetricAtoB,

@@ -2,10 +2,7 @@
 
 use std::time::Duration;
 
-use proptest::collection::vec;
-use proptest::option;
-use proptest::prelude::{BoxedStrategy, Just, Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, option, prop_oneof, select, vec};
 
 use super::ms;
 
@@ -89,7 +86,7 @@ pub(super) enum Topic {
 
 /// One scenario. What happens beside its steps comes between them: which of two things that happen at the
 /// same instant is first is open.
-pub(super) fn plays(topic: Topic) -> impl Strategy<Value = Vec<Play>> {
+pub(super) fn plays(topic: Topic) -> BoxedStrategy<Vec<Play>> {
     let slip = (0..INVARIANTS.len(), 0..30_u64).prop_map(|(invariant, tens)| Slip {
         invariant,
         after: ms(tens * 10 + 8) + Duration::from_micros(500 + 100 * invariant as u64),

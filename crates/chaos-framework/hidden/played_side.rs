@@ -268,7 +268,7 @@ fn show_events(
         .collect();
     let in_order = lines.is_sorted_by_key(|(time, _)| *time);
     view.holds(
-        format!("{run}: \"events are in the order of their times\""),
+        format!("events are in the order of their times ({run})"),
         in_order,
         "each event once, and in order (1.11)",
     );
@@ -283,7 +283,7 @@ fn show_events(
         .iter()
         .filter(|event| matches!(event.event_type, ChaosEventType::StepExecuted));
     view.holds(
-        format!("{run}: \"each action has a StepExecuted event\""),
+        format!("each action has a StepExecuted event ({run})"),
         executed.count() >= actions,
         "it follows any step but `CheckInvariant` (1.11)",
     );

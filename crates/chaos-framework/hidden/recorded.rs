@@ -1,7 +1,6 @@
 //! Random histories of registers, recorded and checked by the reference and by the submission.
 
-use proptest::collection::vec;
-use proptest::prelude::Strategy;
+use testbed::strategy::{BoxedStrategy, Strategy, any, vec};
 
 pub(super) const KEYS: [&str; 3] = ["x", "y", "z"];
 /// More open operations than this take a search long.
@@ -79,7 +78,7 @@ struct InProgress {
 }
 
 /// Histories of up to a third as many operations as `choices`. Half of them have no wrong result.
-pub(super) fn histories(mix: Mix, choices: usize) -> impl Strategy<Value = Vec<Call>> {
+pub(super) fn histories(mix: Mix, choices: usize) -> BoxedStrategy<Vec<Call>> {
     let kinds = if mix.compare_and_set { 4 } else { 3 };
     let op = (0..kinds, 0..4_u64, 0..4_u64).prop_map(|(kind, one, other)| match kind {
         0 => Op::Write(one),
@@ -96,7 +95,7 @@ pub(super) fn histories(mix: Mix, choices: usize) -> impl Strategy<Value = Vec<C
         op,
         chance,
     });
-    let choices = (proptest::bool::ANY, vec(choice, 1..choices));
+    let choices = (any::<bool>(), vec(choice, 1..choices));
     choices.prop_map(move |(has_wrong, choices)| record(mix, has_wrong, &choices))
 }
 

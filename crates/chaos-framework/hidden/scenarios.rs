@@ -17,9 +17,9 @@ async fn a_simulated_runner_freezes_its_clock() {
     let moved = lab.clock.now().await.saturating_sub(before);
     check(
         moved == ms(7),
-        "how far a clock of scale 1 that a simulated runner has got moves in 5 s and by advance(7 ms)",
+        "the time that passes on a simulated runner's clock during 5 s and one advance(7 ms)",
         &moved,
-        "7 ms: `new` freezes the clock (1.8)",
+        "7 ms: `new` freezes the clock, so only `advance` moves it (1.8)",
     );
 }
 

@@ -2,9 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 
 use super::check;
 use crate::PhiAccrualDetector;
@@ -44,7 +42,7 @@ mod submission_side {
     include!("detectors_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let silence = || {
         prop_oneof![
             select(vec![0, 1, 900, 1000, 1200, 1400, 1500, 1561, 1600, 2000]),

@@ -3,9 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 use testbed::{Difference, Step, View};
 
 /// The nodes of a cluster. Each of them may be down.
@@ -364,7 +362,7 @@ impl<const ONLY_GREATER: bool> Node for Pair<ONLY_GREATER> {
     }
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let id = || select(NODES.to_vec());
     let call = prop_oneof![
         4 => id().prop_map(Call::Start),

@@ -2,9 +2,7 @@
 
 use std::time::Instant;
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::{select, subsequence};
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, subsequence, vec};
 
 use super::{at_once, check, ids};
 use crate::{ClusterConfig, ClusterManager, NodeId};
@@ -52,7 +50,7 @@ mod submission_side {
     include!("members_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let id = || select(NODES.to_vec());
     let cluster = (
         any::<bool>(),

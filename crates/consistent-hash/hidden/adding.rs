@@ -1,6 +1,6 @@
 //! Criterion "adding": which positions `add_node` returns for a new node.
 
-use proptest::prelude::{Just, prop_oneof};
+use testbed::strategy::{Just, prop_oneof};
 
 use super::rings::{Shown, add, agree_with_the_reference, on_a_ring};
 use super::{check_moved, node, ring};

@@ -1,7 +1,6 @@
 //! Criterion "collisions": two nodes at one position, with a pair of ids that really collide.
 
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{Strategy, prop_oneof, select};
 
 use super::reference::hash_vnode;
 use super::rings::{Call, Shown, agree_with_the_reference, on_a_ring};

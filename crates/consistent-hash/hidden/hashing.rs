@@ -1,9 +1,7 @@
 //! Criterion "hashing": the positions that all clients agree on.
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::select;
 use testbed::Step;
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 
 use super::{hex, reference};
 use crate::{hash_key, hash_vnode};
@@ -14,7 +12,7 @@ enum Call {
     HashVnode(String, usize),
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let parts = vec![
         "user:42", "a", "A", "é", " ", "\n", "\0", "#", "1", "12", "🦀",
     ];

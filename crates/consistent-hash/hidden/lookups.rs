@@ -1,6 +1,6 @@
 //! Criterion "lookups": the first position at or after the hash, around the circle.
 
-use proptest::prelude::{Just, prop_oneof};
+use testbed::strategy::{Just, prop_oneof};
 
 use super::rings::{
     Shown, add, add_hosts, agree_with_the_reference, lookup, lookup_position, on_a_ring, remove,

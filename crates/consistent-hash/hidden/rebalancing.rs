@@ -1,6 +1,6 @@
 //! Criterion "minimal rebalancing": no key moves that could stay.
 
-use proptest::prelude::{Just, prop_oneof};
+use testbed::strategy::{Just, prop_oneof};
 
 use super::rings::{Shown, add, agree_with_the_reference, lookup, on_a_ring, remove};
 use super::{check, keys, node, primary, ring};

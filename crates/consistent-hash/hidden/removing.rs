@@ -1,6 +1,6 @@
 //! Criterion "removing": what `remove_node` returns and leaves.
 
-use proptest::prelude::{Just, prop_oneof};
+use testbed::strategy::{Just, prop_oneof};
 
 use super::rings::{Shown, add, agree_with_the_reference, on_a_ring, remove};
 use super::{check_moved, node, ring};

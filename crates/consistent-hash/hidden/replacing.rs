@@ -1,7 +1,6 @@
 //! Criterion "replacing": `add_node` with the id of a member.
 
-use proptest::prelude::{Just, Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{Just, Strategy, prop_oneof, select};
 
 use super::rings::{Call, Shown, agree_with_the_reference, lookup, on_a_ring};
 

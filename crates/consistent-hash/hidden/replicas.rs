@@ -1,8 +1,7 @@
 //! Criterion "replicas": copies on the next distinct physical nodes.
 
-use proptest::prelude::prop_oneof;
-use proptest::sample::select;
 use testbed::check;
+use testbed::strategy::{prop_oneof, select};
 
 use super::rings::{Shown, add, add_hosts, agree_with_the_reference, lookup, on_a_ring, remove};
 use super::{copies, hex, node, ring};

@@ -2,9 +2,7 @@
 
 use std::fmt;
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 
 use super::reference::hash_vnode;
 
@@ -91,10 +89,10 @@ mod submission_side {
 
 /// Makes the calls on the submission and on the reference, and compares what is `shown`.
 #[track_caller]
-pub(super) fn agree_with_the_reference<S: Strategy<Value = Vec<Call>>>(
+pub(super) fn agree_with_the_reference(
     name: &str,
     sequences: u32,
-    calls: impl FnOnce() -> S + Send + 'static,
+    calls: impl FnOnce() -> BoxedStrategy<Vec<Call>> + Send + 'static,
     shown: &'static [Shown],
 ) {
     testbed::compare(name, sequences, calls, move |calls| {
@@ -112,7 +110,7 @@ pub(super) fn on_a_ring(
     virtual_nodes: impl Strategy<Value = usize>,
     replication_factor: impl Strategy<Value = usize>,
     call: impl Strategy<Value = Call>,
-) -> impl Strategy<Value = Vec<Call>> {
+) -> BoxedStrategy<Vec<Call>> {
     let ring = (virtual_nodes, replication_factor, vec(call, 1..16));
     ring.prop_map(|(virtual_nodes, replication_factor, mut calls)| {
         let new = Call::New {
@@ -124,11 +122,11 @@ pub(super) fn on_a_ring(
     })
 }
 
-fn id() -> impl Strategy<Value = String> {
+fn id() -> BoxedStrategy<String> {
     select(&IDS[..]).prop_map(str::to_owned)
 }
 
-pub(super) fn add(weights: Vec<u32>) -> impl Strategy<Value = Call> {
+pub(super) fn add(weights: Vec<u32>) -> BoxedStrategy<Call> {
     (id(), select(weights)).prop_map(|(id, weight)| Call::Add {
         id,
         weight,
@@ -136,16 +134,16 @@ pub(super) fn add(weights: Vec<u32>) -> impl Strategy<Value = Call> {
     })
 }
 
-pub(super) fn add_hosts() -> impl Strategy<Value = Call> {
-    Just(Call::AddHosts { count: 70 })
+pub(super) fn add_hosts() -> BoxedStrategy<Call> {
+    Just(Call::AddHosts { count: 70 }).boxed()
 }
 
-pub(super) fn remove() -> impl Strategy<Value = Call> {
+pub(super) fn remove() -> BoxedStrategy<Call> {
     id().prop_map(|id| Call::Remove { id })
 }
 
 /// A lookup of a key, or of a hash that may be beside the position of a virtual node.
-pub(super) fn lookup() -> impl Strategy<Value = Call> {
+pub(super) fn lookup() -> BoxedStrategy<Call> {
     let hash = prop_oneof![
         4 => beside(vec![u64::MAX, 1]),
         1 => select(vec![0, u64::MAX]),
@@ -159,12 +157,12 @@ pub(super) fn lookup() -> impl Strategy<Value = Call> {
 }
 
 /// A lookup of the position of a virtual node. No key is likely to have this hash.
-pub(super) fn lookup_position() -> impl Strategy<Value = Call> {
+pub(super) fn lookup_position() -> BoxedStrategy<Call> {
     beside(vec![0]).prop_map(|hash| Call::LookupHash { hash })
 }
 
 /// The position of a virtual node, plus one of these numbers.
-fn beside(by: Vec<u64>) -> impl Strategy<Value = u64> {
+fn beside(by: Vec<u64>) -> BoxedStrategy<u64> {
     let position = (select(&IDS[..]), 0..8_usize, select(by));
     position.prop_map(|(id, index, by)| hash_vnode(id, index).wrapping_add(by))
 }

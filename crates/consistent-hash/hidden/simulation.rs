@@ -1,6 +1,6 @@
 //! Criterion "simulation": the fraction of keys that would move, without moving them.
 
-use proptest::prelude::{Just, prop_oneof};
+use testbed::strategy::{Just, prop_oneof};
 
 use super::rings::{Shown, add, agree_with_the_reference, on_a_ring, remove};
 

@@ -1,7 +1,7 @@
 //! Criterion "virtual nodes": how many positions a node has.
 
-use proptest::prelude::{Just, prop_oneof};
 use testbed::check_eq;
+use testbed::strategy::{Just, prop_oneof};
 
 use super::rings::{Shown, add, agree_with_the_reference, lookup, on_a_ring};
 use crate::ConsistentHashConfig;

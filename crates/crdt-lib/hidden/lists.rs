@@ -2,8 +2,7 @@
 
 use std::fmt;
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, vec};
 use testbed::{Difference, check, check_eq};
 
 use super::texts::{Edit, Texts, merged};
@@ -52,7 +51,7 @@ impl fmt::Debug for Typed {
 }
 
 /// Two actors type at the same place, each call at some place of its own run.
-fn two_runs(place: fn(usize, usize) -> usize) -> impl Strategy<Value = Vec<Typed>> {
+fn two_runs(place: fn(usize, usize) -> usize) -> BoxedStrategy<Vec<Typed>> {
     let random = (0..5_usize, vec((0..2_usize, 0..20_usize), 1..16));
     random.prop_map(move |(start, calls)| {
         let mut lengths = [0; 2];

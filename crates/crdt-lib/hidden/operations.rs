@@ -3,8 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, any, prop_oneof};
+use testbed::strategy::{BoxedStrategy, Strategy, any, prop_oneof, vec};
 use testbed::{Difference, Random, check_eq};
 
 use super::texts::{Edit, merged};
@@ -32,7 +31,7 @@ impl fmt::Debug for Call {
 }
 
 /// Changes at three replicas, whose operations arrive meanwhile and later.
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let place = || (0..3_usize, 0..8_usize);
     let deliver =
         || (0..3_usize, any::<usize>()).prop_map(|(to, made_by)| Call::Deliver { to, made_by });

@@ -2,9 +2,7 @@
 
 use std::fmt;
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 use testbed::{Difference, Side, View};
 
 const SEQUENCES: u32 = 150;
@@ -99,7 +97,7 @@ impl<S: Subject> Side<Call> for Replicas<S> {
     }
 }
 
-fn calls<S: Subject>(most: usize) -> impl Strategy<Value = Vec<Call>> {
+fn calls<S: Subject>(most: usize) -> BoxedStrategy<Vec<Call>> {
     let change = (select(S::CHANGES), 0..12_u8).prop_map(|(change, number)| change(number));
     let call = prop_oneof![
         (0..3_usize, change).prop_map(|(replica, change)| Call::Change {

@@ -1,9 +1,7 @@
 //! Three replicas of each type: the same random changes and merges on the reference and on the submission.
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::select;
 use testbed::Side;
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 
 const NAMES: [&str; 3] = ["a", "b", "c"];
 /// How many keys and values of sets there are: few, so that changes meet.
@@ -41,7 +39,7 @@ pub(super) mod submission_side {
     include!("replicas_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let number = || select(vec![0, 1, 1, 2, 3, 6, 7, u32::MAX]);
     let act = prop_oneof![
         4 => number().prop_map(Act::Add),

@@ -6,9 +6,8 @@
 use std::fmt::{self, Write};
 use std::sync::Arc;
 
-use proptest::collection::vec;
-use proptest::strategy::Strategy;
 use testbed::property;
+use testbed::strategy::{BoxedStrategy, Strategy, vec};
 
 use super::model::{
     Change, DOMAIN, NAMES, expected_counts, expected_map, expected_set, latest, visible,
@@ -64,7 +63,7 @@ impl fmt::Debug for Steps {
 
 /// How many replicas, and what they do. Messages are delivered late, in any order, more than once or
 /// never. `clones` tells whether replicas are cloned, and the clones go on for themselves.
-fn schedules(clones: bool) -> impl Strategy<Value = (usize, Steps)> {
+fn schedules(clones: bool) -> BoxedStrategy<(usize, Steps)> {
     let kinds = if clones { 0..11_u8 } else { 0..10_u8 };
     let step = (kinds, 0..60_usize, 0..60_usize);
     let step = step.prop_map(|(kind, one, two)| match kind {
@@ -84,7 +83,7 @@ fn schedules(clones: bool) -> impl Strategy<Value = (usize, Steps)> {
         },
         _ => Step::Clone { of: one },
     });
-    (3..=5_usize, vec(step, 0..48).prop_map(Steps))
+    (3..=5_usize, vec(step, 0..48).prop_map(Steps)).boxed()
 }
 
 #[derive(Clone)]

@@ -2,9 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
 use testbed::Difference;
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, vec};
 
 use crate::{GlobalSecondaryIndex, LocalSecondaryIndex};
 
@@ -49,7 +48,7 @@ mod submission_side {
     include!("indexes_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let key = || (0..KEYS.len()).prop_map(|key| KEYS[key]);
     let place = || (0..PARTITIONS, 0..ROWS);
     let call = prop_oneof![

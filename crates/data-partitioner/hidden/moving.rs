@@ -1,8 +1,6 @@
 //! Criterion "moving": partitions go from server to server while clients write.
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 
 use super::orders::{Cluster, Rule};
 use super::{MOVES, check_eq, moved};
@@ -40,7 +38,7 @@ mod submission_side {
     include!("moving_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let key = || select(vec![i64::MIN, -1, 0, 9, 10, i64::MAX]);
     let moves_ago = || select(vec![0, 0, 0, 1, 2, 3, 4]);
     let call = prop_oneof![

@@ -1,8 +1,6 @@
 //! Criterion "partitioning": keys, rows, columns and hot partitions.
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 
 use super::check;
 use crate::{PartitionKey, PartitionStrategy, Partitioner};
@@ -39,7 +37,7 @@ mod submission_side {
 }
 
 /// Keys of all lengths, and those that are just inside a partition.
-fn key() -> impl Strategy<Value = Vec<u8>> {
+fn key() -> BoxedStrategy<Vec<u8>> {
     let number = select(vec![i64::MIN, -1, 0, 1, 99, 100, 101, i64::MAX]);
     prop_oneof![
         number.prop_map(|number| number.to_be_bytes().to_vec()),
@@ -48,7 +46,7 @@ fn key() -> impl Strategy<Value = Vec<u8>> {
     ]
 }
 
-fn boundaries() -> impl Strategy<Value = Vec<i64>> {
+fn boundaries() -> BoxedStrategy<Vec<i64>> {
     let boundary = select(vec![-1, 0, 1, 100, 200, 1 << 56, i64::MAX]);
     vec(boundary, 0..5).prop_map(|mut boundaries| {
         boundaries.sort_unstable();
@@ -57,7 +55,7 @@ fn boundaries() -> impl Strategy<Value = Vec<i64>> {
     })
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let row = select(vec![i64::MIN, 0, 0, 1, 100, 150, i64::MAX]);
     let call = prop_oneof![
         4 => (boundaries(), key()).prop_map(|(boundaries, key)| Call::Range { boundaries, key }),

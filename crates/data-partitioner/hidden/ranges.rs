@@ -2,10 +2,8 @@
 
 use std::hash::{Hash, Hasher};
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, prop_oneof};
-use proptest::sample::select;
 use testbed::Steps;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
 
 use crate::{DynamicPartition, DynamicPartitionScheme};
 
@@ -43,7 +41,7 @@ mod submission_side {
     include!("ranges_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     // Rows are close together, so that their median is far from the middle of the range. Often all of them come or go:
     // then partitions split or merge.
     let keys = || {

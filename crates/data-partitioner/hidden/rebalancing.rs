@@ -2,9 +2,8 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use proptest::collection::{btree_map, vec};
-use proptest::prelude::Strategy;
-use proptest::sample::select;
+use proptest::collection::btree_map;
+use testbed::strategy::{BoxedStrategy, Strategy, from_proptest, select, vec};
 
 use super::check;
 use crate::{PartitionRebalancer, RebalanceStrategy};
@@ -31,12 +30,16 @@ mod submission_side {
     include!("rebalancing_side.rs");
 }
 
-fn calls(with_capacities: bool) -> impl Strategy<Value = Vec<Call>> {
+fn calls(with_capacities: bool) -> BoxedStrategy<Vec<Call>> {
     let node = || select(NODES.to_vec());
     // Most partitions are on the first nodes, and some on nodes that are gone.
     let owner = select(vec!["a", "a", "a", "b", "b", "c", "d", "gone"]);
-    let current = btree_map(0..30_u32, owner, 0..20);
-    let capacities = btree_map(node(), select(vec![0, 1, 2, 3, 10, u32::MAX]), 0..5);
+    let current = from_proptest(btree_map(0..30_u32, owner, 0..20));
+    let capacities = from_proptest(btree_map(
+        node(),
+        select(vec![0, 1, 2, 3, 10, u32::MAX]),
+        0..5,
+    ));
     let call = (current, vec(node(), 0..6), capacities);
     let call = call.prop_map(move |(current, nodes, capacities)| Call {
         current,

@@ -1,8 +1,6 @@
 //! Criterion "routing": what clients know of the partitions.
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{Strategy, prop_oneof, select, vec};
 
 use super::MOVES;
 

@@ -1,8 +1,6 @@
 //! Criterion "scatter-gather": queries of many partitions at once.
 
-use proptest::collection::vec;
-use proptest::option;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, option, prop_oneof, vec};
 
 /// A query of some partitions, with the milliseconds that each takes to answer; `None` if it never does.
 #[derive(Debug, Clone)]
@@ -24,7 +22,7 @@ mod submission_side {
     include!("scattering_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     // No answer comes at the very moment of the deadline.
     let delay = option::weighted(0.8, (0..10_u64).prop_map(|delay| delay * 10));
     let deadline = option::of((0..10_u64).prop_map(|deadline| deadline * 10 + 5));

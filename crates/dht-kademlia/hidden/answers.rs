@@ -1,7 +1,6 @@
 //! Criterion "answers": what a node replies to others.
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
+use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, vec};
 
 /// Senders of messages, by the first and the last byte of their ids: no bucket gets more than three of them.
 const SENDERS: [(u8, u8); 8] = [
@@ -52,10 +51,10 @@ mod submission_side {
     include!("answers_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let any = || 0..SENDERS.len();
     let message = prop_oneof![
-        2 => proptest::prelude::Just(Message::Ping),
+        2 => Just(Message::Ping),
         3 => any().prop_map(|target| Message::FindNode { target }),
         2 => (any(), 0..3_u8).prop_map(|(key, value)| Message::Store { key, value }),
         3 => any().prop_map(|key| Message::FindValue { key }),

@@ -3,11 +3,10 @@
 use super::world::submission_side::World;
 use super::{bytes, run};
 use crate::{KademliaMessage, KademliaNode, NodeAddr, NodeId};
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, prop_oneof};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use testbed::check_eq;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, vec};
 
 #[derive(Debug, Clone)]
 enum Call {
@@ -30,7 +29,7 @@ mod submission_side {
     include!("buckets_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![
         1 => (0..4_usize).prop_map(Call::New),
         20 => (0..8_u8, 0..2_u8).prop_map(|(id, port)| Call::Add { id, port }),

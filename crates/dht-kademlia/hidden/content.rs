@@ -2,9 +2,8 @@
 
 use super::run;
 use crate::{Dht, DhtError, KademliaMessage, Key, NodeAddr, NodeId};
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, any, prop_oneof};
 use std::sync::Arc;
+use testbed::strategy::{BoxedStrategy, Strategy, any, prop_oneof, vec};
 use testbed::{check, check_eq};
 
 /// The other nodes, by the first byte of their ids.
@@ -37,7 +36,7 @@ mod submission_side {
     include!("content_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let data = || 0..3_u8;
     let call = prop_oneof![
         4 => data().prop_map(Call::Store),

@@ -1,8 +1,7 @@
 //! Criterion "fingers": the way along Chord's ring.
 
 use super::{Bits, ids};
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any};
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, vec};
 
 /// The next hop of the first node of a ring.
 #[derive(Debug, Clone)]
@@ -21,7 +20,7 @@ mod submission_side {
     include!("fingers_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<NextHop>> {
+fn calls() -> BoxedStrategy<Vec<NextHop>> {
     let call = (vec(ids(), 1..8), ids(), any::<bool>()).prop_flat_map(|(ring, key, is_node)| {
         let key = if is_node {
             ring[ring.len() - 1].clone()

@@ -3,10 +3,9 @@
 use super::run;
 use super::world::submission_side::{ROUND_TRIP, World};
 use crate::{KademliaMessage, KademliaNode, NodeAddr, NodeId};
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, any};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use testbed::strategy::{BoxedStrategy, Strategy, any, vec};
 use testbed::{Difference, Random, check, check_eq};
 
 /// Ids of these tests, by their first byte.
@@ -35,7 +34,7 @@ struct Member {
     names: Vec<u8>,
 }
 
-fn members() -> impl Strategy<Value = Vec<Member>> {
+fn members() -> BoxedStrategy<Vec<Member>> {
     let id = || any::<u8>().prop_map(|id| id & 0b1111_0101);
     let member = (id(), any::<bool>(), 0..4_u8, vec(id(), 0..5));
     let member = member.prop_map(|(id, is_known, fate, names)| Member {

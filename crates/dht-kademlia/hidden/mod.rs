@@ -13,8 +13,7 @@ mod world;
 // end generated
 
 use ::dht_kademlia as reference;
-use proptest::prelude::Strategy;
-use proptest::sample::subsequence;
+use testbed::strategy::{BoxedStrategy, subsequence};
 
 /// An id or a key, by the positions of its bits that are 1: short enough to be read in a message.
 pub(crate) type Bits = Vec<usize>;
@@ -35,7 +34,7 @@ pub(crate) fn bits(bytes: &[u8; 32]) -> Bits {
 }
 
 /// Ids that share few or many leading bits.
-pub(crate) fn ids() -> impl Strategy<Value = Bits> {
+pub(crate) fn ids() -> BoxedStrategy<Bits> {
     subsequence(vec![0, 1, 2, 7, 8, 9, 100, 254, 255], 0..6)
 }
 

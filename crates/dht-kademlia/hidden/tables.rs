@@ -1,8 +1,7 @@
 //! Criterion "tables": distances, and the nearest of the known nodes.
 
 use super::{Bits, ids};
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, vec};
 
 #[derive(Debug, Clone)]
 enum Call {
@@ -23,7 +22,7 @@ mod submission_side {
     include!("tables_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![
         2 => (ids(), ids()).prop_map(|(one, other)| Call::Distance(one, other)),
         1 => (ids(), 0..270_usize).prop_map(|(id, bit)| Call::BitAt(id, bit)),

@@ -1,9 +1,7 @@
 //! Criterion "values": where values are stored, and how they are found.
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, prop_oneof};
-use proptest::sample::subsequence;
 use testbed::check;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, subsequence, vec};
 
 /// The other nodes, by the first byte of their ids. The node under test is 0.
 const MEMBERS: [u8; 9] = [0x11, 0x2F, 0x3C, 0x55, 0x78, 0x9A, 0xB1, 0xD3, 0xEE];
@@ -40,14 +38,14 @@ mod submission_side {
     include!("values_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
-    let key = || proptest::sample::select(KEYS.to_vec());
+fn calls() -> BoxedStrategy<Vec<Call>> {
+    let key = || select(KEYS.to_vec());
     let call = prop_oneof![
         4 => key().prop_map(Call::Put),
         5 => key().prop_map(Call::Get),
         2 => subsequence(MEMBERS.to_vec(), 0..3).prop_map(Call::Down),
         3 => (key(), 1..3_usize).prop_map(|(key, nodes)| Call::Lost { key, nodes }),
-        1 => proptest::sample::select(KEYS[..2].to_vec()).prop_map(Call::StoreHere),
+        1 => select(KEYS[..2].to_vec()).prop_map(Call::StoreHere),
         1 => Just(Call::Republish),
     ];
     vec(call, 1..12)

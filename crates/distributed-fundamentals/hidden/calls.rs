@@ -2,9 +2,7 @@
 
 use std::time::Duration;
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 use testbed::{compare, lockstep, lockstep_bounds};
 
 use super::check;
@@ -118,7 +116,7 @@ mod submission_side {
     include!("calls_side.rs");
 }
 
-fn setup() -> impl Strategy<Value = Setup> {
+fn setup() -> BoxedStrategy<Setup> {
     // The retry budget of a call that runs out of time is not graded: it is either empty or ample there.
     let short = select(vec![50, 250, 1_050, 2_550, 6_050]);
     let limits = prop_oneof![
@@ -142,7 +140,7 @@ fn setup() -> impl Strategy<Value = Setup> {
     )
 }
 
-fn tries() -> impl Strategy<Value = Try> {
+fn tries() -> BoxedStrategy<Try> {
     // The previous call, the next one, and one with the same lower half.
     let key_offset = select(vec![u64::MAX, 1, 1 << 32]);
     let ends = prop_oneof![
@@ -160,7 +158,7 @@ fn tries() -> impl Strategy<Value = Try> {
 }
 
 /// A caller and at most eight calls, which pay for less than one retry.
-fn calls() -> impl Strategy<Value = Vec<Action>> {
+fn calls() -> BoxedStrategy<Vec<Action>> {
     let call = prop_oneof![
         6 => vec(tries(), 1..5).prop_map(|tries| Action::Call { tries }),
         1 => any::<bool>().prop_map(|request_arrives| Action::DroppedCall { request_arrives }),
@@ -172,7 +170,7 @@ fn calls() -> impl Strategy<Value = Vec<Action>> {
 fn with_caller(
     setup: impl Strategy<Value = Setup>,
     calls: impl Strategy<Value = Vec<Action>>,
-) -> impl Strategy<Value = Vec<Action>> {
+) -> BoxedStrategy<Vec<Action>> {
     (setup, calls).prop_map(|(setup, mut calls)| {
         calls.insert(0, Action::NewCaller(setup));
         calls
@@ -273,7 +271,7 @@ enum Requests {
 }
 
 /// Requests for many keys, some of them again. Retries say the same, if `same_orders`.
-fn requests(same_orders: bool) -> impl Strategy<Value = Vec<Requests>> {
+fn requests(same_orders: bool) -> BoxedStrategy<Vec<Requests>> {
     let far = vec![0, 1, 2, 3, 1 << 32, (1 << 32) + 1, u64::MAX - 1, u64::MAX];
     let one = (select(far), 0..3_u64).prop_map(move |(key, order)| Requests::One {
         key,
@@ -306,7 +304,7 @@ fn a_question_is_known_after_others_too() {
             first_key: 10,
             count: 10_000,
         };
-        Just(vec![first.clone(), others, first])
+        Just(vec![first.clone(), others, first]).boxed()
     };
     compare("receivers' memory", 1, long, agree);
 }

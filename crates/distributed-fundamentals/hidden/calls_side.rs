@@ -9,7 +9,7 @@ use testbed::{Side, View};
 use tokio::runtime::{Builder, Runtime};
 use tokio::time::{Instant, advance, sleep, timeout};
 
-use super::super::{ROUNDING_MS, holds, ms_between, pause_excess_ms, worst};
+use super::super::{ROUNDING_MS, ms_between, pause_excess_ms, worst};
 use super::{Action, Ends, Judged, MAX_BACKOFF, Requests, Setup, Try};
 use api::{
     CallError, NetworkError, PartialFailureHandler, Receiver, Reply, Request, Response,
@@ -231,9 +231,7 @@ impl Caller {
             Judged::Effects => {
                 let once = !arrived || state.effects == 1;
                 let rule = "all tries of a call have the same key, and no other call has it (1.5)";
-                holds(
-                    view,
-                    "a call whose request arrives is carried out exactly once",
+                view.holds("a call whose request arrives is carried out exactly once",
                     once,
                     rule,
                 );
@@ -248,9 +246,7 @@ impl Caller {
                 };
                 let own = !state.tries.iter().any(is_foreign);
                 let rule = "a response belongs to the request with its key (1.5)";
-                holds(
-                    view,
-                    "the call returns no response to another request",
+                view.holds("the call returns no response to another request",
                     own,
                     rule,
                 );
@@ -258,9 +254,7 @@ impl Caller {
             Judged::Outcomes => {
                 let honest = !(arrived && matches!(outcome, Some(Err(CallError::NotDone))));
                 let rule = "one try that may have been carried out makes the outcome unknown (1.5)";
-                holds(
-                    view,
-                    "a call that was carried out is not reported as NotDone",
+                view.holds("a call that was carried out is not reported as NotDone",
                     honest,
                     rule,
                 );
@@ -278,9 +272,7 @@ impl Caller {
             .tries
             .iter()
             .all(|sent| sent.request.body == b"one tea");
-        holds(
-            view,
-            "each request has the body of the call",
+        view.holds("each request has the body of the call",
             same,
             "it says what to do (1.5)",
         );
@@ -355,9 +347,7 @@ impl Caller {
             && self.setup.burst >= 1_000
             && last + pause + Duration::from_millis(5) < deadline;
         let rule = "a call without a response has another try while there are tries, budget and time (1.5)";
-        holds(
-            view,
-            "the call does not give up early",
+        view.holds("the call does not give up early",
             !(gave_up && may_retry),
             rule,
         );
@@ -409,9 +399,7 @@ impl Side<Requests> for Service {
                 let is_new = self.keys.insert(key);
                 if self.judged == Judged::Effects {
                     let right = carried_out == is_new;
-                    holds(
-                        view,
-                        "a request is carried out if, and only if, its key is new",
+                    view.holds("a request is carried out if, and only if, its key is new",
                         right,
                         rule,
                     );
@@ -430,9 +418,7 @@ impl Side<Requests> for Service {
                     new += u64::from(self.keys.insert(key));
                 }
                 let right = carried_out == new;
-                holds(
-                    view,
-                    "requests are carried out if, and only if, their keys are new",
+                view.holds("requests are carried out if, and only if, their keys are new",
                     right,
                     rule,
                 );

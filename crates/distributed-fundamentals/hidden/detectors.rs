@@ -1,8 +1,6 @@
 //! Criterion "detectors": silence is all that can be seen.
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 
 #[derive(Debug, Clone)]
 enum Call {
@@ -45,7 +43,7 @@ where
     });
 }
 
-fn heartbeats() -> impl Strategy<Value = Call> {
+fn heartbeats() -> BoxedStrategy<Call> {
     let ms = select(vec![1, 99, 100, 101, 299, 300, 700, 799, 3_600_000]);
     let ms_ago = select(vec![0, 0, 1, 100, 299, 3_600_000]);
     prop_oneof![

@@ -1,8 +1,6 @@
 //! Criterion "failures": the failure mode that explains the observations.
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
 
 /// What is observed next.
 #[derive(Debug, Clone)]
@@ -22,7 +20,7 @@ mod submission_side {
     include!("failures_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let question = || select(vec![1_u32, 2, 3, 4, 64, u32::MAX]);
     // Most machines always give the same answer to a question.
     let honest = question().prop_map(|question| Call::Answered {

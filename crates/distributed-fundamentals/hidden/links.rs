@@ -1,8 +1,6 @@
 //! Criterion "links": each fallacy costs something.
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{Just, Strategy, any, prop_oneof, select, vec};
 
 #[derive(Debug, Clone)]
 enum Call {

@@ -11,14 +11,8 @@ mod retries;
 use std::time::Duration;
 
 use ::distributed_fundamentals as reference;
-use testbed::View;
 pub(crate) use testbed::check;
 use tokio::time::Instant;
-
-/// The statement must hold, whatever the reference does.
-pub(crate) fn holds(view: &mut View, statement: &str, holds: bool, rule: &'static str) {
-    view.holds(format!("\"{statement}\""), holds, rule);
-}
 
 /// How much two measured times may differ: timers count whole milliseconds.
 pub(crate) const ROUNDING_MS: f64 = 3.0;

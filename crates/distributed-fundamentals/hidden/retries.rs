@@ -5,9 +5,7 @@ use std::future::ready;
 use std::sync::Arc;
 use std::time::Duration;
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 use tokio::time::Instant;
 
 use super::check;
@@ -82,7 +80,7 @@ where
     });
 }
 
-fn pauses() -> impl Strategy<Value = Pauses> {
+fn pauses() -> BoxedStrategy<Pauses> {
     let base = select(vec![0, 1, 100, 250, 60_000, u64::MAX]);
     let most = select(vec![0, 150, 60_000, 86_400_000]);
     (base, most).prop_map(|(backoff_base_ms, max_backoff_ms)| Pauses {

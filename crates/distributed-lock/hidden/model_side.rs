@@ -190,7 +190,7 @@ impl Desk {
                 expires_at,
             }) => {
                 view.holds(
-                    "\"the token is greater than all before it\"",
+                    "the token is greater than all before it",
                     fencing_token > self.last_token,
                     "so that stores refuse late writes (1.4)",
                 );
@@ -255,7 +255,7 @@ impl Desk {
         );
         if let Ok(guard) = guard {
             view.holds(
-                "\"the token is greater than all before it\"",
+                "the token is greater than all before it",
                 guard.fencing_token() > self.last_token,
                 "so that stores refuse late writes (1.4)",
             );

@@ -2,10 +2,8 @@
 
 use std::cell::RefCell;
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
 use testbed::check_eq;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 
 use crate::{DatabaseService, FailPointRegistry, FailedHit, fail_each_hit};
 
@@ -37,7 +35,7 @@ mod submission_side {
     include!("faults_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let name = || {
         select(vec![
             "early",

@@ -1,8 +1,6 @@
 //! Criterion "replay": failures as text.
 
-use proptest::collection::vec;
-use proptest::prelude::Strategy;
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, select, vec};
 use testbed::{check, check_eq};
 
 use crate::{Action, Failure, Step, parse};
@@ -21,7 +19,7 @@ mod submission_side {
     include!("replay_side.rs");
 }
 
-fn lines() -> impl Strategy<Value = Vec<Line>> {
+fn lines() -> BoxedStrategy<Vec<Line>> {
     let right = select(vec![
         "add(0, 7)",
         "add( 2,18446744073709551615 )",

@@ -1,8 +1,6 @@
 //! Criterion "replicas": the properties of replicated data types.
 
-use proptest::collection::vec;
-use proptest::prelude::Strategy;
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, select, vec};
 use testbed::{Random, check, check_eq};
 
 use super::{Mistake, reference};
@@ -96,7 +94,7 @@ mod submission_side {
     include!("replicas_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let correct = KINDS.map(|kind| (kind, None));
     let wrong = MISTAKES.map(|(kind, mistake, _)| (kind, Some(mistake)));
     let data_types = select([&correct[..], &wrong[..]].concat());

@@ -2,9 +2,8 @@
 
 use std::panic::resume_unwind;
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, prop_oneof};
 use testbed::check_eq;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, vec};
 
 use super::lab::Lab;
 use crate::{Failure, Outcome, Step, run};
@@ -27,7 +26,7 @@ mod submission_side {
     include!("runs_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![
         1 => (0..14_u64).prop_map(Call::Start),
         3 => Just(Call::Step("open", vec![])),

@@ -4,9 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 use testbed::{Recording, Side, View};
 use tokio::runtime::Runtime;
 use tokio::time::{Instant, sleep, timeout};
@@ -280,7 +278,7 @@ impl<C: Coordinator> Side<Call> for Option<Cluster<C>> {
     }
 }
 
-fn fate() -> impl Strategy<Value = Fate> {
+fn fate() -> BoxedStrategy<Fate> {
     prop_oneof![
         6 => select(vec![0, 50, 90]).prop_map(|percent| Fate::AnsweredAfter { percent }),
         4 => select(vec![
@@ -293,7 +291,7 @@ fn fate() -> impl Strategy<Value = Fate> {
     ]
 }
 
-fn plans() -> impl Strategy<Value = Vec<Plan>> {
+fn plans() -> BoxedStrategy<Vec<Plan>> {
     let all_vote_yes = (select(vec![0, 50, 90]), vec(fate(), 1..4)).prop_map(|(percent, fates)| {
         let plan = |decision| Plan {
             able: true,
@@ -311,7 +309,7 @@ fn plans() -> impl Strategy<Value = Vec<Plan>> {
     prop_oneof![all_vote_yes, vec(plan, 1..4)]
 }
 
-fn phase() -> impl Strategy<Value = TwoPCPhase> {
+fn phase() -> BoxedStrategy<TwoPCPhase> {
     select(vec![
         TwoPCPhase::Prepare,
         TwoPCPhase::Commit,
@@ -319,7 +317,7 @@ fn phase() -> impl Strategy<Value = TwoPCPhase> {
     ])
 }
 
-fn calls(crashes: bool) -> impl Strategy<Value = Vec<Call>> {
+fn calls(crashes: bool) -> BoxedStrategy<Vec<Call>> {
     let log_fails =
         (phase(), any::<bool>()).prop_map(|(at, is_written)| LogFails { at, is_written });
     let log_fails = prop_oneof![Just(None), log_fails.prop_map(Some)];

@@ -6,9 +6,7 @@ use std::fmt;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 use tokio::runtime::Runtime;
 use tokio::time::{Instant, timeout};
 
@@ -154,7 +152,7 @@ impl fmt::Debug for Call {
     }
 }
 
-pub(super) fn calls() -> impl Strategy<Value = Vec<Call>> {
+pub(super) fn calls() -> BoxedStrategy<Vec<Call>> {
     let step = || 0..4_usize;
     let fault = select(vec![Fault::Fails, Fault::AnswerIsLost, Fault::IsLost]);
     let error = select(vec![Refusal::Failed, Refusal::Timeout, Refusal::Log]);

@@ -1,8 +1,6 @@
 //! Criterion "participants": a yes is binding, and an outcome is final.
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 use testbed::{Recording, Steps};
 
 use super::diagram::{self, COORDINATOR, participant};
@@ -28,7 +26,7 @@ mod submission_side {
     include!("participants_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![
         any::<bool>().prop_map(|able| Call::Prepare { able }),
         any::<bool>().prop_map(|commit| Call::Decide { commit }),

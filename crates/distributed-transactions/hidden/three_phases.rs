@@ -1,8 +1,6 @@
 //! Criterion "three phases": the survivors agree without the coordinator, as long as no message is late.
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 use testbed::{Recording, Steps, check};
 
 use super::diagram::{self, COORDINATOR, participant};
@@ -232,7 +230,7 @@ mod submission_side {
     include!("three_phases_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     use reference::ThreePCState::{Aborted, Committed, PreCommitted, Ready, Working};
     let others = vec![Working, Ready, PreCommitted, Committed, Aborted];
     let call = prop_oneof![

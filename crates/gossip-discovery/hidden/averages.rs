@@ -4,8 +4,7 @@ use std::any::Any;
 use std::pin::pin;
 use std::sync::Arc;
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, vec};
 use testbed::{Random, check, check_eq};
 
 use super::poll::{now, try_to_finish};
@@ -27,7 +26,7 @@ mod submission_side {
     include!("averages_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let exchange = (0..4_usize, 0..4_usize);
     let set = (0..4_usize, -50..50_i8);
     let call = prop_oneof![

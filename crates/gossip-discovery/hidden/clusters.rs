@@ -1,8 +1,6 @@
 //! Three nodes that publish keys: the same calls on the reference and on the submission.
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 
 const SEQUENCES: u32 = 160;
 
@@ -53,7 +51,7 @@ pub(super) mod submission_side {
 }
 
 /// Random calls. Node a has most of the changes, so that there is more to say about one node.
-fn calls(deletes: bool) -> impl Strategy<Value = Vec<Call>> {
+fn calls(deletes: bool) -> BoxedStrategy<Vec<Call>> {
     let node = || select(vec![0, 0, 0, 1, 2]);
     let pair = || (0..3_usize, 1..3_usize).prop_map(|(from, by)| (from, (from + by) % 3));
     let key = || select(vec!["x", "y", "z"]);

@@ -1,8 +1,6 @@
 //! Three nodes that gossip about members: the same calls on the reference and on the submission.
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 
 const SEQUENCES: u32 = 200;
 
@@ -48,7 +46,7 @@ pub(super) mod submission_side {
 }
 
 /// Random calls. With `rounds`, there are enough of them for members to become suspect, and dead.
-fn calls(rounds: bool) -> impl Strategy<Value = Vec<Call>> {
+fn calls(rounds: bool) -> BoxedStrategy<Vec<Call>> {
     let pair = || (0..3_usize, 1..3_usize).prop_map(|(from, by)| (from, (from + by) % 3));
     let exchange =
         (pair(), select(vec![false, false, true])).prop_map(|((from, to), answer_is_lost)| {

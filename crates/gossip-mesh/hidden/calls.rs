@@ -2,10 +2,9 @@
 
 use std::fmt;
 
-use proptest::bool::weighted;
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{
+    BoxedStrategy, Just, Strategy, any, bool::weighted, prop_oneof, select, vec,
+};
 
 use super::observed::Word;
 
@@ -119,11 +118,11 @@ pub(super) enum Topic {
 }
 
 /// m2 is drawn most often, so that one member has a long history.
-pub(super) fn member() -> impl Strategy<Value = u16> {
+pub(super) fn member() -> BoxedStrategy<u16> {
     prop_oneof![2 => Just(0), 2 => 0..11_u16]
 }
 
-pub(super) fn rumour(topic: Topic) -> impl Strategy<Value = Rumour> {
+pub(super) fn rumour(topic: Topic) -> BoxedStrategy<Rumour> {
     let about_m1 = match topic {
         Topic::Refutation => 0.6,
         Topic::Leaving => 0.3,
@@ -180,7 +179,7 @@ pub(super) fn weights(topic: Topic) -> [u32; 12] {
     }
 }
 
-pub(super) fn calls(topic: Topic) -> impl Strategy<Value = Vec<Call>> {
+pub(super) fn calls(topic: Topic) -> BoxedStrategy<Vec<Call>> {
     let answer = select(vec![
         Answer::Itself,
         Answer::ThroughHelper,

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::time::{Duration, Instant};
 
-use proptest::strategy::Strategy;
-use testbed::{Side, View};
+use testbed::Side;
+use testbed::strategy::BoxedStrategy;
 
 use super::{message, topic};
 use crate::{BrokerConfig, DeliverySemantics, Message, Offset, PartitionId, TopicConfig};
@@ -111,14 +111,13 @@ pub(super) trait Broker {
 
 /// Makes the same calls on both brokers, and compares what `side` shows of them.
 #[track_caller]
-pub(super) fn compare<C, S, W>(
+pub(super) fn compare<C, W>(
     name: &str,
     sequences: u32,
     config: BrokerConfig,
-    calls: impl FnOnce() -> S + Send + 'static,
+    calls: impl FnOnce() -> BoxedStrategy<Vec<C>> + Send + 'static,
     side: fn(Box<dyn Broker>) -> W,
 ) where
-    S: Strategy<Value = Vec<C>>,
     C: Clone + fmt::Debug + Send + 'static,
     W: Side<C> + 'static,
 {
@@ -156,11 +155,6 @@ pub(super) fn offsets_of(polled: &[Delivered]) -> String {
 /// `Ok`, or the name of the error.
 pub(super) fn text_of(answer: Answer) -> String {
     answer.map_or_else(str::to_owned, |()| "Ok".to_owned())
-}
-
-/// Shows whether a condition holds that must hold by this rule.
-pub(super) fn must(view: &mut View, condition: &str, holds: bool, rule: &'static str) {
-    view.holds(format!("\"{condition}\""), holds, rule);
 }
 
 /// Publishes to partitions of its choice, also if the keys of the submission lead to others than those of the

@@ -2,12 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, any, prop_oneof, select, vec};
 use testbed::{Side, View};
 
-use super::brokers::{Broker, Consumer, Place, Producer, Report, Target, both, must};
+use super::brokers::{Broker, Consumer, Place, Producer, Report, Target, both};
 use super::{config, topic};
 use crate::{DeliverySemantics, Offset};
 
@@ -54,7 +52,7 @@ enum Call {
     Rebalance,
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let name = || select(NAMES.to_vec());
     let place = || select(PLACES.to_vec());
     let report = || select(vec![Report::Acknowledge, Report::Commit, Report::Nack]);
@@ -141,14 +139,12 @@ impl World {
         };
         let before = self.broker.committed("g", &[place]);
         let is_refused = call(&mut *self.broker, by);
-        must(
-            view,
+        view.holds(
             "the call is refused",
             is_refused,
             "the caller does not own the partition, so it settles nothing there (1.7)",
         );
-        must(
-            view,
+        view.holds(
             "the committed offset stays as it was",
             self.broker.committed("g", &[place]) == before,
             "a consumer that does not own the partition changes nothing there (1.7)",
@@ -169,8 +165,7 @@ impl World {
                 }
             }
         }
-        must(
-            view,
+        view.holds(
             "each message is delivered to the owner of its partition",
             is_served_alone,
             "each partition belongs to one member (1.7)",
@@ -181,9 +176,8 @@ impl World {
                 continue;
             }
             match self.next.insert(place, self.end) {
-                Some(next) => must(
-                    view,
-                    &format!("the owner of {place:?} continues at its position"),
+                Some(next) => view.holds(
+                    format!("the owner of {place:?} continues at its position"),
                     first == next,
                     "calls of consumers that do not own a partition do not move its position (1.7)",
                 ),

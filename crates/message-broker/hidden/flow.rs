@@ -3,12 +3,10 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 use testbed::{Side, View};
 
-use super::brokers::{Broker, Consumer, Place, Producer, Report, compare, must};
+use super::brokers::{Broker, Consumer, Place, Producer, Report, compare};
 use super::{config, topic};
 use crate::{BrokerConfig, DeliverySemantics, Offset};
 
@@ -51,7 +49,7 @@ enum Call {
     },
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let max = || select(vec![1, 1, 2, 3, 4, 5, 6, usize::MAX]);
     let call = prop_oneof![
         2 => select(vec![1_usize, 2, 20]).prop_map(|each| Call::Publish { each }),
@@ -120,8 +118,7 @@ impl World {
             in_flight.retain(|offset| *offset < offsets[0]);
             in_flight.extend(offsets);
         }
-        must(
-            view,
+        view.holds(
             "each partition with messages waiting is served",
             is_fair,
             "of three partitions with messages waiting, each is served within three polls (1.10)",

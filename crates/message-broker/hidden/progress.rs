@@ -4,16 +4,13 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use proptest::collection::vec;
-use proptest::option;
-use proptest::prelude::{BoxedStrategy, Just, Strategy, prop_oneof};
-use proptest::sample::{select, subsequence};
-use proptest::strategy::Union;
+use testbed::strategy::{
+    BoxedStrategy, Just, Strategy, one_of, option, prop_oneof, select, subsequence, vec,
+};
 use testbed::{Side, Step, View};
 
 use super::brokers::{
-    Answer, Broker, Consumer, Delivered, Place, Producer, Report, Target, both, must, offsets_of,
-    text_of,
+    Answer, Broker, Consumer, Delivered, Place, Producer, Report, Target, both, offsets_of, text_of,
 };
 use super::{message, topic};
 use crate::{BrokerConfig, DeliverySemantics, Message, Offset, TopicConfig};
@@ -81,7 +78,7 @@ pub(super) enum Call {
 /// A kind of call, and how often it is drawn.
 pub(super) type Weighted = (u32, BoxedStrategy<Call>);
 
-fn consumer() -> impl Strategy<Value = Consumer> + Clone {
+fn consumer() -> BoxedStrategy<Consumer> {
     let ann = Consumer {
         name: "ann",
         group: "g",
@@ -145,7 +142,7 @@ pub(super) fn report(weight: u32, call: Report, most_places: usize) -> Weighted 
 pub(super) fn seek(weight: u32) -> Weighted {
     let offset = select(vec![0, 1, 2, 3, 3, 4, 5, 6, 7, u64::MAX]).prop_map(Target::Offset);
     let ends = select(vec![Target::Beginning, Target::End]);
-    let to = Union::new_weighted(vec![(3, offset.boxed()), (1, ends.boxed())]);
+    let to = one_of(vec![(3, offset.boxed()), (1, ends.boxed())]);
     let call = (consumer(), 0..3_usize, to).prop_map(|(by, place, to)| {
         let place = if by.name == "ann" { place } else { 3 };
         let place = PLACES[place];
@@ -168,7 +165,7 @@ pub(super) fn rebalance(weight: u32) -> Weighted {
 }
 
 /// No sum of these times is a time limit: the exact millisecond is open.
-fn time() -> impl Strategy<Value = u64> {
+fn time() -> BoxedStrategy<u64> {
     select(vec![40, 40, 80, 120, 200, 360, 3_600_000])
 }
 
@@ -246,7 +243,7 @@ pub(super) fn compare(
     scene: Scene,
     kinds: impl FnOnce() -> Vec<Weighted> + Send + 'static,
 ) {
-    let calls = || vec(Union::new_weighted(kinds()), 1..40);
+    let calls = || vec(one_of(kinds()), 1..40);
     testbed::compare(name, sequences, calls, move |calls: &[Call]| {
         let side = |broker| World::new(broker, scene.clone());
         let (mut reference, mut submission) = both(&scene.config, side);
@@ -301,7 +298,7 @@ pub(super) fn keeps(
          the committed offset is {committed}, expected 3 of each: a group goes through its partitions",
         text_of(done)
     );
-    let calls = || vec(Union::new_weighted(kinds()), 1..40);
+    let calls = || vec(one_of(kinds()), 1..40);
     testbed::compare(name, sequences, calls, move |calls: &[Call]| {
         let side = |broker| World::new(broker, scene.clone());
         let (mut model, _) = both(&scene.config, side);
@@ -482,9 +479,8 @@ impl World {
             let (next, end) = self.ahead.entry((by.group, place)).or_default();
             let is_in_order = first <= *next && offsets.windows(2).all(|two| two[1] == two[0] + 1);
             if self.scene.essential == Some(Essential::Order) {
-                must(
-                    view,
-                    &format!("{place:?} comes in order and leaves out no message"),
+                view.holds(
+                    format!("{place:?} comes in order and leaves out no message"),
                     is_in_order,
                     "no message overtakes another one of its partition, also after a nack (1.5)",
                 );
@@ -500,17 +496,14 @@ impl World {
             let before = before.unwrap_or_else(|| vec![0; PLACES.len()]);
             for ((place, now), before) in PLACES.into_iter().zip(now).zip(before) {
                 if self.scene.essential == Some(Essential::NeverBack) {
-                    must(
-                        view,
-                        &format!("the committed offset of {place:?} in {group} does not go back"),
+                    view.holds(
+                        format!("the committed offset of {place:?} in {group} does not go back"),
                         now >= before,
                         "finished work would be repeated (1.8)",
                     );
                 } else {
                     let end = self.ahead.get(&(group, place)).map_or(0, |ahead| ahead.1);
-                    must(
-                        view,
-                        &format!(
+                    view.holds(format!(
                             "the committed offset of {place:?} in {group} covers only what was delivered"
                         ),
                         now <= end,

@@ -3,14 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::time::{Duration, Instant};
 
-use proptest::collection::vec;
-use proptest::option;
-use proptest::prelude::{Strategy, any};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, any, option, prop_oneof, select, vec};
 use testbed::{Side, View};
 
 use super::Call::Create;
-use super::brokers::{Broker, Consumer, compare, must};
+use super::brokers::{Broker, Consumer, compare};
 use super::{Bench, config, message, topic};
 use crate::{BrokerConfig, DeliverySemantics, Message, Offset, PartitionId, TopicConfig};
 
@@ -71,7 +68,7 @@ enum Action {
     Read(&'static str),
 }
 
-fn actions() -> impl Strategy<Value = Vec<Action>> {
+fn actions() -> BoxedStrategy<Vec<Action>> {
     let topics = || {
         select(vec![
             IN_TURN,
@@ -110,10 +107,7 @@ fn actions() -> impl Strategy<Value = Vec<Action>> {
     let batch = (topics(), vec(draft(), 0..5));
     let batch = batch.prop_map(|(topic, drafts)| Action::PublishBatch(topic, drafts));
     let read = topics().prop_map(Action::Read);
-    vec(
-        proptest::prop_oneof![5 => one, 3 => batch, 1 => read],
-        1..30,
-    )
+    vec(prop_oneof![5 => one, 3 => batch, 1 => read], 1..30)
 }
 
 struct World {
@@ -188,7 +182,7 @@ impl World {
         if topic == IN_TURN {
             let is_new = self.in_turn.entry(offset).or_default().insert(partition);
             let rule = "messages without a key go to each partition in turn (1.4)";
-            must(view, "it is the turn of this partition", is_new, rule);
+            view.holds("it is the turn of this partition", is_new, rule);
         } else {
             let rule = "it is the FNV-1a hash of the key, modulo the number of partitions (1.4)";
             view.equal("partition", partition, rule);

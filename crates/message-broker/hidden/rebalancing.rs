@@ -3,13 +3,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::{select, subsequence};
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, subsequence, vec};
 use testbed::{Side, View};
 
 use super::Call::{Create, Join, Leave, Poll, Publish};
-use super::brokers::{Broker, Consumer, Place, Report, Target, both, must};
+use super::brokers::{Broker, Consumer, Place, Report, Target, both};
 use super::{Bench, config, topic};
 use crate::{BrokerConfig, DeliverySemantics};
 
@@ -42,7 +40,7 @@ enum Change {
     },
 }
 
-fn changes(signs: Vec<Sign>) -> impl Strategy<Value = Vec<Change>> {
+fn changes(signs: Vec<Sign>) -> BoxedStrategy<Vec<Change>> {
     let name = || select(NAMES.to_vec());
     let some = subsequence(TOPICS.map(|(topic, _)| topic).to_vec(), 0..=4);
     let all = select(vec![vec!["t", "u", "v", "w"], vec!["t", "v"]]);
@@ -144,9 +142,8 @@ impl World {
                 let owners = owners.map_or(&[][..], Vec::as_slice);
                 if has_members {
                     let is_alive = |owner: &&str| self.members.contains_key(owner);
-                    must(
-                        view,
-                        &format!("{topic}:{partition} has one owner, who is alive"),
+                    view.holds(
+                        format!("{topic}:{partition} has one owner, who is alive"),
                         owners.len() == 1 && owners.iter().all(is_alive),
                         "each partition has exactly one owner (1.6)",
                     );

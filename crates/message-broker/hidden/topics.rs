@@ -2,9 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, any, prop_oneof, select, vec};
 use testbed::{Side, View};
 
 use super::Call::{Acknowledge, Create, Delete, Join, Leave, Nack, Poll, Publish};
@@ -82,7 +80,7 @@ enum Change {
     },
 }
 
-fn changes() -> impl Strategy<Value = Vec<Change>> {
+fn changes() -> BoxedStrategy<Vec<Change>> {
     let topic = || select(TOPICS.to_vec());
     let partitions = select(vec![0_u32, 1, 2, 3, 70]);
     let consume = (select(vec!["g", "h", ""]), topic(), any::<bool>());

@@ -3,9 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use proptest::collection::vec;
-use proptest::prelude::{BoxedStrategy, Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 use tokio::time::{Duration, Instant, sleep, timeout};
 
 use super::cluster::{ThreeRegions, shown};
@@ -152,7 +150,7 @@ enum Event {
     },
 }
 
-fn events() -> impl Strategy<Value = Vec<Event>> {
+fn events() -> BoxedStrategy<Vec<Event>> {
     let node = || 0..2_usize;
     // The node that answers late is the one that knows the order, or another one.
     let new_disk = |late: Range<usize>, killed_after: BoxedStrategy<Option<u64>>| {
@@ -274,7 +272,7 @@ enum After {
     PowerCut,
 }
 
-fn losses() -> impl Strategy<Value = Vec<Loss>> {
+fn losses() -> BoxedStrategy<Vec<Loss>> {
     let loss = |during: BoxedStrategy<During>, after: Vec<After>, disks: Range<usize>| {
         let loss = (
             0..5_usize,
@@ -420,7 +418,7 @@ async fn check_copies(world: &World, disk: usize) -> Result<(), BrokenRule> {
     Ok(())
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let order = r#"{"symbol": "BTC/USD", "price": 42000, "quantity": 1}"#;
     let write = prop_oneof![
         2 => (0..5_usize).prop_map(move |node| Call::PostOrder {

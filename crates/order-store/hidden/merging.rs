@@ -5,9 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::join_all;
 use http::Method;
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::{select, subsequence};
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, subsequence, vec};
 use tokio::time::{Duration, Instant, sleep};
 
 use super::cluster::{ThreeRegions, address, shown};
@@ -176,7 +174,7 @@ enum Event {
     Compare,
 }
 
-fn events() -> impl Strategy<Value = Vec<Event>> {
+fn events() -> BoxedStrategy<Vec<Event>> {
     let nodes = || subsequence(vec![0, 1, 2, 3, 4], 1..4).prop_map(BTreeSet::from_iter);
     let event = prop_oneof![
         3 => (0..5_usize).prop_map(Event::Order),
@@ -349,7 +347,7 @@ async fn differing_copies(world: &World) -> Option<BrokenRule> {
     None
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let order = r#"{"symbol": "BTC/USD", "price": 42000, "quantity": 1}"#;
     let order_at = move |node| Call::PostOrder {
         node,

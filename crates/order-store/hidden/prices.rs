@@ -3,10 +3,9 @@
 use std::collections::BTreeSet;
 
 use http::Method;
-use proptest::collection::vec as list;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 use tokio::time::{Duration, sleep};
+use vec as list;
 
 use super::check;
 use super::cluster::{ThreeRegions, address, paused_runtime};
@@ -145,7 +144,7 @@ mod submission_side {
     include!("prices_side.rs");
 }
 
-fn functions() -> impl Strategy<Value = Vec<Pure>> {
+fn functions() -> BoxedStrategy<Vec<Pure>> {
     let quorums = || {
         let size = prop_oneof![9 => 1..6_usize, 1 => Just(100)];
         size.prop_flat_map(|nodes| (Just(nodes), 1..=nodes, 1..=nodes))
@@ -181,7 +180,7 @@ fn quorums_and_conflicts_are_those_of_the_reference() {
     });
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let prices = [
         "42100", "0.1", "1", "2", "3", "4e-9", "-1", "0", r#""1""#, "null", "", "1e999",
     ];

@@ -4,8 +4,7 @@ use std::collections::BTreeSet;
 
 use futures_util::future::join_all;
 use http::Method;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::{select, subsequence};
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, subsequence};
 use tokio::time::{Duration, Instant, sleep};
 
 use super::cluster::{ThreeRegions, address};
@@ -142,7 +141,7 @@ struct Hidden {
     cut_off: BTreeSet<usize>,
 }
 
-fn hidden_orders() -> impl Strategy<Value = Vec<Hidden>> {
+fn hidden_orders() -> BoxedStrategy<Vec<Hidden>> {
     // Which of the two cannot be reached: `None` for nodes that are drawn.
     let hidden = |new_disk: bool, alone: Option<[bool; 2]>| {
         let cut_off = subsequence(vec![0, 1, 2, 3, 4], 0..3).prop_map(BTreeSet::from_iter);
@@ -280,7 +279,7 @@ async fn a_new_disk_does_not_say_that_there_is_nothing() {
     }
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let orders = [
         ORDER,
         r#"{"symbol": "ETH/USD", "price": 0.1, "quantity": 1e-9}"#,

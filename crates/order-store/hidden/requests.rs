@@ -3,10 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use http::Method;
-use proptest::collection::vec;
-use proptest::prelude::{BoxedStrategy, Strategy};
-use proptest::sample::subsequence;
 use serde_json::{Value, json};
+use testbed::strategy::{BoxedStrategy, Strategy, subsequence, vec};
 use testbed::{Difference, Step, View};
 use tokio::time::{Duration, Instant, sleep};
 
@@ -84,7 +82,7 @@ pub(crate) fn with_faults(
     calls: BoxedStrategy<Call>,
     (before, during): (usize, usize),
     faults: Vec<BoxedStrategy<Call>>,
-) -> impl Strategy<Value = Vec<Call>> {
+) -> BoxedStrategy<Vec<Call>> {
     let phases = faults.into_iter().map(|fault| {
         let always = always.clone();
         let phase = (
@@ -105,7 +103,7 @@ pub(crate) fn with_faults(
 }
 
 /// So many of the five nodes.
-pub(crate) fn some_nodes(count: usize) -> impl Strategy<Value = BTreeSet<usize>> {
+pub(crate) fn some_nodes(count: usize) -> BoxedStrategy<BTreeSet<usize>> {
     subsequence(vec![0, 1, 2, 3, 4], count).prop_map(BTreeSet::from_iter)
 }
 
@@ -143,10 +141,11 @@ const TIMEOUT: Duration = Duration::from_millis(300);
 
 /// Compares the two sides for as many lists of calls.
 #[track_caller]
-pub(crate) fn compare<S>(name: &str, sequences: u32, calls: impl FnOnce() -> S + Send + 'static)
-where
-    S: Strategy<Value = Vec<Call>>,
-{
+pub(crate) fn compare(
+    name: &str,
+    sequences: u32,
+    calls: impl FnOnce() -> BoxedStrategy<Vec<Call>> + Send + 'static,
+) {
     testbed::compare(name, sequences, || Shortened(calls()), differs);
 }
 

@@ -4,9 +4,7 @@ use std::fmt::{self, Debug};
 use std::sync::Arc;
 
 use node_kit::{Disk, MemoryDisk};
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 use testbed::{Step, View};
 
 use super::cluster::{ThreeRegions, address};
@@ -84,7 +82,7 @@ mod submission_side {
     include!("the_log_side.rs");
 }
 
-fn trades() -> impl Strategy<Value = Trade> {
+fn trades() -> BoxedStrategy<Trade> {
     let long = "x".repeat(10_000);
     let texts = [
         "BTC/USD",
@@ -112,7 +110,7 @@ fn trades() -> impl Strategy<Value = Trade> {
     })
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![
         16 => trades().prop_map(Call::Trade),
         1 => select(vec![70, 70, 70, 70, 1_100]).prop_map(Call::Trades),
@@ -406,7 +404,7 @@ fn shorts(symbols: &[String]) -> String {
 
 /// Logs with the place where something else is written over them: in thousandths of what stands before
 /// the last record.
-fn damaged_logs() -> impl Strategy<Value = Vec<Damage>> {
+fn damaged_logs() -> BoxedStrategy<Vec<Damage>> {
     let sizes = vec(prop_oneof![4 => 0..200_usize, 1 => Just(9_000)], 2..6);
     let bytes = prop_oneof![
         3 => any::<u8>().prop_map(|byte| vec![byte]),

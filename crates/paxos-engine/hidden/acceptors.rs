@@ -1,7 +1,6 @@
 //! Criterion "acceptors": an acceptor keeps its promise.
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, prop_oneof};
+use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, vec};
 use testbed::{lockstep, lockstep_bounds};
 
 use super::numbers;
@@ -16,7 +15,7 @@ pub(crate) enum Call {
     Restart,
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![
         3 => numbers().prop_map(Call::Prepare),
         3 => numbers().prop_map(Call::Accept),

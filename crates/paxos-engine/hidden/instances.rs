@@ -1,10 +1,7 @@
 //! Criterion "instances": all roles together, and acceptors that fail.
 
-use proptest::collection::vec;
-use proptest::option;
-use proptest::prelude::{Just, Strategy, prop_oneof};
-use proptest::sample::select;
 use testbed::lockstep;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, option, prop_oneof, select, vec};
 
 use super::diagram::{self, READER};
 use super::explore::text;
@@ -28,7 +25,7 @@ pub(crate) enum Call {
     Propose(Option<u64>),
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![
         2 => (0..7_u64).prop_map(Call::Fail),
         2 => (0..7_u64).prop_map(Call::Recover),

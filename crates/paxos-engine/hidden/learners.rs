@@ -1,8 +1,6 @@
 //! Criterion "learners": a value is chosen when a majority has accepted it under one number.
 
-use proptest::collection::vec;
-use proptest::prelude::Strategy;
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, select, vec};
 use testbed::{lockstep, lockstep_bounds};
 
 use super::sides::{Number, reference_side, submission_side};
@@ -23,7 +21,7 @@ pub(crate) fn value_of((round, proposer_id): Number) -> &'static str {
     }
 }
 
-fn calls() -> impl Strategy<Value = Vec<Accepted>> {
+fn calls() -> BoxedStrategy<Vec<Accepted>> {
     let of = select(vec![(1, 1), (1, 2), (2, 1), (2, 2), (3, 1)]);
     vec(
         (of, 0..5_u64).prop_map(|(of, by)| Accepted { of, by }),

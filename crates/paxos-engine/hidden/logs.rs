@@ -2,10 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, prop_oneof};
-use proptest::sample::select;
 use testbed::lockstep;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
 
 use super::diagram::READER;
 use super::explore::text;
@@ -24,7 +22,7 @@ pub(crate) enum Call {
     Append,
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![
         4 => (0..5_u64).prop_map(Call::Fail),
         5 => (0..5_u64).prop_map(Call::Recover),

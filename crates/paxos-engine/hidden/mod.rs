@@ -20,8 +20,7 @@ use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 
 use ::paxos_engine as reference;
-use proptest::prelude::Strategy;
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, select};
 
 use self::sides::Number;
 use crate::{Phase1Message, ProposalNumber, Value};
@@ -66,9 +65,9 @@ pub(crate) fn prepared(message: &Phase1Message) -> ProposalNumber {
 }
 
 /// Proposal numbers, of which many share the round or the proposer.
-pub(crate) fn numbers() -> impl Strategy<Value = Number> {
+pub(crate) fn numbers() -> BoxedStrategy<Number> {
     let rounds = vec![1, 2, 2, 3, 3, 4, 70, u64::MAX];
-    (select(rounds), select(vec![0, 1, 2, u64::MAX]))
+    (select(rounds), select(vec![0, 1, 2, u64::MAX])).boxed()
 }
 
 /// The result of a future that waits for nothing: all acceptors are in this process.

@@ -1,9 +1,6 @@
 //! Criterion "proposers": a proposer adopts the value that may already be chosen.
 
-use proptest::collection::vec;
-use proptest::option;
-use proptest::prelude::{Just, Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, option, prop_oneof, select, vec};
 use testbed::{lockstep, lockstep_bounds};
 
 use super::numbers;
@@ -29,7 +26,7 @@ pub(crate) enum Call {
     Restart,
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let to = || select(vec![0, 0, 0, 0, 0, 1, 2]);
     let promise = (to(), 0..6_u64, option::of(numbers()));
     let call = prop_oneof![

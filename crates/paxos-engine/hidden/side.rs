@@ -274,7 +274,7 @@ impl Side<learners::Accepted> for Learners {
             let is_chosen = learned.as_ref().is_none_or(|value| chosen.contains(&**value));
             view.holds(name, is_chosen, rule);
             if one.accepted.len() == 1 && one.accepted[&of].len() == total {
-                let name = format!("learned_value({total}) after all have accepted one proposal");
+                let name = format!("learned_value({total}) is a value after all have accepted one proposal");
                 view.holds(name, learned.is_some(), "its value is chosen (1.5)");
             }
             let name = format!("learned_value({total})");

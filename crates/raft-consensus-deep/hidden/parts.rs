@@ -1,7 +1,9 @@
 //! The calls that are made on the parts of the submission and of the reference.
 
-use proptest::collection::{btree_set, vec};
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
+use proptest::collection::btree_set;
+use testbed::strategy::{
+    BoxedStrategy, Just, Strategy, any, from_proptest, option, prop_oneof, vec,
+};
 
 pub(super) mod reference_side {
     use super::super::reference as api;
@@ -45,23 +47,23 @@ fn term_of(term: u64, newer: u64) -> u64 {
     }
 }
 
-fn newer() -> impl Strategy<Value = u64> {
+fn newer() -> BoxedStrategy<u64> {
     prop_oneof![6 => Just(0_u64), 1 => Just(1), 1 => Just(2), 1 => Just(3)]
 }
 
 /// Some differ by 64: a set of 64 bits cannot hold them.
-fn id() -> impl Strategy<Value = u64> {
+fn id() -> BoxedStrategy<u64> {
     prop_oneof![2 => 1..5_u64, 1 => 65..67_u64]
 }
 
-pub(super) fn ids() -> impl Strategy<Value = Ids> {
-    btree_set(id(), 0..6)
+pub(super) fn ids() -> BoxedStrategy<Ids> {
+    from_proptest(btree_set(id(), 0..6))
 }
 
 /// Calls of a cluster with a fixed size, or with configurations.
-pub(super) fn votes(has_members: bool) -> impl Strategy<Value = Vec<Vote>> {
+pub(super) fn votes(has_members: bool) -> BoxedStrategy<Vec<Vote>> {
     let position = || (0..4_u64, 0..4_u64);
-    let members = (ids(), proptest::option::of(btree_set(id(), 1..6)));
+    let members = (ids(), option::of(from_proptest(btree_set(id(), 1..6))));
     let call = prop_oneof![
         2 => position().prop_map(|(index, term)| Vote::LastLog { index, term }),
         3 => Just(Vote::Start),
@@ -106,7 +108,7 @@ pub(super) enum Store {
     Keep(u64),
 }
 
-pub(super) fn stores(has_snapshots: bool) -> impl Strategy<Value = Vec<Store>> {
+pub(super) fn stores(has_snapshots: bool) -> BoxedStrategy<Vec<Store>> {
     // Most messages fit, and some commit nothing.
     let often_0 = || prop_oneof![Just(0_u64), 0..8_u64];
     let receive = (0..4_usize, often_0(), 0..7_usize, often_0()).prop_map(
@@ -150,7 +152,7 @@ pub(super) enum Change {
     },
 }
 
-pub(super) fn changes() -> impl Strategy<Value = Vec<Change>> {
+pub(super) fn changes() -> BoxedStrategy<Vec<Change>> {
     let matched = vec((id(), 0..120_u64), 0..9);
     let call = prop_oneof![
         1 => id().prop_map(Change::Add),

@@ -6,9 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::subsequence;
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, subsequence, vec};
 use testbed::{Difference, Step as Lockstep};
 
 use super::facts::{Fact, Step, Text};
@@ -132,7 +130,7 @@ enum Call {
     Late(usize),
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let some = || subsequence(vec![0, 1, 2, 3, 4], 0..=5);
     let election = (0..5_usize, some(), 0..4_usize, some()).prop_map(
         |(member, voters, commands, followers)| Call::Election {

@@ -78,7 +78,7 @@ fn recover(world: &mut World<Node>, property: &Property) -> Check {
     world.calm()?;
     // Timers from before still fire, and can depose a leader that all members follow.
     world.run_for(ms(1_000))?;
-    let rule = "1 s after the last fault, one member soon leads, and all others follow it";
+    let rule = "at most 4 s after the last fault, one member leads, and all others follow it";
     let leader = world.run_until(rule, ms(3_000), followed)?;
     let last = 1_000_000;
     world.call(leader, |node, _| node.raft.propose(last))?;

@@ -2,10 +2,8 @@
 
 use http::Method;
 use node_kit::{Cluster, Network};
-use proptest::collection::vec;
-use proptest::prelude::{BoxedStrategy, Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
 use serde_json::Value;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 use testbed::{Side, View, lockstep};
 use tokio::runtime::{Builder, Runtime};
 use tokio::time::{Duration, sleep};
@@ -61,7 +59,7 @@ const UNKNOWN: &str = "7b0a2f60-1f4e-4a8c-9a64-0d7a1b1a0009";
 const WRONG_PRICES: [&str; 5] = ["0.009", "0", "-5", "\"5\"", "null"];
 const WRONG_STOCKS: [&str; 3] = ["-1", "\"3\"", "null"];
 
-fn price() -> impl Strategy<Value = String> {
+fn price() -> BoxedStrategy<String> {
     let lowest = ["0.01", "0.010000000000000002", "1", "0.1234567890123457"];
     prop_oneof![
         3 => select(lowest.to_vec()).prop_map(str::to_owned),
@@ -69,11 +67,11 @@ fn price() -> impl Strategy<Value = String> {
     ]
 }
 
-fn stock() -> impl Strategy<Value = String> {
+fn stock() -> BoxedStrategy<String> {
     prop_oneof![Just(0), Just(1), 0..1_000_000_u32].prop_map(|stock| stock.to_string())
 }
 
-fn created() -> impl Strategy<Value = Which> {
+fn created() -> BoxedStrategy<Which> {
     (0..4_usize).prop_map(Which::Created)
 }
 
@@ -84,10 +82,7 @@ fn ordinary() -> BoxedStrategy<String> {
         .boxed()
 }
 
-fn change(
-    price: BoxedStrategy<String>,
-    stock: BoxedStrategy<String>,
-) -> impl Strategy<Value = Call> {
+fn change(price: BoxedStrategy<String>, stock: BoxedStrategy<String>) -> BoxedStrategy<Call> {
     let node = || 0..3_usize;
     let post = |name: &str, price: &str| format!(r#"{{"name": "{name}", "price": {price}}}"#);
     let names = select(&["tea", "tea", "Grüner Tee", "x"][..]);
@@ -104,7 +99,7 @@ fn change(
     ]
 }
 
-fn read() -> impl Strategy<Value = Call> {
+fn read() -> BoxedStrategy<Call> {
     let product = prop_oneof![4 => created(), 1 => Just(Which::Unknown)];
     prop_oneof![
         (0..3_usize, product).prop_map(|(node, product)| Call::GetProduct { node, product }),
@@ -113,7 +108,7 @@ fn read() -> impl Strategy<Value = Call> {
 }
 
 /// Requests that are refused, of which each is wrong in one way only.
-fn refused() -> impl Strategy<Value = Call> {
+fn refused() -> BoxedStrategy<Call> {
     let node = || 0..3_usize;
     let bodies = [
         r#"{"name": "", "price": 1}"#,
@@ -166,7 +161,7 @@ fn refused() -> impl Strategy<Value = Call> {
 }
 
 /// Requests of all kinds, each of them once.
-pub(crate) fn requests() -> impl Strategy<Value = Vec<Call>> {
+pub(crate) fn requests() -> BoxedStrategy<Vec<Call>> {
     vec(
         prop_oneof![4 => change(price().boxed(), stock().boxed()), 2 => refused(), 3 => read()],
         1..16,
@@ -174,7 +169,7 @@ pub(crate) fn requests() -> impl Strategy<Value = Vec<Call>> {
 }
 
 /// Changes that are repeated, also after restarts and snapshots.
-pub(crate) fn repetitions() -> impl Strategy<Value = Vec<Call>> {
+pub(crate) fn repetitions() -> BoxedStrategy<Vec<Call>> {
     let repeat =
         (0..3_usize, 0..8_usize).prop_map(|(node, request)| Call::Repeat { node, request });
     let restart = (0..3_usize).prop_map(|node| Call::Restart { node });
@@ -198,10 +193,10 @@ struct Catalogue<N> {
 
 /// Makes the requests on both sides, and compares the answers.
 #[track_caller]
-pub(crate) fn compare<S: Strategy<Value = Vec<Call>>>(
+pub(crate) fn compare(
     name: &str,
     sequences: u32,
-    calls: impl FnOnce() -> S + Send + 'static,
+    calls: impl FnOnce() -> BoxedStrategy<Vec<Call>> + Send + 'static,
 ) {
     testbed::compare(name, sequences, calls, |calls| {
         let mut reference = Catalogue::new(|| {

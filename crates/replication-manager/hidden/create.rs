@@ -1,11 +1,10 @@
 use std::sync::Arc;
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, any};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, any, select, vec};
 use testbed::{Step, View};
 use tokio::time::sleep;
 
+use super::Run as _;
 use super::nodes::{Peers, ReferenceNode, Settings, Subject, SubmittedNode, entry, paused_runtime};
 use super::{Cluster, ELECTION, HEARTBEAT, Link, Must, SYNC, check, config, own_address, record};
 use crate::{NodeId, ReplicationManager, ReplicationMode};
@@ -91,7 +90,7 @@ struct Configuration {
     election_timeout: f64,
 }
 
-fn configurations() -> impl Strategy<Value = Vec<Configuration>> {
+fn configurations() -> BoxedStrategy<Vec<Configuration>> {
     let id = || select(&[0, 1, 2, 3, 64, u64::MAX][..]);
     let node = (id(), select(&[0, 1, 2, 2, 3, u32::MAX][..]));
     // The handout leaves the values between 1 and 2 open, and clusters without voters.
@@ -171,8 +170,8 @@ fn new_nodes_agree_with_the_reference() {
     testbed::compare("new nodes", 100, configurations, |calls| {
         testbed::lockstep_with(calls, |configuration, right, found| {
             let runtime = paused_runtime();
-            runtime.block_on(look::<ReferenceNode>(configuration, right));
-            runtime.block_on(look::<SubmittedNode>(configuration, found));
+            runtime.run(look::<ReferenceNode>(configuration, right));
+            runtime.run(look::<SubmittedNode>(configuration, found));
             Step::Compare
         })
     });

@@ -1,9 +1,8 @@
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, prop_oneof};
-use proptest::sample::select;
 use testbed::Step;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
 use tokio::time::{Duration, Instant};
 
+use super::Run as _;
 use super::leading::{self, Scope};
 use super::nodes::paused_runtime;
 use super::{ELECTION, Must, config, heartbeat_from};
@@ -17,7 +16,7 @@ enum Call {
     FailureDetection,
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let wait = select(&[1, 100, 300, 499, 500, 1700, 3_600_000][..]);
     let call = prop_oneof![
         3 => (2..=5_u64).prop_map(Call::Heartbeat),
@@ -31,15 +30,15 @@ fn calls() -> impl Strategy<Value = Vec<Call>> {
 fn silent_nodes_are_found_after_any_history() {
     testbed::compare("silent nodes", 200, calls, |calls| {
         let runtime = paused_runtime();
-        let node = runtime.block_on(async {
+        let node = runtime.run(async {
             let config = config(1, &[100, 90, 80, 70, 0], ReplicationMode::SemiSync);
             let client = std::sync::Arc::new(MockReplicationClient::new());
             let node = ReplicationManager::with_client(config, client).await;
             node.must("with_client()")
         });
-        let mut heard = [runtime.block_on(async { Instant::now() }); 4];
+        let mut heard = [runtime.run(async { Instant::now() }); 4];
         testbed::lockstep_with(calls, |call, right, found| {
-            runtime.block_on(async {
+            runtime.run(async {
                 match call {
                     Call::Heartbeat(id) => {
                         heard[*id as usize - 2] = Instant::now();

@@ -3,10 +3,11 @@
 use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use proptest::strategy::Strategy;
 use testbed::Recording;
+use testbed::strategy::{Strategy, vec};
 use tokio::time::Duration;
 
+use super::Run as _;
 use super::journal::{Event, Journal, Write};
 use super::{Cluster, ELECTION, Link, Watch, record, texts};
 use crate::ReplicationMode;
@@ -125,7 +126,7 @@ fn run(faults: &[Fault], journal: &Journal) -> Result<(), String> {
         .build();
     runtime
         .map_err(|error| error.to_string())?
-        .block_on(survive(faults, journal))
+        .run(survive(faults, journal))
 }
 
 /// The broken rule and its picture, if these faults lose a record or give an epoch two primaries.
@@ -156,7 +157,7 @@ fn record_shortest_failure(faults: &[Fault]) -> Option<(String, Recording)> {
 #[test]
 fn no_sequence_of_faults_loses_an_acknowledged_record() {
     let name = "no_sequence_of_faults_loses_an_acknowledged_record";
-    let faults = proptest::collection::vec((0u8..=u8::MAX).prop_map(Fault), 8..24);
+    let faults = vec((0u8..=u8::MAX).prop_map(Fault), 8..24);
     testbed::property_with_picture(
         name,
         24,

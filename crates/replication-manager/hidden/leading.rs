@@ -2,10 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use proptest::collection::vec;
-use proptest::option::weighted;
-use proptest::prelude::{Just, Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, option::weighted, prop_oneof, select, vec};
 use testbed::{Difference, View};
 use tokio::time::{Duration, Instant, sleep, timeout};
 
@@ -77,9 +74,14 @@ pub(super) struct Call {
     act: Act,
 }
 
-fn calls(topic: Topic) -> impl Strategy<Value = Vec<Call>> {
-    // The limit counts only if all voters lag.
-    let open = if topic == Topic::LagLimit { 1 } else { 5 };
+fn calls(topic: Topic) -> BoxedStrategy<Vec<Call>> {
+    let open = match topic {
+        // The limit counts only if all voters lag.
+        Topic::LagLimit => 1,
+        // The majority is often lost, also twice in a row.
+        Topic::Quorum => 2,
+        _ => 5,
+    };
     let link = prop_oneof![
         open => Just(Way::Open),
         2 => Just(Way::Cut),
@@ -340,24 +342,16 @@ impl<N: Subject> Side<N> {
         let rule = "an acknowledged record is on the replicas that the mode requires (1.5)";
         let is_held = !is_ok || written.holders >= needed;
         view.holds(
-            format!("\"if it succeeds, {needed} voting replicas hold it\""),
+            format!("if it succeeds, {needed} voting replicas hold it"),
             is_held,
             rule,
         );
         if act != Act::WaitForSync && written.was_elected && self.open_voters() >= needed {
             let rule = "no other node is waited for (1.5)";
-            view.holds(
-                format!("\"it succeeds, as {needed} can answer\""),
-                is_ok,
-                rule,
-            );
+            view.holds(format!("it succeeds, as {needed} can answer"), is_ok, rule);
         }
         let rule = "a write ends when sync_timeout has passed (1.5)";
-        view.holds(
-            "\"it ends in time\"",
-            written.took <= SYNC + HEARTBEAT,
-            rule,
-        );
+        view.holds("it ends in time", written.took <= SYNC + HEARTBEAT, rule);
         let rule = "the errors of a write that waits (1.5, 1.14)";
         view.equal("the result of the write", &written.outcome, rule);
     }
@@ -441,7 +435,7 @@ pub(super) enum Scope {
 pub(super) fn agree(name: &str, topic: Topic, modes: &[Option<u32>], scope: Scope) {
     let sequences = match topic {
         Topic::Writes => 6,
-        _ => 15,
+        _ => 40,
     };
     for &mode in modes {
         let differs = move |calls: &[Call]| -> Result<(), Difference> {

@@ -2,9 +2,7 @@
 
 use std::fmt::{self, Debug};
 
-use proptest::collection::vec;
-use proptest::prelude::{BoxedStrategy, Just, Strategy, any, prop_oneof};
-use proptest::sample::{select, subsequence};
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, subsequence, vec};
 use testbed::{Difference, Step, View};
 use tokio::time::Duration;
 

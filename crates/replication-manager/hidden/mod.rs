@@ -161,3 +161,14 @@ pub(crate) async fn texts(node: &ReplicationManager) -> Vec<String> {
         .map(|record| String::from_utf8_lossy(&record.data).into_owned())
         .collect()
 }
+
+trait Run {
+    /// `block_on`, which is compiled once for all futures.
+    fn run<T>(&self, work: impl Future<Output = T>) -> T;
+}
+
+impl Run for tokio::runtime::Runtime {
+    fn run<T>(&self, work: impl Future<Output = T>) -> T {
+        testbed::output_of(work, |work| self.block_on(work))
+    }
+}

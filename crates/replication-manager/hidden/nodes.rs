@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::runtime::{Builder, Runtime};
 use tokio::time::Duration;
 
+use super::Run as _;
 use super::reference::{
     AppendReply, AppendRequest, BallotReply, BallotRequest, Epoch, HeartbeatReply,
     HeartbeatRequest, LogEntry, Lsn, MockReplicationClient, NodeConfig, NodeId, NodeRole,
@@ -231,7 +232,7 @@ pub(super) struct World<N> {
 impl<N: Subject> World<N> {
     pub(super) fn new(settings: &Settings, answering: &[u64]) -> Self {
         let runtime = paused_runtime();
-        let (peers, node) = runtime.block_on(async {
+        let (peers, node) = runtime.run(async {
             let peers = Arc::new(Peers::new(settings, answering).await);
             let node = N::open(settings, Arc::clone(&peers)).await;
             (peers, node)
@@ -248,6 +249,6 @@ impl<N: Subject> World<N> {
 
     /// Runs until `call` has returned.
     pub(super) fn run<T>(&self, call: impl AsyncFnOnce(&Self) -> T) -> T {
-        self.runtime.block_on(call(self))
+        self.runtime.run(call(self))
     }
 }

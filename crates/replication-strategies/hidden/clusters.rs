@@ -1,8 +1,6 @@
 //! The two sides of each comparison of leaderless clusters, and the calls on them.
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
 
 /// Home nodes, then stand-ins.
 pub(crate) const NODES: [&str; 5] = ["a", "b", "c", "d", "e"];
@@ -66,11 +64,7 @@ pub(crate) struct Weights {
 }
 
 /// Up to `most` calls on a cluster of one of these shapes.
-pub(crate) fn calls(
-    shapes: Vec<Shape>,
-    weights: Weights,
-    most: usize,
-) -> impl Strategy<Value = Vec<Call>> {
+pub(crate) fn calls(shapes: Vec<Shape>, weights: Weights, most: usize) -> BoxedStrategy<Vec<Call>> {
     let key = || select(KEYS.to_vec());
     let client = || 0..2_usize;
     let answering = prop_oneof![

@@ -1,8 +1,6 @@
 //! Criterion "multi_leader": leaders accept writes on their own, and agree once they have exchanged them.
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 use testbed::{check_eq, lockstep};
 
 use super::time;
@@ -34,7 +32,7 @@ enum Call {
     Exchange(&'static str, &'static str),
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let leader = || {
         select(vec![
             "paris", "tokyo", "lima", "paris", "tokyo", "lima", "oslo",

@@ -3,9 +3,7 @@
 use std::time::Duration;
 
 use chrono::Utc;
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
 use testbed::{check_eq, lockstep};
 
 use super::block_on;
@@ -33,7 +31,7 @@ enum Call {
     Replicate,
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![
         3 => select(NODES.to_vec()).prop_map(|node| Call::SetAvailable(node, false)),
         4 => select(NODES.to_vec()).prop_map(|node| Call::SetAvailable(node, true)),

@@ -2,10 +2,9 @@
 
 use std::fmt::{Debug, Formatter, Result};
 
-use proptest::collection::vec;
-use proptest::option::{of, weighted};
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{
+    BoxedStrategy, Just, Strategy, any, bool, option::of, option::weighted, prop_oneof, select, vec,
+};
 
 use super::sides::{Topic, reference_side, submission_side};
 
@@ -179,29 +178,25 @@ impl Debug for Call {
 }
 
 /// Few keys, of which some begin with others.
-pub(crate) fn keys() -> impl Strategy<Value = &'static str> {
+pub(crate) fn keys() -> BoxedStrategy<&'static str> {
     select(vec!["a", "a", "a/x", "a/y", "ab", "b", "b"])
 }
 
 /// A key, or the beginning of some.
-pub(crate) fn ranges() -> impl Strategy<Value = (&'static str, bool)> {
+pub(crate) fn ranges() -> BoxedStrategy<(&'static str, bool)> {
     prop_oneof![
         2 => keys().prop_map(|key| (key, false)),
         1 => select(vec!["a", "a/", ""]).prop_map(|key| (key, true)),
     ]
 }
 
-pub(crate) fn gets(revisions: bool) -> impl Strategy<Value = Op> {
+pub(crate) fn gets(revisions: bool) -> BoxedStrategy<Op> {
     let revision = match revisions {
         true => weighted(0.8, 0..14_u64).boxed(),
         false => Just(None).boxed(),
     };
-    let rare = || proptest::bool::weighted(0.1);
-    let options = (
-        weighted(0.1, 1..3_usize),
-        rare(),
-        proptest::bool::weighted(0.2),
-    );
+    let rare = || bool::weighted(0.1);
+    let options = (weighted(0.1, 1..3_usize), rare(), bool::weighted(0.2));
     let get = (ranges(), revision, options);
     get.prop_map(
         |((key, prefix), revision, (limit, keys_only, descend))| Op::Get {
@@ -216,12 +211,12 @@ pub(crate) fn gets(revisions: bool) -> impl Strategy<Value = Op> {
 }
 
 /// Writes, half of them with options, and with the leases of so many grants.
-pub(crate) fn puts(leases: usize) -> impl Strategy<Value = Op> {
+pub(crate) fn puts(leases: usize) -> BoxedStrategy<Op> {
     let lease = match leases {
         0 => Just(None).boxed(),
         leases => of(0..leases).boxed(),
     };
-    let rare = || proptest::bool::weighted(0.15);
+    let rare = || bool::weighted(0.15);
     let put = (
         keys(),
         select(vec!["1", "2"]),
@@ -243,7 +238,7 @@ pub(crate) fn puts(leases: usize) -> impl Strategy<Value = Op> {
 }
 
 /// Writes without options.
-pub(crate) fn plain_puts() -> impl Strategy<Value = Op> {
+pub(crate) fn plain_puts() -> BoxedStrategy<Op> {
     let put = (keys(), select(vec!["1", "2", "3", "4"]));
     put.prop_map(|(key, value)| plain_put(key, value, None))
 }
@@ -259,16 +254,17 @@ pub(crate) fn plain_put(key: &'static str, value: &'static str, lease: Option<us
     }
 }
 
-pub(crate) fn deletes() -> impl Strategy<Value = Op> {
+pub(crate) fn deletes() -> BoxedStrategy<Op> {
     ranges().prop_map(|(key, prefix)| Op::Delete { key, prefix })
 }
 
 /// Makes the same calls on both sides, and compares what belongs to the topic.
 #[track_caller]
-pub(crate) fn compare<S>(name: &str, topic: Topic, calls: impl FnOnce() -> S + Send + 'static)
-where
-    S: Strategy<Value = Vec<Call>>,
-{
+pub(crate) fn compare(
+    name: &str,
+    topic: Topic,
+    calls: impl FnOnce() -> BoxedStrategy<Vec<Call>> + Send + 'static,
+) {
     testbed::compare(name, 200, calls, move |calls| {
         let mut reference = reference_side::Registry::new(topic);
         let mut submission = submission_side::Registry::new(topic);
@@ -277,9 +273,6 @@ where
 }
 
 /// One to so many of these calls.
-pub(crate) fn lists(
-    call: impl Strategy<Value = Call>,
-    most: usize,
-) -> impl Strategy<Value = Vec<Call>> {
+pub(crate) fn lists(call: impl Strategy<Value = Call>, most: usize) -> BoxedStrategy<Vec<Call>> {
     vec(call, 1..most)
 }

@@ -6,10 +6,7 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use proptest::collection::vec;
-use proptest::option::of;
-use proptest::prelude::{Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{Strategy, any, option::of, prop_oneof, select, vec};
 use tokio::net::TcpListener;
 use tokio::time::sleep;
 

@@ -1,6 +1,6 @@
 //! Criterion "history": reads of old revisions, and compaction.
 
-use proptest::prelude::{Strategy, prop_oneof};
+use testbed::strategy::{Strategy, prop_oneof};
 
 use super::calls::{Call, compare, deletes, gets, lists, plain_puts};
 use super::sides::Topic;

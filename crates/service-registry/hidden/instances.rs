@@ -1,6 +1,6 @@
 //! Random calls about services, and the two sides that get them.
 
-use proptest::prelude::Strategy;
+use testbed::strategy::BoxedStrategy;
 
 use crate::ServiceStatus;
 
@@ -46,10 +46,10 @@ pub(crate) mod submission_side {
 
 /// Makes the same calls on both sides.
 #[track_caller]
-pub(crate) fn compare<S>(name: &str, calls: impl FnOnce() -> S + Send + 'static)
-where
-    S: Strategy<Value = Vec<Call>>,
-{
+pub(crate) fn compare(
+    name: &str,
+    calls: impl FnOnce() -> BoxedStrategy<Vec<Call>> + Send + 'static,
+) {
     testbed::compare(name, 150, calls, |calls| {
         let mut reference = reference_side::Instances::new();
         let mut submission = submission_side::Instances::new();

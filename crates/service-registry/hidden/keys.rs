@@ -1,6 +1,6 @@
 //! Criterion "keys": each write is a revision, and keys count their versions.
 
-use proptest::prelude::{Strategy, prop_oneof};
+use testbed::strategy::{Strategy, prop_oneof};
 
 use super::calls::{Call, compare, deletes, gets, lists, puts};
 use super::sides::Topic;

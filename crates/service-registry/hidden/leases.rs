@@ -1,7 +1,6 @@
 //! Criterion "leases": keys that end with the process that wrote them.
 
-use proptest::option::of;
-use proptest::prelude::{Strategy, prop_oneof};
+use testbed::strategy::{Strategy, option::of, prop_oneof};
 use tokio::time::sleep;
 
 use super::calls::{Call, compare, deletes, keys, lists, plain_put};

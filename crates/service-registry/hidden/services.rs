@@ -1,8 +1,6 @@
 //! Criterion "services": registrations, namespaces and tags.
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::{select, subsequence};
+use testbed::strategy::{Strategy, prop_oneof, select, subsequence, vec};
 
 use super::instances::{Call, compare};
 use super::{check, put_with, registry};

@@ -2,9 +2,7 @@
 
 use std::sync::Arc;
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, any, prop_oneof, select, vec};
 
 use super::calls::{Call, Op, Relation, Target, compare, deletes, gets, keys, puts};
 use super::sides::Topic;
@@ -14,7 +12,7 @@ use crate::{
     Transaction, TxnOp,
 };
 
-fn comparisons() -> impl Strategy<Value = (&'static str, Target, Relation)> {
+fn comparisons() -> BoxedStrategy<(&'static str, Target, Relation)> {
     let target = prop_oneof![
         (0..4_u64).prop_map(Target::Version),
         (0..8_u64).prop_map(Target::CreateRevision),
@@ -28,10 +26,10 @@ fn comparisons() -> impl Strategy<Value = (&'static str, Target, Relation)> {
         Relation::Less,
         Relation::NotEqual,
     ];
-    (keys(), target, select(relations))
+    (keys(), target, select(relations)).boxed()
 }
 
-fn operations() -> impl Strategy<Value = Vec<Op>> {
+fn operations() -> BoxedStrategy<Vec<Op>> {
     vec(
         prop_oneof![5 => puts(2), 2 => deletes(), 3 => gets(true)],
         0..4,

@@ -2,23 +2,20 @@
 
 use std::sync::Arc;
 
-use proptest::option::of;
-use proptest::prelude::{Strategy, prop_oneof};
-
-use proptest::sample::subsequence;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, option::of, prop_oneof, subsequence};
 
 use super::calls::{Call, compare, deletes, lists, plain_put, plain_puts, ranges};
 use super::sides::Topic;
 use super::{all_of, check, check_eq, events, from, next, put, put_op, registry, seconds};
 use crate::{RegistryConfig, RegistryError, ServiceRegistry, WatchEvent};
 
-fn watches() -> impl Strategy<Value = Call> {
+fn watches() -> BoxedStrategy<Call> {
     let filters = prop_oneof![
-        4 => proptest::prelude::Just((false, false)),
-        1 => proptest::prelude::Just((true, false)),
-        1 => proptest::prelude::Just((false, true)),
+        4 => Just((false, false)),
+        1 => Just((true, false)),
+        1 => Just((false, true)),
     ];
-    let watch = (ranges(), of(0..12_u64), proptest::bool::ANY, filters);
+    let watch = (ranges(), of(0..12_u64), any::<bool>(), filters);
     watch.prop_map(
         |((key, prefix), start_revision, prev_kv, (no_put, no_delete))| Call::Watch {
             key,

@@ -53,13 +53,9 @@ impl View {
     }
 
     /// The condition must hold, whatever the reference does: for rules that leave room. It is a bound,
-    /// which [`lockstep_bounds`] checks too. `name` is a statement, which a message shows in quotation marks, unless it
-    /// has some itself or begins with "whether".
-    pub fn holds(&mut self, name: impl Into<String>, holds: bool, rule: &'static str) {
-        let mut name = name.into();
-        if !name.contains('"') && !name.starts_with("whether ") {
-            name = format!("\"{}\"", name.trim_end_matches(','));
-        }
+    /// which [`lockstep_bounds`] checks too. A message shows the `statement` in quotation marks.
+    pub fn holds(&mut self, statement: impl Into<String>, holds: bool, rule: &'static str) {
+        let name = format!("\"{}\"", statement.into());
         self.seen.push((name, Seen::Holds(holds), rule));
     }
 

@@ -1,8 +1,6 @@
 //! Criterion "measuring": the offset of another clock and its error bound follow from four times.
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, any, prop_oneof, select, vec};
 
 use super::world::{TICK, at};
 use super::{check, outside};
@@ -41,7 +39,7 @@ mod submission_side {
     include!("measuring_side.rs");
 }
 
-fn sample(starts: Vec<f64>, aheads: Vec<f64>, back: Vec<f64>) -> impl Strategy<Value = Call> {
+fn sample(starts: Vec<f64>, aheads: Vec<f64>, back: Vec<f64>) -> BoxedStrategy<Call> {
     let there = select(vec![0.0, 0.25, 1.0, 1000.0]);
     let processing = select(vec![0.0, 0.5, 3.0]);
     let sample = (
@@ -60,7 +58,7 @@ fn sample(starts: Vec<f64>, aheads: Vec<f64>, back: Vec<f64>) -> impl Strategy<V
     })
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let delay = || (0..640_u16).prop_map(|ticks| f64::from(ticks) * TICK);
     let delays = prop_oneof![
         1 => vec(delay(), 0..9),

@@ -1,9 +1,7 @@
 //! Criterion "servers": a minority of wrong servers does not change the result.
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, prop_oneof};
-use proptest::sample::select;
 use testbed::Difference;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
 
 use super::world::{Reply, World};
 use super::{check, outside};
@@ -42,26 +40,26 @@ mod submission_side {
     include!("servers_side.rs");
 }
 
-fn new_machine(servers: Vec<usize>) -> impl Strategy<Value = Call> {
+fn new_machine(servers: Vec<usize>) -> BoxedStrategy<Call> {
     let ahead = select(vec![0.0, 7.0, -7.0]);
     (select(servers), ahead).prop_map(|(servers, ahead)| Call::NewMachine { servers, ahead })
 }
 
-fn pass() -> impl Strategy<Value = Call> {
+fn pass() -> BoxedStrategy<Call> {
     select(vec![1.0, 3600.0, 100_000.0, 1_000_000.0]).prop_map(Call::Pass)
 }
 
-fn sync(reply: impl Strategy<Value = Reply>) -> impl Strategy<Value = Call> {
+fn sync(reply: impl Strategy<Value = Reply>) -> BoxedStrategy<Call> {
     let times = select(vec![1, 1, 1, 1, 1, 2, 8, 9]);
     (times, vec(reply, 0..7)).prop_map(|(times, replies)| Call::Sync { times, replies })
 }
 
-fn slow() -> impl Strategy<Value = Reply> {
+fn slow() -> BoxedStrategy<Reply> {
     let delay = || select(vec![0.0, 0.25, 1.0]);
     (delay(), delay()).prop_map(|(there, back)| Reply::Slow { there, back })
 }
 
-fn intersect() -> impl Strategy<Value = Call> {
+fn intersect() -> BoxedStrategy<Call> {
     let interval = || {
         let interval = (-6..4_i8, 0..6_i8);
         interval.prop_map(|(least, width)| (f64::from(least), f64::from(least + width)))
@@ -74,7 +72,7 @@ fn intersect() -> impl Strategy<Value = Call> {
 fn calls(
     machine: impl Strategy<Value = Call>,
     call: impl Strategy<Value = Call>,
-) -> impl Strategy<Value = Vec<Call>> {
+) -> BoxedStrategy<Vec<Call>> {
     (machine, vec(call, 1..12)).prop_map(|(machine, mut calls)| {
         calls.insert(0, machine);
         calls

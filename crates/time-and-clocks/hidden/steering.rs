@@ -1,8 +1,6 @@
 //! Criterion "steering": a clock that is corrected gradually.
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 
 use super::check;
 use super::world::World;
@@ -32,7 +30,7 @@ mod submission_side {
     include!("steering_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let errors = vec![0.0, 0.1, -0.1, 0.128, -0.128, 0.1285, -0.1285, 3.0, -3.0];
     let call = prop_oneof![
         4 => select(vec![1.0, 100.0, 3600.0, 1e6]).prop_map(Call::Pass),

@@ -3,10 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, prop_oneof};
-use proptest::sample::select;
 use testbed::check_eq;
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 
 use super::jaeger::names;
 use super::receiver::{listen, raw_receiver, receiver};
@@ -33,7 +31,7 @@ mod submission_side {
     include!("answers_side.rs");
 }
 
-fn answers() -> impl Strategy<Value = Vec<Answer>> {
+fn answers() -> BoxedStrategy<Vec<Answer>> {
     let success = select(vec![
         "200 OK",
         "202 Accepted",

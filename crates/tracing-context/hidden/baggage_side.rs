@@ -40,7 +40,7 @@ impl Side<Call> for Luggage {
             headers.0.len(),
             rule,
         );
-        let name = "whether each `%` in the header begins an encoded byte";
+        let name = "each `%` in the header begins an encoded byte";
         let rule = "the `%` itself is percent-encoded, too (1.7)";
         view.holds(name, are_encoded(&headers), rule);
         let name = "what the next service reads, as (key, value, properties),";

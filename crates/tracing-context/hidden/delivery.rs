@@ -4,8 +4,8 @@ use std::collections::HashSet;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 
-use proptest::prop_oneof;
 use testbed::check_eq;
+use testbed::strategy::prop_oneof;
 
 use super::backend::Backend;
 use super::exporting::{reference_side, submission_side, until_closed, with_outages};

@@ -1,8 +1,6 @@
 //! Tracers whose backend is sometimes down: the same calls on the submission and on the reference.
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
 
 /// The names of all spans are numbers, in the order in which they end.
 #[derive(Debug, Clone)]
@@ -39,7 +37,7 @@ pub(super) mod submission_side {
 fn limited(
     limits: Vec<(usize, usize)>,
     calls: impl Strategy<Value = Vec<Call>>,
-) -> impl Strategy<Value = Vec<Call>> {
+) -> BoxedStrategy<Vec<Call>> {
     (select(limits), calls).prop_map(|((batch, buffer), mut calls)| {
         calls.insert(0, Call::WithBatching(batch, buffer));
         calls
@@ -48,7 +46,7 @@ fn limited(
 
 /// Calls without an outage. A shutdown may wait for the pause that follows an outage, so that the two
 /// do not come together.
-pub(super) fn until_closed() -> impl Strategy<Value = Vec<Call>> {
+pub(super) fn until_closed() -> BoxedStrategy<Vec<Call>> {
     let spans = prop_oneof![4 => 0..12_usize, 1 => 500..1_100_usize];
     let call = prop_oneof![2 => spans.prop_map(Call::EndSpans), 1 => Just(Call::Flush)];
     let closing = vec(
@@ -69,7 +67,7 @@ pub(super) fn until_closed() -> impl Strategy<Value = Vec<Call>> {
 }
 
 /// Calls with outages.
-pub(super) fn with_outages(overflows: bool) -> impl Strategy<Value = Vec<Call>> {
+pub(super) fn with_outages(overflows: bool) -> BoxedStrategy<Vec<Call>> {
     let outage = (
         0..4_usize,
         select(vec![1, 2, 3, 1_000]),

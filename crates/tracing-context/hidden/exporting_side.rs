@@ -98,12 +98,12 @@ impl Service {
             // What becomes of a batch that was refused is another rule.
             let missing = (0..self.ended).filter(is_missing).count();
             let rule = "all sampled spans that have ended are exported by the next flush, shutdown or drop (1.12)";
-            view.holds("whether no span is missing", missing == 0, rule);
+            view.holds("no span is missing", missing == 0, rule);
         }
         let different: HashSet<&String> = names.iter().collect();
         let rule = "no span is exported twice (1.12)";
         view.holds(
-            "whether all exported spans are different",
+            "all exported spans are different",
             different.len() == names.len(),
             rule,
         );

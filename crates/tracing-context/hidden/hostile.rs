@@ -1,7 +1,6 @@
 //! Untrusted headers: none causes a panic, and nothing invalid is sent.
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, prop_oneof};
+use testbed::strategy::{BoxedStrategy, Just, Strategy, from_proptest, prop_oneof, vec};
 
 use testbed::check_eq;
 
@@ -17,10 +16,10 @@ fn texts(
     characters: &'static str,
     example: &'static str,
     insert: &'static [&'static str],
-) -> impl Strategy<Value = String> {
+) -> BoxedStrategy<String> {
     let text = prop_oneof![
-        1 => ".{0,80}",
-        1 => characters,
+        1 => from_proptest(".{0,80}"),
+        1 => from_proptest(characters),
         4 => damaged(Just(example.to_string()), insert),
     ];
     let times = prop_oneof![9 => Just(1_usize), 1 => 2..70_usize];
@@ -28,7 +27,7 @@ fn texts(
 }
 
 /// Valid members with different keys, often more or longer ones than services usually send.
-fn long_lists() -> impl Strategy<Value = String> {
+fn long_lists() -> BoxedStrategy<String> {
     vec(1..200_usize, 1..40).prop_map(|lengths| {
         let members = lengths.iter().enumerate();
         let members = members.map(|(number, length)| format!("m{number}={}", "x".repeat(*length)));
@@ -37,7 +36,7 @@ fn long_lists() -> impl Strategy<Value = String> {
 }
 
 /// Values for traceparent, tracestate and baggage.
-fn headers() -> impl Strategy<Value = (String, String, String)> {
+fn headers() -> BoxedStrategy<(String, String, String)> {
     (
         texts(
             "[0-9a-fA-F+é-]{0,60}",
@@ -58,6 +57,7 @@ fn headers() -> impl Strategy<Value = (String, String, String)> {
             &["%é", "é", "%", "\r\n", "=", ";", ",", "", "%0a"],
         ),
     )
+        .boxed()
 }
 
 #[test]

@@ -3,9 +3,8 @@
 use std::collections::HashSet;
 use std::thread;
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
 use testbed::check_eq;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, vec};
 
 use super::{damaged, digits};
 use crate::{SpanId, TraceId};
@@ -64,7 +63,7 @@ mod submission_side {
     include!("ids_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let insert = &[
         "", "0", "+", "-", "_", " ", "g", "/", ":", "`", "\n", "é", "１", "0x",
     ];

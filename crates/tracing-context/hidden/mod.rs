@@ -25,10 +25,9 @@ use std::sync::mpsc::channel;
 use std::thread::{self, Scope, ScopedJoinHandle};
 
 use ::tracing_context as reference;
-use proptest::collection::vec;
-use proptest::option;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::{Index, select};
+use testbed::strategy::{
+    BoxedStrategy, Index, Just, Strategy, any, option, prop_oneof, select, vec,
+};
 
 use crate::{AlwaysOnSampler, SpanExporter, TraceContext, Tracer};
 
@@ -73,7 +72,7 @@ mod submission_doubles {
 }
 
 /// A number of so many hexadecimal digits, often with zeros in front.
-fn digits(count: usize) -> impl Strategy<Value = String> {
+fn digits(count: usize) -> BoxedStrategy<String> {
     let number = (any::<u128>(), 0..4 * count);
     number.prop_map(move |(number, zeros)| {
         let bits = 128 - 4 * count + zeros;
@@ -82,7 +81,7 @@ fn digits(count: usize) -> impl Strategy<Value = String> {
 }
 
 /// Values of tracestate, a third of them with a malformed member; no key comes twice.
-fn lists(most: usize) -> impl Strategy<Value = String> {
+fn lists(most: usize) -> BoxedStrategy<String> {
     let values = vec(select(vec!["1", "t61rcWkgMzE", "a:b/c;d"]), 1..=most);
     let broken = select(vec!["b", "=2", "b=", "b=é", "b=1\n2", "\u{1}b=1", "é=1"]);
     (values, option::weighted(0.3, (broken, any::<Index>()))).prop_map(|(values, broken)| {
@@ -101,7 +100,7 @@ fn lists(most: usize) -> impl Strategy<Value = String> {
 fn damaged(
     texts: impl Strategy<Value = String>,
     insert: &'static [&'static str],
-) -> impl Strategy<Value = String> {
+) -> BoxedStrategy<String> {
     // Mistakes are frequent at both ends.
     let place = prop_oneof![2 => any::<Index>().prop_map(Some), 1 => Just(None)];
     let damage = (select(insert), place, 0..3_usize);

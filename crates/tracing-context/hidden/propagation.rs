@@ -1,9 +1,7 @@
 //! Contexts in carriers.
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::{select, subsequence};
 use testbed::check_eq;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, subsequence, vec};
 
 use super::{Headers, context, damaged, digits, lists, parent_header, reference};
 use crate::{Propagator, W3CTraceContextPropagator};
@@ -60,7 +58,7 @@ fn arrives(headers: &Headers) -> Option<(String, String, u8, String)> {
     ))
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let sent = (any::<u128>(), 0..128_u32, any::<u64>(), 0..4_u8, lists(20));
     let sent = sent.prop_map(|(trace, zeros, span, flags, state)| Call::Inject {
         trace_id: (trace >> zeros).max(1),

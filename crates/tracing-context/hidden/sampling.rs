@@ -2,10 +2,8 @@
 
 use std::sync::Arc;
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, any, prop_oneof};
-use proptest::sample::select;
 use testbed::check_eq;
+use testbed::strategy::{BoxedStrategy, Strategy, any, bool, prop_oneof, select, vec};
 
 use super::backend::Backend;
 use super::{context, parent_header};
@@ -61,7 +59,7 @@ mod submission_side {
     include!("sampling_side.rs");
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let name = || select(vec!["yes", "no"]);
     let call = prop_oneof![
         name().prop_map(|name| Call::Root { name }),
@@ -98,12 +96,12 @@ struct Decision {
 
 /// Ids near the threshold and far from it. Arithmetic with `f64` may shift it by a few ids, except for
 /// ratios that it writes exactly: their first id comes, too.
-fn decisions() -> impl Strategy<Value = Vec<Decision>> {
+fn decisions() -> BoxedStrategy<Vec<Decision>> {
     let ratio = select(vec![
         0.0, 1e-12, 0.001, 0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.999, 1.0,
     ]);
     let distance = (any::<bool>(), 10..56_u32, any::<u64>());
-    let is_first = proptest::bool::weighted(0.2);
+    let is_first = bool::weighted(0.2);
     let id = (any::<u128>(), ratio, distance, any::<bool>(), is_first);
     let decision = id.prop_map(|(high, ratio, (above, bits, more), is_near, is_first)| {
         const IDS: f64 = (1_u64 << 56) as f64;

@@ -1,9 +1,7 @@
 //! Spans: what they record, and when they end.
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
 use testbed::check_eq;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, option, prop_oneof, select, vec};
 
 use super::backend::Backend;
 use super::tracer;
@@ -82,7 +80,7 @@ mod submission_side {
     include!("spans_side.rs");
 }
 
-fn values() -> impl Strategy<Value = Value> {
+fn values() -> BoxedStrategy<Value> {
     prop_oneof![
         select(vec!["GET", ""]).prop_map(Value::Text),
         Just(Value::Owned("é")),
@@ -95,13 +93,13 @@ fn values() -> impl Strategy<Value = Value> {
     ]
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let key = || select(vec!["a", "b"]);
     let of = || 0..3_usize;
     let start = (
         prop_oneof![3 => Just(true), 1 => Just(false)],
         0..5_usize,
-        proptest::option::of(of()),
+        option::of(of()),
         vec((key(), values()), 0..4),
         vec(0..9_u64, 0..3),
         0..5_u64,

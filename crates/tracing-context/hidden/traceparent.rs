@@ -1,8 +1,6 @@
 //! The header traceparent.
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 
 use super::{damaged, digits};
 
@@ -28,7 +26,7 @@ mod submission_side {
 }
 
 /// Headers of this version and of later ones, with and without damage.
-fn headers() -> impl Strategy<Value = String> {
+fn headers() -> BoxedStrategy<String> {
     let later = (
         select(vec!["01", "0a", "10", "cc", "fe", "ff"]),
         select(vec!["", "-", "-00", "-what-comes-next", "-é"]),
@@ -46,7 +44,7 @@ fn headers() -> impl Strategy<Value = String> {
     damaged(header, insert)
 }
 
-fn calls() -> impl Strategy<Value = Vec<Call>> {
+fn calls() -> BoxedStrategy<Vec<Call>> {
     let ids = (any::<u128>(), 0..128_u32, any::<u64>(), 0..64_u32, 0..4_u8);
     let written = ids.prop_map(|(trace, zeros, span, more, flags)| Call::Write {
         trace_id: (trace >> zeros).max(1),

@@ -1,8 +1,7 @@
 //! Criterion "causal order": compare, happened_before, is_concurrent_with and the operators.
 
-use proptest::collection::vec;
-use proptest::prelude::prop_oneof;
 use testbed::check_eq;
+use testbed::strategy::{prop_oneof, vec};
 
 use super::clocks::{Shown, agree_with_the_reference, clone, tick};
 use super::histories::histories;

@@ -3,9 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, any, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 
 /// Nodes, not in the order of their names.
 pub(super) const NODES: [&str; 8] = [
@@ -74,10 +72,10 @@ mod submission_side {
 
 /// Compares what is `shown` of the clocks after each call.
 #[track_caller]
-pub(super) fn agree_with_the_reference<S: Strategy<Value = Vec<Call>>>(
+pub(super) fn agree_with_the_reference(
     name: &str,
     sequences: u32,
-    calls: impl FnOnce() -> S + Send + 'static,
+    calls: impl FnOnce() -> BoxedStrategy<Vec<Call>> + Send + 'static,
     shown: &'static [Shown],
 ) {
     testbed::compare(name, sequences, calls, move |calls| {
@@ -90,18 +88,18 @@ pub(super) fn agree_with_the_reference<S: Strategy<Value = Vec<Call>>>(
     });
 }
 
-pub(super) fn node() -> impl Strategy<Value = String> {
+pub(super) fn node() -> BoxedStrategy<String> {
     select(&NODES[..]).prop_map(str::to_owned)
 }
 
-pub(super) fn tick() -> impl Strategy<Value = Call> {
+pub(super) fn tick() -> BoxedStrategy<Call> {
     // In an order that is neither ascending nor descending.
     let many = (0..70).map(|number| format!("node-{}", number * 37 % 70));
     let nodes = prop_oneof![30 => vec(node(), 1..4), 1 => Just(many.collect())];
     (0..3_usize, nodes).prop_map(|(clock, nodes)| Call::Tick { clock, nodes })
 }
 
-pub(super) fn merge() -> impl Strategy<Value = Call> {
+pub(super) fn merge() -> BoxedStrategy<Call> {
     (0..3_usize, 0..3_usize, node()).prop_filter_map(
         "no clock sends to itself",
         |(clock, other, local_node)| {
@@ -114,7 +112,7 @@ pub(super) fn merge() -> impl Strategy<Value = Call> {
     )
 }
 
-pub(super) fn clone() -> impl Strategy<Value = Call> {
+pub(super) fn clone() -> BoxedStrategy<Call> {
     (0..3_usize, 1..3_usize).prop_map(|(clock, by)| Call::Clone {
         clock,
         of: (clock + by) % 3,
@@ -122,7 +120,7 @@ pub(super) fn clone() -> impl Strategy<Value = Call> {
 }
 
 /// Reads a valid clock with these counts.
-pub(super) fn read(counts: Vec<u64>) -> impl Strategy<Value = Call> {
+pub(super) fn read(counts: Vec<u64>) -> BoxedStrategy<Call> {
     (0..3_usize, entries(counts), gap()).prop_map(|(clock, mut entries, gap)| {
         let mut named = BTreeSet::new();
         entries.retain(|(node, ..)| named.insert(*node));
@@ -134,12 +132,12 @@ pub(super) fn read(counts: Vec<u64>) -> impl Strategy<Value = Call> {
 /// A node, its count, and whether the name is written with escapes.
 pub(super) type Entry = (&'static str, u64, bool);
 
-pub(super) fn entries(counts: Vec<u64>) -> impl Strategy<Value = Vec<Entry>> {
+pub(super) fn entries(counts: Vec<u64>) -> BoxedStrategy<Vec<Entry>> {
     vec((select(&NODES[..]), select(counts), any::<bool>()), 0..5)
 }
 
 /// The white space between the parts of an object.
-pub(super) fn gap() -> impl Strategy<Value = &'static str> {
+pub(super) fn gap() -> BoxedStrategy<&'static str> {
     select(vec!["", " ", "\n"])
 }
 

@@ -1,15 +1,13 @@
 //! Criterion "hostile input": what `from_bytes` must refuse, without a panic.
 
-use proptest::collection::vec;
-use proptest::prelude::{Strategy, any, prop_oneof};
-use proptest::sample::{Index, select};
+use testbed::strategy::{BoxedStrategy, Index, Strategy, any, prop_oneof, select, vec};
 
 use super::clocks::{Call, agree_with_the_reference, entries, gap, object};
 use crate::{ClockError, VectorClock};
 
 /// Objects that may name a node twice, many with one damage. Unusual spellings of a number, such as
 /// `1.0`, are not graded.
-fn texts() -> impl Strategy<Value = String> {
+fn texts() -> BoxedStrategy<String> {
     let counts = vec![
         "-1",
         "1.5",

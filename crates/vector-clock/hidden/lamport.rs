@@ -2,9 +2,7 @@
 
 use std::cmp::Ordering;
 
-use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, prop_oneof};
-use proptest::sample::select;
+use testbed::strategy::{Just, Strategy, prop_oneof, select, vec};
 use testbed::{check, check_eq};
 
 use super::histories::histories;

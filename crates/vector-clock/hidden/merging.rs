@@ -1,8 +1,7 @@
 //! Criterion "merging": what a receive does.
 
-use proptest::collection::vec;
-use proptest::prelude::prop_oneof;
 use testbed::check_eq;
+use testbed::strategy::{prop_oneof, vec};
 
 use super::clocks::{Shown, agree_with_the_reference, clone, merge, tick};
 use crate::VectorClock;

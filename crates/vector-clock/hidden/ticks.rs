@@ -1,8 +1,7 @@
 //! Criterion "ticks": local events and their counts.
 
-use proptest::collection::vec;
-use proptest::prelude::prop_oneof;
 use testbed::check_eq;
+use testbed::strategy::{prop_oneof, vec};
 
 use super::clocks::{Shown, agree_with_the_reference, clone, tick};
 use crate::VectorClock;

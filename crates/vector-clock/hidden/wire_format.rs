@@ -1,8 +1,7 @@
 //! Criterion "wire format": the bytes of a clock.
 
-use proptest::collection::vec;
-use proptest::prelude::prop_oneof;
 use testbed::check_eq;
+use testbed::strategy::{prop_oneof, vec};
 
 use super::clocks::{NODES, Shown, agree_with_the_reference, clone, read, tick};
 use crate::VectorClock;

@@ -1,7 +1,6 @@
 //! Criterion "zero entries": a missing entry and an entry of zero are the same clock.
 
-use proptest::collection::vec;
-use proptest::prelude::prop_oneof;
+use testbed::strategy::{prop_oneof, vec};
 
 use super::clocks::{Shown, agree_with_the_reference, read, tick};
 

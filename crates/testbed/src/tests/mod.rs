@@ -13,4 +13,5 @@ mod replay;
 mod script;
 mod shrink;
 mod states;
+mod strategy;
 mod toys;

@@ -1,0 +1,115 @@
+//! What is a strategy by itself: constants, ranges of numbers, tuples, arrays and lists.
+
+use std::fmt::Debug;
+use std::ops::{Range, RangeInclusive};
+
+use super::untyped::{Untyped, Value, Values};
+use super::{BoxedStrategy, Index, Strategy, from_proptest, typed};
+
+/// Always this value.
+#[derive(Debug, Clone, Copy)]
+pub struct Just<T>(pub T);
+
+impl<T: Clone + Debug + 'static> Strategy for Just<T> {
+    type Value = T;
+
+    fn boxed(self) -> BoxedStrategy<T> {
+        typed(Untyped::just(Box::new(move || Value::of(self.0.clone()))))
+    }
+}
+
+/// A type of which [`any`] value can be drawn.
+pub trait Arbitrary: Sized {
+    /// Draws from all its values.
+    fn arbitrary() -> BoxedStrategy<Self>;
+}
+
+/// Any value of `T`.
+#[must_use]
+pub fn any<T: Arbitrary>() -> BoxedStrategy<T> {
+    T::arbitrary()
+}
+
+macro_rules! arbitrary {
+    ($($type:ty),+) => {$(
+        impl Arbitrary for $type {
+            fn arbitrary() -> BoxedStrategy<Self> {
+                from_proptest(proptest::arbitrary::any::<Self>())
+            }
+        }
+    )+};
+}
+
+arbitrary!(bool, char, u8, u32, u64, u128, usize, i64, Index);
+
+macro_rules! ranges {
+    ($($range:ident<$type:ty>),+) => {$(
+        impl Strategy for $range<$type> {
+            type Value = $type;
+
+            fn boxed(self) -> BoxedStrategy<$type> {
+                from_proptest(self)
+            }
+        }
+    )+};
+    ($($type:ty),+) => {
+        ranges!($(Range<$type>, RangeInclusive<$type>),+);
+    };
+}
+
+ranges!(u8, u16, u32, u64, u128, usize, i8, i32, i64, f64);
+
+fn next<T: 'static>(values: Values<'_>) -> T {
+    values.next().expect("each part has a value").take()
+}
+
+macro_rules! tuples {
+    () => {};
+    ($first:ident $($rest:ident)*) => {
+        impl<$first: Strategy, $($rest: Strategy),*> Strategy for ($first, $($rest),*) {
+            type Value = ($first::Value, $($rest::Value),*);
+
+            #[allow(non_snake_case, reason = "each part is named after its type")]
+            fn boxed(self) -> BoxedStrategy<Self::Value> {
+                let ($first, $($rest),*) = self;
+                let parts = vec![$first.boxed().0, $($rest.boxed().0),*];
+                typed(Untyped::all(parts, |values| {
+                    Value::of((next::<$first::Value>(values), $(next::<$rest::Value>(values)),*))
+                }))
+            }
+        }
+        tuples!($($rest)*);
+    };
+}
+
+tuples!(A B C D E F G H I J K L);
+
+impl<S: Strategy, const N: usize> Strategy for [S; N] {
+    type Value = [S::Value; N];
+
+    fn boxed(self) -> BoxedStrategy<Self::Value> {
+        let parts = self.map(|part| part.boxed().0).into();
+        typed(Untyped::all(parts, |values| {
+            Value::of::<Self::Value>(std::array::from_fn(|_| next(values)))
+        }))
+    }
+}
+
+impl<S: Strategy> Strategy for Vec<S> {
+    type Value = Vec<S::Value>;
+
+    fn boxed(self) -> BoxedStrategy<Self::Value> {
+        let parts = self.into_iter().map(|part| part.boxed().0).collect();
+        typed(Untyped::all(parts, list_of::<S::Value>))
+    }
+}
+
+/// The `values` as one `Vec<T>`.
+pub(super) fn list_of<T: 'static>(values: Values<'_>) -> Value {
+    // A loop, since `collect` is a dozen generic functions more.
+    let mut list: Vec<T> = Vec::new();
+    for value in values {
+        list.push(value.take());
+    }
+    Value::of(list)
+}

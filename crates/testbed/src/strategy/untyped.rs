@@ -1,0 +1,101 @@
+//! proptest for values of any type. Nothing here is generic over what a test draws, so it is compiled with this crate.
+
+use std::any::Any;
+
+use proptest::collection::SizeRange;
+use proptest::strategy::{BoxedStrategy, Just, Strategy, Union, ValueTree};
+use proptest::test_runner::{Reason, TestRunner};
+
+/// A value whose type only the [`BoxedStrategy`](super::BoxedStrategy) around it knows.
+#[derive(Debug)]
+pub(super) struct Value(Box<dyn Any>);
+
+impl Value {
+    pub(super) fn of<T: 'static>(value: T) -> Self {
+        Self(Box::new(value))
+    }
+
+    pub(super) fn take<T: 'static>(self) -> T {
+        match self.0.downcast() {
+            Ok(value) => *value,
+            Err(_) => unreachable!("a strategy draws values of its type"),
+        }
+    }
+}
+
+pub(super) type Tree = Box<dyn ValueTree<Value = Value>>;
+
+/// Gives the values of a list or a tuple, in order.
+pub(super) type Values<'a> = &'a mut dyn Iterator<Item = Value>;
+
+#[derive(Clone)]
+pub(super) struct Untyped(BoxedStrategy<Value>);
+
+impl Untyped {
+    pub(super) fn of<S: Strategy + 'static>(strategy: S) -> Self {
+        Self(strategy.prop_map(Value::of).boxed())
+    }
+
+    pub(super) fn draw(&self, runner: &mut TestRunner) -> Result<Tree, Reason> {
+        self.0.new_tree(runner)
+    }
+
+    pub(super) fn just(make: Box<dyn Fn() -> Value>) -> Self {
+        Self(Just(()).prop_map(move |()| make()).boxed())
+    }
+
+    pub(super) fn map(self, map: Box<dyn Fn(Value) -> Value>) -> Self {
+        Self(self.0.prop_map(map).boxed())
+    }
+
+    pub(super) fn filter_map(
+        self,
+        reason: &'static str,
+        map: Box<dyn Fn(Value) -> Option<Value>>,
+    ) -> Self {
+        Self(self.0.prop_filter_map(reason, map).boxed())
+    }
+
+    pub(super) fn flat_map(self, then: Box<dyn Fn(Value) -> Self>) -> Self {
+        Self(self.0.prop_flat_map(move |value| then(value).0).boxed())
+    }
+
+    pub(super) fn list(self, size: SizeRange, join: fn(Values<'_>) -> Value) -> Self {
+        let lists = proptest::collection::vec(self.0, size);
+        Self(
+            lists
+                .prop_map(move |list| join(&mut list.into_iter()))
+                .boxed(),
+        )
+    }
+
+    /// One value of each of the `parts`.
+    pub(super) fn all(parts: Vec<Self>, join: fn(Values<'_>) -> Value) -> Self {
+        // Nested pairs draw and shrink as one tuple does: from left to right.
+        let none = Just(()).prop_map(|()| Vec::new()).boxed();
+        let all = parts.into_iter().fold(none, |earlier, part| {
+            let append = |(mut values, value): (Vec<Value>, Value)| {
+                values.push(value);
+                values
+            };
+            (earlier, part.0).prop_map(append).boxed()
+        });
+        Self(all.prop_map(move |all| join(&mut all.into_iter())).boxed())
+    }
+
+    pub(super) fn optional(self, probability: f64, wrap: fn(Option<Value>) -> Value) -> Self {
+        let optional = proptest::option::weighted(probability, self.0);
+        Self(optional.prop_map(wrap).boxed())
+    }
+
+    pub(super) fn one_of(choices: Vec<(u32, Self)>) -> Self {
+        let choices = choices.into_iter().map(|(weight, one)| (weight, one.0));
+        Self(Union::new_weighted(choices.collect()).boxed())
+    }
+
+    /// Ascending lists of so many numbers below `length`, as `Vec<usize>`.
+    pub(super) fn indices(length: usize, size: SizeRange) -> Self {
+        let all: Vec<usize> = (0..length).collect();
+        Self::of(proptest::sample::subsequence(all, size))
+    }
+}

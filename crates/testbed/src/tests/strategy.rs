@@ -1,0 +1,78 @@
+//! The same expression, with the names of proptest and with ours, draws and shrinks the same values.
+
+use proptest::strategy::ValueTree;
+use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
+
+/// Every combinator, by the names that are in scope.
+macro_rules! of_everything {
+    () => {
+        vec(
+            prop_oneof![
+                3 => (0..9u8, any::<bool>(), select(&["a", "b", "c"][..])).prop_map(|all| format!("{all:?}")),
+                1 => Just(String::new()),
+                2 => (option::of(1..=70u64), option::weighted(0.9, -5..5i64), bool::weighted(0.2))
+                    .prop_map(|all| format!("{all:?}")),
+                2 => subsequence(vec![1, 2, 3, 4], 1..=3).prop_shuffle().prop_map(|all| format!("{all:?}")),
+                1 => (1..5usize).prop_flat_map(|length| vec(0.0..1.0, length)).prop_map(|all| format!("{all:?}")),
+                1 => (0..9u16).prop_filter_map("odd", |number| (number % 2 == 0).then(|| number.to_string())),
+                1 => vec![0..3i8, 3..9].prop_map(|all| format!("{all:?}")),
+                1 => [0..4u32, 4..8].prop_map(|all| format!("{all:?}")),
+                1 => prop_oneof![any::<u64>(), any::<Index>().prop_map(|at| at.index(9) as u64)]
+                    .prop_map(|number| number.to_string()),
+            ],
+            0..12,
+        )
+    };
+}
+
+fn of_proptest() -> impl proptest::strategy::Strategy<Value = Vec<String>> {
+    use proptest::prelude::{Just, Strategy, any, prop_oneof};
+    use proptest::sample::{Index, select, subsequence};
+    use proptest::{bool, collection::vec, option};
+    of_everything!()
+}
+
+fn ours() -> impl proptest::strategy::Strategy<Value = Vec<String>> {
+    use crate::strategy::{
+        Index, Just, Strategy, any, bool, option, prop_oneof, select, subsequence, vec,
+    };
+    of_everything!()
+}
+
+/// The value of `seed`, and each value on the way of a shrinking in which a failure needs 25 characters.
+fn tried(
+    strategy: &impl proptest::strategy::Strategy<Value = Vec<String>>,
+    seed: u8,
+) -> Vec<Vec<String>> {
+    let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &[seed; 32]);
+    let mut runner = TestRunner::new_with_rng(Config::default(), rng);
+    let mut tree = strategy.new_tree(&mut runner).unwrap();
+    let mut tried = Vec::new();
+    loop {
+        let value = tree.current();
+        let fails = value.concat().len() >= 25;
+        tried.push(value);
+        let goes_on = if fails {
+            tree.simplify()
+        } else {
+            tree.complicate()
+        };
+        if !goes_on || tried.len() == 500 {
+            return tried;
+        }
+    }
+}
+
+#[test]
+fn values_and_their_shrinking_are_those_of_proptest() {
+    let mut steps = 0;
+    for seed in 0..200 {
+        let expected = tried(&of_proptest(), seed);
+        assert_eq!(tried(&ours(), seed), expected, "seed {seed}");
+        steps += expected.len();
+    }
+    assert!(
+        steps > 2_000,
+        "{steps} values, expected that most are shrunk"
+    );
+}
