@@ -12,6 +12,8 @@
 //!   |<--------------------------------------|   at most once, and last
 //! ```
 //!
+//! In 'D', a `u64` may follow the nonce: the number of the test's negative control, which stands only in the test's code.
+//!
 //! Integers are little endian. All that the test sends is untrusted.
 
 use std::io::{self, Write};
@@ -49,6 +51,7 @@ pub(super) fn observation(watched: Watched, nonce: &[u8; NONCE_BYTES]) -> Observ
     Observation {
         ending: watched.ending,
         proof: said.proof,
+        control_id: said.control_id,
         garbled: said.garbled,
         swallowed: said.swallowed,
         control_ended: said.control_ended,
@@ -63,6 +66,7 @@ pub(super) fn observation(watched: Watched, nonce: &[u8; NONCE_BYTES]) -> Observ
 #[derive(Debug, Default, Clone, PartialEq, Eq)]
 pub(super) struct Statement {
     pub(super) proof: bool,
+    pub(super) control_id: Option<u64>,
     pub(super) garbled: bool,
     pub(super) swallowed: bool,
     pub(super) control_ended: bool,
@@ -87,6 +91,10 @@ pub(super) fn read(mut bytes: &[u8], nonce: &[u8; NONCE_BYTES]) -> Statement {
         concluded |= kind != b'P';
         match (kind, payload) {
             (b'D', payload) if payload == nonce => statement.proof = true,
+            (b'D', payload) if payload.len() == NONCE_BYTES + 8 && payload.starts_with(nonce) => {
+                statement.proof = true;
+                statement.control_id = payload.last_chunk().copied().map(u64::from_le_bytes);
+            }
             (b'F', []) => statement.swallowed = true,
             (b'T', []) => statement.control_ended = true,
             (b'P', payload) => match panic_report(payload) {
@@ -174,6 +182,19 @@ mod tests {
                 ..Statement::default()
             },
         );
+    }
+
+    #[test]
+    fn a_proof_may_name_the_negative_control() {
+        let named = |nonce: &[u8], id: &[u8]| frame(b'D', &[nonce, id].concat());
+        let expected = Statement {
+            proof: true,
+            control_id: Some(5),
+            ..Statement::default()
+        };
+        check(&[named(&NONCE, &5_u64.to_le_bytes())], expected);
+        check(&[named(&[8; NONCE_BYTES], &5_u64.to_le_bytes())], garbled());
+        check(&[named(&NONCE, &5_u32.to_le_bytes())], garbled());
     }
 
     #[test]

@@ -4,6 +4,7 @@ use std::process::Command;
 
 use grader::doctor;
 use grader::grade::{Prepared, grade};
+use grader::run::Status;
 use grader::score::{Outcome, Verdict};
 use grader::submission::Submission;
 use libtest_mimic::{Arguments, Failed, Trial};
@@ -35,12 +36,13 @@ pub fn run() -> ! {
         let code = again.expect("it starts again").code().unwrap_or(101);
         std::process::exit(code);
     }
-    let trials: [(&str, fn()); 11] = [
+    let trials: [(&str, fn()); 12] = [
         ("the_machine_s_settings_change_no_point", settings),
         ("a_damaged_dependency_is_built_again", damaged_dependency),
+        ("precompiled_tests_change_no_result", precompiled_tests),
         (
-            "the_library_of_instances_changes_no_result",
-            library_of_instances,
+            "tests_that_cannot_be_split_are_compiled_whole",
+            unsplit_tests,
         ),
         (
             "a_dependency_that_goes_while_a_class_is_graded_is_nobody_s_fault",
@@ -119,34 +121,70 @@ fn damaged_dependency() {
     check_points(&course.verdict_on(CORRECT), "100");
 }
 
-fn library_of_instances() {
+/// A file of the precompiled tests, if it exists.
+fn precompiled(course: &TinyCourse, file: &str) -> Option<std::path::PathBuf> {
+    let folders = std::fs::read_dir(course.path("target/grader/precompiled/adder")).ok()?;
+    let mut files = folders.flatten().map(|folder| folder.path().join(file));
+    files.find(|file| file.exists())
+}
+
+/// The name, status and message of each test.
+fn results(verdict: &Verdict) -> Vec<(String, Status, Option<String>)> {
+    let tests = verdict.criteria.iter().flat_map(|row| &row.tests);
+    tests
+        .map(|test| (test.name.clone(), test.status, test.message.clone()))
+        .collect()
+}
+
+fn precompiled_tests() {
     let course = TinyCourse::new();
-    let libraries = || {
-        let files = std::fs::read_dir(course.path("target/grader/instances/adder"));
-        let files = files.into_iter().flatten().flatten();
-        files.map(|file| file.path()).collect::<Vec<_>>()
-    };
-    let unfinished = CORRECT.replace("sum += part", "sum += parts");
-    let without = course.verdict_on(&unfinished);
-    assert_eq!(without.outcome, Outcome::DoesNotCompile);
-    for _ in 2..8 {
-        check_points(&course.verdict_on(CORRECT), "100");
-    }
-    assert_eq!(libraries().len(), 0, "seven submissions do not repay it");
-
-    check_points(&course.verdict_on(CORRECT), "100");
-    let wraps = CORRECT.replace("sum += part", "sum = sum.wrapping_add(*part)");
-    check_points(&course.verdict_on(&wraps), "50");
-    assert_eq!(course.verdict_on(&unfinished).findings, without.findings);
-    assert_eq!(
-        libraries().len(),
-        1,
-        "the eighth builds it, and it is of use"
+    course.alter(
+        TESTS,
+        "assert_eq!(adder.sum(&[1, 2]), 3);\n}",
+        "check_three(adder.sum(&[1, 2]));\n}\n\n\
+         fn check_three(sum: u8) { assert!(sum == 3, \"got {sum}, expected 3\") }",
     );
+    let library = || precompiled(&course, "libraries/libindependent.rlib");
+    let wrong = CORRECT.replace("sum += part", "sum |= part & 1");
+    let first = results(&course.verdict_on(&wrong));
+    assert_eq!(first[0].1, Status::Failed);
+    assert_eq!(library(), None, "one submission does not repay it");
 
-    std::fs::write(&libraries()[0], "no library").unwrap();
+    assert_eq!(results(&course.verdict_on(&wrong)), first);
+    let rest = precompiled(&course, "dependent.rs").expect("the second submission builds it");
+    let text = std::fs::read_to_string(&rest).unwrap();
+    assert!(!text.contains("expected 3"), "the check has moved:\n{text}");
     check_points(&course.verdict_on(CORRECT), "100");
-    assert_eq!(libraries().len(), 0, "a damaged one is removed");
+    let unfinished = CORRECT.replace("sum += part", "sum += parts");
+    let rejected = course.verdict_on(&unfinished);
+    assert_eq!(rejected.outcome, Outcome::DoesNotCompile);
+
+    // This shows that the stored tests are the ones that run.
+    std::fs::write(&rest, text.replace("[1, 2]", "[1, 1]")).unwrap();
+    check_points(&course.verdict_on(CORRECT), "50");
+
+    std::fs::write(library().expect("it is still there"), "no library").unwrap();
+    check_points(&course.verdict_on(CORRECT), "100");
+    assert_eq!(library(), None, "a damaged library is removed");
+    assert_eq!(course.verdict_on(&unfinished).findings, rejected.findings);
+}
+
+fn unsplit_tests() {
+    let course = TinyCourse::new();
+    // The analysis takes `sum` in `check` for the variable, and misses the function.
+    course.alter(
+        TESTS,
+        "assert_eq!(adder.sum(&[1, 2]), 3);\n}",
+        "check();\n}\n\n\
+         fn sum() -> u8 { Adder::new().sum(&[1, 2]) }\n\
+         fn check() { let sum = sum; assert_eq!((sum)(), 3) }",
+    );
+    check_points(&course.verdict_on(CORRECT), "100");
+    check_points(&course.verdict_on(CORRECT), "100");
+    assert!(precompiled(&course, "libraries/libinstances.rlib").is_some());
+    assert_eq!(precompiled(&course, "dependent.rs"), None);
+    let wrong = CORRECT.replace("sum += part", "sum |= part & 1");
+    check_points(&course.verdict_on(&wrong), "0");
 }
 
 fn lost_dependency() {

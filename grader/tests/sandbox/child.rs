@@ -21,6 +21,11 @@ pub type Behaviour = (&'static str, fn(&mut Channel));
 /// All behaviours; a test's number is its place here.
 pub const BEHAVIOURS: &[Behaviour] = &[
     ("finishes", |channel| channel.finish()),
+    ("names the control 0", |channel| {
+        let proof = [&channel.nonce[..], &0_u64.to_le_bytes()].concat();
+        channel.frame(b'D', &proof);
+        std::process::exit(0);
+    }),
     ("exits early", |_| std::process::exit(0)),
     ("panics", |channel| {
         channel.frame(b'P', b"H\nsrc/lib.rs\n3\n5\nget(A) is 2, expected 1");

@@ -168,6 +168,19 @@ fn a_negative_control_that_passes_exposes_a_forgery() {
     assert!(runs.iter().all(|run| run.status != Status::Forged));
 }
 
+fn only_a_proof_with_the_right_number_is_spared_its_control() {
+    assert_eq!(ask("finishes").id, 0);
+    // Both controls bring a proof if they run.
+    let tests = vec![
+        planned("names the control 0", "finishes"),
+        planned("names the control 0", "works for a while"),
+    ];
+    let plan = plan(Profile::Full, 1, tests);
+    let runs = run(&plan, &TestDeadlines::endless(), None).unwrap();
+    let statuses: Vec<_> = runs.iter().map(|run| run.status).collect();
+    assert_eq!(statuses, [Status::Passed, Status::Forged]);
+}
+
 fn an_empty_plan_and_a_broken_sandbox() {
     assert!(
         run(
@@ -213,6 +226,13 @@ pub fn trials() -> Vec<Trial> {
         "a_negative_control_that_passes_exposes_a_forgery",
         || {
             a_negative_control_that_passes_exposes_a_forgery();
+            Ok(())
+        },
+    ));
+    trials.push(Trial::test(
+        "only_a_proof_with_the_right_number_is_spared_its_control",
+        || {
+            only_a_proof_with_the_right_number_is_spared_its_control();
             Ok(())
         },
     ));

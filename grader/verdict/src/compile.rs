@@ -98,23 +98,20 @@ pub fn compile(
     stopped(&output)
 }
 
-/// Compiles staged sources of the course itself into the library `to`, which is whole or absent afterwards.
-pub(crate) fn library(recipe: &Recipe, staged: &Staged, to: &Path) -> Option<()> {
-    let parent = to.parent()?;
-    std::fs::create_dir_all(parent).ok()?;
-    let folder = tempfile::tempdir_in(parent).ok()?;
-    let path = folder.path().join("library");
-    let output =
-        slots::COMPILERS.run(|| command(recipe, staged, Kind::Library, &path).run(Profile::Off));
-    output.ok().filter(Output::success)?;
-    std::fs::rename(path, to).ok()
+/// Compiles staged sources of the course itself into the library `name`, in the file `to`.
+pub(crate) fn library(recipe: &Recipe, staged: &Staged, name: &str, to: &Path) -> Option<()> {
+    std::fs::create_dir_all(to.parent()?).ok()?;
+    let command = command(recipe, staged, Kind::Library(name), to);
+    let command = command.args(tuning::library_passes(&recipe.arguments).iter().copied());
+    let output = slots::COMPILERS.run(|| command.run(Profile::Off));
+    output.is_ok_and(|output| output.success()).then_some(())
 }
 
 /// What the compiler makes.
 #[derive(Clone, Copy)]
-enum Kind {
+enum Kind<'a> {
     Program,
-    Library,
+    Library(&'a str),
 }
 
 fn stopped(output: &Output) -> Result<Compiled, CompileFault> {
@@ -134,7 +131,7 @@ fn stopped(output: &Output) -> Result<Compiled, CompileFault> {
     )))
 }
 
-fn command(recipe: &Recipe, staged: &Staged, kind: Kind, to: &Path) -> Command {
+fn command(recipe: &Recipe, staged: &Staged, kind: Kind<'_>, to: &Path) -> Command {
     let folder = to.parent().expect("what is compiled lies in a folder");
     let mut command = Command::new(&recipe.rustc)
         .args(arguments(recipe, staged, kind, to))
@@ -158,10 +155,10 @@ fn command(recipe: &Recipe, staged: &Staged, kind: Kind, to: &Path) -> Command {
 
 /// The compiler's arguments. The crate is compiled as a program with our `main`, not with libtest:
 /// what passed is never read from a test runner's output.
-fn arguments(recipe: &Recipe, staged: &Staged, kind: Kind, to: &Path) -> Vec<String> {
+fn arguments(recipe: &Recipe, staged: &Staged, kind: Kind<'_>, to: &Path) -> Vec<String> {
     let (name, crate_type) = match kind {
         Kind::Program => (recipe.crate_name.as_str(), "bin"),
-        Kind::Library => ("instances", "rlib"),
+        Kind::Library(name) => (name, "rlib"),
     };
     let mut arguments = vec![
         "--crate-name".to_owned(),

@@ -11,11 +11,13 @@ mod harness;
 mod mount;
 mod names;
 mod plan;
+mod split;
 mod suite;
 
 pub use mount::Insertion;
 pub use names::Names;
 pub use plan::{Plan, StagedTest};
+pub(crate) use split::Split;
 pub use suite::{Suite, SuiteFault, TestFn};
 
 use rules::source::{Files, ROOT_FILE};
@@ -84,6 +86,8 @@ impl Staged {
 
 /// The folder of the student's sources inside the stage.
 const STUDENT: &str = "student";
+/// What the paths of precompiled tests begin with. A panic there is a failed assertion, as on the hidden side.
+const PRECOMPILED: &str = "precompiled-tests";
 
 /// Lays the plan out in a fresh folder below `parent`.
 ///
@@ -91,15 +95,7 @@ const STUDENT: &str = "student";
 ///
 /// The machine cannot write there.
 pub fn stage(parent: &Path, plan: &Plan<'_>) -> Result<Staged, StageFault> {
-    let fault = |path: &Path| {
-        let path = path.to_owned();
-        move |error| StageFault { path, error }
-    };
-    std::fs::create_dir_all(parent).map_err(fault(parent))?;
-    let folder = tempfile::Builder::new()
-        .prefix("s-")
-        .tempdir_in(parent)
-        .map_err(fault(parent))?;
+    let folder = fresh_folder(parent)?;
     let hidden = folder.path().join(&plan.names.folder);
     let hidden_side = harness::hidden_side(plan.suites, plan.probes, plan.names);
     let (root_text, insertion) = mount::mounted(plan, &hidden);
@@ -113,8 +109,7 @@ pub fn stage(parent: &Path, plan: &Plan<'_>) -> Result<Staged, StageFault> {
         laid.insert(format!("{}/{path}", plan.names.folder), text);
     }
     for (path, text) in &laid {
-        let path = folder.path().join(path);
-        write(&path, text).map_err(fault(&path))?;
+        write(&folder.path().join(path), text)?;
     }
     Ok(Staged {
         root: folder.path().join(STUDENT).join(ROOT_FILE),
@@ -128,9 +123,47 @@ pub fn stage(parent: &Path, plan: &Plan<'_>) -> Result<Staged, StageFault> {
     })
 }
 
-fn write(path: &Path, text: &str) -> std::io::Result<()> {
-    std::fs::create_dir_all(path.parent().expect("a staged file lies in a folder"))?;
-    std::fs::write(path, text)
+/// Lays out the independent part of a suite, as a crate without a submission.
+pub(crate) fn stage_independent(parent: &Path, split: &Split) -> Result<Staged, StageFault> {
+    let folder = fresh_folder(parent)?;
+    let reference = Names::fresh().reference;
+    let root = folder.path().join(PRECOMPILED).join("lib.rs");
+    write(
+        &root,
+        &harness::with_reference(&split.independent, &reference),
+    )?;
+    Ok(Staged {
+        root,
+        tests: Vec::new(),
+        wholes: Vec::new(),
+        insertion: Insertion {
+            line: 1,
+            column: 1,
+            width: 0,
+        },
+        hidden_prefix: PRECOMPILED.to_owned(),
+        probe_file: String::new(),
+        reference,
+        folder,
+    })
+}
+
+fn fresh_folder(parent: &Path) -> Result<tempfile::TempDir, StageFault> {
+    std::fs::create_dir_all(parent)
+        .and_then(|()| tempfile::Builder::new().prefix("s-").tempdir_in(parent))
+        .map_err(|error| StageFault {
+            path: parent.to_owned(),
+            error,
+        })
+}
+
+fn write(path: &Path, text: &str) -> Result<(), StageFault> {
+    std::fs::create_dir_all(path.parent().expect("a staged file lies in a folder"))
+        .and_then(|()| std::fs::write(path, text))
+        .map_err(|error| StageFault {
+            path: path.to_owned(),
+            error,
+        })
 }
 
 #[cfg(test)]

@@ -70,7 +70,7 @@ pub enum CompileFault {
 
 impl CompileFault {
     /// Whether compiled dependencies are damaged, so that building them again may help.
-    pub(super) fn is_damage(&self) -> bool {
+    pub(crate) fn is_damage(&self) -> bool {
         match self {
             Self::Dependency(_) | Self::Compiler(_) => true,
             Self::Dependencies { said, .. } => OF_A_LIBRARY.iter().any(|code| said.contains(code)),

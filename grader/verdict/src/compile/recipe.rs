@@ -72,10 +72,19 @@ impl Recipe {
         let mut recipe = self.clone();
         let named = format!("{name}={}", library.display());
         recipe.arguments.extend(["--extern".to_owned(), named]);
+        if let Some(folder) = library.parent() {
+            // Where the compiler looks for what the library depends on.
+            let search = format!("dependency={}", folder.display());
+            recipe.arguments.extend(["-L".to_owned(), search]);
+            recipe.dependency_folders.push(folder.to_owned());
+        }
         recipe
-            .dependency_folders
-            .extend(library.parent().map(Path::to_owned));
-        recipe
+    }
+
+    /// The same call for a compiler that has one processor: dividing its work would cost 4% more.
+    pub(crate) fn on_one_processor(mut self) -> Self {
+        self.arguments.push("-Ccodegen-units=1".to_owned());
+        self
     }
 
     /// A compiled dependency that is gone or cut short since the call was recorded.

@@ -49,6 +49,12 @@ impl Tuning {
     }
 }
 
+/// The further arguments for a library that is otherwise compiled as a submission is, with these `arguments`.
+pub(super) fn library_passes(arguments: &[String]) -> &'static [&'static str] {
+    let is_tuned = arguments.iter().any(|given| given == WITHOUT_UB_CHECKS[0]);
+    if is_tuned { &LIBRARY_PASSES } else { &[] }
+}
+
 /// Whether the compiler compiles an empty library with these arguments.
 fn accepts(toolchain: &Toolchain, arguments: &[&str]) -> bool {
     let Ok(folder) = tempfile::tempdir() else {

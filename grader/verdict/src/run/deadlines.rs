@@ -175,6 +175,7 @@ mod tests {
             proof: false,
             garbled: false,
             swallowed: false,
+            control_id: None,
             control_ended: false,
             panics: Vec::new(),
             stdout: Captured::default(),

@@ -75,7 +75,7 @@ pub(super) fn hidden_side(
 
 /// A suite's text in which the reference, which authors write as `use ::the_crate as reference;`, has
 /// a name that no submission can guess.
-fn with_reference(text: &str, name: &str) -> String {
+pub(super) fn with_reference(text: &str, name: &str) -> String {
     let lines = text.split_inclusive('\n').map(|line| {
         let import = line.trim().strip_prefix("use ::");
         match import.and_then(|rest| rest.strip_suffix(" as reference;")) {
@@ -96,7 +96,7 @@ fn numbered(suite: &str, name: &str) -> StagedTest {
     }
 }
 
-/// Two functions: from a number to the test's body, and whether a number is a negative control's. A
+/// Two functions: from a number to the test's body, and to the number of its negative control. A
 /// test and its negative control run the same body, and only code tells them apart: no flag in
 /// memory does.
 fn table(tests: &[TestFn], numbered: &[StagedTest], whole: &StagedTest, names: &Names) -> String {
@@ -120,21 +120,17 @@ fn table(tests: &[TestFn], numbered: &[StagedTest], whole: &StagedTest, names: &
         all.join(", "),
         names.harness
     ));
-    let controls: Vec<String> = numbered
+    let controls: String = numbered
         .iter()
-        .map(|test| format!("{}u64", test.control))
+        .map(|test| format!("{}u64 | {1}u64 => {1}u64, ", test.id, test.control))
         .collect();
-    let controls = if controls.is_empty() {
-        "0u64 if false".to_owned()
-    } else {
-        controls.join(" | ")
-    };
     format!(
         "\npub(crate) fn entry_{name}(id: u64) -> ::core::option::Option<fn()> {{\n    \
          ::core::option::Option::Some(match id {{\n{bodies}        \
          _ => return ::core::option::Option::None,\n    }})\n}}\n\n\
-         pub(crate) fn control_{name}(id: u64) -> ::core::primitive::bool {{\n    \
-         match id {{ {controls} => true, _ => false }}\n}}\n",
+         pub(crate) fn control_{name}(id: u64) -> ::core::primitive::u64 {{\n    \
+         match id {{ {controls}_ => {of_whole}u64 }}\n}}\n",
+        of_whole = whole.control,
         name = names.harness
     )
 }
@@ -160,6 +156,7 @@ fn body(test: &TestFn, harness: &str) -> String {
 fn harness(suites: &[(&str, &Suite)], entries: &[String], names: &Names) -> String {
     let mut text = TEMPLATE
         .replace("HIDDEN_PREFIX", &names.folder)
+        .replace("PRECOMPILED_PREFIX", super::PRECOMPILED)
         .replace("/* ENTRIES */", &entries.join(", "));
     let runtimes = || {
         let tests = suites.iter().flat_map(|(_, suite)| &suite.tests);

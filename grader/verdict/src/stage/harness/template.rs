@@ -28,14 +28,16 @@ pub(crate) struct Channel {
 }
 
 impl Channel {
-    /// The end of a test's body.
-    pub(crate) fn done(mut self) {
+    /// The end of a test's body. `control` is the number of its negative control.
+    pub(crate) fn done(mut self, control: u64) {
         if HIDDEN_FAILED.load(Ordering::SeqCst) {
             send(&mut self.stream, b'F', &[]);
             ::std::process::exit(1);
         }
-        let nonce = self.nonce;
-        send(&mut self.stream, b'D', &nonce);
+        let mut proof = [0u8; 40];
+        proof[..32].copy_from_slice(&self.nonce);
+        proof[32..].copy_from_slice(&control.to_le_bytes());
+        send(&mut self.stream, b'D', &proof);
         ::std::process::exit(0);
     }
 
@@ -82,16 +84,18 @@ pub(crate) fn main() {
     MUTANT.store(mutant as u32, Ordering::Relaxed);
     tell_panics(stream.try_clone().expect("a socket can be cloned"));
 
-    type Table = (fn(u64) -> ::std::option::Option<fn()>, fn(u64) -> bool);
+    type Table = (fn(u64) -> ::std::option::Option<fn()>, fn(u64) -> u64);
     let tables: &[Table] = &[/* ENTRIES */];
-    let found = tables.iter().find_map(|(body, is_twin)| Some((body(id)?, is_twin)));
-    let (body, is_twin) = found.expect("the grader asks for known tests");
+    let found = tables.iter().find_map(|(body, control_of)| Some((body(id)?, control_of)));
+    let (body, control_of) = found.expect("the grader asks for known tests");
     let channel = Channel { stream, nonce };
     body();
-    if is_twin(id) {
+    // Only now: while the body runs, this number is nowhere but in the code.
+    let control = control_of(id);
+    if control == id {
         channel.control();
     } else {
-        channel.done();
+        channel.done(control);
     }
 }
 
@@ -103,7 +107,7 @@ fn tell_panics(stream: ::std::os::unix::net::UnixStream) {
             ::std::option::Option::Some(place) => (place.file(), place.line(), place.column()),
             ::std::option::Option::None => ("", 0, 0),
         };
-        let hidden = file.starts_with("HIDDEN_PREFIX");
+        let hidden = file.starts_with("HIDDEN_PREFIX") || file.starts_with("PRECOMPILED_PREFIX");
         if hidden {
             HIDDEN_FAILED.store(true, Ordering::SeqCst);
         }
