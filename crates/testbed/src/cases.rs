@@ -25,7 +25,8 @@ impl<S: Strategy> Draw<S::Value> for S {
     }
 }
 
-struct Drawn<'a, V>(&'a dyn Draw<V>);
+/// A trait object as a strategy.
+pub(crate) struct Drawn<'a, V>(pub(crate) &'a dyn Draw<V>);
 
 impl<V> Debug for Drawn<'_, V> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

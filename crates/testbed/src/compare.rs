@@ -1,5 +1,7 @@
 //! Comparison of a submission with the reference: the same calls on both, and what a caller can see
 //! after each of them.
+//!
+//! Generic functions here only pass trait objects on: they are compiled for each test of each submission.
 
 mod search;
 
@@ -9,6 +11,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use proptest::strategy::Strategy;
 
+use crate::cases::{Draw, Drawn};
 use crate::recording::Recording;
 use search::record_progress;
 
@@ -128,14 +131,17 @@ pub fn lockstep<C>(
     reference: &mut impl Side<C>,
     submission: &mut impl Side<C>,
 ) -> Result<(), Difference> {
-    lockstep_with(calls, |call, right, found| {
-        let expected = catch_unwind(AssertUnwindSafe(|| reference.apply(call, right)));
-        if expected.is_err() {
+    run_steps(calls.len(), &mut |index, right, found| {
+        if panics(&mut || reference.apply(&calls[index], right)) {
             return Step::Open;
         }
-        submission.apply(call, found);
+        submission.apply(&calls[index], found);
         Step::Compare
     })
+}
+
+pub(crate) fn panics(work: &mut dyn FnMut()) -> bool {
+    catch_unwind(AssertUnwindSafe(work)).is_err()
 }
 
 /// As [`lockstep`], but compares only the bounds, [`View::at_most`] and [`View::holds`], as far as both
@@ -149,23 +155,23 @@ pub fn lockstep_bounds<C>(
     reference: &mut impl Side<C>,
     submission: &mut impl Side<C>,
 ) -> Result<(), Difference> {
-    lockstep_with(calls, |call, right, found| {
-        let (mut expected, mut shown) = (View::default(), View::default());
-        let done = catch_unwind(AssertUnwindSafe(|| reference.apply(call, &mut expected)));
-        if done.is_err() {
+    run_steps(calls.len(), &mut |index, right, found| {
+        if panics(&mut || reference.apply(&calls[index], right))
+            || panics(&mut || submission.apply(&calls[index], found))
+        {
             return Step::Open;
         }
-        let done = catch_unwind(AssertUnwindSafe(|| submission.apply(call, &mut shown)));
-        if done.is_err() {
-            return Step::Open;
-        }
-        (*right, *found) = (expected.bounds(), shown.bounds());
-        // What a bound is about may be missing for another reason.
-        let (names, others) = (right.names(), found.names());
-        right.seen.retain(|(name, ..)| others.contains(name));
-        found.seen.retain(|(name, ..)| names.contains(name));
+        keep_common_bounds(right, found);
         Step::Compare
     })
+}
+
+fn keep_common_bounds(right: &mut View, found: &mut View) {
+    (*right, *found) = (right.bounds(), found.bounds());
+    // What a bound is about may be missing for another reason.
+    let (names, others) = (right.names(), found.names());
+    right.seen.retain(|(name, ..)| others.contains(name));
+    found.seen.retain(|(name, ..)| names.contains(name));
 }
 
 /// What a step of [`lockstep_with`] comes to.
@@ -187,11 +193,20 @@ pub fn lockstep_with<C>(
     calls: &[C],
     mut both: impl FnMut(&C, &mut View, &mut View) -> Step,
 ) -> Result<(), Difference> {
-    for (index, call) in calls.iter().enumerate() {
+    run_steps(calls.len(), &mut |index, right, found| {
+        both(&calls[index], right, found)
+    })
+}
+
+pub(crate) fn run_steps(
+    count: usize,
+    both: &mut dyn FnMut(usize, &mut View, &mut View) -> Step,
+) -> Result<(), Difference> {
+    for index in 0..count {
         let after = index + 1;
         record_progress(after);
         let (mut right, mut found) = (View::default(), View::default());
-        let step = catch_unwind(AssertUnwindSafe(|| both(call, &mut right, &mut found)));
+        let step = catch_unwind(AssertUnwindSafe(|| both(index, &mut right, &mut found)));
         let step = step.map_err(|panic| Difference {
             after,
             message: format!("the submission panics: {}", text_of(&*panic)),
@@ -261,7 +276,8 @@ pub fn compare<S, C>(
     S: Strategy<Value = Vec<C>>,
     C: Clone + Debug + Send + 'static,
 {
-    compare_with_picture(name, sequences, calls, differs, |_| None);
+    let calls: LendsStrategy<C> = Box::new(|run| run(&calls()));
+    compare_boxed(name, sequences, calls, Box::new(differs), None);
 }
 
 /// As [`compare`]. `record` makes the fewest failing calls once more, and returns what happened if they fail again.
@@ -280,13 +296,30 @@ pub fn compare_with_picture<S, C>(
     S: Strategy<Value = Vec<C>>,
     C: Clone + Debug + Send + 'static,
 {
+    let calls: LendsStrategy<C> = Box::new(|run| run(&calls()));
+    compare_boxed(name, sequences, calls, Box::new(differs), Some(record));
+}
+
+type LendsStrategy<C> = Box<dyn FnOnce(&mut dyn FnMut(&dyn Draw<Vec<C>>)) + Send>;
+type Differs<C> = Box<dyn Fn(&[C]) -> Result<(), Difference> + Send>;
+type Record<C> = fn(&[C]) -> Option<Recording>;
+
+/// Compiled once for each type of calls.
+#[track_caller]
+fn compare_boxed<C: Clone + Debug + Send + 'static>(
+    name: &str,
+    sequences: u32,
+    calls: LendsStrategy<C>,
+    differs: Differs<C>,
+    record: Option<Record<C>>,
+) {
     search::run(
         name,
         sequences,
         search::Comparison {
-            calls: Box::new(|run| run(&calls().prop_map(search::erased))),
+            calls: Box::new(|run| calls(&mut |draw| run(&Drawn(draw).prop_map(search::erased)))),
             differs: Box::new(move |calls| differs(search::typed(calls))),
-            record: Box::new(move |calls| record(search::typed(calls))),
+            record: Box::new(move |calls| record?(search::typed(calls))),
         },
     );
 }

@@ -1,8 +1,6 @@
 //! Calls on a submission alone, until it breaks an essential rule.
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
-
-use crate::compare::{Difference, Step, lockstep_with};
+use crate::compare::{Difference, Step, panics, run_steps};
 
 /// How a submission breaks an essential rule.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -27,10 +25,19 @@ pub fn until_broken<C>(
     calls: &[C],
     mut call: impl FnMut(&C) -> Result<(), BrokenRule>,
 ) -> Result<(), Difference> {
-    lockstep_with(calls, |next, right, found| {
-        let Ok(result) = catch_unwind(AssertUnwindSafe(|| call(next))) else {
+    run_until_broken(calls.len(), &mut |index| call(&calls[index]))
+}
+
+/// Not generic, and so compiled only once.
+fn run_until_broken(
+    count: usize,
+    call: &mut dyn FnMut(usize) -> Result<(), BrokenRule>,
+) -> Result<(), Difference> {
+    run_steps(count, &mut |index, right, found| {
+        let mut result = Ok(());
+        if panics(&mut || result = call(index)) {
             return Step::Open;
-        };
+        }
         if let Err(broken) = result {
             right.text(&broken.what, broken.expected, broken.rule);
             found.text(&broken.what, broken.found, broken.rule);
