@@ -104,13 +104,16 @@ impl GradedTests {
                     test.name,
                     why.trim_end()
                 ),
-                None => format!("  {:>3} found by {}\n", test.found, test.name),
+                None => format!("  {:>3} found first by {}\n", test.found, test.name),
             });
         }
         for why in &self.left_out {
             text.push_str(&format!("  ✗ not graded: {why}\n"));
         }
-        text.push_str("\nMistakes by section of the handout:\n");
+        text.push_str(
+            "\nMistakes by section of the handout (a serious one counts twice, one that fails the \
+             exercise four times):\n",
+        );
         for section in &self.sections {
             text.push_str(&format!(
                 "  {:>3} of {:<3} {}\n",
