@@ -276,7 +276,7 @@ pub fn compare<S, C>(
     S: Strategy<Value = Vec<C>>,
     C: Clone + Debug + Send + 'static,
 {
-    let calls: LendsStrategy<C> = Box::new(|run| run(&calls()));
+    let calls: StrategySource<C> = Box::new(|run| run(&calls()));
     compare_boxed(name, sequences, calls, Box::new(differs), None);
 }
 
@@ -296,11 +296,11 @@ pub fn compare_with_picture<S, C>(
     S: Strategy<Value = Vec<C>>,
     C: Clone + Debug + Send + 'static,
 {
-    let calls: LendsStrategy<C> = Box::new(|run| run(&calls()));
+    let calls: StrategySource<C> = Box::new(|run| run(&calls()));
     compare_boxed(name, sequences, calls, Box::new(differs), Some(record));
 }
 
-type LendsStrategy<C> = Box<dyn FnOnce(&mut dyn FnMut(&dyn Draw<Vec<C>>)) + Send>;
+type StrategySource<C> = Box<dyn FnOnce(&mut dyn FnMut(&dyn Draw<Vec<C>>)) + Send>;
 type Differs<C> = Box<dyn Fn(&[C]) -> Result<(), Difference> + Send>;
 type Record<C> = fn(&[C]) -> Option<Recording>;
 
@@ -309,7 +309,7 @@ type Record<C> = fn(&[C]) -> Option<Recording>;
 fn compare_boxed<C: Clone + Debug + Send + 'static>(
     name: &str,
     sequences: u32,
-    calls: LendsStrategy<C>,
+    calls: StrategySource<C>,
     differs: Differs<C>,
     record: Option<Record<C>>,
 ) {

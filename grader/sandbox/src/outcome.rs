@@ -66,7 +66,6 @@ pub struct Observation {
     /// Whether it sent the proof of completion: once, right, and with nothing after it.
     pub proof: bool,
     /// The number that the proof gave for the test's negative control, if it gave one.
-    #[serde(default)]
     pub control_id: Option<u64>,
     /// Whether the channel of the proof carried anything that the harness never sends.
     pub garbled: bool,

@@ -3,9 +3,12 @@
 use std::process::Command;
 
 use grader::doctor;
-use grader::grade::{Prepared, grade};
+use grader::grade::{Built, HIDDEN, Order, Prepared, build, grade};
 use grader::run::Status;
+use grader::sandbox::{Ask, Limits, Runner, RunnerSpec};
 use grader::score::{Outcome, Verdict};
+use grader::source::{Files, ROOT_FILE};
+use grader::stage::Names;
 use grader::submission::Submission;
 use libtest_mimic::{Arguments, Failed, Trial};
 
@@ -36,9 +39,13 @@ pub fn run() -> ! {
         let code = again.expect("it starts again").code().unwrap_or(101);
         std::process::exit(code);
     }
-    let trials: [(&str, fn()); 12] = [
+    let trials: [(&str, fn()); 13] = [
         ("the_machine_s_settings_change_no_point", settings),
         ("a_damaged_dependency_is_built_again", damaged_dependency),
+        (
+            "a_proof_names_its_control_and_the_control_brings_none",
+            proof_and_control,
+        ),
         ("precompiled_tests_change_no_result", precompiled_tests),
         (
             "tests_that_cannot_be_split_are_compiled_whole",
@@ -119,6 +126,49 @@ fn damaged_dependency() {
     check_points(&course.verdict_on(CORRECT), "100");
     std::fs::write(course.library("libhelper", ".rlib"), "").unwrap();
     check_points(&course.verdict_on(CORRECT), "100");
+}
+
+/// No honest submission runs a negative control, so this asks the harness for one.
+fn proof_and_control() {
+    let tiny = TinyCourse::new();
+    let (course, profile) = (tiny.course(), tiny.options().profile);
+    let exercise = course.exercise("adder").unwrap();
+    let kit = Prepared::of(&course, &exercise).unwrap().kit;
+    let order = Order {
+        files: &Files::from([(ROOT_FILE.to_owned(), CORRECT.to_owned())]),
+        suites: &[(HIDDEN, &kit.hidden)],
+        probes: None,
+        own_name: None,
+        names: &Names::fresh(),
+    };
+    let Ok(Built::Ready(ready)) = build(&kit, &order, profile) else {
+        panic!("the correct submission does not compile");
+    };
+    let mut runner = Runner::open(&RunnerSpec {
+        profile,
+        binary: ready.binary.path().to_owned(),
+        limits: Limits::from(&kit.spec().limits),
+        environment: Vec::new(),
+        loopback: false,
+    })
+    .unwrap();
+    let test = &ready.tests[0];
+    let deadline = kit.case(test, 0).deadline;
+    let mut run = |id| {
+        runner
+            .run(&Ask {
+                id,
+                mutant: 0,
+                deadline,
+            })
+            .unwrap()
+    };
+
+    let seen = run(test.id);
+    assert!(seen.proves_completion(), "{seen:?}");
+    assert_eq!(seen.control_id, Some(test.control));
+    let seen = run(test.control);
+    assert!(seen.control_ended && !seen.proof, "{seen:?}");
 }
 
 /// A file of the precompiled tests, if it exists.

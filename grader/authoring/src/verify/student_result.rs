@@ -111,8 +111,8 @@ impl GradedTests {
             text.push_str(&format!("  ✗ not graded: {why}\n"));
         }
         text.push_str(
-            "\nMistakes by section of the handout (a serious one counts twice, one that fails the \
-             exercise four times):\n",
+            "\nFor the points, a serious mistake counts twice, and one that fails the exercise four \
+             times.\n\nMistakes by section of the handout:\n",
         );
         for section in &self.sections {
             text.push_str(&format!(

@@ -127,7 +127,7 @@ impl Folder {
     }
 
     fn build_independent(&self, kit: &Kit) -> Option<()> {
-        let split = Split::of(&kit.hidden)?;
+        let split = Split::new(&kit.hidden)?;
         let parent = kit.workplace.folder().join("stage");
         let staged = stage::stage_independent(&parent, &split).ok()?;
         let library = self.library(INDEPENDENT);

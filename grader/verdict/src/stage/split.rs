@@ -28,11 +28,11 @@ pub(crate) struct Split {
 
 impl Split {
     /// None if a module of the suite has no file.
-    pub(crate) fn of(suite: &Suite) -> Option<Self> {
+    pub(crate) fn new(suite: &Suite) -> Option<Self> {
         let text = flatten::flatten(&suite.files)?;
         let file = syn::parse_str::<syn::File>(&text).ok()?;
         let scopes = Scopes::new(&file.items);
-        let is_dependent = dependencies::on_the_submission(&scopes, &text)?;
+        let is_dependent = dependencies::find_dependent_items(&scopes, &text)?;
         Some(Self {
             independent: texts::independent(&scopes, &text, &is_dependent),
             dependent: texts::dependent(&scopes, &text, &is_dependent, LIBRARY),

@@ -4,19 +4,19 @@ use super::mentions::Mentions;
 use super::scopes::{Item, Scopes, Target};
 
 /// For each item, whether it mentions the submission or an item that does, or must be in the same crate as one that does.
-pub(super) fn on_the_submission(scopes: &Scopes<'_>, text: &str) -> Option<Vec<bool>> {
+pub(super) fn find_dependent_items(scopes: &Scopes<'_>, text: &str) -> Option<Vec<bool>> {
     let items = scopes.items.iter();
-    let needs: Vec<Vec<Target>> = items
+    let dependencies: Vec<Vec<Target>> = items
         .clone()
-        .map(|item| needs_of(scopes, item, text))
+        .map(|item| find_dependencies(scopes, item, text))
         .collect::<Option<_>>()?;
     let mut is_dependent: Vec<bool> = items.map(|item| !can_move(scopes, item)).collect();
     loop {
         let before = is_dependent.clone();
         for (index, item) in scopes.items.iter().enumerate() {
-            is_dependent[index] |= any_dependent(&needs[index], &is_dependent);
+            is_dependent[index] |= any_dependent(&dependencies[index], &is_dependent);
             if let (true, syn::Item::Impl(block)) = (is_dependent[index], item.syntax)
-                && let Some(owner) = owner_of(scopes, item.module, block, &is_dependent)
+                && let Some(owner) = find_owner(scopes, item.module, block, &is_dependent)
             {
                 is_dependent[owner] = true;
             }
@@ -44,14 +44,14 @@ fn can_move(scopes: &Scopes<'_>, item: &Item<'_>) -> bool {
 }
 
 /// What the item's paths lead to, and the suite's traits whose methods it may call.
-fn needs_of(scopes: &Scopes<'_>, item: &Item<'_>, text: &str) -> Option<Vec<Target>> {
-    let mentions = Mentions::of(item, text)?;
+fn find_dependencies(scopes: &Scopes<'_>, item: &Item<'_>, text: &str) -> Option<Vec<Target>> {
+    let mentions = Mentions::new(item, text)?;
     let is_called = |member: &syn::TraitItem| match member {
         syn::TraitItem::Fn(method) => mentions.methods.contains(&method.sig.ident.to_string()),
         _ => false,
     };
-    let mut needs = scopes.in_scope(item.module);
-    needs.retain(|target| match target {
+    let mut dependencies = scopes.in_scope(item.module);
+    dependencies.retain(|target| match target {
         Target::Item(index) => match scopes.items[*index].syntax {
             syn::Item::Trait(declared) => declared.items.iter().any(is_called),
             _ => false,
@@ -59,13 +59,13 @@ fn needs_of(scopes: &Scopes<'_>, item: &Item<'_>, text: &str) -> Option<Vec<Targ
         _ => false,
     });
     for path in &mentions.paths {
-        needs.extend(scopes.resolve(item.module, path));
+        dependencies.extend(scopes.resolve(item.module, path));
     }
-    Some(needs)
+    Some(dependencies)
 }
 
 /// The item that the orphan rule wants in the crate of a dependent `impl`, if neither is there yet: its type, or else its trait.
-fn owner_of(
+fn find_owner(
     scopes: &Scopes<'_>,
     module: usize,
     block: &syn::ItemImpl,

@@ -16,7 +16,7 @@ pub(super) struct Mentions {
 
 impl Mentions {
     /// `text` is the suite, in which the item has its range.
-    pub(super) fn of(item: &Item<'_>, text: &str) -> Option<Self> {
+    pub(super) fn new(item: &Item<'_>, text: &str) -> Option<Self> {
         let mut locals = Locals::default();
         locals.visit_item(item.syntax);
         let mut reader = Reader {

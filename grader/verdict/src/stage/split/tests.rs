@@ -2,7 +2,7 @@ use super::{LIBRARY, Split, Suite};
 
 fn split(files: &[(&str, &str)]) -> Option<Split> {
     let owned = |(path, text): &(&str, &str)| ((*path).to_owned(), (*text).to_owned());
-    Split::of(&Suite {
+    Split::new(&Suite {
         files: files.iter().map(owned).collect(),
         tests: Vec::new(),
     })
