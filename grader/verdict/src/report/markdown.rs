@@ -11,16 +11,15 @@ use crate::score::{Finding, Row, TestResult, Verdict};
 
 /// Each verdict; of several, a table of all first.
 pub(super) fn render(verdicts: &[Verdict]) -> String {
-    let mut text = blocks(verdicts).join("\n\n");
-    text.push('\n');
-    text
+    within(verdicts, usize::MAX)
 }
 
 /// The same in at most `bytes`: whole blocks, and a last one that says that something is missing.
 /// Nothing, if not even that has room.
 pub(super) fn within(verdicts: &[Verdict], bytes: usize) -> String {
     const CUT: &str = "**The report is longer than fits here; the rest is left out.**\n";
-    let full = render(verdicts);
+    let blocks = blocks(verdicts);
+    let full = blocks.join("\n\n") + "\n";
     if full.len() <= bytes {
         return full;
     }
@@ -28,7 +27,7 @@ pub(super) fn within(verdicts: &[Verdict], bytes: usize) -> String {
         return String::new();
     };
     let mut text = String::new();
-    for block in blocks(verdicts) {
+    for block in blocks {
         if text.len() + block.len() + 2 > room {
             break;
         }
