@@ -381,7 +381,7 @@ mod tests {
         fn apply(&mut self, add: &u8, view: &mut View) {
             assert!(*add < 250, "too much");
             while self.hangs_at == Some(*add) {
-                std::thread::yield_now();
+                std::thread::park();
             }
             self.value = (self.value + u32::from(*add)).min(self.limit);
             view.equal("value", self.value, "it adds up (1.3)");
