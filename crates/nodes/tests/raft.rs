@@ -92,9 +92,11 @@ async fn what_was_confirmed_survives_kill_9_of_all_nodes() {
     }
 }
 
-/// Plays a scenario once, with clients, and looks at what they were told. How fast it went is no matter
-/// here: this machine may be busy.
+/// Plays a scenario with clients, and checks what they were told. On a busy machine they get little done, so the
+/// scenario is repeated until the history is long enough.
 async fn play(scenario: Scenario) {
+    const OPERATIONS: usize = 300;
+    const ROUNDS_MAX: usize = 8;
     let folder = tempfile::tempdir().expect("a folder");
     // Snapshots are taken all the time.
     let limits = Limits {
@@ -104,9 +106,16 @@ async fn play(scenario: Scenario) {
     let (mut cluster, load) = cluster::<3>(folder.path(), limits).await;
     let clients = Clients::start(&load, 4, 1);
     let lasts = Duration::from_secs(11);
-    let outages = nodes::chaos::run(scenario, &mut cluster, &load, lasts).await;
+    let mut outages = Vec::new();
+    for _ in 0..ROUNDS_MAX {
+        let played = nodes::chaos::run(scenario, &mut cluster, &load, lasts).await;
+        outages.extend(played.expect("processes obey"));
+        if load.outcomes().len() >= OPERATIONS {
+            break;
+        }
+    }
     clients.stop().await;
-    let judgement = Judgement::of(&load, &outages.expect("processes obey")).await;
+    let judgement = Judgement::of(&load, &outages).await;
     for finding in &judgement.findings {
         println!("{finding}");
         let promised = ["consistency", "nothing lost"].contains(&finding.what);
@@ -116,8 +125,8 @@ async fn play(scenario: Scenario) {
         );
     }
     assert!(
-        load.outcomes().len() > 100,
-        "{scenario:?}: only {} operations",
+        load.outcomes().len() >= OPERATIONS,
+        "{scenario:?}: expected at least {OPERATIONS} operations, got {}",
         load.outcomes().len()
     );
 }
