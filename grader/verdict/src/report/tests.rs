@@ -266,7 +266,9 @@ fn json_of_another_version_is_not_misread() {
 fn json_fits_its_schema() {
     let schema = include_str!("../../../../spec/report.schema.json");
     let schema: Value = serde_json::from_str(schema).unwrap();
-    let validator = jsonschema::validator_for(&schema).unwrap();
+    let (mut compiler, mut schemas) = (boon::Compiler::new(), boon::Schemas::new());
+    compiler.add_resource("report.json", schema).unwrap();
+    let schema = compiler.compile("report.json", &mut schemas).unwrap();
     for verdicts in [
         samples::all(),
         samples::all().iter().map(nasty).collect(),
@@ -274,15 +276,13 @@ fn json_fits_its_schema() {
     ] {
         let text = render(&verdicts, Format::Json, &Style::default());
         let report: Value = serde_json::from_str(&text).unwrap();
-        let errors: Vec<String> = validator
-            .iter_errors(&report)
-            .map(|e| e.to_string())
-            .collect();
-        assert!(errors.is_empty(), "{errors:?}");
+        if let Err(errors) = schemas.validate(&report, schema) {
+            panic!("{errors:#}");
+        }
     }
     let wrong = serde_json::json!({ "schema_version": 2, "verdicts": [] });
     assert!(
-        !validator.is_valid(&wrong),
+        schemas.validate(&wrong, schema).is_err(),
         "the schema is not one that takes everything"
     );
 }
