@@ -20,7 +20,9 @@ const LIBRARY_PASSES: [&str; 2] = [
 ];
 
 /// The variable that lets the compiler's allocator, jemalloc, use huge pages: it spares the compiler most page faults.
-pub(super) const HUGE_PAGES: (&str, &str) = ("MALLOC_CONF", "thp:always,metadata_thp:always");
+/// With one arena, the threads share these pages, so the kernel has fewer to clear.
+pub(super) const HUGE_PAGES: (&str, &str) =
+    ("MALLOC_CONF", "thp:always,metadata_thp:always,narenas:1");
 
 /// Additional arguments of the compiler.
 #[derive(Debug, Default, PartialEq, Eq)]
