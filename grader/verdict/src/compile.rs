@@ -24,6 +24,7 @@ pub use fault::CompileFault;
 pub use recipe::Recipe;
 pub use record::become_recorder_if_asked;
 pub use test_crate::{CompiledCrate, CrateCompiler};
+pub(crate) use toolchain::Toolchain;
 pub use warnings::warnings;
 
 use crate::stage::Staged;

@@ -3,21 +3,39 @@
 use std::ffi::OsString;
 use std::path::PathBuf;
 use std::process::Command;
+use std::sync::{Mutex, PoisonError};
+use std::time::SystemTime;
 
 use super::fault::CompileFault;
 
 /// The toolchain that compiles submissions and their dependencies.
-pub(super) struct Toolchain {
+#[derive(Clone)]
+pub(crate) struct Toolchain {
     pub(super) sysroot: PathBuf,
-    pub(super) version: String,
+    /// The output of `rustc -vV`.
+    pub(crate) version: String,
 }
 
 impl Toolchain {
-    pub(super) fn find() -> Result<Self, CompileFault> {
-        Ok(Self {
+    /// Starts the compiler only the first time, and again after it has been updated.
+    pub(crate) fn find() -> Result<Self, CompileFault> {
+        static CACHED: Mutex<Option<(Toolchain, SystemTime)>> = Mutex::new(None);
+        let mut cached = CACHED.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some((toolchain, modified)) = &*cached
+            && toolchain.modified() == Some(*modified)
+        {
+            return Ok(toolchain.clone());
+        }
+        let toolchain = Self {
             sysroot: PathBuf::from(asked(&["--print", "sysroot"])?.trim()),
             version: asked(&["-vV"])?,
-        })
+        };
+        *cached = toolchain.modified().map(|time| (toolchain.clone(), time));
+        Ok(toolchain)
+    }
+
+    fn modified(&self) -> Option<SystemTime> {
+        self.rustc().metadata().ok()?.modified().ok()
     }
 
     /// The compiler itself, and nothing that stands in for it.

@@ -2,6 +2,7 @@
 
 use std::time::SystemTime;
 
+use crate::compile::Toolchain;
 use crate::course::Course;
 use crate::score::Provenance;
 use sandbox::tools::first_line;
@@ -14,12 +15,12 @@ pub fn now(course: &Course) -> Provenance {
     let overlay = course.overlay().map_or(String::new(), |overlay| {
         format!(", the tests and specs in {}", overlay.display())
     });
-    let rustc = std::env::var("RUSTC").unwrap_or_else(|_| "rustc".to_owned());
+    let toolchain = Toolchain::find().ok();
+    let rustc = toolchain.as_ref().and_then(|it| it.version.lines().next());
     Provenance {
         graded_at: humantime::format_rfc3339_seconds(SystemTime::now()).to_string(),
         course: format!("{} {version}{origin}{overlay}", course.title()),
-        toolchain: first_line(&rustc, &["--version"], course.root())
-            .unwrap_or_else(|| "rustc of an unknown version".to_owned()),
+        toolchain: rustc.unwrap_or("rustc of an unknown version").to_owned(),
     }
 }
 
