@@ -40,17 +40,10 @@ impl SourceTree {
     ///
     /// One [`SyntaxError`] for each file that is not Rust, or is nested deeper than [`DEEPEST`].
     pub fn parse(files: &Files) -> Result<Self, Vec<SyntaxError>> {
-        Self::parse_by(files, SourceFile::parse)
-    }
-
-    fn parse_by(
-        files: &Files,
-        parse: impl Fn(&str, &str) -> Result<SourceFile, SyntaxError>,
-    ) -> Result<Self, Vec<SyntaxError>> {
         let mut parsed = BTreeMap::new();
         let mut errors = Vec::new();
         for (path, text) in files {
-            match parse(path, text) {
+            match SourceFile::parse(path, text) {
                 Ok(file) => drop(parsed.insert(path.clone(), file)),
                 Err(error) => errors.push(error),
             }
@@ -96,13 +89,11 @@ impl SourceTree {
     /// other character keeps its line and column.
     #[must_use]
     pub fn without_tests(&self) -> Self {
-        let texts = self
-            .files
-            .iter()
-            .map(|(path, file)| (path.clone(), test_items::blanked(file)))
-            .collect();
-        Self::parse_by(&texts, SourceFile::parse_again)
-            .expect("a file stays Rust when whole items are blanked")
+        let files = self.files.iter();
+        let files = files.map(|(path, file)| (path.clone(), test_items::without_tests(file)));
+        Self {
+            files: files.collect(),
+        }
     }
 }
 
@@ -116,7 +107,7 @@ pub(crate) fn tree(files: &[(&str, &str)]) -> SourceTree {
 
 #[cfg(test)]
 mod tests {
-    use super::{Files, SourceTree};
+    use super::{Files, SourceTree, names_of_tests};
 
     fn tree(text: &str) -> SourceTree {
         SourceTree::parse(&Files::from([("src/lib.rs".to_owned(), text.to_owned())])).unwrap()
@@ -155,6 +146,23 @@ mod tests {
     #[test]
     fn what_is_compiled_only_without_tests_is_left_for_the_compiler_to_drop() {
         assert!(without_tests("#[cfg(not(test))] fn kept() {}").contains("kept"));
+    }
+
+    #[test]
+    fn tests_are_found_between_items_of_every_form() {
+        let text = "use a::{b, c};
+            const N: u8 = if cfg!(unix) { 1 } else { match 2 { n => n } };
+            static S: Size<{ N + 1 }> = Size { of: N };
+            macro_rules! hidden { () => { #[test] fn in_a_macro() {} } }
+            #[test] fn first() { #[test] fn nested() {} }
+            fn helper() {}
+            #[tokio::test(start_paused = true)] async fn second() -> Result<(), E> { Ok(()) }";
+        let files = [("a/b.rs", text), ("broken.rs", "#[test] fn lost() {")];
+        let files = files.map(|(path, text)| (path.to_owned(), text.to_owned()));
+        assert_eq!(
+            names_of_tests(&files.into()),
+            ["a::b::first", "a::b::second"]
+        );
     }
 
     #[test]

@@ -49,6 +49,9 @@ fn files_of(stem: &str) -> [String; 2] {
 /// left out. Those inside macros count too. Text that is no Rust declares nothing.
 #[must_use]
 pub fn declared_modules(path: &str, text: &str) -> Vec<DeclaredModule> {
+    if !text.contains("mod") {
+        return Vec::new();
+    }
     let without_tests = SourceFile::parse(path, text).map(|file| test_items::blanked(&file));
     let Ok(tokens) = without_tests
         .as_deref()

@@ -2,12 +2,23 @@
 
 use std::ops::Range;
 
+use proc_macro2::{Delimiter, Group, TokenStream, TokenTree};
 use syn::spanned::Spanned;
 use syn::visit::Visit;
 
 use super::Files;
 use super::edit::{Edit, apply, blank};
 use super::file::SourceFile;
+
+/// The file with its `#[cfg(test)]` items blanked.
+pub(super) fn without_tests(file: &SourceFile) -> SourceFile {
+    let text = blanked(file);
+    if text == file.text {
+        return file.clone();
+    }
+    SourceFile::parse_again(&file.path, &text)
+        .expect("a file stays Rust when whole items are blanked")
+}
 
 /// The file's text with its `#[cfg(test)]` items blanked.
 pub(super) fn blanked(file: &SourceFile) -> String {
@@ -22,14 +33,13 @@ pub(super) fn blanked(file: &SourceFile) -> String {
 }
 
 /// The names of all test functions in the files of a suite, as `file::test`, in the order of files
-/// and lines. What cannot be read as Rust has none.
+/// and lines. A file whose items cannot be parsed has none; their bodies are not looked at.
 #[must_use]
 pub fn names_of_tests(suite: &Files) -> Vec<String> {
     let mut names = Vec::new();
     for (path, text) in suite {
         let module = path.trim_end_matches(".rs").replace('/', "::");
-        let items = syn::parse_str::<syn::File>(text).map_or(Vec::new(), |file| file.items);
-        for item in &items {
+        for item in &items_without_bodies(text).unwrap_or_default() {
             if let syn::Item::Fn(function) = item
                 && function.attrs.iter().any(makes_a_test)
             {
@@ -38,6 +48,18 @@ pub fn names_of_tests(suite: &Files) -> Vec<String> {
         }
     }
     names
+}
+
+/// The items of a file, with nothing between their braces. Most of the time of parsing would go there.
+fn items_without_bodies(text: &str) -> syn::Result<Vec<syn::Item>> {
+    let tokens = text.parse::<TokenStream>()?.into_iter();
+    let outline = tokens.map(|token| match token {
+        TokenTree::Group(group) if group.delimiter() == Delimiter::Brace => {
+            Group::new(Delimiter::Brace, TokenStream::new()).into()
+        }
+        other => other,
+    });
+    Ok(syn::parse2::<syn::File>(outline.collect())?.items)
 }
 
 /// Whether it is `#[test]`, `#[tokio::test]` or the like.
