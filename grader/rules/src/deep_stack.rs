@@ -27,6 +27,13 @@ pub enum DeepStackFault {
 ///
 /// [`DeepStackFault`]: the machine has no such thread, or the work panicked.
 pub fn on_a_deep_stack<T: Send>(work: impl FnOnce() -> T + Send) -> Result<T, DeepStackFault> {
+    let mut result = None;
+    spawn_and_join(Box::new(|| result = Some(work())))?;
+    Ok(result.expect("the work has returned"))
+}
+
+/// Not generic, so that the code for threads is compiled once and not for each caller.
+fn spawn_and_join(work: Box<dyn FnOnce() + Send + '_>) -> Result<(), DeepStackFault> {
     thread::scope(|scope| {
         let worker = thread::Builder::new()
             .stack_size(STACK_BYTES)

@@ -73,22 +73,38 @@ fn on_threads<T: Send, W, R: Send>(
         }),
         changed: Condvar::new(),
     };
+    // Indexed by the number of the task. A task that was dropped leaves a gap.
     let done = Mutex::new(Vec::new());
     let on_one_thread = || {
         let mut worker = worker();
         while let Some((number, task)) = queue.take() {
             let _running = Running(&queue);
             let result = work(&mut worker, task, &queue);
-            lock(&done).push((number, result));
+            let mut done = lock(&done);
+            if done.len() <= number {
+                done.resize_with(number + 1, || None);
+            }
+            done[number] = Some(result);
         }
     };
+    spawn_and_join(threads, stack_bytes, &on_one_thread)?;
+    let done = done.into_inner().unwrap_or_else(PoisonError::into_inner);
+    Ok(done.into_iter().flatten().collect())
+}
+
+/// Not generic, so that the code for threads is compiled once and not for each caller.
+fn spawn_and_join(
+    threads: usize,
+    stack_bytes: Option<usize>,
+    work: &(dyn Fn() + Sync),
+) -> io::Result<()> {
     thread::scope(|scope| {
         for started in 0..threads.max(1) {
             let mut builder = thread::Builder::new();
             if let Some(bytes) = stack_bytes {
                 builder = builder.stack_size(bytes);
             }
-            match builder.spawn_scoped(scope, on_one_thread) {
+            match builder.spawn_scoped(scope, work) {
                 Err(error) if started == 0 => return Err(error),
                 // Those that have started do the work.
                 Err(_) => break,
@@ -96,10 +112,7 @@ fn on_threads<T: Send, W, R: Send>(
             }
         }
         Ok(())
-    })?;
-    let mut done = done.into_inner().unwrap_or_else(PoisonError::into_inner);
-    done.sort_by_key(|(number, _)| *number);
-    Ok(done.into_iter().map(|(_, result)| result).collect())
+    })
 }
 
 impl<T> Queue<T> {

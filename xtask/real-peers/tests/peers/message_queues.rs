@@ -8,6 +8,7 @@ mod ungraded;
 use std::cell::RefCell;
 use std::time::Duration;
 
+use futures_util::FutureExt as _;
 use libtest_mimic::{Failed, Trial};
 use message_queues::DeliveryPattern::{PointToPoint, PubSub};
 use message_queues::Guarantee::{AtLeastOnce, AtMostOnce, ExactlyOnce};
@@ -104,7 +105,8 @@ fn block_on(test: impl Future<Output = Result<(), Failed>>) -> Result<(), Failed
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()?;
-    runtime.block_on(async { timeout(LIMIT, test).await })?
+    // Boxed, so that the runtime is compiled once and not for each test.
+    runtime.block_on(async { timeout(LIMIT, test).await }.boxed_local())?
 }
 
 /// Kills and restarts the broker, while the other futures of the test go on. The broker stays in `slot`.

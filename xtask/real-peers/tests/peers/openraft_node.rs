@@ -41,32 +41,32 @@ pub fn tests() -> Vec<Trial> {
         test(
             "openraft's storage suite accepts the storage in memory",
             &[],
-            || Ok(Suite::test_all(InMemory)?),
+            || Ok(Suite::test_all(Storage::InMemory)?),
         ),
         test(
             "openraft's storage suite accepts the storage on a disk",
             &[],
-            || Ok(Suite::test_all(OnDisk)?),
+            || Ok(Suite::test_all(Storage::OnDisk)?),
         ),
     ]
 }
 
-struct InMemory;
-
-impl StoreBuilder<TypeConfig, MemStorage, KvStateMachine> for InMemory {
-    async fn build(&self) -> Result<((), MemStorage, KvStateMachine), StorageError> {
-        let storage = MemStorage::new();
-        Ok(((), storage.clone(), KvStateMachine::open(storage)?))
-    }
+/// One type for both, because the whole suite is compiled once for each type.
+enum Storage {
+    InMemory,
+    OnDisk,
 }
 
-struct OnDisk;
-
-impl StoreBuilder<TypeConfig, MemStorage, KvStateMachine, TempDir> for OnDisk {
+impl StoreBuilder<TypeConfig, MemStorage, KvStateMachine, TempDir> for Storage {
     async fn build(&self) -> Result<(TempDir, MemStorage, KvStateMachine), StorageError> {
         let folder = TempDir::new().expect("a temporary folder");
-        let disk = FileDisk::open(&folder.path().join("disk")).expect("an empty file");
-        let storage = MemStorage::open(Arc::new(disk))?;
+        let storage = match self {
+            Self::InMemory => MemStorage::new(),
+            Self::OnDisk => {
+                let disk = FileDisk::open(&folder.path().join("disk")).expect("an empty file");
+                MemStorage::open(Arc::new(disk))?
+            }
+        };
         Ok((folder, storage.clone(), KvStateMachine::open(storage)?))
     }
 }

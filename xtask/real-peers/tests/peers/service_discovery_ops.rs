@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use futures_util::FutureExt as _;
 use libtest_mimic::{Failed, Trial};
 use real_peers::test;
 use tokio::runtime::Builder;
@@ -120,7 +121,8 @@ fn trial<F: Future<Output = Result<(), Failed>> + 'static>(
             .worker_threads(1)
             .enable_all()
             .build()?;
-        runtime.block_on(body())
+        // Boxed, so that the runtime is compiled once and not for each test.
+        runtime.block_on(body().boxed_local())
     })
 }
 
