@@ -1,11 +1,12 @@
 //! An invented class of a copy of the tiny course.
 
 use std::path::{Path, PathBuf};
-use std::sync::Mutex;
+use std::sync::{LazyLock, Mutex};
 
 use classroom::simulation::{self, Expectations, Plan, Platform};
 use classroom::{Order, Part, Run, Standings};
 use gradebook::{Gradebook, Rules};
+use grader::compile::Recipe;
 use grader::course::Course;
 use grader::grade::Options;
 use grader::sandbox::Profile;
@@ -114,9 +115,23 @@ pub fn grade_with(
     (run, standings.expect("the gradebook can be read"))
 }
 
-/// A copy of the tiny course in `folder`.
+/// A copy of the tiny course in `folder`. All copies share one recipe, so cargo runs only once.
 pub fn copy_course(folder: &Path) {
-    copy(Path::new(TINY), &folder.join("course"));
+    static FIRST: LazyLock<Course> = LazyLock::new(|| {
+        let folder = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).expect("there is room");
+        let course = course_in(&folder.keep());
+        let exercise = course.exercise(EXERCISE).expect("the course has it");
+        Recipe::of(&course, &exercise).expect("it compiles");
+        course
+    });
+    let recipes = |course: &Course| course.work_folder().join("recipes");
+    copy(&recipes(&FIRST), &recipes(&course_in(folder)));
+}
+
+fn course_in(folder: &Path) -> Course {
+    let root = folder.join("course");
+    copy(Path::new(TINY), &root);
+    Course::find(&root).expect("it is a course")
 }
 
 fn copy(from: &Path, to: &Path) {
