@@ -278,7 +278,7 @@ fn ended(status: WaitStatus) -> Option<Ended> {
 const SEALINGS_MAX: u32 = 8;
 
 /// Copies a file into memory, where it can be executed and nobody can change it.
-pub(crate) fn seal(mut source: File) -> io::Result<OwnedFd> {
+pub(crate) fn seal(mut source: impl Read + Seek) -> io::Result<OwnedFd> {
     let mut sealings = 0;
     loop {
         source.rewind()?;
@@ -292,7 +292,7 @@ pub(crate) fn seal(mut source: File) -> io::Result<OwnedFd> {
     }
 }
 
-fn sealed_copy(source: &mut File) -> io::Result<OwnedFd> {
+fn sealed_copy(source: &mut impl Read) -> io::Result<OwnedFd> {
     use nix::fcntl::{FcntlArg, SealFlag, fcntl};
     use nix::sys::memfd::{MFdFlags, memfd_create};
 

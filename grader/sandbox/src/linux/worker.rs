@@ -10,7 +10,7 @@
 //! A worker has one thread, so it may fork. Its socket ends when the grader does, however that
 //! dies; then `init` exits, and the kernel kills everything in its namespace with it.
 
-use std::fs::File;
+use std::io::Cursor;
 use std::os::fd::{FromRawFd, OwnedFd};
 use std::os::unix::net::UnixStream;
 
@@ -42,9 +42,7 @@ fn serve(owner: &mut UnixStream) -> Result<(), Over> {
 }
 
 fn probe(owner: &mut UnixStream) -> Result<(), Over> {
-    let sealed_memory = File::open("/proc/self/exe")
-        .and_then(child::seal)
-        .during("sealing memory");
+    let sealed_memory = child::seal(Cursor::new("any bytes")).during("sealing memory");
     let _ = namespace::drop_superuser();
     let host = Reply::Host {
         landlock_abi: landlock_rules::abi(),
