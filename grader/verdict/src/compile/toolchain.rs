@@ -21,6 +21,10 @@ impl Toolchain {
     pub(crate) fn find() -> Result<Self, CompileFault> {
         static CACHED: Mutex<Option<(Toolchain, SystemTime)>> = Mutex::new(None);
         let mut cached = CACHED.lock().unwrap_or_else(PoisonError::into_inner);
+        Self::find_with(&mut cached)
+    }
+
+    fn find_with(cached: &mut Option<(Self, SystemTime)>) -> Result<Self, CompileFault> {
         if let Some((toolchain, modified)) = &*cached
             && toolchain.modified() == Some(*modified)
         {
@@ -75,4 +79,24 @@ fn asked(arguments: &[&str]) -> Result<String, CompileFault> {
         return Err(CompileFault::NoToolchain(said));
     }
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{SystemTime, Toolchain};
+
+    #[test]
+    fn the_version_is_cached_until_the_compiler_is_updated() {
+        let mut cached = None;
+        let installed = Toolchain::find_with(&mut cached).unwrap().version;
+
+        let (toolchain, _) = cached.as_mut().expect("the first answer is cached");
+        toolchain.version = "cached".to_owned();
+        assert_eq!(Toolchain::find_with(&mut cached).unwrap().version, "cached");
+
+        let (_, modified) = cached.as_mut().unwrap();
+        *modified = SystemTime::UNIX_EPOCH;
+        let version = Toolchain::find_with(&mut cached).unwrap().version;
+        assert_eq!(version, installed, "after an update");
+    }
 }
