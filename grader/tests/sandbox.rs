@@ -44,7 +44,10 @@ fn main() {
     if std::env::var_os(refused::MARKER).is_some() {
         refused::describe();
     }
-    let arguments = libtest_mimic::Arguments::from_args();
+    let mut arguments = libtest_mimic::Arguments::from_args();
+    // Many of these tests wait for a deadline.
+    let processors = std::thread::available_parallelism().map_or(1, usize::from);
+    arguments.test_threads.get_or_insert(processors.max(4));
     let trials = [
         // These wait longest.
         stage::trials(),

@@ -62,6 +62,8 @@ pub fn run() -> ! {
             Box::new(move |(copy, _)| check(copy, &options(&course_of(copy), 1))),
         );
     }
+    // The last ones take longest. They start first, so that short tests fill the end.
+    trials.reverse();
     libtest_mimic::run(&Arguments::from_args(), trials).exit()
 }
 

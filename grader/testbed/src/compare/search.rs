@@ -21,7 +21,8 @@ use crate::seed::{Seed, seed_for};
 use crate::shrink;
 
 /// How long one call may take: a guard against calls that do not return. Most take microseconds.
-const HUNG_AFTER: Duration = Duration::from_secs(5);
+/// The unit test of this guard has to wait for it twice.
+const HUNG_AFTER: Duration = Duration::from_secs(if cfg!(test) { 2 } else { 5 });
 /// The most attempts to find fewer or simpler calls.
 const SHRINK_ATTEMPTS: u32 = 4_000;
 /// How long it may take to look for them, in milliseconds: a test has a time limit.
