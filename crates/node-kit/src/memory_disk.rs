@@ -37,6 +37,12 @@ enum Change {
     SetLen(u64),
 }
 
+/// Like `Vec::resize`, which writes the zeros one by one in an unoptimised build.
+fn set_len(file: &mut Vec<u8>, len: usize) {
+    file.truncate(len);
+    file.append(&mut vec![0; len - file.len()]);
+}
+
 impl Change {
     fn apply(&self, file: &mut Vec<u8>) {
         match self {
@@ -44,11 +50,11 @@ impl Change {
                 let start = usize::try_from(*offset).expect("a file in memory");
                 let end = start + bytes.len();
                 if file.len() < end {
-                    file.resize(end, 0);
+                    set_len(file, end);
                 }
                 file[start..end].copy_from_slice(bytes);
             }
-            Self::SetLen(len) => file.resize(usize::try_from(*len).expect("a file in memory"), 0),
+            Self::SetLen(len) => set_len(file, usize::try_from(*len).expect("a file in memory")),
         }
     }
 

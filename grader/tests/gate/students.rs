@@ -364,11 +364,12 @@ pub fn tests_that_stop_the_compiler_cost_only_their_file(
     copy: &Copy,
     options: &Options,
 ) -> Result<(), String> {
+    // JSON needs six bytes for a NUL, so the compiler reaches its output limit with little work.
     let flood = format!(
         "macro_rules! twice {{\n    ([] $($t:tt)*) => {{ compile_error!(concat!($($t),*)); }};\n    \
          ([x $($x:tt)*] $($t:tt)*) => {{ twice!([$($x)*] $($t)* $($t)*); }};\n}}\n\
-         twice!([x x x x x x x x x x x x x x x x] \"{}\");\n#[test] fn nothing() {{}}",
-        "a".repeat(1_100)
+         twice!([x x x x x x x x x x x x x] \"{}\");\n#[test] fn nothing() {{}}",
+        r"\0".repeat(1_400)
     );
     let files = [
         ("tests/flood.rs".to_owned(), flood),

@@ -116,7 +116,9 @@ fn for_each_exercise(course: &Course, check: impl Fn(&str, &Path) + Sync) {
         for names in names.chunks(names.len().div_ceil(2)) {
             scope.spawn(|| {
                 for name in names.iter() {
-                    check(name, tempfile::tempdir().unwrap().path());
+                    // Each zip has hundreds of files, which are written much faster to memory.
+                    let folder = tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir());
+                    check(name, folder.unwrap().path());
                 }
             });
         }
