@@ -2,6 +2,8 @@
 
 use std::fmt::{Debug, Display};
 
+use spacetime::phrase::{IN_SETUP, NO_PROGRESS};
+
 /// Fails unless `actual` equals `expected`. `action` is what was done or measured; `rule` is what the
 /// handout says of it.
 ///
@@ -38,6 +40,20 @@ pub fn check_text(action: &str, actual: impl Display, expected: impl Display, ru
 #[track_caller]
 pub fn check(holds: bool, action: &str, actual: &(impl Debug + ?Sized), expected: &str) {
     assert!(holds, "{action}: got {actual:?}, expected {expected}");
+}
+
+/// Marks the first line of a failure's message as a stall: something had to happen, and did not. `text` says what should
+/// have happened by when, and what happened instead. A report does not call the test's rule broken then.
+#[must_use]
+pub fn no_progress(text: impl Display) -> String {
+    format!("{NO_PROGRESS}{text}")
+}
+
+/// Marks the first line of a failure's message as that of a step which only prepares the test, such as the election before
+/// a test of commitment. A report does not call the test's rule broken then.
+#[must_use]
+pub fn in_setup(text: impl Display) -> String {
+    format!("{IN_SETUP}{text}")
 }
 
 #[cfg(test)]
