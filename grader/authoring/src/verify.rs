@@ -94,7 +94,10 @@ pub fn verify(course: &Course, names: &[String], options: &Options) -> Result<Re
     }
     for (index, exercise) in &exercises {
         mutants::no_idle_test(exercise, &mut reports[*index]);
-        essential::check(exercise, &seen_at_home[*index], &mut reports[*index]);
+        let seen = &mut seen_at_home[*index];
+        let deciding = essential::deciding(exercise);
+        stories::add_rejected(exercise, deciding, seen, &mut reports[*index]);
+        essential::check(exercise, seen, &mut reports[*index]);
         costs::check(exercise, &mut reports[*index]);
         generated::record::check(exercise, &mut reports[*index]);
     }

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use super::essential;
 use super::mutants::{PUBLIC_TEST, Unbuilt, built};
 use super::opening::{chosen, open};
 use super::options::Options;
 use super::report::{ExerciseReport, Law};
-use super::stories::{self, Extras};
+use super::stories;
 use super::under_test::{ExerciseUnderTest, PUBLIC, PreparedMutant};
+use super::{costs, essential};
 use crate::mutant::Cost;
 use rules::source::Files;
 use verdict::course::{Course, CourseFault};
@@ -129,19 +129,13 @@ fn find(
     }
     (report.counts.tried, report.counts.unseen_by_public) = (exercise.mutants.len(), unseen.len());
     unseen.retain(|mutant| mutant.costs == Some(Cost::Fails));
-    let outcome = stories::check(
-        exercise,
-        Extras {
-            write,
-            mutants: &unseen,
-        },
-    );
-    for name in &outcome.seen_at_home {
-        found
-            .entry(name.clone())
-            .or_insert_with(|| "a story".to_owned());
-    }
+    let mut outcome = stories::check(exercise, write);
+    let mut by_stories = std::mem::take(&mut outcome.seen_at_home);
     outcome.add_to(report);
+    stories::add_rejected(exercise, unseen, &mut by_stories, report);
+    for name in by_stories {
+        found.entry(name).or_insert_with(|| "a story".to_owned());
+    }
     essential::check(exercise, &Vec::from_iter(found.keys().cloned()), report);
     Ok(found)
 }
@@ -192,7 +186,7 @@ fn render(exercise: &ExerciseUnderTest, found: &Found, report: &ExerciseReport) 
     for rule in &exercise.kit.spec().essential_rules {
         text += &format!(
             "{} seen at home: {}\n",
-            share(essential::mutants_of(exercise, &rule.tests).collect()),
+            share(costs::mutants_of(exercise, &rule.tests).collect()),
             rule.rule
         );
     }

@@ -6,9 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use super::essential;
 use super::report::{ExerciseReport, Law};
-use super::under_test::ExerciseUnderTest;
+use super::under_test::{ExerciseUnderTest, PreparedMutant};
 use crate::mutant::Cost;
 use rules::spec::Spec;
 use verdict::score::{self, Points, Status, TestResult};
@@ -32,10 +31,7 @@ pub(super) fn check(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
         }
     }
     for rule in &spec.essential_rules {
-        if essential::mutants_of(exercise, &rule.tests)
-            .next()
-            .is_none()
-        {
+        if mutants_of(exercise, &rule.tests).next().is_none() {
             let message = format!(
                 "no mutant with `Costs: fails` breaks the essential rule \"{}\"; write the mistake, \
                  and name one of the rule's tests in its `Killed by:`",
@@ -44,6 +40,18 @@ pub(super) fn check(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
             report.breach(Law::Costs, &spec_file, message);
         }
     }
+}
+
+/// The mutants that fail the exercise by one of a rule's `tests`.
+pub(super) fn mutants_of<'a>(
+    exercise: &'a ExerciseUnderTest,
+    tests: &'a [String],
+) -> impl Iterator<Item = &'a PreparedMutant> {
+    let failing = exercise
+        .mutants
+        .iter()
+        .filter(|it| it.costs == Some(Cost::Fails));
+    failing.filter(|it| it.killed_by.iter().any(|test| tests.contains(test)))
 }
 
 /// Whether `costs` is true of a mistake that leaves so many points.

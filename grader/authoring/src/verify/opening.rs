@@ -45,5 +45,7 @@ pub(super) fn open(
             return None;
         }
     };
-    ExerciseUnderTest::open(prepared, options, report)
+    let mut places = course.outline().exercises.iter();
+    let is_core = places.any(|place| place.package == name && place.core);
+    ExerciseUnderTest::open(prepared, is_core, options, report)
 }

@@ -7,25 +7,17 @@ use std::error::Error;
 use spacetime::story::{FOLDER, Finding, Recording, main_finding};
 
 use super::outcome::Outcome;
-use super::report::{Breach, Law};
+use super::report::{Breach, ExerciseReport, Law};
 use super::under_test::{ExerciseUnderTest, PreparedMutant};
 use crate::handout::Handout;
 use crate::simulation::patches::{MUTANTS, mutant_names};
 use crate::simulation::{Version, Workspace, write_if_changed};
 
-/// What to do beyond checking the laws.
-#[derive(Clone, Copy, Default)]
-pub(super) struct Extras<'a> {
-    /// Write recordings and figures that are out of date, instead of reporting them.
-    pub(super) write: bool,
-    /// Further mutants to run all stories on.
-    pub(super) mutants: &'a [&'a PreparedMutant],
-}
-
-pub(super) fn check(exercise: &ExerciseUnderTest, extras: Extras<'_>) -> Outcome {
+/// With `write`, recordings and figures that are out of date are written instead of being reported.
+pub(super) fn check(exercise: &ExerciseUnderTest, write: bool) -> Outcome {
     let mut outcome = Outcome::default();
     if exercise.kit.exercise.folder.join(FOLDER).is_dir()
-        && let Err(error) = check_all(exercise, extras, &mut outcome)
+        && let Err(error) = check_all(exercise, write, &mut outcome)
     {
         match error.is::<std::io::Error>() {
             true => outcome.fault = Some(format!("cannot build or start the simulation: {error}")),
@@ -37,14 +29,52 @@ pub(super) fn check(exercise: &ExerciseUnderTest, extras: Extras<'_>) -> Outcome
     outcome
 }
 
+/// Runs all stories on those `mutants` that are not yet `seen` at home, and adds the ones that a story rejects.
+pub(super) fn add_rejected(
+    exercise: &ExerciseUnderTest,
+    mut mutants: Vec<&PreparedMutant>,
+    seen: &mut Vec<String>,
+    report: &mut ExerciseReport,
+) {
+    mutants.retain(|mutant| !seen.contains(&mutant.name));
+    match rejected(exercise, &mutants) {
+        Ok(rejected) => seen.extend(rejected),
+        // With a breach, `check` has met the same error.
+        Err(_) if !report.breaches.is_empty() => {}
+        Err(error) => report.fault = Some(format!("cannot run the stories: {error}")),
+    }
+}
+
+fn rejected(
+    exercise: &ExerciseUnderTest,
+    mutants: &[&PreparedMutant],
+) -> Result<Vec<String>, Box<dyn Error>> {
+    let mut rejected = Vec::new();
+    if mutants.is_empty() || !exercise.kit.exercise.folder.join(FOLDER).is_dir() {
+        return Ok(rejected);
+    }
+    let workspace = open(exercise)?;
+    for mutant in mutants {
+        let version = workspace.version(mutant.number, &mutant.files)?;
+        if version.failure_of("test")?.is_some() {
+            rejected.push(mutant.name.clone());
+        }
+    }
+    Ok(rejected)
+}
+
+fn open(exercise: &ExerciseUnderTest) -> Result<Workspace<'_>, Box<dyn Error>> {
+    let workspace = Workspace::open(&exercise.kit.exercise, &exercise.kit.work_folder)?;
+    Ok(workspace.fold(|selector| exercise.fold_with_selector(selector))?)
+}
+
 fn check_all(
     exercise: &ExerciseUnderTest,
-    extras: Extras<'_>,
+    write: bool,
     outcome: &mut Outcome,
 ) -> Result<(), Box<dyn Error>> {
     let folder = &exercise.kit.exercise.folder;
-    let workspace = Workspace::open(&exercise.kit.exercise, &exercise.kit.work_folder)?
-        .fold(|selector| exercise.fold_with_selector(selector))?;
+    let workspace = open(exercise)?;
     let version = |it: &PreparedMutant| workspace.version(it.number, &it.files);
     let runs = workspace.reference().record()?;
     check_correct(&workspace.reference(), Law::Reference, "src", outcome)?;
@@ -73,15 +103,8 @@ fn check_all(
             .extend(fault.map(|fault| Breach::new(Law::Handout, file, fault)));
         recordings.push(recording);
     }
-    for mutant in extras.mutants {
-        if !outcome.seen_at_home.contains(&mutant.name)
-            && version(mutant)?.failure_of("test")?.is_some()
-        {
-            outcome.seen_at_home.push(mutant.name.clone());
-        }
-    }
     for (path, text) in files::derive(folder, &recordings)? {
-        if extras.write {
+        if write {
             write_if_changed(&folder.join(path), text.as_bytes())?;
         } else if !rules::text::read(&folder.join(&path))
             .is_ok_and(|old| old.lines().eq(text.lines()))

@@ -26,6 +26,8 @@ pub(super) const HANDOUT: &str = "handout";
 pub(super) struct ExerciseUnderTest {
     pub(super) kit: BuildContext,
     pub(super) options: Options,
+    /// Whether the exercise belongs to the core of the course.
+    pub(super) is_core: bool,
     /// The reference as the compiler gets it.
     pub(super) reference: Result<Files, Stopped>,
     /// The starter and the default-value stub.
@@ -120,6 +122,7 @@ impl ExerciseUnderTest {
     /// Reads tests and mutants; what is wrong with them goes into the report.
     pub(super) fn open(
         prepared: Prepared,
+        is_core: bool,
         options: &Options,
         report: &mut ExerciseReport,
     ) -> Option<Self> {
@@ -148,6 +151,7 @@ impl ExerciseUnderTest {
             derived: derived(&prepared, &tree, &names, options, report),
             kit: prepared.kit,
             options: options.clone(),
+            is_core,
             sources: tree.texts(),
             folded: fold(
                 &tree,
