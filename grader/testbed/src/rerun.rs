@@ -1,0 +1,195 @@
+//! Running the shortest failing run of a test again, without the search for it. `cargo xtask replay` starts a test twice:
+//!
+//! 1. With [`FIND_VARIABLE`], each search writes down every run before it makes it. When the process ends, however it
+//!    ends, the file names the run that failed: the number of its search, and a description.
+//! 2. With [`SHOW_VARIABLE`], that search makes this run alone, and the other searches are skipped. Each call is announced
+//!    on standard output before it is made, so the submission's own prints stand below their call.
+//!
+//! Without these variables nothing here has an effect.
+
+use std::cell::RefCell;
+use std::fmt::Display;
+use std::fs::File;
+use std::io::{Seek, Write};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
+use std::sync::{LazyLock, Mutex};
+
+use crate::process::NodeId;
+use crate::wait::lock;
+
+/// The environment variable with the path of the file to write.
+pub const FIND_VARIABLE: &str = "SPLITBRAIN_FIND";
+/// The environment variable with the path of the file to read.
+pub const SHOW_VARIABLE: &str = "SPLITBRAIN_SHOW";
+
+enum Mode {
+    Off,
+    /// The file is closed once a search has failed.
+    Find(Mutex<Option<File>>),
+    /// The number of a search, and its run. There is no run if the test failed outside of one.
+    Show(usize, Option<String>),
+}
+
+static MODE: LazyLock<Mode> = LazyLock::new(|| {
+    if let Some(path) = std::env::var_os(FIND_VARIABLE) {
+        return Mode::Find(Mutex::new(File::create(path).ok()));
+    }
+    let Some(path) = std::env::var_os(SHOW_VARIABLE) else {
+        return Mode::Off;
+    };
+    let text = std::fs::read_to_string(path).unwrap_or_default();
+    let (number, run) = text.split_once(':').unzip();
+    let number = number.unwrap_or(&text).parse().unwrap_or_default();
+    Mode::Show(number, run.map(str::to_owned))
+});
+/// How many searches have ended, not counting those inside of another.
+static ENDED: AtomicUsize = AtomicUsize::new(0);
+static DEPTH: AtomicUsize = AtomicUsize::new(0);
+/// Whether a whole search is under way in a process that otherwise announces its calls.
+static IS_SILENT: AtomicBool = AtomicBool::new(false);
+static NODE_NAMES: Mutex<Vec<String>> = Mutex::new(Vec::new());
+
+thread_local! {
+    /// Only inside [`with_last_call`].
+    static LAST_CALL: RefCell<Option<String>> = const { RefCell::new(None) };
+}
+
+/// What a search is to do.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Task {
+    /// Search as usual.
+    Search,
+    /// Make no run, and report no failure.
+    Skip,
+    /// Make only the run that was described by [`start_run`] and [`extend_run`].
+    Only(&'static str),
+}
+
+/// A search that is under way. A search inside of another is a part of that one's run.
+#[derive(Debug)]
+pub struct Search(Task);
+
+impl Search {
+    /// Counts a search as begun.
+    #[must_use]
+    pub fn begin() -> Self {
+        if matches!(*MODE, Mode::Off) || DEPTH.fetch_add(1, Relaxed) > 0 {
+            return Self(Task::Search);
+        }
+        let number = ENDED.load(Relaxed);
+        write(true, &|| number.to_string());
+        let task = match &*MODE {
+            Mode::Show(wanted, Some(run)) if number == *wanted => Task::Only(run),
+            Mode::Show(wanted, run) if number < *wanted || run.is_some() => Task::Skip,
+            _ => Task::Search,
+        };
+        IS_SILENT.store(task == Task::Search, Relaxed);
+        Self(task)
+    }
+
+    /// What this search is to do.
+    #[must_use]
+    pub fn task(&self) -> Task {
+        self.0
+    }
+
+    /// If the search has failed, the run that it started last is the one to show.
+    pub fn end(self, has_failed: bool) {
+        match &*MODE {
+            Mode::Find(file) if has_failed && DEPTH.load(Relaxed) == 1 => *lock(file) = None,
+            _ => write(true, &|| (ENDED.load(Relaxed) + 1).to_string()),
+        }
+    }
+}
+
+impl Drop for Search {
+    fn drop(&mut self) {
+        if !matches!(*MODE, Mode::Off) && DEPTH.fetch_sub(1, Relaxed) == 1 {
+            ENDED.fetch_add(1, Relaxed);
+            IS_SILENT.store(false, Relaxed);
+        }
+    }
+}
+
+/// Writes down the run that the present search is about to make.
+pub fn start_run(description: &dyn Fn() -> String) {
+    write(true, &|| {
+        format!("{}:{}", ENDED.load(Relaxed), description())
+    });
+}
+
+/// Adds to the description of a run whose steps are chosen while it goes on.
+pub fn extend_run(description: &dyn Fn() -> String) {
+    write(false, description);
+}
+
+fn write(replaces: bool, text: &dyn Fn() -> String) {
+    if let Mode::Find(file) = &*MODE
+        && DEPTH.load(Relaxed) == 1
+        && let Some(file) = &mut *lock(file)
+    {
+        // With a damaged file the run does not fail again, and `replay` runs the whole test.
+        if replaces {
+            let _ = file.rewind().and_then(|()| file.set_len(0));
+        }
+        let _ = file.write_all(text().as_bytes());
+    }
+}
+
+/// Whether this process shows a run. It may then stand still in a debugger, so no watchdog may end it.
+#[must_use]
+pub fn is_shown() -> bool {
+    matches!(*MODE, Mode::Show(..))
+}
+
+pub(crate) fn is_announcing() -> bool {
+    is_shown() && !IS_SILENT.load(Relaxed)
+}
+
+/// Announces a call that `node` is about to get, in a test that has several nodes but no [`Cluster`](crate::Cluster).
+/// `cargo xtask replay` marks the submission's prints with the node, and a comparison names the call if it panics. Nothing
+/// is formatted otherwise: `before_call(format_args!("member {id}"), format_args!("{input:?}"))`.
+pub fn before_call(node: impl Display, call: impl Display) {
+    announce(&node, &call);
+}
+
+fn announce(node: &dyn Display, call: &dyn Display) {
+    if is_announcing() {
+        println!("▶ {node}: {}", call.to_string().replace('\n', " "));
+    }
+    LAST_CALL.with_borrow_mut(|last| {
+        if let Some(last) = last {
+            *last = format!("{node}: {call}");
+        }
+    });
+}
+
+/// Does `work`, and returns the last call that it announced with [`before_call`].
+pub(crate) fn with_last_call(work: &mut dyn FnMut()) -> Option<String> {
+    LAST_CALL.set(Some(String::new()));
+    work();
+    LAST_CALL.take().filter(|call| !call.is_empty())
+}
+
+/// Gives the nodes 1, 2, … of the next clusters these names in what is announced.
+pub fn name_nodes(names: &[String]) {
+    if is_shown() {
+        *lock(&NODE_NAMES) = names.to_vec();
+    }
+}
+
+pub(crate) fn node_name(node: NodeId) -> String {
+    let Some(index) = (node as usize).checked_sub(1) else {
+        return "cluster".to_owned();
+    };
+    let name = lock(&NODE_NAMES).get(index).cloned();
+    name.filter(|name| name.parse::<u64>().is_err())
+        .unwrap_or_else(|| format!("node {node}"))
+}
+
+/// Marks the end of the runs in the output of a program: what follows is its result.
+pub fn end_of_runs() {
+    if !matches!(*MODE, Mode::Off) {
+        println!("\n■");
+    }
+}
