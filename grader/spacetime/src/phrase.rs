@@ -1,6 +1,6 @@
 //! The phrases by which the message of a failed test tells the grader what kind of failure it is.
 //!
-//! `testbed` writes them, and a report looks for them in the first line of a message.
+//! `testbed` writes them, and a report looks for them in a message.
 
 /// Something that had to happen did not happen in time. No rule was seen broken.
 pub const NO_PROGRESS: &str = "no progress: ";
@@ -8,8 +8,11 @@ pub const NO_PROGRESS: &str = "no progress: ";
 /// A step failed that only prepares the situation which the test is about.
 pub const IN_SETUP: &str = "while the test was being set up: ";
 
-/// A call did not return.
+/// A call did not return. A test also writes this to standard error, with the calls, as soon as one takes long.
 pub const NOT_RETURNED: &str = "has not returned";
+
+/// On standard error: the call that took long has returned after all.
+pub const RETURNED: &str = "(the slow call has returned)";
 
 /// A test caught a panic of the submission. The panic's own message follows.
 pub const PANICS: &str = "the submission panics: ";

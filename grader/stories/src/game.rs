@@ -6,7 +6,7 @@ use spacetime::story::{Event, Finding, Frame, Node};
 use testbed::Check;
 
 use crate::command::{Command, Condition, Parser, Selection};
-use crate::guard::catch_panic;
+use crate::guard::{catch_panic, forget_panics};
 use crate::steered::{Message, Protocol, Steered};
 use crate::tracer::Tracer;
 use crate::words::{Vocabulary, position};
@@ -76,6 +76,7 @@ impl Game {
                 Ok(Some(Self::in_world(protocol, world, names.clone())))
             }
             Start::BeforeFailure(seed) => Ok((protocol.open_failure)(*seed).map(|it| {
+                forget_panics();
                 let mut game = Self::in_world(protocol, it.world, it.names);
                 game.notes
                     .push(format!("This run is about to fail: {}.", it.broken));
@@ -87,6 +88,7 @@ impl Game {
     }
 
     fn in_world(protocol: &Protocol, world: Box<dyn Steered>, names: Vec<String>) -> Self {
+        testbed::rerun::name_nodes(&names);
         let mut frame = Frame::default();
         for name in &names {
             let mut node = Node::default();

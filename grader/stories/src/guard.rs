@@ -7,6 +7,8 @@ use std::sync::Once;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 
+use testbed::rerun;
+
 /// A move takes milliseconds. The rest is for a busy machine.
 pub(crate) const TIME_LIMIT: Duration = Duration::from_secs(10);
 
@@ -27,6 +29,9 @@ pub(crate) fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, String> {
                     .replacen("panicked ", "", 1)
                     .replacen('\n', " ", 1);
                 FIRST_PANIC.set(FIRST_PANIC.take().or(Some(text)));
+                if rerun::is_shown() {
+                    usual(info);
+                }
             }
             false => usual(info),
         }));
@@ -40,9 +45,17 @@ pub(crate) fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     }
 }
 
+/// Keeps [`catch_panic`] from reporting the panics so far: a simulation has caught them, and is a step before them again.
+pub(crate) fn forget_panics() {
+    FIRST_PANIC.take();
+}
+
 /// Ends the process if `work` takes longer than `limit`, since a thread in an endless loop cannot be stopped. `context`
 /// completes "It was running …".
 pub(crate) fn within<T>(limit: Duration, context: &str, work: impl FnOnce() -> T) -> T {
+    if rerun::is_shown() {
+        return work();
+    }
     let (done, has_ended) = mpsc::channel::<()>();
     std::thread::scope(|scope| {
         scope.spawn(move || {

@@ -20,7 +20,7 @@ const COMMANDS: [&str; 8] = [
     "play", "hunt", "vary", "trace", "why", "test", "record", "random",
 ];
 const USAGE: &str =
-    "expected `play [--seed SEED]`, `why [SECTION|STORY]`, `test`, or a seed to replay";
+    "expected `play [--seed SEED]`, `why [SECTION|STORY]`, `test [STORY]`, or a seed to replay";
 
 /// The exit code: 0, or 1 if the code that is played has failed. An error exits with 2.
 type Outcome = Result<u8, Box<dyn Error>>;
@@ -107,8 +107,17 @@ impl Program {
             ["why", wanted] => self.why(wanted, console),
             ["test"] => {
                 let (all_pass, report) = self.test()?;
+                testbed::rerun::end_of_runs();
                 write!(console.out, "{report}")?;
                 Ok(u8::from(!all_pass))
+            }
+            ["test", name] => {
+                let frames = run::run(&self.protocol, story_named(&self.stories()?, name)?)?;
+                testbed::rerun::end_of_runs();
+                let finding = main_finding(&frames);
+                let text = finding.map_or("The story passes.".to_owned(), ToString::to_string);
+                write!(console.out, "{}", wrap("", &text))?;
+                Ok(u8::from(finding.is_some()))
             }
             ["hunt", story] => self.hunt(story, console),
             ["vary", seed] => {
@@ -187,8 +196,7 @@ impl Program {
     /// This program must have been built with the mutant of the story `name`.
     fn hunt(&self, name: &str, console: Console<'_>) -> Outcome {
         let stories = self.stories()?;
-        let story = stories.iter().find(|it| it.narration.name == name);
-        let story = story.ok_or_else(|| format!("there is no story `{name}`"))?;
+        let story = story_named(&stories, name)?;
         let hunt = Hunt::new(&self.protocol, &self.exercise, story, &stories)?;
         writeln!(console.out, "{}", hunt.task())?;
         let mut session = Session::new(&self.protocol, &self.stories, story.start.clone(), &[])
@@ -254,6 +262,7 @@ impl Program {
                 format!("{} runs of random moves", random::RUNS),
             ),
         };
+        testbed::rerun::end_of_runs();
         let Some(found) = found else {
             writeln!(
                 out,
@@ -276,4 +285,9 @@ impl Program {
         )?;
         Ok(1)
     }
+}
+
+fn story_named<'a>(stories: &'a [Story], name: &str) -> Result<&'a Story, String> {
+    let story = stories.iter().find(|it| it.narration.name == name);
+    story.ok_or_else(|| format!("there is no story `{name}`"))
 }

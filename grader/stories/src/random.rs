@@ -1,6 +1,7 @@
 //! Runs of random moves, which find what no story thought of.
 
 use spacetime::story::Finding;
+use testbed::rerun::{self, Search, Task};
 use testbed::{Random, seed_for};
 
 use crate::game::{Game, Start, Stop};
@@ -27,12 +28,27 @@ pub(crate) fn try_seed(protocol: &Protocol, seed: u64) -> Option<Counterexample>
     let start = Start::Nodes(words::split(protocol.vocabulary.nodes));
     let context = format!("the random moves of seed {seed:#018x}");
     let (mut random, mut numbers) = (Random::from_seed(seed), 1..=MOVES);
-    let failure = within(TIME_LIMIT, &context, || {
-        play_until_failure(protocol, &start, &mut |game| {
-            Some(draw_move(protocol, game, &mut random, numbers.next()?))
+    let (search, mut draw) = (Search::begin(), |game: &Game| {
+        Some(draw_move(protocol, game, &mut random, numbers.next()?))
+    });
+    let failure = match search.task() {
+        Task::Search => within(TIME_LIMIT, &context, || {
+            play_until_failure(protocol, &start, &mut draw)
         })
-    })?;
-    let (moves, finding) = shrink(protocol, &start, failure, &context);
+        .map(|failure| shrink(protocol, &start, failure, &context)),
+        Task::Skip => None,
+        Task::Only(run) => replay(
+            protocol,
+            &start,
+            run.lines().map(str::to_owned).collect(),
+            &context,
+        ),
+    };
+    if let Some((moves, _)) = &failure {
+        rerun::start_run(&|| moves.join("\n"));
+    }
+    search.end(failure.is_some());
+    let (moves, finding) = failure?;
     Some(Counterexample {
         seed,
         start,
@@ -88,6 +104,7 @@ fn play_until_failure(
     start: &Start,
     next: &mut dyn FnMut(&Game) -> Option<String>,
 ) -> Option<Failure> {
+    rerun::start_run(&String::new);
     let mut moves = Vec::new();
     let mut game = match Game::new(protocol, start) {
         Ok(game) => game?,
@@ -96,6 +113,7 @@ fn play_until_failure(
     };
     while game.frame.findings.is_empty() {
         let line = next(&game)?;
+        rerun::extend_run(&|| format!("{line}\n"));
         match game.play(&line) {
             Ok(()) => {}
             Err(Stop::Failed(finding)) => game.frame.findings.push(finding),

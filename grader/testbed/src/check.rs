@@ -42,14 +42,14 @@ pub fn check(holds: bool, action: &str, actual: &(impl Debug + ?Sized), expected
     assert!(holds, "{action}: got {actual:?}, expected {expected}");
 }
 
-/// Marks the first line of a failure's message as a stall: something had to happen, and did not. `text` says what should
+/// Marks a failure's message as a stall: something had to happen, and did not. `text` says what should
 /// have happened by when, and what happened instead. A report does not call the test's rule broken then.
 #[must_use]
 pub fn no_progress(text: impl Display) -> String {
     format!("{NO_PROGRESS}{text}")
 }
 
-/// Marks the first line of a failure's message as that of a step which only prepares the test, such as the election before
+/// Marks a failure's message as that of a step which only prepares the test, such as the election before
 /// a test of commitment. A report does not call the test's rule broken then.
 #[must_use]
 pub fn in_setup(text: impl Display) -> String {

@@ -3,7 +3,7 @@
 //!
 //! Generic functions here only pass trait objects on: they are compiled for each test of each submission.
 
-mod coverage;
+pub(crate) mod coverage;
 mod search;
 
 use std::any::Any;
@@ -11,6 +11,7 @@ use std::fmt::Debug;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use proptest::strategy::Strategy;
+use spacetime::phrase::PANICS;
 
 use crate::cases::{Draw, Drawn};
 use crate::recording::Recording;
@@ -141,7 +142,7 @@ pub fn lockstep<C>(
     })
 }
 
-pub(crate) fn panics(work: &mut dyn FnMut()) -> bool {
+fn panics(work: &mut dyn FnMut()) -> bool {
     catch_unwind(AssertUnwindSafe(work)).is_err()
 }
 
@@ -161,10 +162,8 @@ pub fn lockstep_bounds<C>(
         if panics(&mut || reference.apply(&calls[index], right)) {
             return Step::Open;
         }
-        if coverage::panics_are_differences() {
-            submission.apply(&calls[index], found);
-        } else if panics(&mut || submission.apply(&calls[index], found)) {
-            coverage::record_lost_steps(calls.len() - index);
+        let apply = &mut || submission.apply(&calls[index], found);
+        if coverage::is_lost_to_a_panic(calls.len() - index, apply) {
             return Step::Open;
         }
         keep_common_bounds(right, found);
@@ -213,12 +212,12 @@ pub(crate) fn run_steps(
 ) -> Result<(), Difference> {
     for index in 0..count {
         let after = index + 1;
-        record_progress(after);
+        record_progress(after, count);
         let (mut right, mut found) = (View::default(), View::default());
         let step = catch_unwind(AssertUnwindSafe(|| both(index, &mut right, &mut found)));
         let step = step.map_err(|panic| Difference {
             after,
-            message: format!("the submission panics: {}", text_of(&*panic)),
+            message: format!("{PANICS}{}", text_of(&*panic)),
         })?;
         if step == Step::Open {
             return Ok(());

@@ -60,6 +60,38 @@ impl FaultList {
         list
     }
 
+    /// One line for the planned faults, and one for each message.
+    pub(crate) fn to_text(&self) -> String {
+        let planned = self.planned.iter().map(|index| format!("{index} "));
+        let messages = self.messages.iter().map(|((from, to, hash, nth), fate)| {
+            let (lost, late) = (u8::from(fate.lost), fate.late_us);
+            let copy = fate.copy_late_us.map_or(String::new(), |us| us.to_string());
+            format!("\n{from} {to} {hash} {nth} {lost} {late} {copy}")
+        });
+        planned.chain(messages).collect()
+    }
+
+    pub(crate) fn from_text(text: &str) -> Self {
+        let mut lines = text.split('\n').map(|line| {
+            let numbers = line.split_whitespace().flat_map(str::parse);
+            numbers.collect::<Vec<u64>>()
+        });
+        let planned = lines.next().unwrap_or_default();
+        let messages = lines.filter_map(|numbers| {
+            let (&[from, to, hash, nth, lost, late_us], copy) = numbers.split_first_chunk()?;
+            let fate = Fate {
+                lost: lost == 1,
+                late_us,
+                copy_late_us: copy.first().copied(),
+            };
+            Some(((from, to, hash, nth as u32), fate))
+        });
+        Self {
+            messages: messages.collect(),
+            planned: planned.into_iter().map(|index| index as u32).collect(),
+        }
+    }
+
     fn at(&mut self, (from, to): (NodeId, NodeId), text: &str, nth: u32) -> &mut Fate {
         self.messages
             .entry((from, to, hash(text), nth))
@@ -169,7 +201,8 @@ mod tests {
             .flat_map(|(nth, fate)| faults_of(fate, (3, 4), say(nth)))
             .collect();
         assert_eq!(faults.len(), 5);
-        let listed = Fates::Listed(FaultList::new(&faults));
+        let written = FaultList::new(&faults).to_text();
+        let listed = Fates::Listed(FaultList::from_text(&written));
         let of = |link, saying| listed.of(&Draws::new(0), &Network::new(), link, saying);
         for (nth, fate) in (1..).zip(fates) {
             assert_eq!(of((3, 4, 99), Some(say(nth))), fate);

@@ -10,6 +10,7 @@ use proptest::test_runner::{Config, TestError};
 
 use crate::cases;
 use crate::recording::Recording;
+use crate::rerun::{self, Search, Task};
 use crate::seed::{BASE_SEED_VARIABLE, seed_for};
 use crate::shrink;
 
@@ -66,7 +67,22 @@ pub fn property_with_picture<S>(
     if !shrink::is_wanted() {
         config.max_shrink_iters = 0;
     }
-    if let Err(failure) = cases::run(config, seed_for(name), &strategy, &holds) {
+    let search = Search::begin();
+    let outcome = match search.task() {
+        Task::Search => cases::run(config, seed_for(name), &strategy, &holds),
+        Task::Skip => Ok(()),
+        Task::Only(run) => {
+            if let Some(value) = cases::value_of_run(config, seed_for(name), &strategy, run) {
+                rerun::before_call("the input", format_args!("{value:?}"));
+                if let Err(broken) = holds(value) {
+                    panic!("{broken}");
+                }
+            }
+            Ok(())
+        }
+    };
+    search.end(outcome.is_err());
+    if let Err(failure) = outcome {
         let base = std::env::var(BASE_SEED_VARIABLE).unwrap_or_default();
         let recorded = match &failure {
             TestError::Fail(_, value) if shrink::is_wanted() => record(value),

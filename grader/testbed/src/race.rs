@@ -7,7 +7,10 @@ use std::sync::{Arc, Barrier};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use spacetime::phrase::NOT_RETURNED;
+
 use crate::compare::text_of;
+use crate::rerun;
 
 /// How long the threads may go without finishing a round.
 const STALLED_AFTER: Duration = Duration::from_secs(4);
@@ -77,10 +80,10 @@ pub(crate) fn try_race(
                 return Err(format!("a thread panicked ({})", text_of(&*panic)));
             }
             Err(_) if made() != seen => (seen, since) = (made(), Instant::now()),
-            Err(_) if since.elapsed() < stalled_after => {}
+            Err(_) if since.elapsed() < stalled_after || rerun::is_shown() => {}
             Err(_) => {
                 return Err(format!(
-                    "no call has returned for {stalled_after:?}, expected no deadlock"
+                    "a call {NOT_RETURNED} for {stalled_after:?}, expected no deadlock"
                 ));
             }
         }

@@ -36,6 +36,7 @@ impl Replay {
     pub fn main(&self) -> ExitCode {
         let arguments: Vec<String> = std::env::args().skip(1).collect();
         let (code, text) = self.answer(&arguments);
+        crate::rerun::end_of_runs();
         println!("{}", text.trim_end());
         ExitCode::from(code)
     }

@@ -1,6 +1,6 @@
 //! Calls on a submission alone, until it breaks an essential rule.
 
-use crate::compare::{Difference, Step, panics, run_steps};
+use crate::compare::{Difference, Step, coverage, run_steps};
 
 /// How a submission breaks an essential rule.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -16,7 +16,7 @@ pub struct BrokenRule {
 }
 
 /// Makes the calls on the submission until it breaks an essential rule. Another mistake, such as a panic,
-/// ends the calls: it has a test of its own.
+/// ends the calls: it has a test of its own. But [`compare`](crate::compare()) fails if panics leave next to nothing to check.
 ///
 /// # Errors
 ///
@@ -35,9 +35,10 @@ fn run_until_broken(
 ) -> Result<(), Difference> {
     run_steps(count, &mut |index, right, found| {
         let mut result = Ok(());
-        if panics(&mut || result = call(index)) {
+        if coverage::is_lost_to_a_panic(count - index, &mut || result = call(index)) {
             return Step::Open;
         }
+        coverage::record_compared_step();
         if let Err(broken) = result {
             right.text(&broken.what, broken.expected, broken.rule);
             found.text(&broken.what, broken.found, broken.rule);

@@ -4,9 +4,13 @@
 //! compile it. And it panics at the test's line, which an async function cannot do: the grader tells a failed
 //! assertion from a panic of the submission by its place.
 
+use std::fmt::Display;
 use std::pin::pin;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll, Waker};
+use std::time::Duration;
+
+use crate::check::no_progress;
 
 /// A tokio runtime on the caller's thread, whose time passes only while all tasks wait. It has no I/O, and needs
 /// tokio's feature `test-util`.
@@ -29,7 +33,7 @@ macro_rules! within {
         let limit = $limit;
         let ::core::result::Result::Ok(output) = ::tokio::time::timeout(limit, $future).await
         else {
-            ::core::panic!("waited for {limit:?} in vain, expected {}", $expected)
+            ::core::panic!("{}", $crate::waited_in_vain(limit, &$expected))
         };
         output
     }};
@@ -43,11 +47,19 @@ macro_rules! until {
         let (limit, start) = ($limit, ::tokio::time::Instant::now());
         while !$condition {
             if start.elapsed() >= limit {
-                ::core::panic!("waited for {limit:?} in vain, expected {}", $expected);
+                ::core::panic!("{}", $crate::waited_in_vain(limit, &$expected));
             }
             ::tokio::time::sleep($pause).await;
         }
     }};
+}
+
+#[doc(hidden)]
+#[must_use]
+pub fn waited_in_vain(limit: Duration, expected: &dyn Display) -> String {
+    no_progress(format_args!(
+        "waited for {limit:?} in vain, expected {expected}"
+    ))
 }
 
 /// The output of a future that needs no runtime, because it waits for no timer and no I/O.

@@ -4,6 +4,7 @@
 //! pass without having been compared. The counts belong to the thread on which the comparison runs.
 
 use std::cell::Cell;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 /// A comparison counts as not made if panics cost it this many times the steps that it compared.
 const LOST_PER_COMPARED: usize = 10;
@@ -14,12 +15,19 @@ thread_local! {
     static PANICS_DIFFER: Cell<bool> = const { Cell::new(false) };
 }
 
-pub(super) fn record_compared_step() {
+pub(crate) fn record_compared_step() {
     COMPARED.set(COMPARED.get() + 1);
 }
 
-pub(super) fn record_lost_steps(steps: usize) {
-    LOST.set(LOST.get() + steps);
+/// Makes a `call` on the submission. If it panics, so many `steps` are lost.
+pub(crate) fn is_lost_to_a_panic(steps: usize, call: &mut dyn FnMut()) -> bool {
+    if panics_are_differences() {
+        call();
+        return false;
+    }
+    let panics = catch_unwind(AssertUnwindSafe(call)).is_err();
+    LOST.set(LOST.get() + if panics { steps } else { 0 });
+    panics
 }
 
 pub(super) fn is_too_low() -> bool {

@@ -13,16 +13,22 @@ use std::thread;
 use std::time::Duration;
 
 use proptest::test_runner::{Config, TestError};
+use spacetime::phrase::{NOT_RETURNED, PANICS, RETURNED};
 
 use super::{Difference, coverage};
 use crate::cases::{self, Draw};
 use crate::recording::Recording;
+use crate::rerun::{self, Search, Task};
 use crate::seed::{Seed, seed_for};
 use crate::shrink;
 
 /// How long one call may take: a guard against calls that do not return. Most take microseconds.
 /// The unit test of this guard has to wait for it twice.
 const HUNG_AFTER: Duration = Duration::from_secs(if cfg!(test) { 2 } else { 5 });
+/// How often the waiting thread looks at the progress, in that time.
+const LOOKS: u32 = 5;
+/// The grader's harness knows by this name that a panic on the thread is one that the test expects or reports.
+const THREAD_NAME: &str = "comparison";
 /// The most attempts to find fewer or simpler calls.
 const SHRINK_ATTEMPTS: u32 = 4_000;
 /// How long it may take to look for them, in milliseconds: a test has a time limit.
@@ -77,52 +83,95 @@ pub(super) struct Comparison {
 
 #[track_caller]
 pub(super) fn run(name: &str, sequences: u32, comparison: Comparison) {
+    let search = Search::begin();
+    let failure = match search.task() {
+        Task::Search => watch(comparison, sequences, seed_for(name)),
+        Task::Skip => None,
+        Task::Only(run) => comparison.failure_of_run(sequences, seed_for(name), run),
+    };
+    search.end(failure.is_some());
+    if let Some(failure) = failure {
+        panic!("{failure}");
+    }
+}
+
+/// Searches on another thread, and returns the message for the student if the comparison fails.
+fn watch(comparison: Comparison, sequences: u32, seed: Seed) -> Option<String> {
     let progress = Arc::new(Progress::default());
     let (sender, receiver) = channel();
     let worker = {
-        let (progress, seed) = (Arc::clone(&progress), seed_for(name));
+        let progress = Arc::clone(&progress);
         move || {
             // Without a receiver the test is over.
             let _ = sender.send(comparison.failure(sequences, seed, &progress));
         }
     };
     thread::Builder::new()
+        .name(THREAD_NAME.to_owned())
         .spawn(worker)
         .expect("the system starts a thread");
-    let mut seen = (0, 0);
-    loop {
-        match receiver.recv_timeout(HUNG_AFTER) {
-            Ok(None) => return,
-            Ok(Some(failure)) => panic!("{failure}"),
-            Err(RecvTimeoutError::Disconnected) => panic!("the comparison ended without a result"),
-            Err(RecvTimeoutError::Timeout) => {
-                let (count, calls, done) = progress.now();
-                if (count, done) == seen {
-                    let made = &calls[..done.min(calls.len())];
-                    let why = format!("the last call has not returned after {HUNG_AFTER:?}");
-                    panic!("{}", story(made, &why));
-                }
-                seen = (count, done);
-            }
+    let (mut seen, mut stuck_for) = ((0, 0), 0);
+    for look in 1.. {
+        let received = receiver.recv_timeout(HUNG_AFTER / LOOKS);
+        let (count, calls, done) = match received {
+            Err(RecvTimeoutError::Timeout) => progress.now(),
+            _ => Default::default(),
+        };
+        let is_stuck = received.is_err() && (count, done) == seen;
+        if !is_stuck && stuck_for > 0 {
+            eprintln!("{RETURNED}");
         }
+        match received {
+            Ok(failure) => return failure,
+            Err(RecvTimeoutError::Disconnected) => break,
+            Err(RecvTimeoutError::Timeout) => {}
+        }
+        (seen, stuck_for) = ((count, done), if is_stuck { stuck_for + 1 } else { 0 });
+        let made = &calls[..done.min(calls.len())];
+        if stuck_for == 1 {
+            // For the grader, in case the test's own time limit comes first.
+            eprintln!("{}", story(made, &format!("the last call {NOT_RETURNED}")));
+        } else if stuck_for >= LOOKS && look % LOOKS == 0 {
+            let why = format!("the last call {NOT_RETURNED} after {HUNG_AFTER:?}");
+            return Some(story(made, &why));
+        }
+    }
+    Some("the comparison ended without a result".to_owned())
+}
+
+fn config(sequences: u32) -> Config {
+    Config {
+        cases: sequences,
+        failure_persistence: None,
+        max_shrink_iters: if shrink::is_wanted() {
+            SHRINK_ATTEMPTS
+        } else {
+            0
+        },
+        max_shrink_time: SHRINK_TIME,
+        ..Config::default()
     }
 }
 
 impl Comparison {
+    /// Makes the calls of one run alone, on this thread.
+    fn failure_of_run(self, sequences: u32, seed: Seed, run: &str) -> Option<String> {
+        let mut calls = None;
+        (self.calls)(&mut |strategy| {
+            calls = cases::value_of_run(config(sequences), seed, strategy, run);
+        });
+        let calls = calls?;
+        coverage::treat_panics_as_differences();
+        rerun::before_call("the test", "begins the shortest failing run");
+        SHOWN.set(calls.texts());
+        let difference = (self.differs)(&*calls).err()?;
+        Some(difference.message)
+    }
+
     /// The message for the student, if the two sides differ.
     fn failure(self, sequences: u32, seed: Seed, progress: &Progress) -> Option<String> {
         PROGRESS.set(Some(Arc::clone(&progress.done)));
-        let config = Config {
-            cases: sequences,
-            failure_persistence: None,
-            max_shrink_iters: if shrink::is_wanted() {
-                SHRINK_ATTEMPTS
-            } else {
-                0
-            },
-            max_shrink_time: SHRINK_TIME,
-            ..Config::default()
-        };
+        let config = config(sequences);
         let check = |calls: Box<dyn Calls>| {
             progress.start(&*calls);
             (self.differs)(&*calls).map_err(|difference| difference.message)
@@ -141,8 +190,19 @@ impl Comparison {
                     true => up_to_the_difference(&*calls, why.message(), &check),
                     false => calls,
                 };
+                let mut message = why.message().to_owned();
+                if shrink::is_wanted() {
+                    // Once more, so that the last panic and the last prints are those of this run.
+                    let again = &mut || drop(check(calls.prefix(calls.count())));
+                    let last = rerun::with_last_call(&mut || {
+                        let _ = catch_unwind(AssertUnwindSafe(&mut *again));
+                    });
+                    if let Some(last) = last.filter(|_| message.starts_with(PANICS)) {
+                        message = format!("{last}: {message}");
+                    }
+                }
                 progress.start(&*calls);
-                let mut story = story(&calls.texts(), why.message());
+                let mut story = story(&calls.texts(), &message);
                 if coverage::panics_are_differences() {
                     story.push_str("\nIt panics so often that this rule could not be checked.");
                 }
@@ -192,9 +252,20 @@ fn story(calls: &[String], message: &str) -> String {
 thread_local! {
     /// Where the calls of this thread's comparison are counted.
     static PROGRESS: RefCell<Option<Arc<AtomicUsize>>> = const { RefCell::new(None) };
+    /// The calls of the run that is shown.
+    static SHOWN: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
 }
 
-pub(super) fn record_progress(calls: usize) {
+/// The step with the number `calls`, of `steps` in all, begins.
+pub(super) fn record_progress(calls: usize, steps: usize) {
+    SHOWN.with_borrow(|texts| match texts.len() {
+        0 => {}
+        count if count == steps => {
+            rerun::before_call(format_args!("call {calls}"), &texts[calls - 1]);
+        }
+        // The test makes several steps of one call.
+        _ => rerun::before_call(format_args!("step {calls}"), format_args!("of {steps}")),
+    });
     PROGRESS.with_borrow(|progress| {
         if let Some(done) = progress {
             done.store(calls, Ordering::Relaxed);

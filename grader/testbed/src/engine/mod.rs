@@ -8,13 +8,14 @@ use std::time::Duration;
 use crate::chaos::Chaos;
 use crate::clock::Clock;
 use crate::event::{Event, What};
-use crate::failure::Broken;
+use crate::failure::{Broken, MESSAGES_DO_NOT_BREED, TIME_MOVES_ON};
 use crate::fates::Fates;
 use crate::fault::{Fault, FaultKind, PlannedFault};
 use crate::links::Links;
 use crate::network::Network;
 use crate::process::NodeId;
 use crate::queue::{Queue, Tag, Ticket};
+use crate::rerun;
 use crate::rng::{Draws, Purpose, below};
 use crate::time::Time;
 use crate::trace::Trace;
@@ -91,7 +92,7 @@ impl Engine {
             links: Links::default(),
             ledger: Ledger::new(nodes as usize),
             draws: Draws::new(settings.seed),
-            trace: settings.recorded.then(Trace::default),
+            trace: (settings.recorded || rerun::is_announcing()).then(Trace::default),
             plan: Vec::new(),
             network: Network::new(),
             fates: settings.fates,
@@ -234,11 +235,11 @@ impl Engine {
         if self.crowd.steps > bound {
             let who = node.unwrap_or(0);
             let message = format!("{bound} steps at one instant, the last at node {who}");
-            return Err(Broken::new("time moves on", message));
+            return Err(Broken::new(TIME_MOVES_ON, message));
         }
         if pending as u64 > bound {
             let message = format!("over {bound} messages and timers are pending at once");
-            return Err(Broken::new("messages do not breed", message));
+            return Err(Broken::new(MESSAGES_DO_NOT_BREED, message));
         }
         Ok(())
     }
@@ -252,6 +253,9 @@ impl Engine {
     pub(crate) fn tell_caused(&mut self, node: NodeId, what: What, caused_by: Option<u64>) {
         let (step, at) = (self.steps, self.now.since_start());
         if let Some(trace) = &mut self.trace {
+            if rerun::is_announcing() && !matches!(what, What::Broken { .. }) {
+                rerun::before_call(rerun::node_name(node), &what);
+            }
             trace.tell(Event {
                 step,
                 at,

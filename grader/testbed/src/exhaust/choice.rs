@@ -17,6 +17,29 @@ pub(crate) enum Choice {
 }
 
 impl Choice {
+    /// A word that [`Choice::from_word`] reads.
+    pub(crate) fn to_word(self) -> String {
+        match self {
+            Choice::Take(Tag(tag)) => format!("t{tag} "),
+            Choice::Duplicate(Tag(tag)) => format!("u{tag} "),
+            Choice::Drop(Tag(tag)) => format!("d{tag} "),
+            Choice::Crash(node) => format!("c{node} "),
+            Choice::Restart(node) => format!("r{node} "),
+        }
+    }
+
+    pub(crate) fn from_word(word: &str) -> Option<Self> {
+        let (kind, number) = word.split_at_checked(1)?;
+        let number = number.parse().ok()?;
+        Some(match kind {
+            "t" => Choice::Take(Tag(number)),
+            "u" => Choice::Duplicate(Tag(number)),
+            "d" => Choice::Drop(Tag(number)),
+            "c" => Choice::Crash(number),
+            _ => Choice::Restart(number),
+        })
+    }
+
     /// The node whose state it changes.
     fn node(self) -> NodeId {
         match self {

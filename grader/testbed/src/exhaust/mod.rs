@@ -7,7 +7,8 @@ mod subject;
 
 use crate::failure::{Broken, Check, Failure, Origin};
 use crate::process::Process;
-use crate::shrink::{Effort, minimise};
+use crate::rerun::{self, Task};
+use crate::shrink::{Effort, minimise, unshrunk};
 use crate::world::World;
 
 pub use bounds::{Bounds, Coverage};
@@ -21,7 +22,27 @@ pub(crate) fn run<P: Process>(
     make: &dyn Fn(bool) -> World<P>,
     prepare: &dyn Fn(&mut World<P>) -> Check,
 ) -> Result<Coverage, Box<Failure>> {
-    let mut subject = Subject::new(*bounds, make, prepare);
+    let search = rerun::Search::begin();
+    let subject = || Subject::new(*bounds, make, prepare);
+    let outcome = match search.task() {
+        Task::Search => search_and_shrink(bounds, subject()),
+        Task::Skip => Ok(Coverage::default()),
+        Task::Only(run) => {
+            let choices = run.split_whitespace().filter_map(Choice::from_word);
+            match follow(&mut subject(), &Vec::from_iter(choices)) {
+                Some(broken) => Err(Box::new(unshrunk(broken, 0))),
+                None => Ok(Coverage::default()),
+            }
+        }
+    };
+    search.end(outcome.is_err());
+    outcome
+}
+
+fn search_and_shrink<P: Process>(
+    bounds: &Bounds,
+    mut subject: Subject<'_, P>,
+) -> Result<Coverage, Box<Failure>> {
     let mut search = Search::new(bounds);
     let Err(broken) = search.run(&mut subject) else {
         return Ok(search.coverage());

@@ -1,5 +1,7 @@
 //! A world whose next step is chosen, not timed.
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
 use super::bounds::Bounds;
 use super::choice::Choice;
 use super::follow;
@@ -7,6 +9,7 @@ use super::search::Arena;
 use crate::failure::{Broken, Check};
 use crate::process::{NodeId, Process};
 use crate::queue::{Tag, Ticket};
+use crate::rerun;
 use crate::time::Time;
 use crate::trace::Trace;
 use crate::world::World;
@@ -169,8 +172,12 @@ impl<'a, P: Process> Subject<'a, P> {
 impl<P: Process> Arena for Subject<'_, P> {
     fn reset(&mut self) -> Check {
         self.world = (self.make)(self.recorded);
-        (self.prepare)(&mut self.world).or_else(|broken| self.world.fail(broken))?;
-        self.world.begin()?;
+        rerun::start_run(&String::new);
+        let prepared = catch_unwind(AssertUnwindSafe(|| {
+            (self.prepare)(&mut self.world).or_else(|broken| self.world.fail(broken))?;
+            self.world.begin()
+        }));
+        prepared.unwrap_or_else(|panic| self.world.fail_by_panic(panic))?;
         self.pool.clear();
         self.times.fill(self.world.engine.now);
         self.fired.fill(0);
@@ -190,7 +197,8 @@ impl<P: Process> Arena for Subject<'_, P> {
     }
 
     fn take(&mut self, choice: Choice) -> Check {
-        let outcome = match choice {
+        rerun::extend_run(&|| choice.to_word());
+        let outcome = catch_unwind(AssertUnwindSafe(|| match choice {
             Choice::Take(tag) => self.take_ticket(tag, false),
             Choice::Duplicate(tag) => self.take_ticket(tag, true),
             Choice::Drop(tag) => self.drop_ticket(tag),
@@ -204,9 +212,9 @@ impl<P: Process> Arena for Subject<'_, P> {
                 self.world.engine.now = self.times[node as usize];
                 self.world.restart(node)
             }
-        };
+        }));
         self.collect();
-        outcome
+        outcome.unwrap_or_else(|panic| self.world.fail_by_panic(panic))
     }
 
     fn end(&mut self) -> Check {

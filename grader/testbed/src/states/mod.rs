@@ -8,6 +8,12 @@ mod report;
 mod seen;
 
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use spacetime::phrase::PANICS;
+
+use crate::compare::text_of;
+use crate::rerun::{self, Search, Task};
 
 pub use report::{Counterexample, Covered};
 use seen::Seen;
@@ -115,6 +121,41 @@ pub fn try_every_state_with_labels<S: Clone + Hash, L>(
     most: usize,
     mut visit: impl FnMut(&S, &mut Steps<S, L>) -> Result<(), String>,
 ) -> Result<Covered, Box<Counterexample<L>>> {
+    let mut visit = |state: &S, steps: &mut Steps<S, L>| {
+        catch_unwind(AssertUnwindSafe(|| visit(state, steps)))
+            .unwrap_or_else(|panic| Err(format!("{PANICS}{}", text_of(&*panic))))
+    };
+    let search = Search::begin();
+    let outcome = match search.task() {
+        Task::Search => nearest_first(start, most, &mut visit),
+        Task::Skip => Ok(Covered::default()),
+        Task::Only(run) => {
+            let way = Vec::from_iter(run.split_whitespace().flat_map(str::parse));
+            let (steps, state) = follow(start, &way, &mut visit);
+            rerun::before_call(
+                "the last state",
+                "is checked, and each step from it is tried",
+            );
+            let outcome = visit(&state, &mut Steps::new(None));
+            outcome.map(|()| Covered::default()).map_err(|message| {
+                Box::new(Counterexample {
+                    is_repeatable: true,
+                    steps,
+                    message,
+                    covered: Covered::default(),
+                })
+            })
+        }
+    };
+    search.end(outcome.is_err());
+    outcome
+}
+
+fn nearest_first<S: Clone + Hash, L>(
+    start: S,
+    most: usize,
+    visit: &mut impl FnMut(&S, &mut Steps<S, L>) -> Result<(), String>,
+) -> Result<Covered, Box<Counterexample<L>>> {
     let mut steps = Steps::new(None);
     let mut seen = Seen::new(most);
     let mut covered = Covered::default();
@@ -125,7 +166,8 @@ pub fn try_every_state_with_labels<S: Clone + Hash, L>(
         for state in nearest {
             if let Err(message) = visit(&state, &mut steps) {
                 let way = seen.way_to(covered.states);
-                let steps = labels(start, &way, &mut visit);
+                rerun::start_run(&|| way.iter().map(|nth| format!("{nth} ")).collect());
+                let (steps, _) = follow(start, &way, visit);
                 return Err(Box::new(Counterexample {
                     is_repeatable: steps.len() == way.len(),
                     steps,
@@ -155,15 +197,19 @@ fn hash(state: &impl Hash) -> u64 {
     hasher.finish()
 }
 
-/// The labels of the steps with these numbers, each taken from where the one before it leads.
-fn labels<S, L>(
+/// The labels of the steps with these numbers, each taken from where the one before it leads, and the state after them.
+fn follow<S, L>(
     start: S,
     way: &[usize],
     visit: &mut impl FnMut(&S, &mut Steps<S, L>) -> Result<(), String>,
-) -> Vec<L> {
+) -> (Vec<L>, S) {
     let mut state = start;
     let mut labels = Vec::new();
     for &nth in way {
+        rerun::before_call(
+            format_args!("state {}", labels.len()),
+            "each step from it is tried",
+        );
         let mut steps = Steps::new(Some(nth));
         if visit(&state, &mut steps).is_err() || nth >= steps.reached.len() {
             break;
@@ -171,5 +217,5 @@ fn labels<S, L>(
         state = steps.reached.swap_remove(nth);
         labels.extend(steps.told);
     }
-    labels
+    (labels, state)
 }

@@ -48,6 +48,8 @@ pub struct World<P: Process> {
     /// The steps that a rule has marked.
     marks: RefCell<Vec<u64>>,
     begun: bool,
+    /// Whether a process is being called.
+    is_acting: bool,
     /// The number of a step at which the scenario is interrupted.
     stop_before: Option<u64>,
 }
@@ -69,6 +71,7 @@ impl<P: Process> World<P> {
             broken: None,
             marks: RefCell::default(),
             begun: false,
+            is_acting: false,
             stop_before: None,
         }
     }
@@ -240,10 +243,12 @@ impl<P: Process> World<P> {
             noting: self.engine.is_recorded(),
         };
         let mut fx = Effects::new(setting, std::mem::take(&mut self.buffer));
+        self.is_acting = true;
         let host = self.host_mut(id);
         let process = host.process.as_mut().expect("only a node that is up acts");
         let value = act(process, &mut fx);
         host.drawn = fx.drawn;
+        self.is_acting = false;
         let mut effects = fx.list;
         for effect in effects.drain(..) {
             match effect {

@@ -1,6 +1,12 @@
 //! Invariants, and filters on messages.
 
+use std::any::Any;
+use std::panic::resume_unwind;
+
+use spacetime::phrase::PANICS;
+
 use super::World;
+use crate::compare::text_of;
 use crate::failure::{Broken, Check};
 use crate::process::{NodeId, Process};
 
@@ -72,6 +78,15 @@ impl<P: Process> World<P> {
             marks.push(self.engine.steps);
         }
         self.fail(broken)
+    }
+
+    /// A panic of a process fails its step, so that the run is shrunk and drawn as any other. Another panic goes on.
+    pub(crate) fn fail_by_panic(&mut self, panic: Box<dyn Any + Send>) -> Check {
+        if !std::mem::take(&mut self.is_acting) {
+            resume_unwind(panic);
+        }
+        let message = format!("{PANICS}{}", text_of(&*panic));
+        self.fail_by_step(Broken::new("no node panics", message))
     }
 
     pub(crate) fn check_rules(&mut self) -> Check {
