@@ -225,7 +225,7 @@ impl<'a> Worker<'a> {
         }
         relabel(&mut verdict, path, label);
         let mistakes = self.diagnoser.diagnose(&verdict);
-        verdict.findings.splice(..0, mistakes);
+        verdict.add_known_mistakes(mistakes);
         let fingerprint = if is_cut_short(&verdict) {
             within_limit
         } else {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 pub(crate) mod depth;
 mod edit;
+mod enclosing;
 mod file;
 mod imports;
 mod modules;
@@ -13,6 +14,7 @@ mod test_items;
 
 pub use depth::DEEPEST;
 pub use edit::{Edit, apply, blank};
+pub use enclosing::Enclosing;
 pub use file::{SourceFile, SyntaxError};
 pub use imports::{Import, imports};
 pub use modules::{DeclaredModule, declared_modules, files_of_module, read_modules, resolve_path};

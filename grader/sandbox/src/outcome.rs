@@ -24,7 +24,7 @@ pub enum Ending {
     Flooded,
 }
 
-/// The kept beginning of an output.
+/// What is kept of an output: the end of a test's, and the beginning of a command's.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Captured {
     /// The text, invalid UTF-8 replaced.

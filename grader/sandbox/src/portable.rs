@@ -79,11 +79,11 @@ fn watch(mut command: Command, request: &[u8], bounds: Bounds) -> io::Result<Wat
     let _ = child.kill();
     child.wait()?;
     let capture = |file: &File| -> io::Result<Captured> {
-        let kept = read(file, 0, bounds.output_bytes)?;
-        Ok(Captured::new(
-            &kept,
-            file.metadata()?.len() > kept.len() as u64,
-        ))
+        let excess = (file.metadata()?.len() as usize).saturating_sub(bounds.output_bytes);
+        // Only a test has a request, and of its output the end is kept.
+        let offset = if request.is_empty() { 0 } else { excess };
+        let kept = read(file, offset, bounds.output_bytes)?;
+        Ok(Captured::new(&kept, excess > 0))
     };
     Ok(Watched {
         ending: ending?,

@@ -58,6 +58,8 @@ pub(super) fn supervise(
     bounds: Bounds,
 ) -> io::Result<Watched> {
     let started = Instant::now();
+    // A test's last prints lead to its failure, and a compiler's first errors cause the others.
+    let is_test = streams.proof.is_some();
     let mut sinks = [
         Sink::new(
             streams.proof,
@@ -67,6 +69,9 @@ pub(super) fn supervise(
         Sink::new(Some(streams.stdout), bounds.output_bytes, FLOOD_BYTES)?,
         Sink::new(Some(streams.stderr), bounds.output_bytes, FLOOD_BYTES)?,
     ];
+    for sink in &mut sinks[1..] {
+        sink.keeps_the_end = is_test;
+    }
     let end = watch(
         process,
         &mut sinks,
@@ -208,6 +213,7 @@ struct Sink {
     stream: Option<File>,
     kept: Vec<u8>,
     keep: usize,
+    keeps_the_end: bool,
     seen: u64,
     flood: u64,
 }
@@ -222,6 +228,7 @@ impl Sink {
             stream: stream.map(File::from),
             kept: Vec::new(),
             keep,
+            keeps_the_end: false,
             seen: 0,
             flood,
         })
@@ -250,8 +257,11 @@ impl Sink {
             return Ok(false);
         }
         self.seen += count as u64;
-        let room = self.keep - self.kept.len();
-        self.kept.extend_from_slice(&piece[..count.min(room)]);
+        self.kept.extend_from_slice(&piece[..count]);
+        if self.keeps_the_end {
+            self.kept.drain(..self.kept.len().saturating_sub(self.keep));
+        }
+        self.kept.truncate(self.keep);
         Ok(true)
     }
 

@@ -21,6 +21,10 @@ use crate::wait::lock;
 pub const FIND_VARIABLE: &str = "SPLITBRAIN_FIND";
 /// The environment variable with the path of the file to read.
 pub const SHOW_VARIABLE: &str = "SPLITBRAIN_SHOW";
+/// The environment variable that asks for [`end_of_runs`] alone.
+const MARK_VARIABLE: &str = "SPLITBRAIN_MARK_RESULT";
+/// Ends the file once a search has failed, and the runs in the output of a program.
+const END: char = '■';
 
 enum Mode {
     Off,
@@ -38,8 +42,9 @@ static MODE: LazyLock<Mode> = LazyLock::new(|| {
         return Mode::Off;
     };
     let text = std::fs::read_to_string(path).unwrap_or_default();
+    let text = text.trim_end_matches(END);
     let (number, run) = text.split_once(':').unzip();
-    let number = number.unwrap_or(&text).parse().unwrap_or_default();
+    let number = number.unwrap_or(text).parse().unwrap_or_default();
     Mode::Show(number, run.map(str::to_owned))
 });
 /// How many searches have ended, not counting those inside of another.
@@ -96,7 +101,10 @@ impl Search {
     /// If the search has failed, the run that it started last is the one to show.
     pub fn end(self, has_failed: bool) {
         match &*MODE {
-            Mode::Find(file) if has_failed && DEPTH.load(Relaxed) == 1 => *lock(file) = None,
+            Mode::Find(file) if has_failed && DEPTH.load(Relaxed) == 1 => {
+                write(false, &|| END.to_string());
+                *lock(file) = None;
+            }
             _ => write(true, &|| (ENDED.load(Relaxed) + 1).to_string()),
         }
     }
@@ -189,7 +197,7 @@ pub(crate) fn node_name(node: NodeId) -> String {
 
 /// Marks the end of the runs in the output of a program: what follows is its result.
 pub fn end_of_runs() {
-    if !matches!(*MODE, Mode::Off) {
-        println!("\n■");
+    if !matches!(*MODE, Mode::Off) || std::env::var_os(MARK_VARIABLE).is_some() {
+        println!("\n{END}");
     }
 }

@@ -107,6 +107,19 @@ pub fn compile(
     why_stopped(&output).map(Compiled::Stopped)
 }
 
+/// Compiles a learner's own staged sources into the program `to`, with debug information. False if they do not compile.
+pub(crate) fn for_replay(
+    recipe: &Recipe,
+    staged: &Staged,
+    to: &Path,
+) -> Result<bool, CompileFault> {
+    let folder = to.parent().expect("what is compiled lies in a folder");
+    std::fs::create_dir_all(folder).map_err(|error| CompileFault::io(folder, &error))?;
+    let command = command(recipe, staged, Kind::Program, to);
+    let command = command.args(["--cfg=splitbrain_replay", "-Cdebuginfo=2", "-Cstrip=none"]);
+    Ok(command.run(Profile::Off)?.success())
+}
+
 /// Compiles staged sources of the course itself into the library `to`. The error is the compiler's first.
 pub(crate) fn library(recipe: &Recipe, staged: &Staged, to: &Path) -> Result<(), String> {
     let command = command(recipe, staged, Kind::Library, to);

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 mod known_mistake;
+pub(crate) mod lead;
 mod points;
 mod verdict;
 
@@ -10,7 +11,7 @@ pub use points::Points;
 pub use rules::source::Place;
 pub use verdict::{BrokenRule, Finding, Outcome, Provenance, Row, StudentTests, Times, Verdict};
 
-pub use crate::run::{Status, TestResult};
+pub use crate::run::{FailureKind, Status, TestResult};
 
 use rules::spec::{Credit, Criterion, Spec};
 
@@ -36,7 +37,7 @@ pub(crate) fn total_with(rows: &[Row], student_tests: Option<StudentTests>) -> P
     student_tests.map_or(total(rows), |tests| tests.combined_with(total(rows)))
 }
 
-/// The essential rules that a test saw broken.
+/// The essential rules that were not shown to hold, with their tests that did not pass. Each caps the points.
 #[must_use]
 pub fn broken_rules(spec: &Spec, results: &BTreeMap<String, TestResult>) -> Vec<BrokenRule> {
     let holds = |test: &&String| {
@@ -54,6 +55,20 @@ pub fn broken_rules(spec: &Spec, results: &BTreeMap<String, TestResult>) -> Vec<
             .collect(),
     });
     rules.filter(|rule| !rule.tests.is_empty()).collect()
+}
+
+/// Those of the `rules` that a test saw broken. A test that met a panic, a hang or a stall has seen nothing of its rule.
+pub(crate) fn seen_broken(
+    mut rules: Vec<BrokenRule>,
+    results: &BTreeMap<String, TestResult>,
+) -> Vec<BrokenRule> {
+    let kind = |test: &String| results.get(test)?.failure_kind();
+    rules.retain_mut(|rule| {
+        rule.tests
+            .retain(|test| kind(test) == Some(FailureKind::Assertion));
+        !rule.tests.is_empty()
+    });
+    rules
 }
 
 /// The points of a submission whose tests ran with these results.

@@ -13,7 +13,7 @@ mod names;
 mod plan;
 mod suite;
 
-pub(crate) use harness::with_selector;
+pub(crate) use harness::{IN_THE_BACKGROUND, with_selector};
 pub use mount::Insertion;
 pub use names::Names;
 pub use plan::{Plan, StagedTest};
@@ -25,6 +25,8 @@ use rules::source::{Files, ROOT_FILE};
 #[derive(Debug)]
 pub struct Staged {
     folder: tempfile::TempDir,
+    /// What the compiler calls the folder of the student's crate.
+    student_folder: String,
     /// The file that the compiler starts from.
     pub root: PathBuf,
     /// Every test with the numbers that it is asked for by.
@@ -57,6 +59,12 @@ impl Staged {
         self.folder.path()
     }
 
+    /// The same, with the student's files named as they lie in the crate's own `folder`, where a debugger finds them.
+    pub(crate) fn with_sources_in(mut self, folder: &Path) -> Self {
+        self.student_folder = folder.display().to_string();
+        self
+    }
+
     /// The compiler's arguments that keep this machine's paths out of messages and binary.
     #[must_use]
     pub fn remap_arguments(&self) -> Vec<String> {
@@ -65,7 +73,7 @@ impl Staged {
             format!(
                 "--remap-path-prefix={}={}",
                 self.folder().join(STUDENT).display(),
-                "."
+                self.student_folder
             ),
             format!(
                 "--remap-path-prefix={}={}",
@@ -116,6 +124,7 @@ pub fn stage(parent: &Path, plan: &Plan<'_>) -> Result<Staged, StageFault> {
         hidden_prefix: plan.names.folder.clone(),
         probe_file: format!("{}/{}.rs", plan.names.folder, plan.names.probe),
         reference: plan.names.reference.clone(),
+        student_folder: ".".to_owned(),
         folder,
     })
 }

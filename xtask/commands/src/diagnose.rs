@@ -33,7 +33,7 @@ fn try_add(
         let mut diagnoser = authoring::diagnosis::Diagnoser::new(course, options.clone());
         for verdict in verdicts {
             let mistakes = diagnoser.diagnose(verdict);
-            verdict.findings.splice(..0, mistakes);
+            verdict.add_known_mistakes(mistakes);
         }
     })?)
 }

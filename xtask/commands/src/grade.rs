@@ -2,15 +2,16 @@
 
 use std::path::Path;
 
+use rules::deep_stack::on_a_deep_stack;
 use verdict::course::Course;
-use verdict::grade::{self, BatchFault};
+use verdict::grade::{self, BatchFault, DebugBuild, ReplayFault};
 use verdict::output_file::Outlet;
 use verdict::report::{self, Format};
-use verdict::score::Verdict;
+use verdict::score::{Finding, Verdict};
 
 use crate::cli::{GradeArgs, ResultsArgs};
 use crate::confinement;
-use crate::exit::{Failure, SETUP_FAULT};
+use crate::exit::{FINDINGS, Failure, SETUP_FAULT, SUCCESS};
 use crate::output;
 use crate::program::Program;
 use crate::session::Session;
@@ -101,15 +102,64 @@ pub fn run_own(
     }
     // No sandbox is required, but where there is one, its memory limit stops a runaway test.
     let profile = sandbox::probe().map_or(sandbox::Profile::Off, |machine| machine.strictest());
-    let verdicts = verdicts(program, &session, &names, Some(folder), None, |options| {
+    let mut verdicts = verdicts(program, &session, &names, Some(folder), None, |options| {
         options.profile = profile
     })?;
+    for verdict in verdicts.iter_mut().filter(|it| !it.is_full()) {
+        let course = session.course();
+        // The grade stands without it.
+        let _ = session.with_progress(None, |options| {
+            on_a_deep_stack(|| {
+                grade::lead_to_the_mistakes(verdict, course, &exercise, folder, &options)
+            })
+        });
+        // The workspace runs the stories, and names one only if it fails.
+        for remedy in verdict
+            .findings
+            .iter_mut()
+            .filter_map(|it| it.remedy.as_mut())
+        {
+            remedy.truncate(remedy.find(Finding::BEFORE_STORY).unwrap_or(remedy.len()));
+        }
+    }
     let render = |format| report::render(&verdicts, format, &output::style());
     output::print(&render(Format::Terminal))?;
     outlet
         .write(&render(Format::Json))
         .map_err(Failure::setup)?;
     Ok(report::exit_code(&verdicts))
+}
+
+/// Builds a hidden `test` with a learner's own code in `folder`. The workspace runs it as the file `json` says.
+pub fn build_own(
+    name: &str,
+    folder: &Path,
+    test: &str,
+    json: &Path,
+    program: &dyn Program,
+) -> Result<u8, Failure> {
+    let session = Session::open(program)?;
+    let course = session.course();
+    let exercise = course
+        .exercise(name)
+        .map_err(|fault| session.failure(&fault))?;
+    let test = DebugBuild::full_name(&exercise, test).map_err(Failure::usage)?;
+    let built = session.with_progress(None, |options| {
+        on_a_deep_stack(|| DebugBuild::of(course, &exercise, folder, &options))
+    });
+    match built.map_err(Failure::setup)? {
+        Ok(build) => {
+            let text = serde_json::to_string(&build.program(&test)).map_err(Failure::setup)?;
+            let outlet = Outlet::open(json).map_err(Failure::setup)?;
+            outlet.write(&text).map_err(Failure::setup)?;
+            Ok(SUCCESS)
+        }
+        Err(fault @ ReplayFault::NotBuilt) => {
+            anstream::eprintln!("error: {fault}");
+            Ok(FINDINGS)
+        }
+        Err(fault) => Err(Failure::setup(fault)),
+    }
 }
 
 fn verdicts(

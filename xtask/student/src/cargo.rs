@@ -62,36 +62,50 @@ pub fn metadata(root: &Path, package: &str) -> Result<Metadata, Failure> {
 
 /// What the compiler made of an exercise.
 pub enum Build {
-    /// Its unit tests, or its simulation.
-    Binary(PathBuf),
+    Binary(Binary),
     /// At least one.
     Errors(Vec<CompileError>),
 }
 
+/// The unit tests of an exercise, or its simulation.
+pub struct Binary {
+    pub path: PathBuf,
+    /// The folder of the crates that it was compiled from.
+    pub crates: PathBuf,
+    pub warnings: Vec<CompileError>,
+}
+
+/// An error or a warning.
 pub struct CompileError {
     /// Seen from the workspace, with `/`.
     pub file: String,
     pub line: usize,
     pub message: String,
+    /// Such as `dead_code` or `E0308`.
+    pub lint: String,
     /// As the compiler prints it.
     pub rendered: String,
 }
 
-/// Builds tests of a package; `cargo` is a [`command`] with `test` and further arguments.
-pub fn build_tests(mut cargo: Command, package: &str) -> Result<Build, Failure> {
+/// Builds tests of a package of the workspace `root`; `cargo` is a [`command`] with `test` and further arguments.
+pub fn build_tests(mut cargo: Command, package: &str, root: &Path) -> Result<Build, Failure> {
     cargo.args(["--lib", "--no-run", "--package", package]);
-    build(cargo)
+    build(cargo, root, "lib")
 }
 
-/// Builds the program of a package in the students' workspace.
-pub fn build_program(root: &Path, package: &str) -> Result<Build, Failure> {
+/// Builds the program of a package in the students' workspace. The student's generic functions are compiled as a part of
+/// it, so they have debug information only if it has.
+pub fn build_program(root: &Path, package: &str, is_for_debugging: bool) -> Result<Build, Failure> {
     let mut cargo = command(root);
     cargo.args(["build", "--package", package]);
-    build(cargo)
+    cargo.args(
+        is_for_debugging.then(|| format!("--config=profile.dev.package.{package}.debug=true")),
+    );
+    build(cargo, root, "bin")
 }
 
-/// Warnings are not shown.
-fn build(mut cargo: Command) -> Result<Build, Failure> {
+/// `kind` is that of the target whose executable is wanted.
+fn build(mut cargo: Command, root: &Path, kind: &str) -> Result<Build, Failure> {
     cargo.args(["--quiet", "--message-format=json-diagnostic-rendered-ansi"]);
     cargo.stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = cargo.spawn().map_err(not_started)?;
@@ -108,7 +122,7 @@ fn build(mut cargo: Command) -> Result<Build, Failure> {
         scope.spawn(|| events = collect_with_progress(lines));
         child.wait_with_output().map_err(not_started)
     })?;
-    read_build(&events).ok_or_else(|| {
+    read_build(&events, root, kind).ok_or_else(|| {
         Failure::setup(format!(
             "cargo has failed, and not because of your Rust code; `cargo test` shows more:\n{}",
             String::from_utf8_lossy(&output.stderr).trim_end()
@@ -136,26 +150,34 @@ fn collect_with_progress(lines: mpsc::Receiver<String>) -> String {
 }
 
 /// `None` if cargo has failed for another reason than the code.
-fn read_build(json_lines: &str) -> Option<Build> {
-    let (mut binary, mut errors) = (None, Vec::new());
+fn read_build(json_lines: &str, root: &Path, kind: &str) -> Option<Build> {
+    let (mut path, mut errors, mut warnings) = (None, Vec::new(), Vec::new());
     for line in json_lines.lines() {
         let event: Value = serde_json::from_str(line).unwrap_or_default();
-        if event["executable"].is_string() {
-            binary = event["executable"].as_str().map(PathBuf::from);
+        if event["executable"].is_string() && event["target"]["kind"][0] == kind {
+            path = event["executable"].as_str().map(PathBuf::from);
         }
-        errors.extend(read_error(&event["message"]));
+        errors.extend(read_message(&event["message"], "error"));
+        warnings.extend(read_message(&event["message"], "warning"));
     }
+    let crates = root.join("crates");
     match errors.is_empty() {
-        true => binary.map(Build::Binary),
+        true => path.map(|path| {
+            Build::Binary(Binary {
+                path,
+                crates,
+                warnings,
+            })
+        }),
         false => Some(Build::Errors(errors)),
     }
 }
 
-/// An error without a place is the linker's, or a summary.
-fn read_error(message: &Value) -> Option<CompileError> {
+/// A message without a place is the linker's, or a summary.
+fn read_message(message: &Value, level: &str) -> Option<CompileError> {
     let spans = message["spans"]
         .as_array()
-        .filter(|_| message["level"] == "error")?;
+        .filter(|_| message["level"] == level)?;
     let mut span = spans.iter().find(|it| it["is_primary"] == true)?;
     while span["expansion"]["span"].is_object() {
         span = &span["expansion"]["span"];
@@ -165,6 +187,10 @@ fn read_error(message: &Value) -> Option<CompileError> {
         file: file.replace("/src/../", "/"),
         line: usize::try_from(span["line_start"].as_u64()?).ok()?,
         message: message["message"].as_str()?.to_owned(),
+        lint: message["code"]["code"]
+            .as_str()
+            .unwrap_or_default()
+            .to_owned(),
         rendered: message["rendered"].as_str()?.trim_end().to_owned(),
     })
 }

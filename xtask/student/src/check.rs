@@ -1,23 +1,27 @@
 //! `check`: the rules, the prototype, the compiler, the public tests and stories. The first stage with a fault ends the run.
 
+mod cause;
 mod outcome;
 mod own_tests;
-mod panic_message;
-mod printed;
 mod render;
 mod solution;
 mod stage;
 mod stories;
 mod test_process;
+mod warnings;
 
 use std::sync::Mutex;
 
-use rules::catalogue::{self, Exercise};
+use rules::catalogue::{self, Exercise, PublicTest};
+use rules::rerun::Program;
 use rules::source::Files;
 
+pub use cause::{Kind, reword};
 pub use outcome::{Checked, Outcome};
 pub use render::{findings, report, summary};
-pub use test_process::IsObsolete;
+pub use rules::rerun::IsObsolete;
+pub use stories::failing as failing_story;
+pub use test_process::{not_run, program};
 
 use crate::exit::{FINDINGS, Failure, SUCCESS};
 use crate::workspace::Workspace;
@@ -82,8 +86,7 @@ pub fn run_on(
         Ok(compiled) => compiled,
         Err(rejected) => return Ok(rejected),
     };
-    let tests = TestBinary::new(compiled.binary, stage::PUBLIC, workspace, exercise);
-    let mut failed = run_tests(&tests, exercise, is_obsolete)?;
+    let mut failed = run_tests(&compiled.tests, exercise, is_obsolete)?;
     let mut notes = Vec::new();
     if !is_obsolete() {
         let own = own_tests::OwnTests {
@@ -108,7 +111,25 @@ pub fn run_on(
         is_started,
         story_fails,
     };
-    Ok(Checked { outcome, notes })
+    let warnings = compiled.warnings;
+    Ok(Checked {
+        outcome,
+        notes,
+        warnings,
+    })
+}
+
+/// One public test as `check` runs it. `None` if the code does not get that far, which has been said then.
+pub fn public_test(
+    workspace: &Workspace,
+    exercise: &Exercise,
+    test: &PublicTest,
+) -> Result<Option<Program>, Failure> {
+    let library = sources::library(&workspace.folder(exercise)).map_err(Failure::findings)?;
+    let given = workspace.given(exercise)?;
+    let compiled = Solution::new(workspace, exercise, &given)?.compile(&library)?;
+    let compiled = compiled.inspect_err(|it| terminal::print(&findings(exercise, it, false)));
+    Ok(compiled.ok().map(|it| it.tests.program_of(test)))
 }
 
 /// The tests that fail, in the order of the handout.

@@ -7,6 +7,7 @@ use lexopt::{Arg, Parser, ValueExt};
 use rules::text::nearest;
 
 use crate::exit::Failure;
+use crate::replay;
 
 const FOR_LEARNERS: &str = "\
 grade [EXERCISE]                  Run the hidden tests, and record the grade
@@ -28,6 +29,9 @@ Usage: cargo xtask COMMAND [EXERCISE]
   next [EXERCISE]                   Name the next exercise and its lesson, or turn to another one
   check [EXERCISE] [--all]          Check rules and prototype, and run the public tests and stories
   watch [EXERCISE]                  Check again whenever you save a file
+  replay [EXERCISE] [TEST|STORY|SEED] [--debugger gdb|lldb|editor] [--all]
+                                    Run what has failed again, with your prints and a backtrace;
+                                    --all prints the whole schedule of a simulation
   hint [EXERCISE] [SECTION]         Show one more hint for the first failing test, or for a section
                                     of the handout (1.4) or a criterion of your report (merging)
   why [EXERCISE] [SECTION|STORY]    Show what goes wrong without a rule, and try it on your code
@@ -36,8 +40,6 @@ Usage: cargo xtask COMMAND [EXERCISE]
   progress [--add REPORT.json]      Show how far you are; --add records a graded report
   {finishing}
   reset EXERCISE                    Bring the starter back, and keep your version beside it
-  replay [EXERCISE] [SEED] [--all]  Run a failed simulation again, from the seed in your report;
-                                    --all prints its whole schedule
 
 Without EXERCISE: the folder that you are in, else the exercise that you used last, else the first
 that is not done.
@@ -68,7 +70,7 @@ pub enum Command {
     Progress { reports: Vec<PathBuf> },
     Submit,
     Reset,
-    Replay { seed: Option<String>, all: bool },
+    Replay(replay::Request),
     Next,
     Play { seed: Option<String> },
     Why { story: Option<String> },
@@ -82,7 +84,7 @@ impl Request {
     /// The number of an exercise, such as `5.2.11-a`, may look like a section or a seed, and its name like a story.
     pub fn prefer_exercise(&mut self, is_exercise: impl Fn(&str) -> bool) {
         if let Command::Hint { section: word }
-        | Command::Replay { seed: word, .. }
+        | Command::Replay(replay::Request { wanted: word, .. })
         | Command::Hunt { number: word }
         | Command::Why { story: word } = &mut self.command
             && self.exercise.is_none()
@@ -105,13 +107,14 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
         Some(other) => return Err(other.unexpected()),
     };
     let (mut words, mut all, mut reports) = (Vec::new(), false, Vec::new());
-    let (mut seed, mut open) = (None, false);
+    let (mut seed, mut open, mut debugger) = (None, false, None);
     while let Some(argument) = parser.next()? {
         match (name.as_str(), argument) {
             (_, Arg::Short('h') | Arg::Long("help")) => return Ok(None),
             ("check" | "replay", Arg::Long("all")) => all = true,
             ("progress", Arg::Long("add")) => reports.extend(parser.values()?.map(PathBuf::from)),
             ("play", Arg::Long("seed")) => seed = Some(parser.value()?.string()?),
+            ("replay", Arg::Long("debugger")) => debugger = Some(parser.value()?.parse()?),
             ("book", Arg::Long("open")) => open = true,
             (_, Arg::Value(word)) => words.push(word.string()?),
             (_, other) => return Err(other.unexpected()),
@@ -135,10 +138,11 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
         "progress" => Command::Progress { reports },
         "submit" => Command::Submit,
         "reset" => Command::Reset,
-        "replay" => Command::Replay {
-            seed: detail(),
+        "replay" => Command::Replay(replay::Request {
+            wanted: words.pop(),
             all,
-        },
+            debugger,
+        }),
         "next" => Command::Next,
         "play" => Command::Play { seed },
         "why" => Command::Why { story: words.pop() },

@@ -1,15 +1,17 @@
-//! `grade`, `solution`, `hunt` and `book` in a learner's workspace. The course's own program does the work, in its own folders, so
+//! `grade`, `solution`, `hunt`, `book` and the hidden tests of `replay` in a learner's workspace. The course's own program does the work, in its own folders, so
 //! that nothing hidden gets into the workspace.
 
 use std::path::Path;
 use std::process::{Command, Stdio};
 
 use rules::catalogue::Exercise;
+use rules::rerun::Program;
+use serde_json::Value;
 
 use crate::exit::{FINDINGS, Failure, SUCCESS};
 use crate::terminal::{self, wrap};
 use crate::workspace::Workspace;
-use crate::{cargo, progress, state};
+use crate::{cargo, check, progress, replay, simulation, state};
 
 pub fn grade(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure> {
     let mut program = program(
@@ -39,15 +41,86 @@ pub fn grade(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure> 
         Failure::setup("the grader has stopped without a report, so no grade was recorded")
     })?;
     state::record(workspace.root(), package, |it| it.graded = Some(grade))?;
+    terminal::print(&advice(workspace, exercise, &report));
     terminal::print(match grade.passed {
         true => {
             "\nRecorded. Read the reference with `cargo xtask solution`, or go on with `cargo xtask next`.\n"
         }
-        false => {
-            "\nRecorded. For a hint, name a section or a criterion of the report: cargo xtask hint SECTION\n"
-        }
+        false => "\nRecorded.\n",
     });
     Ok(code)
+}
+
+/// What else bears on the failures in the JSON `report`: a story that fails too, a run to take over, and the hints.
+fn advice(workspace: &Workspace, exercise: &Exercise, report: &Path) -> String {
+    let report: Value =
+        serde_json::from_slice(&std::fs::read(report).unwrap_or_default()).unwrap_or_default();
+    let (verdict, package) = (&report["verdicts"][0], &exercise.spec.package);
+    let findings = || verdict["findings"].as_array().into_iter().flatten();
+    let has = |start| {
+        findings().any(|it| {
+            it["subject"]
+                .as_str()
+                .is_some_and(|it| it.starts_with(start))
+        })
+    };
+    let mut text = String::new();
+    if verdict["broken_rules"].is_array() || has("This looks like a known mistake") {
+        text.extend(check::failing_story(workspace, exercise).map(|it| format!("\n{it}\n")));
+    }
+    let rows = verdict["criteria"].as_array().into_iter().flatten();
+    let tests = rows.filter_map(|row| row["tests"].as_array()).flatten();
+    let seeds = tests.filter_map(|test| replay::seed_in(test["message"].as_str()?));
+    // Only some simulations of the hidden tests are in the workspace too.
+    if let Some(seed) = seeds
+        .take(1)
+        .find(|seed| simulation::fails(workspace, exercise, seed))
+    {
+        text += &format!(
+            "\nTo take over a failed run just before its last step:\n    cargo xtask play {package} --seed {seed}\n"
+        );
+    }
+    if has("A wrong value") || has("A broken guarantee") || has("A stall") {
+        text +=
+            "\nFor a hint, name a section or a criterion of the report: cargo xtask hint SECTION\n";
+    }
+    text
+}
+
+/// The call that runs a hidden test on the learner's code. `None` if that does not compile, which has been said then.
+pub fn hidden_test(
+    workspace: &Workspace,
+    exercise: &Exercise,
+    test: &str,
+) -> Result<Option<Program>, Failure> {
+    let package = &exercise.spec.package;
+    let refusal = format!(
+        "{package} has no public test or story `{test}`, and a workspace from an instructor has no hidden tests"
+    );
+    let mut program = program(workspace, &refusal)?;
+    let call = workspace
+        .root()
+        .join(format!("target/replay/{package}.json"));
+    state::replace(&call, b"")?;
+    program
+        .args(["build-own", package])
+        .arg(workspace.folder(exercise).join("src"));
+    match run(program.arg(test).arg(&call))? {
+        SUCCESS => {}
+        FINDINGS => return Ok(None),
+        code => {
+            return Err(Failure {
+                code,
+                message: "nothing was replayed".to_owned(),
+            });
+        }
+    }
+    let text = rules::text::read(&call).map_err(Failure::setup)?;
+    serde_json::from_str(&text).map(Some).map_err(|error| {
+        Failure::setup(format!(
+            "the course's answer cannot be read ({error}); update this workspace with `cargo xtask start` in the course"
+        ))
+    })
 }
 
 pub fn solution(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure> {

@@ -46,10 +46,20 @@ pub fn for_outcome(
     checked: &check::Checked,
 ) -> Result<u8, Failure> {
     let outcome = &checked.outcome;
-    if let Some(heading) = outcome
-        .first_failure()
-        .and_then(|it| it.test.section.as_deref())
-    {
+    let failure = outcome.first_failure();
+    let story_fails = matches!(
+        outcome,
+        check::Outcome::Tested {
+            story_fails: true,
+            ..
+        }
+    );
+    if failure.map_or(story_fails, |it| it.cause.kind == check::Kind::Slip) {
+        // The hints are about the rules of a section, and this failure belongs to none.
+        terminal::print(&check::findings(exercise, checked, false));
+        return Ok(SUCCESS);
+    }
+    if let Some(heading) = failure.and_then(|it| it.test.section.as_deref()) {
         return show(workspace, exercise, heading);
     }
     if !matches!(outcome, check::Outcome::Tested { .. }) {

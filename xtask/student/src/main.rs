@@ -9,6 +9,7 @@ mod hint;
 mod next;
 mod progress;
 mod quiz;
+mod replay;
 mod reset;
 mod simulation;
 mod sources;
@@ -69,8 +70,6 @@ fn run() -> Result<u8, Failure> {
         Command::Book { open } => course::book(&workspace, *open),
         Command::Play { seed } => simulation::play(&workspace, exercise()?, seed.as_deref()),
         Command::Why { story } => simulation::why(&workspace, exercise()?, story.as_deref()),
-        Command::Replay { seed, all } => {
-            simulation::replay(&workspace, exercise()?, seed.as_deref(), *all)
-        }
+        Command::Replay(request) => replay::command(&workspace, exercise()?, request),
     }
 }

@@ -1,28 +1,45 @@
-//! `replay`, `play` and `why`: the program in an exercise's folder `simulation`, built with the student's code.
+//! `play` and `why`: the program in an exercise's folder `simulation`, built with the student's code.
 
 use std::process::Command;
 
 use rules::catalogue::Exercise;
+use rules::rerun::Program;
 
-use crate::cargo::{self, Build};
+use crate::cargo::{self, Binary, Build};
+use crate::check;
 use crate::exit::{FINDINGS, Failure};
 use crate::terminal;
 use crate::workspace::Workspace;
 
-pub fn replay(
-    workspace: &Workspace,
-    exercise: &Exercise,
-    seed: Option<&str>,
-    all: bool,
-) -> Result<u8, Failure> {
-    let package = require(workspace, exercise, "simulation to replay", |it| {
-        it.simulation.as_deref()
-    })?;
-    run(
+/// The program without arguments, with debug information.
+pub fn for_replay(workspace: &Workspace, exercise: &Exercise) -> Result<Program, Failure> {
+    let package = require(
         workspace,
-        package,
-        seed.into_iter().chain(all.then_some("--all")),
-    )
+        exercise,
+        "simulation to replay, so name a test",
+        |it| it.simulation.as_deref(),
+    )?;
+    let built = build(workspace, package, true)?;
+    Ok(check::program(
+        built.path,
+        built.crates,
+        workspace,
+        exercise,
+    ))
+}
+
+/// Whether `play` has a failing run of this seed to open.
+pub fn fails(workspace: &Workspace, exercise: &Exercise, seed: &str) -> bool {
+    let built = workspace
+        .story_package(exercise)
+        .and_then(|it| build(workspace, it, false).ok());
+    built.is_some_and(|built| {
+        let mut program = check::program(built.path, built.crates, workspace, exercise);
+        program.arguments = vec![seed.to_owned()];
+        program
+            .execute(&|| false)
+            .is_ok_and(|it| it.status.code() == Some(1))
+    })
 }
 
 pub fn play(workspace: &Workspace, exercise: &Exercise, seed: Option<&str>) -> Result<u8, Failure> {
@@ -61,20 +78,24 @@ fn require<'a>(
     })
 }
 
+fn build(workspace: &Workspace, package: &str, is_for_debugging: bool) -> Result<Binary, Failure> {
+    match cargo::build_program(workspace.root(), package, is_for_debugging)? {
+        Build::Binary(program) => Ok(program),
+        Build::Errors(errors) => {
+            terminal::print(&format!("{}\n", errors[0].rendered));
+            Err(Failure::findings(
+                "the simulation runs on your code, so that must compile first; `cargo xtask check` says more",
+            ))
+        }
+    }
+}
+
 fn run<'a>(
     workspace: &Workspace,
     package: &str,
     arguments: impl Iterator<Item = &'a str>,
 ) -> Result<u8, Failure> {
-    let program = match cargo::build_program(workspace.root(), package)? {
-        Build::Binary(program) => program,
-        Build::Errors(errors) => {
-            terminal::print(&format!("{}\n", errors[0].rendered));
-            return Err(Failure::findings(
-                "the simulation runs on your code, so that must compile first; `cargo xtask check` says more",
-            ));
-        }
-    };
+    let program = build(workspace, package, false)?.path;
     let status = Command::new(&program)
         .args(arguments)
         .current_dir(workspace.root())

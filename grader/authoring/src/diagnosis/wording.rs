@@ -5,8 +5,6 @@ use std::path::Path;
 use crate::mutant::Mutant;
 use verdict::score::{Finding, Verdict};
 
-const BEFORE_COMMAND: &str = " To see why the rule is needed, run `";
-
 /// `folder` is the exercise's.
 pub(super) fn finding(mutant: &Mutant, verdict: &Verdict, folder: &Path) -> Finding {
     let exercise = &verdict.exercise;
@@ -28,11 +26,9 @@ pub(super) fn finding(mutant: &Mutant, verdict: &Verdict, folder: &Path) -> Find
     let stories = rules::text::read(&folder.join("mutants/stories.txt")).unwrap_or_default();
     let mut stories = stories.lines().filter_map(|line| line.split_once(':'));
     let story = stories.find(|(_, name)| name.trim() == mutant.name);
-    let section = rules::catalogue::section_number(passage);
-    let sections = rules::stories::sections(folder).unwrap_or_default();
-    let section = sections.iter().any(|it| it == section).then_some(section);
-    if let Some(topic) = story.map(|(story, _)| story.trim()).or(section) {
-        remedy += &format!("{BEFORE_COMMAND}cargo xtask why {exercise} {topic}`");
+    if let Some((story, _)) = story {
+        let (before, story) = (Finding::BEFORE_STORY, story.trim());
+        remedy += &format!("{before}cargo xtask why {exercise} {story}`");
     }
     let explanation = format!(
         "What is wrong: {}\nWhy people write it: {}",
@@ -41,10 +37,10 @@ pub(super) fn finding(mutant: &Mutant, verdict: &Verdict, folder: &Path) -> Find
     Finding::of_known_mistake(&mutant.title, &explanation, &remedy)
 }
 
-/// The command that tells the story of a diagnosed mistake, or else the stories of its section of the handout.
+/// The command that tells the story of a diagnosed mistake. In a stored verdict it may name a section of the handout.
 #[must_use]
 pub fn story_command(finding: &Finding) -> Option<&str> {
-    let (_, command) = finding.remedy.as_ref()?.split_once(BEFORE_COMMAND)?;
+    let (_, command) = finding.remedy.as_ref()?.split_once(Finding::BEFORE_STORY)?;
     command.strip_suffix('`')
 }
 

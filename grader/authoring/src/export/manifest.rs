@@ -76,16 +76,16 @@ pub(super) fn workspace(root: DocumentMut, used: &Used, crates: &Used, tools: &[
     }
     format!(
         "# If you delete the folder of an exercise, delete its lines in the lists of members too.\n{}{}",
-        with_members(root, used, &lists, tools),
+        with_members(root, used, &lists, tools, &lints()),
         tool_profiles(tools)
     )
 }
 
 /// The manifest of the workspace that `check` builds in. Its libraries are built as in the students' workspace, so that
-/// both share them.
+/// both share them. No lint is off: `check` itself leaves out the warnings that a `todo!()` causes.
 pub(super) fn workspace_for_check(root: DocumentMut, used: &Used, tools: &[String]) -> String {
     let members = ("members", vec!["crates/*".to_owned()]);
-    with_members(root, used, &[members], tools)
+    with_members(root, used, &[members], tools, "\n[workspace.lints]\n")
 }
 
 fn with_members(
@@ -93,6 +93,7 @@ fn with_members(
     used: &Used,
     lists: &[(&str, Vec<String>)],
     tools: &[String],
+    lints: &str,
 ) -> String {
     root.retain(|key, _| key == "workspace");
     if let Some(workspace) = root.get_mut("workspace").and_then(Item::as_table_like_mut) {
@@ -139,7 +140,7 @@ fn with_members(
         }
     }
     let profile = if tools.is_empty() { "" } else { PROFILE };
-    format!("{}\n{}{profile}", root.to_string().trim(), lints()).replace("\n\n\n", "\n\n")
+    format!("{}\n{lints}{profile}", root.to_string().trim()).replace("\n\n\n", "\n\n")
 }
 
 fn path_of(dependency: &mut Item) -> Option<&mut toml_edit::Value> {
@@ -183,6 +184,8 @@ pub(super) fn member(
     let (path, mut manifest) = read_in(&exercise.folder)?;
     // With an explicit path, cargo still starts `reset` after the file was deleted.
     manifest.entry("lib").or_insert_with(toml_edit::table)["path"] = toml_edit::value(ROOT_FILE);
+    // The examples in a starter's comments are not graded, and a correct solution need not pass them.
+    manifest["lib"]["doctest"] = toml_edit::value(false);
     cut((path, manifest), root, exported, |name| {
         let path = format!("{}::", name.replace('-', "_"));
         allowed.iter().any(|allowed| allowed == name) || public.contains(&path)

@@ -1,12 +1,11 @@
-//! Advice beside the points: what a verdict without any most likely means, and where a broken rule is explained.
+//! Advice beside the points: what a verdict without any most likely means.
 
 use std::collections::BTreeSet;
-use std::path::Path;
 
 use crate::course::Course;
 use crate::score::{Finding, Outcome, Place, Points, TestResult, Verdict};
 use rules::contract::{Contract, Item};
-use rules::source::{Files, SourceTree};
+use rules::source::{Enclosing, Files, SourceTree};
 
 /// What a test says that ended at a `todo!()`.
 const NOT_WRITTEN: &str = "not yet implemented";
@@ -76,7 +75,7 @@ pub(super) fn nothing_written(verdict: &Verdict, files: &Files) -> Option<Findin
     let message = "nothing is implemented yet: every test ended at a `todo!()`";
     let remedy = format!("start with section \"{passage}\" of the handout");
     let mut finding = Finding::new("starter", message, Some(&remedy));
-    if let Some((function, place, line)) = tests.find_map(|test| function_around(files, test)) {
+    if let Some((function, place, line)) = tests.find_map(|test| start_of_function(files, test)) {
         finding.remedy = Some(format!(
             "start with `{function}`, here; section \"{passage}\" of the handout says what it must do"
         ));
@@ -85,31 +84,11 @@ pub(super) fn nothing_written(verdict: &Verdict, files: &Files) -> Option<Findin
     Some(finding)
 }
 
-/// Points to `why`, if an essential rule is broken and the exercise in `folder` has stories.
-pub(super) fn stories_of_broken_rules(verdict: &Verdict, folder: &Path) -> Option<Finding> {
-    if verdict.broken_rules.is_empty() || verdict.points == Some(Points::ZERO) {
-        return None;
-    }
-    let failed = verdict.broken_rules.iter().flat_map(|rule| &rule.tests);
-    let rows = failed.filter_map(|name| {
-        let mut rows = verdict.criteria.iter();
-        rows.find(|row| row.tests.iter().any(|test| test.name == *name))
-    });
-    let headings = rows.map(|row| row.passage.as_str());
-    let command = rules::stories::why_command(&verdict.exercise, folder, headings)?;
-    let message = "a story shows what goes wrong without a rule, and then runs on your code";
-    Some(Finding::new("essential rule", message, Some(&command)))
-}
-
 /// The function in which `test` ended: its name, where it begins, and its first line.
-fn function_around(files: &Files, test: &TestResult) -> Option<(String, Place, String)> {
+fn start_of_function(files: &Files, test: &TestResult) -> Option<(String, Place, String)> {
     let end = test.place.as_ref()?;
-    let lines: Vec<&str> = files.get(&end.file)?.lines().collect();
-    let above = lines.get(..usize::try_from(end.line).ok()?)?;
-    above.iter().enumerate().rev().find_map(|(index, line)| {
-        let (before, signature) = line.split_once("fn ")?;
-        let name = signature.split(['(', '<']).next()?.trim().to_owned();
-        let place = Place::new(&end.file, index + 1, before.chars().count() + 1);
-        Some((name, place, (*line).to_owned()))
-    })
+    let text = files.get(&end.file)?;
+    let (name, place) = Enclosing::of(text, end).function?;
+    let line = text.lines().nth(place.line as usize - 1)?.to_owned();
+    Some((name, place, line))
 }

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use super::advice;
 use super::control;
+use super::leads;
 use super::options::Options;
 use super::overlay_control;
 use super::pipeline::grade_within;
@@ -20,7 +21,7 @@ use rules::source::Files;
 
 /// The grader's own part in a result. Raise it with every change that can turn the result of a test:
 /// whoever keeps results then tries again.
-const JUDGEMENT: u32 = 2;
+const JUDGEMENT: u32 = 3;
 
 /// A digest of sources alone: who hands in the same again has the same.
 #[must_use]
@@ -193,10 +194,11 @@ impl<'a> Examiner<'a> {
             let why = Unusable::OtherExercise { exercise, found };
             verdict = stop(Stopped::unusable(&why.to_string()));
         }
-        let advice = advice::nothing_written(&verdict, &submission.files);
-        verdict.findings.extend(advice);
-        let stories = advice::stories_of_broken_rules(&verdict, &exercise.folder);
-        verdict.findings.extend(stories);
+        let findings = match advice::nothing_written(&verdict, &submission.files) {
+            Some(where_to_start) => vec![where_to_start],
+            None => leads::findings(&verdict, &submission.files),
+        };
+        verdict.findings.extend(findings);
         verdict.folder = Some(submission.folder.display().to_string());
         verdict
     }

@@ -14,7 +14,7 @@ use rules::spec::Permission;
 use sandbox::{Limits, Profile, RunnerSpec, SandboxFault};
 
 /// The variable that tests take the base of their random choices from.
-const SEED_VARIABLE: &str = "SPLITBRAIN_SEED";
+pub(super) const SEED_VARIABLE: &str = "SPLITBRAIN_SEED";
 /// The variable that tells the simulations not to shrink what fails.
 const SHRINK_VARIABLE: &str = "SPLITBRAIN_SHRINK";
 

@@ -70,7 +70,7 @@ fn scored(spec: &Spec, verdict: Verdict, results: Vec<TestResult>) -> Verdict {
     let outcome = verdict.outcome;
     let results = by_name(results);
     let rows = score::rows(spec, &results);
-    let broken_rules = match outcome {
+    let unproven = match outcome {
         Outcome::Graded => score::broken_rules(spec, &results),
         _ => Vec::new(),
     };
@@ -82,13 +82,18 @@ fn scored(spec: &Spec, verdict: Verdict, results: Vec<TestResult>) -> Verdict {
     let sum = score::total_with(&rows, student_tests);
     // A forger keeps no point, also not for tests that were passed honestly.
     let points = match outcome {
-        Outcome::Graded => Some(score::capped(spec, sum, &broken_rules)),
+        Outcome::Graded => Some(score::capped(spec, sum, &unproven)),
         Outcome::GraderFault => None,
         _ => Some(Points::ZERO),
     };
     let mut summary = wording::summary(outcome, points, spec.passing_score);
-    if points.is_some_and(|points| points < sum) && !broken_rules.is_empty() {
-        summary.push_str(", since an essential rule is broken");
+    let is_capped = points.is_some_and(|points| points < sum) && !unproven.is_empty();
+    let broken_rules = score::seen_broken(unproven, &results);
+    if is_capped {
+        summary.push_str(match broken_rules.is_empty() {
+            true => ", since an essential rule could not be checked",
+            false => ", since an essential rule is broken",
+        });
     }
     if let Some(tests) = student_tests {
         summary.push_str(&format!("; your own tests score {} of 100", tests.score));

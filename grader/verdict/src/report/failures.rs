@@ -1,7 +1,10 @@
 //! Failed tests, each reason told once.
 
+use std::collections::BTreeMap;
+
 use super::sanitize::{self, Limit};
-use crate::score::{Row, Status, TestResult};
+use super::words::sentence;
+use crate::score::{FailureKind, Row, Status, TestResult, Verdict};
 
 /// Why a criterion lost points of which no test failed.
 const WITHHELD: &str = "Its tests passed, but the points are withheld.";
@@ -13,7 +16,7 @@ const WITHHELD: &str = "Its tests passed, but the points are withheld.";
 #[must_use]
 pub fn groups(row: &Row) -> Vec<Vec<&TestResult>> {
     let mut groups: Vec<Vec<&TestResult>> = Vec::new();
-    for test in row.tests.iter().filter(|test| has_failed(test)) {
+    for test in row.tests.iter().filter(|it| it.failure_kind().is_some()) {
         match groups.iter_mut().find(|group| alike(group[0], test)) {
             Some(group) => group.push(test),
             None => groups.push(vec![test]),
@@ -31,24 +34,28 @@ pub fn groups(row: &Row) -> Vec<Vec<&TestResult>> {
 /// The message of a failed test, in lines that can be shown. Only the first test of a criterion has a picture.
 pub(super) fn message(test: &TestResult, limit: Limit) -> Vec<String> {
     match limit {
-        Limit::FURTHER => sanitize::lines(&without_picture(test), limit),
+        Limit::FURTHER => sanitize::lines(&test.message_without_picture(), limit),
         _ => sanitize::lines(test.message.as_deref().unwrap_or_default(), limit),
     }
 }
 
-/// The message without the letters that draw its picture.
-pub(super) fn without_picture(test: &TestResult) -> String {
-    let message = test.message.clone().unwrap_or_default();
-    match &test.picture {
-        Some(_) => spacetime::Run::without_text(&message),
-        None => message,
-    }
+/// Whether the criterion's rule in the handout bears on its failures. It does not explain a panic or a hang.
+pub(super) fn concerns_its_passage(row: &Row) -> bool {
+    let kinds: Vec<FailureKind> = row
+        .tests
+        .iter()
+        .filter_map(TestResult::failure_kind)
+        .collect();
+    let is_slip = |kind: &FailureKind| matches!(kind, FailureKind::Panic | FailureKind::Hang);
+    kinds.is_empty() || !kinds.iter().all(is_slip)
 }
 
 /// What was told of failed tests so far, so that one reason is told once in the whole report.
 #[derive(Debug, Default)]
 pub struct Told<'a> {
     groups: Vec<(&'a TestResult, &'a Row)>,
+    /// The tests whose failure a finding tells, each with the words that refer to that finding.
+    in_findings: Vec<(&'a str, String)>,
 }
 
 /// One paragraph on why a criterion lost points.
@@ -61,18 +68,57 @@ pub(super) enum Reason<'a> {
 }
 
 impl<'a> Told<'a> {
+    /// What the findings of `verdict` have told.
+    pub(super) fn after_findings(verdict: &'a Verdict) -> Self {
+        let mut told = Self::default();
+        if !verdict.findings.iter().any(|it| it.is_about_failed_tests()) {
+            return told;
+        }
+        for lead in verdict.leads() {
+            let words = match (lead.kind, &lead.tests[0].place) {
+                (FailureKind::Panic, Some(at)) => format!("the panic at {}:{}", at.file, at.line),
+                (FailureKind::Panic, None) => "the panic".to_owned(),
+                (FailureKind::Hang, _) => "a call that does not return".to_owned(),
+                (FailureKind::Stall, _) => "the stall".to_owned(),
+                _ => "the failure".to_owned(),
+            };
+            let (_, is_whole) = lead.excerpt();
+            let tests = lead.tests.iter().skip(usize::from(!is_whole));
+            told.in_findings
+                .extend(tests.map(|test| (test.name.as_str(), words.clone())));
+        }
+        told
+    }
+
     /// Why the tests of `row` that ran cost points, as every report tells it.
     pub(super) fn reasons(&mut self, row: &'a Row) -> Vec<Reason<'a>> {
-        let groups = groups(row);
+        let mut groups = groups(row);
         if groups.is_empty() && not_run(row).is_none() {
             return vec![Reason::Remark(WITHHELD.to_owned())];
         }
+        let mut above: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+        groups.retain_mut(|group| {
+            group.retain(|test| {
+                let found = self.in_findings.iter().find(|(name, _)| *name == test.name);
+                let name = format!("\"{}\"", sentence(&test.name));
+                found
+                    .map(|(_, words)| above.entry(words).or_default().push(name))
+                    .is_none()
+            });
+            !group.is_empty()
+        });
+        let remark = |(words, names): (&str, Vec<String>)| match names.as_slice() {
+            [name] => Reason::Remark(format!("{name}: {words}, see above.")),
+            _ => Reason::Remark(format!("{} tests: {words}, see above.", names.len())),
+        };
+        let remarks: Vec<Reason<'a>> = above.into_iter().map(remark).collect();
         let reason = |(at, group): (usize, Vec<&'a TestResult>)| match self.again(row, &group) {
             Some(again) => Reason::Remark(again),
             None if at == 0 => Reason::Failed(group, Limit::MESSAGE),
             None => Reason::Failed(group, Limit::FURTHER),
         };
-        groups.into_iter().enumerate().map(reason).collect()
+        let reasons = groups.into_iter().enumerate().map(reason);
+        reasons.chain(remarks).collect()
     }
 
     /// If the reason for which `group`, tests of `row`, failed was told before, a sentence that says
@@ -93,11 +139,6 @@ impl<'a> Told<'a> {
             before.name
         ))
     }
-}
-
-/// Whether `test` ran and did not pass.
-pub(super) fn has_failed(test: &TestResult) -> bool {
-    !matches!(test.status, Status::Passed | Status::NotRun)
 }
 
 fn alike(one: &TestResult, other: &TestResult) -> bool {

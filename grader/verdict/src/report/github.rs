@@ -113,7 +113,11 @@ fn of_verdict(verdict: &Verdict) -> Vec<Annotation> {
             .chain(reasons.lines().map(str::to_owned))
             .collect(),
     }];
-    let findings = verdict.findings.iter();
+    // Each failed test has an annotation, at its place.
+    let findings = verdict
+        .findings
+        .iter()
+        .filter(|it| !it.is_about_failed_tests());
     annotations.extend(findings.map(|finding| of_finding(verdict, finding, level_of_loss)));
     for row in words::rows_with_news(verdict) {
         let groups = failures::groups(row).into_iter();

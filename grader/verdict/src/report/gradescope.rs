@@ -206,7 +206,7 @@ fn output(verdict: &Verdict, presentation: Presentation) -> String {
 }
 
 fn tests(verdict: &Verdict, alone: bool, presentation: Presentation) -> Vec<Test> {
-    let mut told = Told::default();
+    let mut told = Told::after_findings(verdict);
     let rows = words::rows_with_news(verdict).into_iter();
     rows.map(|row| Test {
         name: sanitize::line(&match alone {

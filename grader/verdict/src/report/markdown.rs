@@ -98,7 +98,7 @@ fn in_full(blocks: &mut Vec<String>, verdict: &Verdict) {
     if !rows.is_empty() {
         blocks.push(criteria(&rows));
     }
-    let mut told = Told::default();
+    let mut told = Told::after_findings(verdict);
     for row in rows.into_iter().filter(|row| Mark::of(row) != Mark::Full) {
         lost(blocks, row, &mut told);
     }
@@ -183,10 +183,7 @@ fn failure(blocks: &mut Vec<String>, group: &[&TestResult], limit: Limit) {
         .filter(|text| !text.trim().is_empty())
     {
         blocks.push("  It printed:".to_owned());
-        blocks.push(fenced(
-            &sanitize::lines(output, Limit::OUTPUT).join("\n"),
-            "  ",
-        ));
+        blocks.push(fenced(&sanitize::last_lines(output).join("\n"), "  "));
     }
 }
 

@@ -44,7 +44,7 @@ pub(super) fn of_test(test: &TestResult, limit: Limit) -> Vec<String> {
     let output = test.output.as_deref().unwrap_or_default();
     if !output.trim().is_empty() {
         lines.push("it printed:".to_owned());
-        let printed = sanitize::lines(output, Limit::OUTPUT);
+        let printed = sanitize::last_lines(output);
         lines.extend(printed.into_iter().map(|line| format!("  {line}")));
     }
     lines

@@ -66,6 +66,25 @@ pub fn lines(raw: &str, limit: Limit) -> Vec<String> {
     shown
 }
 
+/// The end of what a test printed, as lines that can be shown: its last prints are those that lead to its failure.
+#[must_use]
+pub fn last_lines(raw: &str) -> Vec<String> {
+    let (raw, Limit { lines, chars }) = (raw.trim_end(), Limit::OUTPUT);
+    let by_lines = raw
+        .rmatch_indices('\n')
+        .nth(lines - 1)
+        .map(|(at, _)| at + 1);
+    let by_chars = raw.char_indices().nth_back(chars - 1).map(|(at, _)| at);
+    match by_lines.max(by_chars).unwrap_or(0) {
+        _ if raw.is_empty() => Vec::new(),
+        0 => shown_lines(raw),
+        start => shown_lines(&format!(
+            "… (cut: what it printed before)\n{}",
+            &raw[start..]
+        )),
+    }
+}
+
 fn shown_lines(text: &str) -> Vec<String> {
     text.split('\n')
         .map(|line| guard(&visible(line.strip_suffix('\r').unwrap_or(line))))

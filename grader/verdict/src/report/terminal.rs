@@ -1,5 +1,6 @@
 //! The report for a person at a terminal.
 
+use super::failures::Told;
 use super::format::Style;
 use super::page::{Page, Tone};
 use super::sanitize;
@@ -40,7 +41,7 @@ fn in_full(page: &mut Page, verdict: &Verdict) {
     findings::list(page, &verdict.findings);
     let rows = words::rows_with_news(verdict);
     if !rows.is_empty() {
-        criteria::table(page, &rows);
+        criteria::table(page, &rows, Told::after_findings(verdict));
         page.blank();
     }
     conclusion(page, verdict);

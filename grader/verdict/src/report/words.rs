@@ -1,6 +1,5 @@
 //! What outcomes are called, wherever they are shown.
 
-use super::failures::has_failed;
 use super::sanitize;
 use crate::score::{Outcome, Place, Points, Row, Status, TestResult, Verdict};
 use rules::spec::Credit;
@@ -124,12 +123,13 @@ pub fn broken_rules(verdict: &Verdict) -> Vec<String> {
 pub fn held_back(verdict: &Verdict) -> Option<String> {
     let sum = crate::score::total_with(&verdict.criteria, verdict.student_tests);
     let held = verdict.outcome == Outcome::Graded && verdict.points.is_some_and(|it| it < sum);
-    held.then(|| {
-        format!(
-            "The criteria sum to {sum}, but a submission that breaks an essential rule does not \
-             pass."
-        )
-    })
+    let why = match verdict.broken_rules.is_empty() {
+        true => {
+            "the failures above kept an essential rule from being checked, and without that a submission does not pass"
+        }
+        false => "a submission that breaks an essential rule does not pass",
+    };
+    held.then(|| format!("The criteria sum to {sum}, but {why}."))
 }
 
 /// What the outcome means; where tests ran, only what points and criteria do not say.
@@ -233,15 +233,17 @@ pub fn more_findings(more: usize) -> String {
 #[must_use]
 pub fn rows_with_news(verdict: &Verdict) -> Vec<&Row> {
     let rows = verdict.criteria.iter();
+    let is_explained = verdict
+        .findings
+        .first()
+        .is_some_and(|it| !it.is_about_failed_tests());
     match verdict.outcome {
         // What was found says why there is no point: the same for each criterion.
-        Outcome::Graded if verdict.points == Some(Points::ZERO) && !verdict.findings.is_empty() => {
-            Vec::new()
-        }
+        Outcome::Graded if verdict.points == Some(Points::ZERO) && is_explained => Vec::new(),
         Outcome::Graded => rows.collect(),
         Outcome::GraderFault => Vec::new(),
         _ => rows
-            .filter(|row| row.tests.iter().any(has_failed))
+            .filter(|row| row.tests.iter().any(|it| it.failure_kind().is_some()))
             .collect(),
     }
 }

@@ -11,6 +11,8 @@ use sandbox::{Ending, Observation};
 pub(super) const FORGED: &str = "the test's negative control, which cannot pass, was reported as \
                                  passed: the result was forged";
 
+pub(super) const STACK_OVERFLOWED: &str = "the stack overflowed";
+
 const SWALLOWED: &str = "the submission caught the failure of this assertion, which counts as a \
                          failure all the same";
 
@@ -72,10 +74,10 @@ fn seconds(duration: Duration) -> String {
 
 /// What a signal means most often.
 fn crash(signal: i32, seen: &Observation) -> String {
-    let overflow = "the stack overflowed; a recursion does not end, or goes too deep";
+    let overflow = format!("{STACK_OVERFLOWED}; a recursion does not end, or goes too deep");
     let aborted = seen.panics.last().filter(|_| signal == 6);
     match signal {
-        _ if seen.stderr.text.contains("has overflowed its stack") => overflow.to_owned(),
+        _ if seen.stderr.text.contains("has overflowed its stack") => overflow,
         // The handler that prints this needs /proc for the main thread; safe code has no other way
         // here.
         11 | 7 => format!("signal {signal} (invalid memory access); most likely {overflow}"),

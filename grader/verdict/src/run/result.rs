@@ -5,10 +5,11 @@ use serde::{Deserialize, Serialize};
 use super::deadlines::{Deadline, ShortenedBecause};
 use super::explain;
 use super::status::{self, Status, cause};
-use crate::stage::Staged;
+use crate::stage::{IN_THE_BACKGROUND, Staged};
 use rules::source::Place;
 use sandbox::{Ending, Observation, PanicReport};
 use spacetime::Run;
+use spacetime::phrase::{NOT_RETURNED, PANICS, RETURNED};
 
 /// What came of one hidden test.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,7 +24,7 @@ pub struct TestResult {
     pub message: Option<String>,
     /// Where in the submission it happened, if it did there.
     pub place: Option<Place>,
-    /// The first part of what the code printed; only for tests that did not pass.
+    /// The last part of what the code printed; only for tests that did not pass.
     pub output: Option<String>,
     /// How long it took, in milliseconds.
     pub elapsed_ms: u64,
@@ -57,6 +58,15 @@ impl TestResult {
         self.status == Status::Passed
     }
 
+    /// The message without the letters that draw its picture.
+    pub(crate) fn message_without_picture(&self) -> String {
+        let message = self.message.clone().unwrap_or_default();
+        match &self.picture {
+            Some(_) => Run::without_text(&message),
+            None => message,
+        }
+    }
+
     /// What a run with this deadline comes to.
     pub(super) fn of(name: &str, deadline: Deadline, seen: &Observation) -> Self {
         let status = status::of(seen);
@@ -68,14 +78,23 @@ impl TestResult {
         if status == Status::Passed {
             return result;
         }
-        let panic = cause(seen).filter(|_| matches!(status, Status::Failed | Status::Panicked));
-        let (message, picture) = Run::of_message(&explain::explain(status, deadline, seen));
+        let (mut message, picture) = Run::of_message(&explain::explain(status, deadline, seen));
+        let (stderr, stuck_call) = without_notes(&seen.stderr.text);
+        if let Some(call) = stuck_call.filter(|_| status == Status::TimedOut) {
+            message = format!("{call}\n{message}");
+        }
+        let panic = submissions_panic(status, seen);
+        if let Some(panic) =
+            panic.filter(|_| status != Status::Panicked && !message.contains(PANICS))
+        {
+            message = format!("{PANICS}{}\nThen the test failed: {message}", panic.message);
+        }
         let timed_out = seen.ending == Ending::TimedOut;
         Self {
             message: Some(message),
             picture,
-            place: panic.and_then(|cause| place(cause).or_else(|| quoted_place(cause, seen))),
-            output: output(seen),
+            place: panic.and_then(place),
+            output: output([&seen.stdout.text, &stderr]),
             shortened: deadline
                 .in_place_of
                 .filter(|_| timed_out)
@@ -104,15 +123,48 @@ fn place(panic: &PanicReport) -> Option<Place> {
     })
 }
 
-/// Where the submission's panic was that a hidden test has caught, and quotes in its own message.
-fn quoted_place(cause: &PanicReport, seen: &Observation) -> Option<Place> {
-    let is_quoted =
-        |panic: &&PanicReport| !panic.message.is_empty() && cause.message.contains(&panic.message);
-    seen.panics.iter().rev().filter(is_quoted).find_map(place)
+/// The panic of the submission that made the test fail: one that ended the test, one that a hidden test has caught and
+/// quotes, or one that ended a task or a thread, so that the test waited in vain or saw a wrong value.
+fn submissions_panic(status: Status, seen: &Observation) -> Option<&PanicReport> {
+    let mut panics = seen.panics.iter().filter(|panic| !panic.hidden);
+    let in_background = |panic: &&PanicReport| {
+        let is_theirs = place(panic).is_some() || panic.file.starts_with("/rustc/");
+        is_theirs && panic.message.ends_with(IN_THE_BACKGROUND)
+    };
+    let is_quoted = |panic: &&PanicReport| {
+        let text = panic.message.trim_end_matches(IN_THE_BACKGROUND);
+        !text.is_empty() && cause(seen).is_some_and(|cause| cause.message.contains(text))
+    };
+    match status {
+        Status::Panicked => cause(seen),
+        Status::Failed => panics
+            .clone()
+            .find(in_background)
+            .or(panics.rfind(is_quoted)),
+        Status::TimedOut => panics.find(in_background),
+        _ => None,
+    }
 }
 
-fn output(seen: &Observation) -> Option<String> {
-    let parts: Vec<&str> = [seen.stdout.text.trim_end(), seen.stderr.text.trim_end()]
+/// Standard error without a comparison's notes on slow calls, and the note on the call that has still not returned.
+fn without_notes(stderr: &str) -> (String, Option<String>) {
+    let (mut rest, mut note, mut is_in_note) = (String::new(), None::<String>, false);
+    for line in stderr.lines() {
+        let begins_note = line.starts_with("after ") && line.ends_with(NOT_RETURNED);
+        is_in_note = begins_note || is_in_note && line.starts_with("  ");
+        match &mut note {
+            _ if begins_note => note = Some(line.to_owned()),
+            Some(note) if is_in_note => note.extend(["\n", line]),
+            _ if line == RETURNED => note = None,
+            _ => rest.extend([line, "\n"]),
+        }
+    }
+    (rest, note)
+}
+
+fn output(streams: [&str; 2]) -> Option<String> {
+    let parts: Vec<&str> = streams
+        .map(str::trim_end)
         .into_iter()
         .filter(|text| !text.is_empty())
         .collect();

@@ -7,6 +7,9 @@ use crate::run::Status;
 const SUBJECT: &str = "This looks like a known mistake: ";
 
 impl Finding {
+    /// In the remedy of a known mistake, a command and a backtick follow this: the command that tells the mistake's story.
+    pub const BEFORE_STORY: &str = " To see why the rule is needed, run `";
+
     /// A guess that the submission has the mistake with this `title`.
     #[must_use]
     pub fn of_known_mistake(title: &str, explanation: &str, remedy: &str) -> Self {
@@ -21,6 +24,13 @@ impl Finding {
 }
 
 impl Verdict {
+    /// Adds guesses behind the findings that tell what the tests saw.
+    pub fn add_known_mistakes(&mut self, mistakes: Vec<Finding>) {
+        let findings = self.findings.iter();
+        let at = findings.take_while(|it| it.is_about_failed_tests()).count();
+        self.findings.splice(at..at, mistakes);
+    }
+
     /// Whether a comparison with the mutants can succeed: the submission has points, and fails several tests, all by
     /// assertions. A panic, such as a `todo!()`, or a timeout leaves no value to compare.
     #[must_use]

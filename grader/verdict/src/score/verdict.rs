@@ -39,8 +39,9 @@ pub struct Verdict {
     pub passing_score: u32,
     /// Whether it is passed.
     pub passed: bool,
-    /// The essential rules that are broken. A submission that breaks one does not pass: its `points` are
-    /// then below `passing_score`, whatever the criteria sum to.
+    /// The essential rules that a test saw broken. A submission that breaks one does not pass: its `points` are
+    /// then below `passing_score`, whatever the criteria sum to. The same holds if a panic, a hang or a stall kept a test
+    /// from checking its rule, but that rule is not listed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub broken_rules: Vec<BrokenRule>,
     /// The table of points, in the spec's order.
@@ -48,7 +49,8 @@ pub struct Verdict {
     /// The score of the tests that the student has written, if the spec asks for it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub student_tests: Option<StudentTests>,
-    /// What a stage before the tests found: refusals, breaches of contract, compiler errors.
+    /// What a stage before the tests found: refusals, breaches of contract, compiler errors. Where tests have failed: each
+    /// kind of failure once.
     pub findings: Vec<Finding>,
     /// What was handed in but plays no part, such as a manifest.
     pub ignored: Vec<String>,

@@ -12,6 +12,10 @@ const TEMPLATE: &str = include_str!("harness/template.rs");
 const ONE_THREAD: &str = include_str!("harness/one_thread.rs");
 /// What is added to that where a test's time stands still.
 const PAUSING: &str = "if start_paused { builder.start_paused(true); }";
+/// What is added to the harness where tests have a runtime, which catches the panics of its tasks.
+const IN_A_TASK: &str = "|| ::tokio::task::try_id().is_some()";
+/// How the harness ends the message of a panic in a task, or on a thread that the test does not wait on.
+pub(crate) const IN_THE_BACKGROUND: &str = " (in a task or on another thread)";
 /// What is added to the harness where a test asks for a runtime with several threads.
 const SEVERAL_THREADS: &str = include_str!("harness/several_threads.rs");
 /// What stands in for the harness in a library that other crates test.
@@ -166,7 +170,14 @@ fn body(test: &TestFn, harness: &str) -> String {
 }
 
 fn harness(suites: &[(&str, &Suite)], entries: &[String], names: &Names) -> String {
+    let mut texts = suites.iter().flat_map(|(_, suite)| suite.files.values());
+    let signs = ["tokio::spawn", "tokio::runtime", "paused_runtime!"];
+    let mut tests = suites.iter().flat_map(|(_, suite)| &suite.tests);
+    let has_tasks = tests.any(|test| test.runtime != Runtime::Plain)
+        || texts.any(|text| signs.iter().any(|sign| text.contains(sign)));
     let mut text = TEMPLATE
+        .replace("IN_THE_BACKGROUND", IN_THE_BACKGROUND)
+        .replace("/* IN A TASK */", if has_tasks { IN_A_TASK } else { "" })
         .replace("HIDDEN_PREFIX", &names.folder)
         .replace("/* ENTRIES */", &entries.join(", "));
     let runtimes = || {

@@ -2,19 +2,30 @@
 
 use rules::catalogue::{Exercise, PublicTest};
 
-use super::panic_message::Cause;
+use super::cause::Cause;
 use crate::state::Share;
 
 pub struct Checked {
     pub outcome: Outcome,
     /// What else the student should know. A note of several lines is printed as it is.
     pub notes: Vec<String>,
+    /// The compiler's, about the student's code.
+    pub warnings: Vec<String>,
 }
 
 impl From<Outcome> for Checked {
     fn from(outcome: Outcome) -> Self {
-        let notes = Vec::new();
-        Self { outcome, notes }
+        Self::with_notes(outcome, Vec::new())
+    }
+}
+
+impl Checked {
+    pub fn with_notes(outcome: Outcome, notes: Vec<String>) -> Self {
+        Self {
+            outcome,
+            notes,
+            warnings: Vec::new(),
+        }
     }
 }
 

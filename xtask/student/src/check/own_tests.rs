@@ -2,10 +2,11 @@
 //! a fault in them never counts against it.
 
 use rules::catalogue::Exercise;
+use rules::rerun::IsObsolete;
 use rules::source::Files;
 
 use super::outcome::FailedTest;
-use super::test_process::{IsObsolete, TestBinary};
+use super::test_process::{self, TestBinary};
 use crate::cargo::{self, Build, CompileError};
 use crate::exit::Failure;
 use crate::sources;
@@ -54,10 +55,18 @@ impl OwnTests<'_> {
         cargo
             .arg("test")
             .args(has_tests_folder.then_some("--tests"));
-        match cargo::build_tests(cargo, package) {
+        match cargo::build_tests(cargo, package, self.workspace.root()) {
             Ok(Build::Errors(errors)) => notes.extend(self.note_on(&errors)),
             Ok(Build::Binary(binary)) if !edited.is_empty() => {
-                let tests = TestBinary::new(binary, "public", self.workspace, self.exercise);
+                let tests = TestBinary {
+                    program: test_process::program(
+                        binary.path,
+                        binary.crates,
+                        self.workspace,
+                        self.exercise,
+                    ),
+                    module: "public",
+                };
                 if let Some(first) = failed.first_mut()
                     && let Some(again) = tests.run(&first.test, is_obsolete)?
                 {

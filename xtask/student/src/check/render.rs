@@ -1,11 +1,17 @@
 //! The text of a check: one line for all stages, then the first fault.
 
 use rules::catalogue::Exercise;
+use rules::rerun::CAN_LIMIT_MEMORY;
 
+use super::cause::Kind;
 use super::outcome::{Checked, FailedTest, Outcome};
-use super::test_process::CAN_LIMIT_MEMORY;
+use crate::replay;
 use crate::terminal::{BAD, BOLD, FAINT, GOOD, wrap};
 use crate::workspace::Workspace;
+
+/// The most lines of a test's prints that are shown, and the most warnings.
+const PRINTED_LINES: usize = 20;
+const WARNINGS: usize = 3;
 
 /// The findings, and what to do next.
 pub fn report(workspace: &Workspace, exercise: &Exercise, checked: &Checked, all: bool) -> String {
@@ -31,7 +37,11 @@ pub fn report(workspace: &Workspace, exercise: &Exercise, checked: &Checked, all
                 exercise.spec.package
             )
         }
-        Outcome::Tested { .. } => {
+        outcome
+            if outcome
+                .first_failure()
+                .is_some_and(|it| it.cause.kind != Kind::Slip) =>
+        {
             "The grade comes from other tests; these are a start. Stuck? cargo xtask hint\n"
                 .to_owned()
         }
@@ -59,7 +69,21 @@ pub fn findings(exercise: &Exercise, checked: &Checked, all: bool) -> String {
             is_started: false, ..
         } => Vec::new(),
         Outcome::Tested { failed, .. } => {
-            failed.iter().map(|it| failed_test(package, it)).collect()
+            // Tests that end in one panic have one fault.
+            let mut places = std::collections::BTreeSet::new();
+            let is_new = |it: &&FailedTest| {
+                let place = it
+                    .cause
+                    .place
+                    .as_ref()
+                    .filter(|_| it.cause.kind == Kind::Slip);
+                place.is_none_or(|place| places.insert(place.clone()))
+            };
+            failed
+                .iter()
+                .filter(is_new)
+                .map(|it| failed_test(package, it))
+                .collect()
         }
     };
     let shown = if all {
@@ -73,6 +97,16 @@ pub fn findings(exercise: &Exercise, checked: &Checked, all: bool) -> String {
             "{} more: cargo xtask check {package} --all\n",
             faults.len() - shown
         );
+    }
+    let warnings = &checked.warnings;
+    let shown = if all {
+        warnings.len()
+    } else {
+        warnings.len().min(WARNINGS)
+    };
+    text.extend(warnings[..shown].iter().map(|it| format!("{it}\n")));
+    if let more @ 1.. = warnings.len() - shown {
+        text += &format!("{more} more warnings: cargo xtask check {package} --all\n");
     }
     for note in &checked.notes {
         text += &match note.contains('\n') {
@@ -104,7 +138,7 @@ pub fn summary(exercise: &Exercise, outcome: &Outcome) -> String {
             failed,
             ..
         } if !failed.is_empty() => {
-            let todo = failed.iter().find(|it| it.cause.is_todo);
+            let todo = failed.iter().find(|it| it.cause.kind == Kind::Todo);
             let place = todo.and_then(|it| it.cause.place.as_deref());
             format!("not started: begin in {}", place.unwrap_or("src/lib.rs"))
         }
@@ -129,7 +163,7 @@ fn failed_test(package: &str, failed: &FailedTest) -> String {
     } = failed;
     let function = test.name.rsplit("::").next().unwrap_or_default();
     let mut text = format!("{BAD}✗ {}{BAD:#}", function.replace('_', " "));
-    if let Some(section) = &test.section {
+    if let Some(section) = test.section.as_ref().filter(|_| cause.kind != Kind::Slip) {
         text += &format!("  (handout {section})");
     }
     text += &format!("\n{}", wrap(&cause.message, "  "));
@@ -137,8 +171,13 @@ fn failed_test(package: &str, failed: &FailedTest) -> String {
         text += &format!("  at {place}\n");
     }
     if !printed.is_empty() {
-        text += "  The test printed:\n";
-        text.extend(printed.iter().map(|line| format!("  │ {line}\n")));
+        let (lines, skipped) = replay::last_lines(printed, PRINTED_LINES);
+        let gap = if skipped > 0 {
+            "  │ … (`replay` has the earlier lines)\n"
+        } else {
+            ""
+        };
+        text += &format!("  The test printed:\n{gap}{lines}");
     }
-    text + &format!("  {FAINT}Only this test: cargo test -p {package} --lib {function}{FAINT:#}\n")
+    text + &format!("  {FAINT}Only this test: cargo xtask replay {package} {function}{FAINT:#}\n")
 }

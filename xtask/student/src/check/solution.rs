@@ -1,7 +1,5 @@
 //! The grader's stages up to the binary: rules, prototype, compiler.
 
-use std::path::PathBuf;
-
 use rules::catalogue::Exercise;
 use rules::contract::{self, Probes};
 use rules::exported::Given;
@@ -10,7 +8,9 @@ use rules::source::{Files, SourceTree, SyntaxError};
 
 use super::outcome::{Checked, FailedTest, Outcome};
 use super::stage::{self, Earlier, Stage};
-use crate::cargo::{self, Build, CompileError, Metadata};
+use super::test_process::{self, TestBinary};
+use super::warnings;
+use crate::cargo::{self, Binary, Build, CompileError, Metadata};
 use crate::exit::Failure;
 use crate::sources;
 use crate::workspace::Workspace;
@@ -27,9 +27,10 @@ pub struct Solution<'a> {
 
 pub struct Compiled {
     /// The public tests, with the student's own solutions of earlier exercises.
-    pub binary: PathBuf,
+    pub tests: TestBinary,
     /// The library with the student's tests blanked.
     pub sources: Files,
+    pub warnings: Vec<String>,
 }
 
 impl<'a> Solution<'a> {
@@ -83,18 +84,29 @@ impl<'a> Solution<'a> {
                 let outcome = self.refusals(&tree, &self.metadata.dependencies);
                 let outcome = outcome.unwrap_or_else(|| self.rejected(errors, &probes));
                 let notes = self.differences_from_home(&staged)?;
-                return Ok(Err(Checked { outcome, notes }));
+                return Ok(Err(Checked::with_notes(outcome, notes)));
             }
             Build::Binary(binary) if self.earlier.is_empty() => Ok(binary),
             Build::Binary(_) => self.build_with_own(&staged)?,
         };
         let sources = tree.texts();
         Ok(match binary {
-            Ok(binary) => Ok(Compiled { binary, sources }),
-            Err(errors) => Err(Checked {
-                outcome: Outcome::EarlierExerciseBroken(errors),
-                notes: vec![self.grader_uses_references()],
+            Ok(Binary {
+                path,
+                warnings,
+                crates,
+            }) => Ok(Compiled {
+                tests: TestBinary {
+                    program: test_process::program(path, crates, self.workspace, self.exercise),
+                    module: stage::PUBLIC,
+                },
+                warnings: warnings::worth_showing(warnings, self.package, library, &sources),
+                sources,
             }),
+            Err(errors) => Err(Checked::with_notes(
+                Outcome::EarlierExerciseBroken(errors),
+                vec![self.grader_uses_references()],
+            )),
         })
     }
 
@@ -150,7 +162,7 @@ impl<'a> Solution<'a> {
         let has_tests = errors.iter().any(|it| library[&it.path].contains("test]"));
         let note = "A syntax error counts even in a test of your own, if the test shares its file with the solution.";
         let notes = Vec::from_iter(has_tests.then(|| note.to_owned()));
-        Ok(Checked { outcome, notes })
+        Ok(Checked::with_notes(outcome, notes))
     }
 
     /// Errors in `src/` come first: the others may only follow from them.
@@ -178,7 +190,7 @@ impl<'a> Solution<'a> {
     }
 
     /// The binary with the student's own earlier exercises, or what is wrong with them.
-    fn build_with_own(&self, staged: &Files) -> Result<Result<PathBuf, Vec<String>>, Failure> {
+    fn build_with_own(&self, staged: &Files) -> Result<Result<Binary, Vec<String>>, Failure> {
         let mut own = Vec::new();
         for name in &self.earlier {
             match sources::library(&self.workspace.folder_of(name)) {

@@ -1,19 +1,23 @@
-//! The stories of an exercise, as the last stage of a check.
+//! The stories of an exercise, and then its simulation with random faults, as the last stage of a check.
 
 use std::time::Duration;
 
 use rules::catalogue::Exercise;
+use rules::rerun::{IsObsolete, Program};
 
+use super::cause::Kind;
 use super::outcome::FailedTest;
-use super::test_process::{IsObsolete, TestBinary};
+use super::test_process::{self, not_run};
 use crate::cargo::{self, Build};
 use crate::exit::Failure;
 use crate::workspace::Workspace;
 
 /// For all stories together. The program ends a single move that hangs much sooner, and names it.
 const TIME_LIMIT: Duration = Duration::from_secs(120);
-/// The program's report comes last, behind all that the student's code prints.
+/// The most lines of the program's report that are shown.
 const LINES_SHOWN: usize = 30;
+/// The same for a failed simulation: its first lines say what is wrong.
+const LINES_OF_SIMULATION: usize = 4;
 
 #[derive(Default)]
 pub struct Stories {
@@ -21,56 +25,86 @@ pub struct Stories {
     pub notes: Vec<String>,
 }
 
-/// While a public test ends at a `todo!()`, the stories would too, so their program is not even built.
+/// While a public test ends at a `todo!()`, in a panic or in a hang, the stories would too, so their program is not even built.
 pub fn check(
     workspace: &Workspace,
     exercise: &Exercise,
     failed: &[FailedTest],
     is_obsolete: IsObsolete<'_>,
 ) -> Result<Stories, Failure> {
-    let mut stories = Stories::default();
-    let Some(package) = workspace.story_package(exercise) else {
-        return Ok(stories);
+    let package = workspace.story_package(exercise);
+    let Some(package) =
+        package.filter(|_| failed.iter().all(|it| it.cause.kind == Kind::Assertion))
+    else {
+        return Ok(Stories::default());
     };
-    if !failed.iter().any(|it| it.cause.is_todo) {
-        let (all_pass, report) = match cargo::build_program(workspace.root(), package)? {
-            Build::Binary(path) => {
-                run(&TestBinary::new(path, "", workspace, exercise), is_obsolete)?
-            }
-            Build::Errors(errors) => (
-                false,
-                format!("The stories do not compile:\n{}", errors[0].rendered),
-            ),
-        };
-        stories.one_fails = !all_pass;
-        stories.notes.push(report);
-    }
-    // The report of a failing story has its own pointer.
-    if !stories.one_fails
-        && let Some(wrong) = failed.iter().find(|it| !it.cause.is_todo)
+    let program = match cargo::build_program(workspace.root(), package, false)? {
+        Build::Binary(it) => test_process::program(it.path, it.crates, workspace, exercise),
+        Build::Errors(errors) => {
+            let notes = vec![format!(
+                "The stories do not compile:\n{}",
+                errors[0].rendered
+            )];
+            return Ok(Stories {
+                one_fails: true,
+                notes,
+            });
+        }
+    };
+    let (all_pass, report) = run(&program, &["test"], is_obsolete)?;
+    let shown = if all_pass { 1 } else { LINES_SHOWN };
+    let mut stories = Stories {
+        one_fails: !all_pass,
+        notes: vec![report[report.len().saturating_sub(shown)..].join("\n")],
+    };
+    if all_pass
+        && failed.is_empty()
+        && let (false, mut report) = run(&program, &[], is_obsolete)?
+        && !is_obsolete()
     {
-        let (name, folder) = (&exercise.spec.package, workspace.folder(exercise));
-        let command = rules::stories::why_command(name, &folder, wrong.test.section.as_deref());
-        stories
-            .notes
-            .extend(command.map(|it| format!("To see what the rules prevent: {it}")));
+        report.truncate(LINES_OF_SIMULATION);
+        stories.one_fails = true;
+        stories.notes.push(format!(
+            "A run with random faults fails:\n    {}\n    To see it: cargo xtask replay {}",
+            report.join("\n    "),
+            exercise.spec.package
+        ));
     }
     Ok(stories)
 }
 
-fn run(program: &TestBinary, is_obsolete: IsObsolete<'_>) -> Result<(bool, String), Failure> {
-    let finished = program.execute(&["test"], TIME_LIMIT, is_obsolete)?;
-    let all_pass = finished.status.success();
-    let lines: Vec<&str> = finished.output.lines().collect();
-    let shown = if all_pass { 1 } else { LINES_SHOWN };
-    let mut report = lines[lines.len().saturating_sub(shown)..].join("\n");
+/// The report on a story that fails by its rule, if the student's code has one.
+pub fn failing(workspace: &Workspace, exercise: &Exercise) -> Option<String> {
+    let package = workspace.story_package(exercise)?;
+    let Build::Binary(built) = cargo::build_program(workspace.root(), package, false).ok()? else {
+        return None;
+    };
+    let program = test_process::program(built.path, built.crates, workspace, exercise);
+    let report = run(&program, &["test"], &|| false).ok()?.1.join("\n");
+    report.contains("cargo xtask why").then_some(report)
+}
+
+/// Whether the program succeeds, and the lines of its report without the student's prints.
+fn run(
+    program: &Program,
+    arguments: &[&str],
+    is_obsolete: IsObsolete<'_>,
+) -> Result<(bool, Vec<String>), Failure> {
+    let mut program = program.with("SPLITBRAIN_MARK_RESULT", 1);
+    program.arguments = arguments.iter().map(ToString::to_string).collect();
+    program.limit = TIME_LIMIT;
+    let finished = program
+        .execute(is_obsolete)
+        .map_err(|error| not_run(&program, &error))?;
+    let report = finished.output.rsplit("\n■\n").next().unwrap_or_default();
+    let mut lines: Vec<String> = report.lines().map(str::to_owned).collect();
     if !finished.has_ended {
-        report += &format!(
-            "\nThe stories were stopped after {} s.",
+        lines.push(format!(
+            "The stories were stopped after {} s.",
             TIME_LIMIT.as_secs()
-        );
+        ));
     } else if !matches!(finished.status.code(), Some(0..=2)) {
-        report += &format!("\nThe stories have crashed ({}).", finished.status);
+        lines.push(format!("The stories have crashed ({}).", finished.status));
     }
-    Ok((all_pass, report))
+    Ok((finished.has_passed(), lines))
 }

@@ -44,7 +44,7 @@ pub fn fragment(verdict: &Verdict, heading: u8) -> String {
     if !rows.is_empty() {
         criteria(&mut html, &rows);
     }
-    let mut told = Told::default();
+    let mut told = Told::after_findings(verdict);
     for row in rows.into_iter().filter(|row| Mark::of(row) != Mark::Full) {
         lost(&mut html, row, heading.clamp(2, 6), &mut told);
     }
@@ -163,7 +163,10 @@ fn failure(html: &mut String, group: &[&TestResult], limit: Limit) {
     }
     html.push_str("</ul>\n");
     paragraph(html, words::remark(first).unwrap_or_default());
-    quoted(html, Some(&failures::without_picture(first)), limit);
+    quoted(
+        html,
+        &sanitize::lines(&first.message_without_picture(), limit),
+    );
     if let Some(run) = first.picture.as_ref().filter(|_| limit == Limit::MESSAGE) {
         picture(html, run);
     }
@@ -174,14 +177,13 @@ fn failure(html: &mut String, group: &[&TestResult], limit: Limit) {
     let output = first.output.as_deref().unwrap_or_default();
     if !output.trim().is_empty() {
         paragraph(html, "It printed:");
-        quoted(html, Some(output), Limit::OUTPUT);
+        quoted(html, &sanitize::last_lines(output));
     }
     html.push_str("</div>\n");
 }
 
 /// Text as it was written, if there is any.
-fn quoted(html: &mut String, raw: Option<&str>, limit: Limit) {
-    let lines = sanitize::lines(raw.unwrap_or_default(), limit);
+fn quoted(html: &mut String, lines: &[String]) {
     if !lines.is_empty() {
         add(
             html,

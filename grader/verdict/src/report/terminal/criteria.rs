@@ -19,10 +19,9 @@ struct Columns {
 }
 
 /// One line a criterion; below each that lost points, why.
-pub(super) fn table(page: &mut Page, rows: &[&Row]) {
+pub(super) fn table<'a>(page: &mut Page, rows: &[&'a Row], mut told: Told<'a>) {
     let columns = Columns::of(rows, page.width());
     let mut after_details = false;
-    let mut told = Told::default();
     for row in rows {
         if after_details {
             page.blank();
@@ -102,6 +101,9 @@ fn details<'a>(page: &mut Page, row: &'a Row, told: &mut Told<'a>) {
     if let Some(remark) = failures::not_run(row) {
         page.paragraph(&edge, &edge, Tone::Quiet, &remark);
     }
+    if !failures::concerns_its_passage(row) {
+        return;
+    }
     let corner = page.paint(Tone::Quiet, "    └ ");
     let read = format!("Handout, \"{}\": {}", row.passage, row.expect);
     page.paragraph(&corner, "      ", Tone::Plain, &read);
@@ -135,7 +137,7 @@ fn failure(page: &mut Page, edge: &str, group: &[&TestResult], limit: Limit) {
         .filter(|text| !text.trim().is_empty())
     {
         page.paragraph(&inner, &inner, Tone::Quiet, "it printed:");
-        let quoted = sanitize::lines(output, Limit::OUTPUT).join("\n");
+        let quoted = sanitize::last_lines(output).join("\n");
         page.paragraph(
             &format!("{inner}  "),
             &format!("{inner}  "),

@@ -48,7 +48,11 @@ fn one(page: &mut Page, finding: &Finding) {
     }
     if let Some(remedy) = &finding.remedy {
         let arrow = page.paint(Tone::Good, "    → ");
-        page.paragraph(&arrow, "      ", Tone::Plain, remedy);
+        // A command stays on one line, so that it can be copied.
+        match remedy.starts_with("cargo xtask replay ") {
+            true => page.line(&format!("{arrow}{}", sanitize::line(remedy))),
+            false => page.paragraph(&arrow, "      ", Tone::Plain, remedy),
+        }
     }
 }
 

@@ -9,8 +9,8 @@ use ::std::sync::atomic::{AtomicBool, AtomicU32, AtomicUsize, Ordering};
 static HIDDEN_FAILED: AtomicBool = AtomicBool::new(false);
 /// Which mutant the folded source acts as.
 static MUTANT: AtomicU32 = AtomicU32::new(0);
-/// How many panics have been told; shrinking a property can cause thousands.
-static TOLD: AtomicUsize = AtomicUsize::new(0);
+/// How many panics have been told: of hidden files, in the background, and others. Shrinking can cause thousands.
+static TOLD: [AtomicUsize; 3] = [const { AtomicUsize::new(0) }; 3];
 /// Whether the conclusion is sent. A thread of a library may still panic between it and the exit.
 static CONCLUDED: ::std::sync::Mutex<bool> = ::std::sync::Mutex::new(false);
 const MOST_TOLD: usize = 12;
@@ -64,6 +64,18 @@ impl<E: ::std::fmt::Debug> Ended for ::std::result::Result<(), E> {
     }
 }
 
+type Table = (fn(u64) -> ::std::option::Option<fn()>, fn(u64) -> u64);
+const TABLES: &[Table] = &[/* ENTRIES */];
+
+/// A learner's debug build runs the test that its argument names, and proves nothing.
+#[cfg(splitbrain_replay)]
+pub(crate) fn main() {
+    let id = ::std::env::args().nth(1).and_then(|id| id.parse().ok());
+    let body = TABLES.iter().find_map(|(body, _)| body(id?));
+    body.expect("this program is from an earlier `cargo xtask replay`; run that again")();
+}
+
+#[cfg(not(splitbrain_replay))]
 pub(crate) fn main() {
     #[cfg(unix)]
     let descriptor = ::std::os::fd::AsFd::as_fd(&::std::io::stdin()).try_clone_to_owned();
@@ -84,9 +96,7 @@ pub(crate) fn main() {
     MUTANT.store(mutant as u32, Ordering::Relaxed);
     tell_panics(stream.try_clone().expect("the channel can be cloned"));
 
-    type Table = (fn(u64) -> ::std::option::Option<fn()>, fn(u64) -> u64);
-    let tables: &[Table] = &[/* ENTRIES */];
-    let found = tables
+    let found = TABLES
         .iter()
         .find_map(|(body, control_of)| Some((body(id)?, control_of)));
     let (body, control_of) = found.expect("the grader asks for known tests");
@@ -103,7 +113,8 @@ pub(crate) fn main() {
 
 /// Sends every panic to the grader, and notes those that are failed assertions of a hidden file.
 fn tell_panics(stream: ::std::fs::File) {
-    let stream = ::std::sync::Mutex::new(stream);
+    // With the last panic that was not told: a test ends with the run that it reports, so that one may be its cause.
+    let stream = ::std::sync::Mutex::new((stream, ::std::string::String::new()));
     ::std::panic::set_hook(::std::boxed::Box::new(move |info| {
         let (file, line, column) = match info.location() {
             ::std::option::Option::Some(place) => (place.file(), place.line(), place.column()),
@@ -115,9 +126,13 @@ fn tell_panics(stream: ::std::fs::File) {
         if hidden {
             HIDDEN_FAILED.store(true, Ordering::SeqCst);
         }
-        if TOLD.fetch_add(1, Ordering::Relaxed) >= MOST_TOLD && !hidden {
-            return;
-        }
+        // On the test's own threads, outside of a task, a panic ends the test, or the test expects or reports it.
+        let thread = ::std::thread::current();
+        let is_background = !hidden
+            && (!::std::matches!(thread.name(), ::std::option::Option::Some("main" | "comparison"))
+                /* IN A TASK */);
+        let told = &TOLD[if hidden { 0 } else { 2 - is_background as usize }];
+        let is_told = told.fetch_add(1, Ordering::Relaxed) < MOST_TOLD;
         // `payload_as_str` is newer than the oldest compiler that can grade.
         let payload = info.payload();
         let text = payload.downcast_ref::<&'static str>().copied();
@@ -139,9 +154,18 @@ fn tell_panics(stream: ::std::fs::File) {
             message.replace_range(end..start, "\n…\n");
         }
         let side = if hidden { "H" } else { "S" };
-        let text = ::std::format!("{side}\n{file}\n{line}\n{column}\n{message}");
-        if let ::std::result::Result::Ok(mut stream) = stream.lock() {
-            send(&mut stream, b'P', text.as_bytes());
+        let mark = if is_background { "IN_THE_BACKGROUND" } else { "" };
+        let text = ::std::format!("{side}\n{file}\n{line}\n{column}\n{message}{mark}");
+        if let ::std::result::Result::Ok(mut guard) = stream.lock() {
+            let (stream, untold) = &mut *guard;
+            if !is_told {
+                *untold = text;
+                return;
+            }
+            if hidden && !untold.is_empty() {
+                send(stream, b'P', ::std::mem::take(untold).as_bytes());
+            }
+            send(stream, b'P', text.as_bytes());
         }
     }));
 }

@@ -1,0 +1,153 @@
+//! Running a test of the student's own code outside the sandbox, to show how it fails. The students' commands and a
+//! learner's grade share this; `testbed::rerun` is its counterpart in the test's process.
+
+mod debugger;
+mod output;
+mod process;
+
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::Mutex;
+use std::time::{Duration, Instant};
+
+use serde::{Deserialize, Serialize};
+
+pub use output::{Line, Panic, Transcript};
+pub use process::{CAN_LIMIT_MEMORY, Finished, IsObsolete};
+
+const FIND_VARIABLE: &str = "SPLITBRAIN_FIND";
+const SHOW_VARIABLE: &str = "SPLITBRAIN_SHOW";
+/// Ends the journal once a search has failed, and the runs in the output of a program.
+const END: &str = "■";
+/// A single run of a search takes milliseconds. One that takes this long hangs.
+const RUN_LIMIT: Duration = Duration::from_secs(2);
+
+/// One test, as a call of a program with debug information.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Program {
+    /// The executable.
+    pub path: PathBuf,
+    /// They select the test.
+    pub arguments: Vec<String>,
+    /// Variables in addition to those of this process.
+    pub environment: Vec<(String, String)>,
+    /// The working folder.
+    pub folder: PathBuf,
+    /// The folder with the student's crates, as the debug information names it.
+    pub crates: PathBuf,
+    /// How long it may run.
+    pub limit: Duration,
+    /// Its address space, where [`CAN_LIMIT_MEMORY`].
+    pub memory_mib: u64,
+}
+
+/// A test that was run again.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Rerun {
+    /// The call that makes this run.
+    pub program: Program,
+    /// How the run ended.
+    pub finished: Finished,
+    /// Its calls, prints and panics.
+    pub transcript: Transcript,
+    /// What the test says in the end, if it got so far.
+    pub result: String,
+}
+
+impl Program {
+    /// The same with one more variable.
+    #[must_use]
+    pub fn with(&self, name: &str, value: impl ToString) -> Self {
+        let mut program = self.clone();
+        program.environment.retain(|(other, _)| other != name);
+        program.environment.push((name.into(), value.to_string()));
+        program
+    }
+
+    /// Runs the whole test, with backtraces.
+    ///
+    /// # Errors
+    ///
+    /// The program cannot be started.
+    pub fn run_whole(&self) -> io::Result<Rerun> {
+        // Reading the debug information takes memory of its own.
+        let mut program = self.with("RUST_BACKTRACE", "full");
+        program.memory_mib += 512;
+        let finished = program.execute(&|| false)?;
+        let transcript = Transcript::read(&finished.output, &self.crates);
+        Ok(Rerun {
+            result: transcript.result(),
+            program,
+            finished,
+            transcript,
+        })
+    }
+
+    /// Runs a test that has no search, and has each call announced. `journal` is a file to write to.
+    ///
+    /// # Errors
+    ///
+    /// The program cannot be started, or the file cannot be written.
+    pub fn run_announced(&self, journal: &Path) -> io::Result<Rerun> {
+        std::fs::write(journal, "")?;
+        self.with(SHOW_VARIABLE, journal.display()).run_whole()
+    }
+
+    /// Lets the test find its shortest failing run unseen, and then makes that run alone. A test that does not fail in
+    /// the same way then, such as one that depends on the order of a `HashMap`, is run whole.
+    ///
+    /// # Errors
+    ///
+    /// The program cannot be started, or `journal` cannot be written.
+    pub fn run_shortest(&self, journal: &Path) -> io::Result<Rerun> {
+        std::fs::write(journal, "")?;
+        let read = || std::fs::read_to_string(journal).unwrap_or_default();
+        let names_a_run = |text: &str| text.contains(':');
+        let last_change = Mutex::new((String::new(), Instant::now()));
+        let run_hangs = || {
+            let (text, mut last) = (read(), last_change.lock().expect("no holder panics"));
+            if text != last.0 {
+                *last = (text, Instant::now());
+            }
+            names_a_run(&last.0) && !last.0.ends_with(END) && last.1.elapsed() > RUN_LIMIT
+        };
+        let finder = self.with(FIND_VARIABLE, journal.display());
+        let found = finder.execute(&run_hangs)?;
+        let transcript = Transcript::read(&found.output, &self.crates);
+        let has_run = names_a_run(&read());
+        if found.has_passed() || !found.has_ended && !has_run {
+            return Ok(Rerun {
+                program: self.with(SHOW_VARIABLE, journal.display()),
+                finished: found,
+                result: transcript.result(),
+                transcript,
+            });
+        }
+        let mut shown = self.with(SHOW_VARIABLE, journal.display());
+        if !found.has_ended {
+            shown.limit = RUN_LIMIT;
+        }
+        let mut rerun = shown.run_whole()?;
+        let is_the_same = match has_run {
+            true => rerun.transcript.has_calls(),
+            false => rerun.result == transcript.result(),
+        };
+        if rerun.finished.has_passed() || !is_the_same {
+            return self.run_whole();
+        }
+        if found.has_ended {
+            rerun.result = transcript.result();
+        }
+        Ok(rerun)
+    }
+}
+
+impl Rerun {
+    /// Whether the run hung or crashed, so that only [a debugger](Program::stack) can tell where.
+    #[must_use]
+    pub fn needs_a_debugger(&self) -> bool {
+        !self.finished.has_ended || self.finished.status.code().is_none_or(|code| code < 0)
+    }
+}

@@ -1,0 +1,252 @@
+//! The output of a test, taken apart: the calls that `testbed` announces, the student's prints, and panics.
+
+use std::path::Path;
+
+use super::END;
+use crate::source::Place;
+
+const CALL: &str = "▶ ";
+
+/// A line of a [`Transcript`].
+#[derive(Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Line {
+    /// A node, or the number of a call, and what happens to it next.
+    Call(String, String),
+    /// What the code has printed.
+    Print(String),
+}
+
+/// A panic, as Rust's default hook prints it.
+#[derive(Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Panic {
+    /// As `file:line`, with `/`.
+    pub place: String,
+    /// Without a final line break.
+    pub message: String,
+    /// The lines of the student's code in its backtrace, the innermost first. Files are named from the folder of the crates.
+    pub frames: Vec<Place>,
+}
+
+impl Panic {
+    /// Whether it is in the student's code, or in a library that this code has called, and not an assertion of a test.
+    #[must_use]
+    pub fn is_students(&self) -> bool {
+        let is_in = |folder: &str| format!("/{}", self.place).contains(folder);
+        let is_in_a_test = ["/public/", "/simulation/", "/hidden/s0/"]
+            .into_iter()
+            .any(is_in);
+        let is_in_a_crate = self.place.starts_with("crates/") && is_in("/src/");
+        let is_innermost = |frame: &Place| {
+            self.place
+                .ends_with(&format!("{}:{}", frame.file, frame.line))
+        };
+        self.frames.first().is_some_and(is_innermost)
+            || !is_in_a_test && (is_in_a_crate || !self.frames.is_empty())
+    }
+}
+
+/// What a test has written.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct Transcript {
+    /// In order, without what the runtime and the test harness add.
+    pub lines: Vec<Line>,
+    /// In order.
+    pub panics: Vec<Panic>,
+    /// What a simulation's program says after its runs.
+    conclusion: Option<String>,
+}
+
+/// Which part of a panic's report the next line belongs to.
+#[derive(PartialEq)]
+enum Within {
+    Nothing,
+    Message,
+    Backtrace,
+    /// From `main` on, which the grader has put into the student's `lib.rs`.
+    RestOfBacktrace,
+}
+
+impl Transcript {
+    /// `crates` is the folder of the student's crates, as backtraces name it.
+    #[must_use]
+    pub fn read(output: &str, crates: &Path) -> Self {
+        let output = output.strip_prefix("\nrunning 1 test\n").unwrap_or(output);
+        let output = output
+            .split(".\ntest result: ok. ")
+            .next()
+            .unwrap_or_default();
+        let (mut transcript, mut within) = (Self::default(), Within::Nothing);
+        let mut lines = output.lines();
+        while let Some(line) = lines.next() {
+            if line == END {
+                transcript.conclusion = Some(Vec::from_iter(lines).join("\n"));
+                break;
+            }
+            if line.ends_with(" --- FAILED") {
+                break;
+            }
+            within = transcript.add(line, within, crates);
+        }
+        transcript.drop_empty_lines();
+        for panic in &mut transcript.panics {
+            panic.message.truncate(panic.message.trim_end().len());
+        }
+        transcript
+    }
+
+    fn add(&mut self, line: &str, within: Within, crates: &Path) -> Within {
+        if let Some(place) = panic_place(line) {
+            // The hook begins with a line break.
+            self.drop_empty_lines();
+            self.panics.push(Panic {
+                place,
+                ..Panic::default()
+            });
+            return Within::Message;
+        }
+        if line == "stack backtrace:" {
+            return Within::Backtrace;
+        }
+        if is_runtimes(line) {
+            return Within::Nothing;
+        }
+        // A print may lack its line break.
+        let announced = line.split_once(CALL);
+        let announced = announced.and_then(|(print, call)| Some((print, call.split_once(": ")?)));
+        match (within, self.panics.last_mut(), announced) {
+            (Within::Message, Some(panic), _) if !line.starts_with(CALL) => {
+                panic.message.extend([line, "\n"]);
+                return Within::Message;
+            }
+            (Within::RestOfBacktrace, _, None) if line.starts_with(' ') => {
+                return Within::RestOfBacktrace;
+            }
+            (Within::Backtrace, panic, None) if line.starts_with(' ') => {
+                if line.ends_with("::main") || line.contains("::main::h") {
+                    return Within::RestOfBacktrace;
+                }
+                if let Some(panic) = panic {
+                    panic.frames.extend(own_frame(line, crates));
+                }
+                return Within::Backtrace;
+            }
+            (_, _, Some((print, (node, call)))) => {
+                self.lines
+                    .extend((!print.is_empty()).then(|| Line::Print(print.to_owned())));
+                self.lines
+                    .push(Line::Call(node.to_owned(), call.to_owned()));
+            }
+            _ => self.lines.push(Line::Print(line.to_owned())),
+        }
+        Within::Nothing
+    }
+
+    fn drop_empty_lines(&mut self) {
+        let is_empty =
+            |line: &mut Line| matches!(line, Line::Print(text) if text.trim().is_empty());
+        while self.lines.pop_if(is_empty).is_some() {}
+    }
+
+    /// The first panic of the student's code. A later one, and the test's own, only follow from it.
+    #[must_use]
+    pub fn students_panic(&self) -> Option<&Panic> {
+        self.panics.iter().find(|panic| panic.is_students())
+    }
+
+    pub(super) fn has_calls(&self) -> bool {
+        self.lines.iter().any(|line| matches!(line, Line::Call(..)))
+    }
+
+    pub(super) fn result(&self) -> String {
+        let last_panic = || Some(self.panics.last()?.message.clone());
+        self.conclusion
+            .clone()
+            .or_else(last_panic)
+            .unwrap_or_default()
+    }
+}
+
+/// Reads `thread 'name' panicked at file:line:column:`.
+fn panic_place(line: &str) -> Option<String> {
+    let (_, place) = line.strip_prefix("thread '")?.split_once(" panicked at ")?;
+    let (place, _column) = place.trim_end().strip_suffix(':')?.rsplit_once(':')?;
+    Some(place.replace('\\', "/").replace("/src/../", "/"))
+}
+
+fn is_runtimes(line: &str) -> bool {
+    let starts = [
+        "memory allocation of ",
+        "note: run with `RUST_BACKTRACE",
+        "fatal runtime error: ",
+    ];
+    starts.iter().any(|start| line.starts_with(start)) || line.ends_with("has overflowed its stack")
+}
+
+/// The place in the student's sources that a line of a backtrace ends with, from Rust or from gdb.
+pub(super) fn own_frame(line: &str, crates: &Path) -> Option<Place> {
+    let folder = format!(" at {}/", crates.display()).replace('\\', "/");
+    let line = line.replace('\\', "/");
+    let mut parts = line.split_once(&folder)?.1.split(':');
+    let (file, line) = (parts.next()?, parts.next()?.trim().parse().ok()?);
+    let column = parts.next().and_then(|column| column.trim().parse().ok());
+    let is_own = file.split('/').nth(1) == Some("src") && !file.contains("/../");
+    is_own.then(|| Place::new(file, line, column.unwrap_or(0)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Line, Place, Transcript};
+
+    fn read(output: &str) -> Transcript {
+        Transcript::read(output, "/w/crates".as_ref())
+    }
+
+    #[test]
+    fn prints_stand_below_their_call_without_the_harness_and_the_panic() {
+        let transcript = read(
+            "\nrunning 1 test\n▶ node 2: gets Vote\nterm 3\nhalf▶ node 1: timer\n\n\
+             thread 'a::b' panicked at src/lib.rs:1:1:\nno\n\
+             note: run with `RUST_BACKTRACE=1` environment variable to display a backtrace\n\
+             dropped\na::b --- FAILED\n\nfailures:\n",
+        );
+        let call = |node: &str, call: &str| Line::Call(node.into(), call.into());
+        let print = |text: &str| Line::Print(text.into());
+        let expected = [
+            call("node 2", "gets Vote"),
+            print("term 3"),
+            print("half"),
+            call("node 1", "timer"),
+            print("dropped"),
+        ];
+        assert_eq!(transcript.lines, expected);
+        assert_eq!(transcript.result(), "no");
+    }
+
+    #[test]
+    fn a_panic_in_a_library_is_the_students_if_their_code_has_called_it() {
+        let transcript = read(
+            "thread 'main' (7) panicked at /rustc/1/library/core/src/time.rs:9:3:\noverflow\nstack backtrace:\n\
+             \x20  0: core::time::sub\n      at /rustc/1/library/core/src/time.rs:9:3\n\
+             \x20  1: x::left\n      at /w/crates/x/src/lease.rs:40:9\n\
+             \x20  2: x::public::a\n      at /w/crates/x/src/../public/a.rs:3:1\n",
+        );
+        let panic = transcript.students_panic().unwrap();
+        assert_eq!(panic.frames, [Place::new("x/src/lease.rs", 40, 9)]);
+        assert_eq!(transcript.lines, []);
+    }
+
+    #[test]
+    fn a_panic_in_the_students_thread_comes_before_the_failed_join() {
+        let transcript = read(
+            "\nthread 'a' panicked at crates\\x\\src\\..\\public\\a.rs:3:1:\r\nthe thread ended\r\n\
+             \nthread '<unnamed>' panicked at crates\\x\\src\\clock.rs:7:9:\r\nnot yet implemented\r\n",
+        );
+        let place = transcript
+            .students_panic()
+            .map(|panic| panic.place.as_str());
+        assert_eq!(place, Some("crates/x/src/clock.rs:7"));
+    }
+}

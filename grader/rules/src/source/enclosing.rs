@@ -1,0 +1,108 @@
+//! The function and the loop around a line. As for all parsing, the thread's stack must be [deep](crate::deep_stack).
+
+use proc_macro2::Span;
+use syn::visit::{self, Visit};
+
+use super::place::Place;
+
+/// What a line stands in.
+#[derive(Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Enclosing {
+    /// The name of the innermost function, and the place of its `fn`.
+    pub function: Option<(String, Place)>,
+    /// The place of the innermost `loop` or `while` of that function.
+    pub in_loop: Option<Place>,
+}
+
+impl Enclosing {
+    /// `text` is that of the file of `place`. If it does not parse, nothing is found.
+    #[must_use]
+    pub fn of(text: &str, place: &Place) -> Self {
+        let mut finder = Finder {
+            place,
+            found: Self::default(),
+        };
+        if let Ok(file) = syn::parse_file(text) {
+            finder.visit_file(&file);
+        }
+        finder.found
+    }
+
+    /// Such as ", in `merge`", to follow a place in a sentence. Empty outside of a function.
+    #[must_use]
+    pub fn in_function(&self) -> String {
+        let function = self.function.as_ref();
+        function.map_or(String::new(), |(name, _)| format!(", in `{name}`"))
+    }
+}
+
+struct Finder<'a> {
+    place: &'a Place,
+    found: Enclosing,
+}
+
+impl Finder<'_> {
+    /// The place of `keyword`, if the wanted line lies between it and the end of `body`.
+    fn around(&self, keyword: Span, body: &syn::Block) -> Option<Place> {
+        let (start, end) = (keyword.start(), body.brace_token.span.close().end());
+        let is_around = (start.line..=end.line).contains(&(self.place.line as usize));
+        is_around.then(|| Place::new(&self.place.file, start.line, start.column + 1))
+    }
+
+    fn function(&mut self, signature: &syn::Signature, body: &syn::Block) {
+        if let Some(place) = self.around(signature.fn_token.span, body) {
+            self.found = Enclosing {
+                function: Some((signature.ident.to_string(), place)),
+                in_loop: None,
+            };
+            self.visit_block(body);
+        }
+    }
+}
+
+impl Visit<'_> for Finder<'_> {
+    fn visit_item_fn(&mut self, item: &syn::ItemFn) {
+        self.function(&item.sig, &item.block);
+    }
+
+    fn visit_impl_item_fn(&mut self, item: &syn::ImplItemFn) {
+        self.function(&item.sig, &item.block);
+    }
+
+    fn visit_trait_item_fn(&mut self, item: &syn::TraitItemFn) {
+        if let Some(body) = &item.default {
+            self.function(&item.sig, body);
+        }
+    }
+
+    fn visit_expr(&mut self, expression: &syn::Expr) {
+        let place = match expression {
+            syn::Expr::Loop(it) => self.around(it.loop_token.span, &it.body),
+            syn::Expr::While(it) => self.around(it.while_token.span, &it.body),
+            _ => None,
+        };
+        self.found.in_loop = place.or(self.found.in_loop.take());
+        visit::visit_expr(self, expression);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Enclosing, Place};
+
+    const TEXT: &str = "impl A {\nfn first() {}\npub fn second(\na: u8,\n) -> u8 {\nfn inner() {}\n\
+                        // fn comment\nwhile a > 0 {\nb();\n}\nc()\n}\n}\n";
+
+    #[test]
+    fn only_an_enclosing_function_and_loop_count() {
+        let at = |line| {
+            let found = Enclosing::of(TEXT, &Place::new("a.rs", line, 1));
+            (found.in_function(), found.in_loop.map(|place| place.line))
+        };
+        assert_eq!(at(1), (String::new(), None));
+        assert_eq!(at(6), (", in `inner`".to_owned(), None));
+        assert_eq!(at(9), (", in `second`".to_owned(), Some(8)));
+        assert_eq!(at(11), (", in `second`".to_owned(), None));
+    }
+}

@@ -1,0 +1,59 @@
+//! The compiler's warnings that can point to a mistake. `check` builds the sources without the student's tests and lint
+//! attributes, and a solution may be unfinished, so some warnings say nothing.
+
+use rules::source::{Enclosing, Files, Place, ROOT_FILE};
+
+use crate::cargo::CompileError;
+
+const TODO: &str = "todo!(";
+
+/// `library` has the sources of `package` as they are written, and `built` has them with the tests blanked.
+pub fn worth_showing(
+    warnings: Vec<CompileError>,
+    package: &str,
+    library: &Files,
+    built: &Files,
+) -> Vec<String> {
+    let folder = format!("crates/{package}/");
+    let is_unfinished = built.values().any(|text| text.contains(TODO));
+    let is_worth_it = |warning: &CompileError| {
+        let path = warning.file.strip_prefix(&folder).unwrap_or_default();
+        let (Some(text), Some(written)) = (built.get(path), library.get(path)) else {
+            return false;
+        };
+        if is_allowed(written, &warning.lint) || is_allowed(&library[ROOT_FILE], &warning.lint) {
+            return false;
+        }
+        match warning.lint.as_str() {
+            "dead_code" => !is_unfinished,
+            // An import may serve a test in the same file.
+            "unused_imports" => !is_unfinished && !written.contains("test]"),
+            _ => !is_beside_a_todo(text, warning.line),
+        }
+    };
+    let shown = warnings.into_iter().filter(is_worth_it);
+    shown.map(|warning| warning.rendered).collect()
+}
+
+/// Whether an attribute anywhere in `text` turns the lint off.
+fn is_allowed(text: &str, lint: &str) -> bool {
+    let is_unused = lint.starts_with("unused") || lint == "dead_code";
+    let attributes = text
+        .lines()
+        .filter(|line| line.trim_start().starts_with('#'));
+    let lists =
+        attributes.filter_map(|line| line.split_once("allow(").or(line.split_once("expect(")));
+    let mut names = lists.flat_map(|(_, list)| list.split([',', ' ', ')']));
+    names.any(|name| name == lint || name == "warnings" || name == "unused" && is_unused)
+}
+
+/// Whether the function around `line` still has a `todo!()`.
+fn is_beside_a_todo(text: &str, line: usize) -> bool {
+    let function_at = |line| Enclosing::of(text, &Place::new("", line, 1)).function;
+    function_at(line).is_some_and(|(_, start)| {
+        let mut rest = (1..).zip(text.lines()).skip(start.line as usize - 1);
+        let todo = rest.find(|(_, text)| text.contains(TODO));
+        todo.and_then(|(line, _)| function_at(line))
+            .is_some_and(|(_, other)| other == start)
+    })
+}

@@ -1,0 +1,165 @@
+//! `replay`: one failed test, story or simulation once more, in a debug build, with the student's prints.
+
+mod debugger;
+mod render;
+
+use std::time::Duration;
+
+use rules::catalogue::Exercise;
+use rules::rerun::Program;
+
+pub use debugger::Debugger;
+pub use render::last_lines;
+
+use crate::exit::{FINDINGS, Failure, SUCCESS};
+use crate::workspace::Workspace;
+use crate::{check, course, simulation, state, terminal};
+
+/// For all scenarios and seeds of a simulation together.
+const SIMULATION_LIMIT: Duration = Duration::from_secs(120);
+/// For one story, whose moves take milliseconds.
+const STORY_LIMIT: Duration = Duration::from_secs(10);
+
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Request {
+    /// A test, a story or a seed.
+    pub wanted: Option<String>,
+    /// Whether a simulation prints its whole schedule.
+    pub all: bool,
+    pub debugger: Option<Debugger>,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Kind {
+    PublicTest,
+    HiddenTest,
+    Story,
+    Simulation,
+}
+
+pub fn command(
+    workspace: &Workspace,
+    exercise: &Exercise,
+    request: &Request,
+) -> Result<u8, Failure> {
+    let Some((kind, program)) = build(workspace, exercise, request)? else {
+        return Ok(FINDINGS);
+    };
+    let package = &exercise.spec.package;
+    let (journal, whole) = (
+        workspace
+            .root()
+            .join(format!("target/replay/{package}.run")),
+        format!("target/replay/{package}.txt"),
+    );
+    state::replace(&journal, b"")?;
+    let rerun = match kind {
+        Kind::PublicTest => program.run_whole(),
+        Kind::Story => program.run_announced(&journal),
+        Kind::HiddenTest | Kind::Simulation => program.run_shortest(&journal),
+    };
+    let rerun = rerun.map_err(|error| check::not_run(&program, &error))?;
+    let has_own_result = matches!(kind, Kind::Story | Kind::Simulation);
+    if has_own_result && rerun.finished.status.code() == Some(2) {
+        let said = rerun.finished.output.replace('■', "");
+        return Err(Failure::usage(said.trim().trim_start_matches("error: ")));
+    }
+    if let Some(debugger) = request.debugger {
+        return debugger.start(workspace, &rerun.program);
+    }
+    let lines = render::lines(&rerun.transcript);
+    state::replace(
+        &workspace.root().join(&whole),
+        (lines.join("\n") + "\n").as_bytes(),
+    )?;
+    if rerun.finished.has_passed() {
+        let said = if has_own_result {
+            rerun.result.trim()
+        } else {
+            "The test passes."
+        };
+        // A search that passes has printed in thousands of runs.
+        let shown = if matches!(kind, Kind::PublicTest | Kind::Story) {
+            &lines[..]
+        } else {
+            &[]
+        };
+        terminal::print(&format!("{}{said}\n", render::end_of(shown, &whole)));
+        return Ok(SUCCESS);
+    }
+    let mut text = render::end_of(&lines, &whole);
+    text += &render::failure(workspace, &rerun, has_own_result);
+    let wanted = request
+        .wanted
+        .iter()
+        .map(|it| format!(" {it}"))
+        .collect::<String>();
+    text += &format!(
+        "To stop in your code (or with lldb, or editor):\n    cargo xtask replay {package}{wanted} --debugger gdb\n"
+    );
+    if kind == Kind::Simulation
+        && workspace.story_package(exercise).is_some()
+        && let Some(seed) = seed_in(&rerun.result)
+    {
+        text += &format!(
+            "To take over just before the last step:\n    cargo xtask play {package} --seed {seed}\n"
+        );
+    }
+    terminal::print(&text);
+    Ok(FINDINGS)
+}
+
+/// The seed that the failure of a simulated cluster names.
+pub fn seed_in(failure: &str) -> Option<&str> {
+    let mut lines = failure.lines();
+    lines.find_map(|line| {
+        line.strip_prefix("seed ")?
+            .strip_suffix(" brings this run back")
+    })
+}
+
+/// `None` if the student's code keeps it from being built, which has been said then.
+fn build(
+    workspace: &Workspace,
+    exercise: &Exercise,
+    request: &Request,
+) -> Result<Option<(Kind, Program)>, Failure> {
+    let simulation = |kind, arguments: Vec<&str>, limit| {
+        let mut program = simulation::for_replay(workspace, exercise)?;
+        program.arguments = arguments.into_iter().map(str::to_owned).collect();
+        program.limit = limit;
+        Ok(Some((kind, program)))
+    };
+    let all = request.all.then_some("--all");
+    let Some(wanted) = request.wanted.as_deref() else {
+        return simulation(Kind::Simulation, Vec::from_iter(all), SIMULATION_LIMIT);
+    };
+    // As `cargo test` names a public test, or as `check` does. A hidden one is named with its file.
+    let public = exercise.public_tests.iter().find(|test| {
+        wanted.strip_prefix("public::") == Some(&test.name)
+            || test.name.rsplit("::").next() == Some(wanted)
+            || test.name == wanted && !workspace.is_learners()
+    });
+    let story = wanted.trim_end_matches(".story");
+    if let Some(test) = public {
+        let program = check::public_test(workspace, exercise, test)?;
+        Ok(program.map(|it| (Kind::PublicTest, it)))
+    } else if workspace
+        .folder(exercise)
+        .join(format!("stories/{story}.story"))
+        .is_file()
+    {
+        simulation(Kind::Story, vec!["test", story], STORY_LIMIT)
+    } else if wanted.starts_with(|first: char| first.is_ascii_digit())
+        || u64::from_str_radix(wanted, 16).is_ok()
+    {
+        simulation(
+            Kind::Simulation,
+            [wanted].into_iter().chain(all).collect(),
+            SIMULATION_LIMIT,
+        )
+    } else {
+        let program = course::hidden_test(workspace, exercise, wanted)?;
+        Ok(program.map(|it| (Kind::HiddenTest, it)))
+    }
+}
