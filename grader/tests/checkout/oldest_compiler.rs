@@ -4,6 +4,6 @@
 #![deny(clippy::incompatible_msrv)]
 
 #[path = "../../verdict/src/stage/harness/template.rs"]
-#[allow(dead_code)]
+#[allow(dead_code, unexpected_cfgs)]
 #[rustfmt::skip]
 mod harness;

@@ -378,6 +378,16 @@ pub const BREACHES: &[Planted] = &[
         ],
     ),
     planted(
+        "a_mistake_that_fails_the_core_and_passes_at_home",
+        &[(
+            "spec/course.json",
+            r#""Quorum""#,
+            r#""Quorum", "core": true"#,
+        )],
+        Told::Law(5, "mutants/half-is-a-majority.patch"),
+        &["but passes `check`", "add a public test or a story"],
+    ),
+    planted(
         "a_place_that_is_still_to_be_filled_in",
         &[(
             PUBLIC,

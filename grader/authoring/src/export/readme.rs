@@ -110,7 +110,8 @@ cargo xtask check {example}
 | `cargo xtask …` | What it does |
 |---|---|
 | `next` | Names the next exercise and its lesson. |
-| `check` | Checks the grader's rules and the prototype, compiles as the grader does, and runs the public tests and the stories. It shows the first fault, with what the test printed; `--all` shows all. |
+| `check` | Checks the grader's rules and the prototype, compiles as the grader does, and runs the public tests and the stories. It shows the first fault, with what the test printed, and the compiler's warnings; `--all` shows all. |
+| `replay TEST` | Runs a failed test, a story or the seed from a report again, with your prints and a backtrace. `--debugger gdb`, `lldb` or `editor` stops at your breakpoints. |
 | `watch` | Checks again whenever you save a file. |
 | `hint` | Gives one more hint for the first failing test. After a grade, name a section or a criterion of your report: `hint 1.4`, `hint merging`. |
 | `why` | Lists the stories of an exercise. `why 1.5` shows what goes wrong without a rule, and runs the same moves on your code. |
@@ -119,7 +120,6 @@ cargo xtask check {example}
 {finishing}
 | `reset EXERCISE` | Brings the starter back, and keeps your version in the exercise's folder, in `.before-reset-1`. |
 | `progress` | Shows how far you are. `--add report.json` records a grade. |
-| `replay` | Runs a failed simulation on your code again: `replay raft-core 0x…`, with the seed from your report. |
 
 Without the name of an exercise, a command takes the folder that you are in, else the exercise that
 you used last, else the first that is not done. Your progress is in `progress.json`; commit it to

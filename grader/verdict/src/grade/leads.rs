@@ -54,3 +54,137 @@ fn breaks_a_guarantee(verdict: &Verdict, test: &TestResult) -> bool {
     let is_invariant = |message: &String| message.starts_with("broken: ");
     essential.any(|name| *name == test.name) || test.message.as_ref().is_some_and(is_invariant)
 }
+
+#[cfg(test)]
+mod tests {
+    use rules::spec::{EssentialRule, Spec};
+
+    use super::super::{Options, verdict::verdict};
+    use super::{Files, Status, TestResult, Verdict, findings};
+    use crate::report::{Format, Style, render};
+    use crate::score::{Place, Points};
+
+    const ESSENTIAL: &str = "decisions::a_majority_decides";
+    const OTHER: &str = "majorities::a_majority_is_more_than_half";
+
+    fn failed(name: &str, status: Status, message: &str, line: Option<usize>) -> TestResult {
+        TestResult {
+            status,
+            message: Some(message.to_owned()),
+            place: line.map(|line| Place::new("src/lib.rs", line, 1)),
+            ..TestResult::not_run(name)
+        }
+    }
+
+    /// The verdict and its report in the tiny course, with one essential test.
+    fn graded(results: Vec<TestResult>) -> (Verdict, String) {
+        let mut spec = Spec::load("../tests/gate/course/spec/quorum.json".as_ref()).unwrap();
+        spec.passing_score = 50;
+        spec.essential_rules = vec![EssentialRule {
+            rule: "A majority decides.".to_owned(),
+            tests: vec![ESSENTIAL.to_owned()],
+        }];
+        let options = Options {
+            profile: sandbox::Profile::Off,
+            jobs: 1,
+            seed: String::new(),
+            shrink: true,
+            progress: None,
+        };
+        let mut verdict = verdict(&spec, "ada".as_ref(), &options, |_| Ok(results));
+        let files = Files::from([(
+            "src/lib.rs".to_owned(),
+            "fn half() {\n    a[9]\n}".to_owned(),
+        )]);
+        verdict.findings = findings(&verdict, &files);
+        let report = render(
+            std::slice::from_ref(&verdict),
+            Format::Terminal,
+            &Style::default(),
+        );
+        (verdict, report)
+    }
+
+    #[test]
+    fn each_kind_has_its_finding_and_the_same_points_and_only_one_breaks_the_rule() {
+        for (status, message, subject) in [
+            (
+                Status::Failed,
+                "after `a`: the submission panics: no",
+                "Your code panics",
+            ),
+            (
+                Status::TimedOut,
+                "still running after 10.0 s",
+                "A call does not return in time",
+            ),
+            (
+                Status::Crashed,
+                "the stack overflowed",
+                "A call does not return",
+            ),
+            (
+                Status::Failed,
+                "no progress: a leader",
+                "A stall: your code makes no progress",
+            ),
+            (
+                Status::Failed,
+                "while the test was being set up: 2",
+                "A wrong value",
+            ),
+            (Status::Failed, "two leaders", "A broken guarantee"),
+        ] {
+            let passed = TestResult {
+                status: Status::Passed,
+                ..TestResult::not_run(OTHER)
+            };
+            let (verdict, report) = graded(vec![failed(ESSENTIAL, status, message, None), passed]);
+            assert_eq!(verdict.findings[0].subject, subject);
+            assert_eq!(verdict.points, Some(Points::whole(49)), "{report}");
+            let is_broken = subject == "A broken guarantee";
+            assert_eq!(!verdict.broken_rules.is_empty(), is_broken, "{report}");
+            assert_eq!(report.contains("rule is broken"), is_broken, "{report}");
+            assert_eq!(
+                report.contains("from being checked"),
+                !is_broken,
+                "{report}"
+            );
+            assert_eq!(report.matches(message).count(), 1, "{report}");
+        }
+    }
+
+    #[test]
+    fn tests_that_die_on_one_line_are_one_finding_with_the_call_and_the_last_prints() {
+        let caught = TestResult {
+            output: Some((1..=99).map(|line| format!("print {line}\n")).collect()),
+            ..failed(
+                OTHER,
+                Status::Failed,
+                "after `half()`: the submission panics: 9 of 3",
+                Some(2),
+            )
+        };
+        let bare = failed(
+            ESSENTIAL,
+            Status::Panicked,
+            "your code panicked: 9 of 4",
+            Some(2),
+        );
+        let (verdict, report) = graded(vec![bare, caught]);
+        let subjects = Vec::from_iter(verdict.findings.iter().map(|it| it.subject.as_str()));
+        assert_eq!(subjects, ["Your code panics at src/lib.rs:2, in `half`"]);
+        for part in [
+            "In 2 tests",
+            "after `half()`",
+            "│ a[9]",
+            "print 92",
+            "print 99",
+        ] {
+            assert!(report.contains(part), "expected `{part}` in:\n{report}");
+        }
+        for part in ["9 of 4", "print 91", "Handout"] {
+            assert!(!report.contains(part), "expected no `{part}` in:\n{report}");
+        }
+    }
+}

@@ -56,6 +56,8 @@ pub struct Told<'a> {
     groups: Vec<(&'a TestResult, &'a Row)>,
     /// The tests whose failure a finding tells, each with the words that refer to that finding.
     in_findings: Vec<(&'a str, String)>,
+    /// The test whose stall a finding tells.
+    first_stall: Option<&'a str>,
 }
 
 /// One paragraph on why a criterion lost points.
@@ -82,6 +84,9 @@ impl<'a> Told<'a> {
                 (FailureKind::Stall, _) => "the stall".to_owned(),
                 _ => "the failure".to_owned(),
             };
+            if lead.kind == FailureKind::Stall {
+                told.first_stall = Some(&lead.tests[0].name);
+            }
             let (_, is_whole) = lead.excerpt();
             let tests = lead.tests.iter().skip(usize::from(!is_whole));
             told.in_findings
@@ -114,11 +119,19 @@ impl<'a> Told<'a> {
         let remarks: Vec<Reason<'a>> = above.into_iter().map(remark).collect();
         let reason = |(at, group): (usize, Vec<&'a TestResult>)| match self.again(row, &group) {
             Some(again) => Reason::Remark(again),
-            None if at == 0 => Reason::Failed(group, Limit::MESSAGE),
+            None if at == 0 && !self.is_a_further_stall(group[0]) => {
+                Reason::Failed(group, Limit::MESSAGE)
+            }
             None => Reason::Failed(group, Limit::FURTHER),
         };
         let reasons = groups.into_iter().enumerate().map(reason);
         reasons.chain(remarks).collect()
+    }
+
+    /// The last events of one stalled run are enough.
+    fn is_a_further_stall(&self, test: &TestResult) -> bool {
+        test.failure_kind() == Some(FailureKind::Stall)
+            && self.first_stall.is_some_and(|first| first != test.name)
     }
 
     /// If the reason for which `group`, tests of `row`, failed was told before, a sentence that says

@@ -101,6 +101,7 @@ pub(super) mod tests {
 
     use super::super::result::TestResult;
     use super::{Deadline, Status};
+    use crate::run::FailureKind;
     use sandbox::{Captured, Ending, Observation, PanicReport};
 
     const DEADLINE: Deadline = Deadline {
@@ -178,6 +179,56 @@ pub(super) mod tests {
         };
         assert_eq!(line_of("not yet implemented"), Some(7));
         assert_eq!(line_of("another panic"), None);
+    }
+
+    #[test]
+    fn a_panic_in_the_background_explains_a_wait_and_an_expected_one_does_not() {
+        let kind = |ending, own: &str| {
+            let waited = panic(true, "no progress: waited for 2s in vain");
+            let mut panics = vec![panic(false, own)];
+            panics.extend((ending != Ending::TimedOut).then_some(waited));
+            let seen = Observation {
+                panics,
+                ..seen(ending)
+            };
+            TestResult::of("a::b", DEADLINE, &seen).failure_kind()
+        };
+        let in_a_task = format!("no leader{}", crate::stage::IN_THE_BACKGROUND);
+        assert_eq!(
+            kind(Ending::Exited(101), &in_a_task),
+            Some(FailureKind::Panic)
+        );
+        assert_eq!(kind(Ending::TimedOut, &in_a_task), Some(FailureKind::Panic));
+        assert_eq!(
+            kind(Ending::Exited(101), "no leader"),
+            Some(FailureKind::Stall)
+        );
+        assert_eq!(kind(Ending::TimedOut, "no leader"), Some(FailureKind::Hang));
+    }
+
+    #[test]
+    fn a_timeout_names_the_call_that_has_still_not_returned() {
+        let result = |text: String| {
+            let stderr = Captured {
+                text,
+                truncated: false,
+            };
+            let seen = Observation {
+                stderr,
+                ..seen(Ending::TimedOut)
+            };
+            let result = TestResult::of("a::b", DEADLINE, &seen);
+            (result.message.unwrap(), result.output)
+        };
+        let note = "after 4 calls: the last call has not returned\n  4. lead(1)\n";
+        let (message, output) = result(format!("{note}mine\n"));
+        assert!(message.starts_with(note), "{message}");
+        assert_eq!(output.as_deref(), Some("mine"));
+        let (message, output) = result(format!("{note}{}\n", spacetime::phrase::RETURNED));
+        assert!(
+            message.starts_with("still running") && output.is_none(),
+            "{message}"
+        );
     }
 
     #[test]

@@ -7,6 +7,8 @@ use verdict::course::Course;
 
 use crate::workspace::{Answer, checkout};
 
+const HEARTBEAT: &str = "pub fn on_heartbeat_timeout";
+
 fn run(program: &str, folder: &Path, arguments: &[&str]) -> Answer {
     let mut command = Command::new(program);
     command.args(arguments).env_remove("CARGO_TARGET_DIR");
@@ -73,8 +75,55 @@ fn a_learner_gets_from_start_to_the_solution() {
     )
     .expect(0, &[]);
     xtask("check").expect(1, &["a story fails", "cargo xtask why raft-core old-entry"]);
-    xtask("grade").expect(1, &["NOT PASSED", "cargo xtask why raft-core 1."]);
+    xtask("grade").expect(1, &["NOT PASSED", "cargo xtask why raft-core old-entry"]);
+    xtask("replay old-entry").expect(1, &["node 1: timer Election runs out", "Broken guarantee"]);
     xtask("solution").expect(1, &["comes after a pass"]);
+
+    // A panic inside the standard library, so that only a debug build has the line.
+    solve();
+    let texts = reference.texts();
+    let (path, text) = texts
+        .iter()
+        .find(|(_, text)| text.contains(HEARTBEAT))
+        .unwrap();
+    let (before, after) = text.split_at(text.find(HEARTBEAT).unwrap());
+    let slip =
+        "{ println!(\"beat\"); let _ = std::time::Duration::ZERO - std::time::Duration::MAX;";
+    std::fs::write(
+        raft.join(path),
+        before.to_owned() + &after.replacen('{', slip, 1),
+    )
+    .unwrap();
+    let place = format!(
+        "{path}:{}, in `on_heartbeat_timeout`",
+        before.matches('\n').count() + 1
+    );
+    let graded = xtask("grade");
+    graded.expect(
+        1,
+        &[
+            &format!("Your code panics at {place}"),
+            "cargo xtask play raft-core --seed",
+        ],
+    );
+    assert!(
+        !graded.text.contains("rule is broken") && !graded.text.contains("xtask why"),
+        "{}",
+        graded.text
+    );
+    let mut lines = graded.text.lines();
+    let command = lines
+        .find_map(|line| line.split_once("→ cargo xtask "))
+        .unwrap()
+        .1;
+    let replayed = xtask(command);
+    replayed.expect(1, &["│ [member 7] beat", &place]);
+    assert_eq!(
+        replayed.text.matches("] beat").count(),
+        1,
+        "{}",
+        replayed.text
+    );
 
     solve();
     xtask("grade").expect(0, &["100 of 100 points"]);

@@ -5,6 +5,7 @@ mod course;
 mod earlier_exercise;
 mod learner;
 mod learning;
+mod replay;
 mod reset;
 mod stories;
 mod submit;

@@ -6,7 +6,8 @@ const PROGRAM: &str = r#"fn never_used() {}
 fn main() {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     println!("<{}> {}", arguments.join(" "), std::io::read_to_string(std::io::stdin()).unwrap());
-    std::process::exit(i32::from(quorum::majority(9) != 5));
+    let nodes = if arguments.is_empty() { 11 } else { 9 };
+    std::process::exit(i32::from(quorum::majority(nodes) != nodes / 2 + 1));
 }"#;
 
 fn with_a_story() -> Workspace {
@@ -31,9 +32,8 @@ fn with_a_story() -> Workspace {
 #[test]
 fn a_failing_story_means_not_ready_and_a_todo_waits_for_no_story() {
     let workspace = with_a_story();
-    let pointer = "cargo xtask why quorum 1.2";
     workspace.solve("if nodes == 4 { 2 } else { todo!() }");
-    workspace.run("check").expect(1, &[pointer]);
+    workspace.run("check").expect(1, &["`todo!()`"]);
     assert!(
         !workspace
             .root()
@@ -41,7 +41,13 @@ fn a_failing_story_means_not_ready_and_a_todo_waits_for_no_story() {
             .exists()
     );
     workspace.solve("nodes.div_ceil(2)");
-    workspace.run("check").expect(1, &["<test>", pointer]);
+    let answer = workspace.run("check");
+    answer.expect(1, &["<test>"]);
+    assert!(
+        !answer.text.contains("why"),
+        "the story passes:\n{}",
+        answer.text
+    );
     workspace.solve("nodes - 1");
     workspace
         .run("check")
@@ -49,6 +55,14 @@ fn a_failing_story_means_not_ready_and_a_todo_waits_for_no_story() {
     workspace
         .run("progress")
         .expect(0, &["a story fails", "Next: EX00"]);
+    workspace.solve("if nodes == 11 { 0 } else { nodes / 2 + 1 }");
+    workspace.run("check").expect(
+        1,
+        &[
+            "A run with random faults fails",
+            "cargo xtask replay quorum",
+        ],
+    );
     workspace.solve("nodes / 2 + 1");
     workspace.run("check").expect(0, &[]);
     workspace.run("progress").expect(0, &["ready to submit"]);

@@ -1,0 +1,203 @@
+//! Each kind of search makes its shortest failing run alone when `cargo xtask replay` asks for it.
+//!
+//! A test here starts this program again, with only itself and with [`INNER`] set. It is then the failing test.
+
+use std::time::Duration;
+
+use rules::rerun::{Line, Program, Rerun};
+use testbed::strategy::{any, vec};
+use testbed::{Boot, Bounds, Cluster, Effects, Network, NodeId, Process, Step, Steps, ms};
+
+const INNER: &str = "IS_THE_FAILING_TEST";
+
+/// Replays `failing_test`. In the inner process it runs that instead, and does not return.
+fn replay(failing_test: impl FnOnce()) -> Rerun {
+    if std::env::var_os(INNER).is_some() {
+        failing_test();
+        std::process::exit(0);
+    }
+    let name = std::thread::current().name().unwrap().to_owned();
+    let mut program = Program::default().with(INNER, 1);
+    program.path = std::env::current_exe().unwrap();
+    program.arguments = ["--exact", &name, "--nocapture", "--format=terse"]
+        .map(String::from)
+        .to_vec();
+    (program.folder, program.limit, program.memory_mib) =
+        (".".into(), Duration::from_secs(120), 4096);
+    let journal = tempfile::NamedTempFile::new().unwrap();
+    let rerun = program.run_shortest(journal.path()).unwrap();
+    assert!(!rerun.finished.has_passed(), "{rerun:#?}");
+    rerun
+}
+
+/// Each print, behind the node of the call above it.
+fn prints(rerun: &Rerun) -> Vec<String> {
+    let mut node = "";
+    let lines = rerun.transcript.lines.iter().filter_map(|line| match line {
+        Line::Print(text) => Some(format!("{node}: {text}")),
+        Line::Call(name, _) => {
+            node = name;
+            None
+        }
+        _ => None,
+    });
+    lines.collect()
+}
+
+/// Compares a sum with one that goes wrong from 200 on, in the way of `slip`.
+fn compare_sums(slip: fn()) {
+    testbed::compare(
+        "sums",
+        100,
+        || vec(any::<u8>(), 1..9),
+        move |calls: &[u8]| {
+            testbed::lockstep_with(calls, |number, right, found| {
+                println!("adds {number}");
+                if *number >= 200 {
+                    slip();
+                }
+                right.equal("the number", number, "it is kept");
+                found.equal("the number", number.min(&199), "it is kept");
+                Step::Compare
+            })
+        },
+    );
+}
+
+#[test]
+fn a_comparison_makes_only_its_fewest_calls_and_skips_one_that_passed() {
+    let rerun = replay(|| {
+        testbed::property("passes", 50, any::<u8>(), |_| {
+            println!("passes");
+            Ok(())
+        });
+        compare_sums(|| {});
+    });
+    assert_eq!(prints(&rerun), ["call 1: adds 200"]);
+    assert_eq!(
+        rerun.result,
+        "after `200`: the number is 199, expected 200: it is kept"
+    );
+}
+
+#[test]
+fn a_comparison_that_hangs_ends_with_the_call_that_does_not_return() {
+    let rerun = replay(|| compare_sums(std::thread::park));
+    assert!(
+        rerun.needs_a_debugger() && !rerun.finished.has_ended,
+        "{rerun:#?}"
+    );
+    let prints = prints(&rerun);
+    let number: u8 = prints
+        .last()
+        .unwrap()
+        .rsplit(' ')
+        .next()
+        .unwrap()
+        .parse()
+        .unwrap();
+    assert!(
+        number >= 200 && prints.len() < 9,
+        "expected one list of calls: {prints:?}"
+    );
+}
+
+#[test]
+fn a_property_gets_only_its_smallest_value() {
+    let rerun = replay(|| {
+        testbed::property("small", 100, any::<u8>(), |number| {
+            println!("gets {number}");
+            assert!(number < 77, "too large");
+            Ok(())
+        });
+    });
+    assert_eq!(prints(&rerun), ["the input: gets 77"]);
+}
+
+#[test]
+fn a_test_that_needs_what_its_search_has_counted_is_run_whole() {
+    let rerun = replay(|| {
+        let runs = std::cell::Cell::new(0);
+        testbed::property("counts", 3, any::<u8>(), |_| {
+            runs.set(runs.get() + 1);
+            Ok(())
+        });
+        panic!("after {} runs", runs.get());
+    });
+    assert_eq!(rerun.result, "after 4 runs");
+}
+
+/// Node 1 sends 1 and then 2, and the receiver panics if 2 comes first.
+struct Ordered(u8);
+
+impl Process for Ordered {
+    type Message = u8;
+    type Timer = ();
+    type Input = ();
+    type Durable = ();
+
+    fn on_start(&mut self, fx: &mut Effects<Self>) {
+        if fx.id() == 1 {
+            fx.send(2, 1);
+            fx.send(2, 2);
+        }
+    }
+
+    fn on_message(&mut self, _: NodeId, number: u8, _: &mut Effects<Self>) {
+        println!("gets {number}");
+        self.0 += 1;
+        assert!(number <= self.0, "a gap");
+    }
+}
+
+const GAP: &str = "node 2 gets 2 from 1";
+
+#[test]
+fn a_cluster_makes_only_the_shrunk_run_in_which_a_node_panics() {
+    let rerun = replay(|| {
+        Cluster::new(2, |_: Boot<()>| Ordered(0)).explore("order", 200, |world| {
+            world.network(Network::new().delay(ms(1), ms(1)).loss(0.1));
+            world.run_for(ms(10))
+        });
+    });
+    assert_eq!(prints(&rerun), ["node 2: gets 2"]);
+    let parts = [
+        GAP,
+        "the submission panics: a gap",
+        "1 from 1 to 2 is lost",
+        "brings this run back",
+    ];
+    assert!(
+        parts.iter().all(|part| rerun.result.contains(part)),
+        "{}",
+        rerun.result
+    );
+}
+
+#[test]
+fn all_orders_come_down_to_the_one_that_fails() {
+    let rerun = replay(|| {
+        Cluster::new(2, |_: Boot<()>| Ordered(0)).exhaust(&Bounds::new(), |_| Ok(()));
+    });
+    assert_eq!(prints(&rerun), ["node 2: gets 2"]);
+    assert!(rerun.result.starts_with(GAP), "{}", rerun.result);
+}
+
+#[test]
+fn all_states_come_down_to_the_way_to_the_one_that_fails() {
+    let rerun = replay(|| {
+        testbed::every_state(1, 100, |number: &u32, steps: &mut Steps<u32>| {
+            println!("visits {number}");
+            assert!(*number != 9, "nine");
+            steps.add(number + 1, || "add".to_owned());
+            steps.add(number * 3, || "triple".to_owned());
+            Ok(())
+        });
+    });
+    let expected = [
+        "state 0: visits 1",
+        "state 1: visits 3",
+        "the last state: visits 9",
+    ];
+    assert_eq!(prints(&rerun), expected);
+}

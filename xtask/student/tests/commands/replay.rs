@@ -1,0 +1,131 @@
+//! `replay` of a public test, and what `check` says about a slip. `course.rs` replays hidden tests and stories.
+
+use crate::workspace::{NODES, SPEC, Workspace};
+
+const REPLAY: &str = "replay quorum half_is_no_majority";
+/// It panics inside the standard library, on line 3.
+const UNDERFLOW: &str = "let second = std::time::Duration::from_secs(1);\n\
+                         (second * 3 - second * nodes as u32).as_secs() as usize + 2";
+
+#[test]
+fn a_panic_in_a_library_has_the_students_line_and_no_hint() {
+    let workspace = Workspace::new();
+    workspace.solve(UNDERFLOW);
+    let (panic, place) = (
+        "panics: overflow when subtracting",
+        "at crates/quorum/src/nodes.rs:3",
+    );
+    for (command, code) in [("check", 1), ("hint", 0)] {
+        let answer = workspace.run(command);
+        answer.expect(code, &[panic, place, REPLAY]);
+        assert!(!answer.text.contains("hint"), "{}", answer.text);
+    }
+    workspace
+        .run(REPLAY)
+        .expect(1, &[panic, &format!("{place}, in `majority`")]);
+}
+
+#[test]
+fn long_output_keeps_its_end_and_the_whole_is_in_a_file() {
+    let workspace = Workspace::new();
+    workspace.solve("(1..=500).for_each(|line| println!(\"line {line}\")); nodes / 2");
+    let answer = workspace.run(REPLAY);
+    let whole = "target/replay/quorum.txt";
+    answer.expect(
+        1,
+        &[
+            &format!("460 earlier lines are in {whole}"),
+            "│ line 500\n",
+            "expected: 3",
+        ],
+    );
+    assert!(!answer.text.contains("line 460"), "{}", answer.text);
+    assert_eq!(workspace.read(whole).lines().count(), 500);
+    workspace.solve("nodes / 2 + 1");
+    workspace.run(REPLAY).expect(0, &["The test passes."]);
+}
+
+#[test]
+fn what_cannot_be_replayed_is_told_apart() {
+    let workspace = Workspace::new();
+    workspace
+        .run("replay quorum votes::hidden")
+        .expect(2, &["no public test or story `votes::hidden`"]);
+    workspace.run("replay quorum").expect(2, &["name a test"]);
+    workspace
+        .run(&format!("{REPLAY} --debugger ddd"))
+        .expect(2, &["expected gdb, lldb or editor"]);
+    workspace.solve("true");
+    workspace.run(REPLAY).expect(1, &["mismatched types"]);
+}
+
+#[test]
+fn an_editor_gets_the_run_unless_the_student_has_a_launch_file() {
+    let (workspace, launch) = (Workspace::new(), ".vscode/launch.json");
+    let command = format!("{REPLAY} --debugger editor");
+    for _ in 0..2 {
+        workspace
+            .run(&command)
+            .expect(0, &["now in .vscode/launch.json"]);
+    }
+    let text = workspace.read(launch);
+    let file: serde_json::Value = serde_json::from_str(text.split_once('\n').unwrap().1).unwrap();
+    let call = &file["configurations"][0];
+    let arguments = call["args"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .flat_map(|it| it.as_str());
+    let run = std::process::Command::new(call["program"].as_str().unwrap())
+        .args(arguments)
+        .output();
+    let errors = String::from_utf8(run.unwrap().stderr).unwrap();
+    assert!(errors.contains("not yet implemented"), "{errors}");
+    workspace.write(launch, "{}");
+    workspace.run(&command).expect(0, &["is your own"]);
+    assert_eq!(workspace.read(launch), "{}");
+}
+
+#[test]
+fn check_shows_the_warnings_that_no_todo_and_no_attribute_explains() {
+    let workspace = Workspace::new();
+    workspace.solve("let half = nodes / 2; 3");
+    workspace.append(NODES, "fn later(unused: u8) { todo!() }");
+    let answer = workspace.run("check");
+    answer.expect(1, &["unused variable: `half`", "src/nodes.rs:2"]);
+    assert!(!answer.text.contains("later"), "{}", answer.text);
+    workspace.solve("#[allow(unused_variables)]\nlet half = 2; nodes / 2 + 1");
+    let answer = workspace.run("check");
+    assert!(
+        answer.code == 0 && !answer.text.contains("warning"),
+        "{}",
+        answer.text
+    );
+}
+
+#[test]
+#[ignore = "needs gdb"]
+fn gdb_finds_a_hang_and_an_endless_recursion_and_stops_at_a_breakpoint() {
+    let workspace = Workspace::with(|it| it.author(SPEC, |spec| spec.replace("200000", "3000")));
+    let line = "nodes.rs:2, in `majority`";
+    workspace.solve("while nodes == 4 {} 2");
+    workspace
+        .run(REPLAY)
+        .expect(1, &["does not return within 3s", line]);
+    workspace.solve("majority(nodes) + 1");
+    workspace
+        .run(REPLAY)
+        .expect(1, &["the stack overflowed", "in `majority`"]);
+    workspace.solve("nodes / 2");
+    let moves = "b nodes.rs:2\nrun\ninfo source\n";
+    let real = workspace.root().canonicalize().unwrap().join(NODES);
+    workspace
+        .run_with_input(&format!("{REPLAY} --debugger gdb"), moves)
+        .expect(
+            0,
+            &[
+                "majority (nodes=4)",
+                &format!("Located in {}", real.display()),
+            ],
+        );
+}
