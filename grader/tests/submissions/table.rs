@@ -63,7 +63,7 @@ pub const SAMPLES: &[Expected] = &[
         ],
         &[
             "5 / 10   1 of 2 tests passed",
-            "your code panicked: the other event has heard of my origin",
+            "the submission panics: the other event has heard of my origin",
             "at src/lib.rs:",
         ],
     ),
@@ -110,8 +110,8 @@ pub const SAMPLES: &[Expected] = &[
         &[(RECEIVE, Status::Flooded), NO_TIE],
         &[
             "printed without end",
-            "\\::error::a flood from b",
-            "characters)",
+            "\\::error::a flood from ",
+            "(cut: what it printed before)",
         ],
     ),
     graded(

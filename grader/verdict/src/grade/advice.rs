@@ -3,12 +3,10 @@
 use std::collections::BTreeSet;
 
 use crate::course::Course;
+use crate::score::lead::NOT_WRITTEN;
 use crate::score::{Finding, Outcome, Place, Points, TestResult, Verdict};
 use rules::contract::{Contract, Item};
 use rules::source::{Enclosing, Files, SourceTree};
-
-/// What a test says that ended at a `todo!()`.
-const NOT_WRITTEN: &str = "not yet implemented";
 
 /// The exercise whose solution `files` are, if it is another than `exercise`: they declare none of
 /// its types, but most of the other's.

@@ -2,7 +2,7 @@
 
 use crate::report::{sanitize, sentence};
 use crate::run::{FailureKind, Status, TestResult};
-use crate::score::lead::{BROKEN_GUARANTEE, HANG, Lead, PANIC, STALL, WRONG_VALUE};
+use crate::score::lead::{BROKEN_GUARANTEE, HANG, Lead, PANIC, STALL, TODO, WRONG_VALUE};
 use crate::score::{Finding, Verdict};
 use rules::source::{Enclosing, Files};
 
@@ -20,6 +20,7 @@ pub(super) fn finding(verdict: &Verdict, lead: &Lead<'_>, files: &Files) -> Find
         format!(" at {}:{}{function}", place.file, place.line)
     });
     let subject = match (lead.kind, test.status) {
+        _ if lead.is_todo() => format!("{TODO}{at}"),
         (FailureKind::Panic, _) => format!("{PANIC}{at}"),
         (FailureKind::Hang, Status::TimedOut) if at.is_empty() => format!("{HANG} in time"),
         (FailureKind::Hang, _) if at.is_empty() => HANG.to_owned(),
@@ -152,6 +153,23 @@ mod tests {
             );
             assert_eq!(report.matches(message).count(), 1, "{report}");
         }
+    }
+
+    #[test]
+    fn a_mistake_comes_before_what_is_not_written_yet() {
+        let todo = failed(
+            OTHER,
+            Status::Panicked,
+            "your code panicked: not yet implemented",
+            Some(2),
+        );
+        let (verdict, _) = graded(vec![
+            todo,
+            failed(ESSENTIAL, Status::Failed, "two leaders", None),
+        ]);
+        let subjects = Vec::from_iter(verdict.findings.iter().map(|it| it.subject.as_str()));
+        let todo = "Your code reaches a `todo!()` at src/lib.rs:2, in `half`";
+        assert_eq!(subjects, ["A broken guarantee", todo]);
     }
 
     #[test]

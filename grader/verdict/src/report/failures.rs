@@ -78,6 +78,7 @@ impl<'a> Told<'a> {
         }
         for lead in verdict.leads() {
             let words = match (lead.kind, &lead.tests[0].place) {
+                _ if lead.is_todo() => "a `todo!()`".to_owned(),
                 (FailureKind::Panic, Some(at)) => format!("the panic at {}:{}", at.file, at.line),
                 (FailureKind::Panic, None) => "the panic".to_owned(),
                 (FailureKind::Hang, _) => "a call that does not return".to_owned(),

@@ -87,7 +87,11 @@ impl TestResult {
         if let Some(panic) =
             panic.filter(|_| status != Status::Panicked && !message.contains(PANICS))
         {
-            message = format!("{PANICS}{}\nThen the test failed: {message}", panic.message);
+            let text = &panic.message;
+            message = match message.split_once(text) {
+                Some((before, after)) => format!("{before}{PANICS}{text}{after}"),
+                None => format!("{PANICS}{text}\nThen the test failed: {message}"),
+            };
         }
         let timed_out = seen.ending == Ending::TimedOut;
         Self {
