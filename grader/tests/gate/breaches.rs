@@ -379,11 +379,18 @@ pub const BREACHES: &[Planted] = &[
     ),
     planted(
         "a_mistake_that_fails_the_core_and_passes_at_home",
-        &[(
-            "spec/course.json",
-            r#""Quorum""#,
-            r#""Quorum", "core": true"#,
-        )],
+        &[
+            (
+                "spec/course.json",
+                r#""Quorum""#,
+                r#""Quorum", "core": true"#,
+            ),
+            (
+                PUBLIC,
+                "majority(3), 2",
+                "crate::is_decided(majority(3), 3), true",
+            ),
+        ],
         Told::Law(5, "mutants/half-is-a-majority.patch"),
         &["but passes `check`", "add a public test or a story"],
     ),

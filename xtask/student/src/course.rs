@@ -11,7 +11,7 @@ use serde_json::Value;
 use crate::exit::{FINDINGS, Failure, SUCCESS};
 use crate::terminal::{self, wrap};
 use crate::workspace::Workspace;
-use crate::{cargo, check, progress, replay, simulation, state};
+use crate::{cargo, check, progress, simulation, state};
 
 pub fn grade(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure> {
     let mut program = program(
@@ -70,7 +70,7 @@ fn advice(workspace: &Workspace, exercise: &Exercise, report: &Path) -> String {
     }
     let rows = verdict["criteria"].as_array().into_iter().flatten();
     let tests = rows.filter_map(|row| row["tests"].as_array()).flatten();
-    let seeds = tests.filter_map(|test| replay::seed_in(test["message"].as_str()?));
+    let seeds = tests.filter_map(|test| simulation::seed_in(test["message"].as_str()?));
     // Only some simulations of the hidden tests are in the workspace too.
     if let Some(seed) = seeds
         .take(1)

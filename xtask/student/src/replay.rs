@@ -9,7 +9,6 @@ use rules::catalogue::Exercise;
 use rules::rerun::Program;
 
 pub use debugger::Debugger;
-pub use render::last_lines;
 
 use crate::exit::{FINDINGS, Failure, SUCCESS};
 use crate::workspace::Workspace;
@@ -99,7 +98,7 @@ pub fn command(
     );
     if kind == Kind::Simulation
         && workspace.story_package(exercise).is_some()
-        && let Some(seed) = seed_in(&rerun.result)
+        && let Some(seed) = simulation::seed_in(&rerun.result)
     {
         text += &format!(
             "To take over just before the last step:\n    cargo xtask play {package} --seed {seed}\n"
@@ -107,15 +106,6 @@ pub fn command(
     }
     terminal::print(&text);
     Ok(FINDINGS)
-}
-
-/// The seed that the failure of a simulated cluster names.
-pub fn seed_in(failure: &str) -> Option<&str> {
-    let mut lines = failure.lines();
-    lines.find_map(|line| {
-        line.strip_prefix("seed ")?
-            .strip_suffix(" brings this run back")
-    })
 }
 
 /// `None` if the student's code keeps it from being built, which has been said then.

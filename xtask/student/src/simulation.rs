@@ -28,6 +28,15 @@ pub fn for_replay(workspace: &Workspace, exercise: &Exercise) -> Result<Program,
     ))
 }
 
+/// The seed that the failure of a simulated cluster names.
+pub fn seed_in(failure: &str) -> Option<&str> {
+    let mut lines = failure.lines();
+    lines.find_map(|line| {
+        line.strip_prefix("seed ")?
+            .strip_suffix(" brings this run back")
+    })
+}
+
 /// Whether `play` has a failing run of this seed to open.
 pub fn fails(workspace: &Workspace, exercise: &Exercise, seed: &str) -> bool {
     let built = workspace

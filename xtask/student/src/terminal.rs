@@ -12,6 +12,9 @@ pub const FAINT: Style = Style::new().dimmed();
 /// The width of a file or pipe, and the widest that a text gets.
 const WIDTH: usize = 100;
 
+/// The most characters that are shown of a line that a test has printed.
+const LONGEST_LINE: usize = 500;
+
 /// A closed output is no error: its reader has seen enough.
 pub fn print(text: &str) {
     let mut stdout = anstream::stdout().lock();
@@ -80,6 +83,18 @@ pub fn wrap(text: &str, indent: &str) -> String {
         }
     });
     lines.map(|line| format!("{indent}{line}\n")).collect()
+}
+
+/// The last `most` of the lines, each cut to a bearable width, and how many are left out.
+pub fn last_lines(lines: &[String], most: usize) -> (String, usize) {
+    let skipped = lines.len().saturating_sub(most);
+    let shown = lines[skipped..]
+        .iter()
+        .map(|line| match line.char_indices().nth(LONGEST_LINE) {
+            Some((end, _)) => format!("{} …\n", &line[..end]),
+            None => format!("{line}\n"),
+        });
+    (shown.collect(), skipped)
 }
 
 /// The next line of the input, trimmed and in lower case; `None` at its end.

@@ -5,8 +5,7 @@ use rules::rerun::CAN_LIMIT_MEMORY;
 
 use super::cause::Kind;
 use super::outcome::{Checked, FailedTest, Outcome};
-use crate::replay;
-use crate::terminal::{BAD, BOLD, FAINT, GOOD, wrap};
+use crate::terminal::{BAD, BOLD, FAINT, GOOD, last_lines, wrap};
 use crate::workspace::Workspace;
 
 /// The most lines of a test's prints that are shown, and the most warnings.
@@ -171,7 +170,7 @@ fn failed_test(package: &str, failed: &FailedTest) -> String {
         text += &format!("  at {place}\n");
     }
     if !printed.is_empty() {
-        let (lines, skipped) = replay::last_lines(printed, PRINTED_LINES);
+        let (lines, skipped) = last_lines(printed, PRINTED_LINES);
         let gap = if skipped > 0 {
             "  │ … (`replay` has the earlier lines)\n"
         } else {

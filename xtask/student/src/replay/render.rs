@@ -3,12 +3,11 @@
 use rules::rerun::{Line, Rerun, Transcript};
 use rules::source::{Enclosing, Place};
 
-use crate::terminal::{BAD, FAINT, wrap};
+use crate::terminal::{BAD, FAINT, last_lines, wrap};
 use crate::workspace::Workspace;
 
-/// The most lines of a run that are shown, and the most characters of each.
+/// The most lines of a run that are shown.
 const LINES: usize = 40;
-const WIDTH: usize = 500;
 /// The most calls of a backtrace that are shown.
 const FRAMES: usize = 8;
 
@@ -24,18 +23,6 @@ pub fn lines(transcript: &Transcript) -> Vec<String> {
         _ => None,
     });
     lines.collect()
-}
-
-/// The last `most` of the lines, each cut to a bearable width, and how many are left out.
-pub fn last_lines(lines: &[String], most: usize) -> (String, usize) {
-    let skipped = lines.len().saturating_sub(most);
-    let shown = lines[skipped..]
-        .iter()
-        .map(|line| match line.char_indices().nth(WIDTH) {
-            Some((end, _)) => format!("{} …\n", &line[..end]),
-            None => format!("{line}\n"),
-        });
-    (shown.collect(), skipped)
 }
 
 /// The end of a run, all of which is in the file `whole`.

@@ -33,7 +33,7 @@ fn with_a_story() -> Workspace {
 fn a_failing_story_means_not_ready_and_a_todo_waits_for_no_story() {
     let workspace = with_a_story();
     workspace.solve("if nodes == 4 { 2 } else { todo!() }");
-    workspace.run("check").expect(1, &["`todo!()`"]);
+    workspace.run("check").expect(1, &["public tests 0 of 2"]);
     assert!(
         !workspace
             .root()
