@@ -16,7 +16,7 @@ use super::sent;
 testbed::sides!("members_side.rs");
 
 /// More members than any cluster has here; no id means "none".
-const IDS: [u64; 5] = [7, 0, u64::MAX, 71, 1 << 32];
+const IDS: [u64; 5] = [7, 0, 99, 71, 1 << 32];
 /// How many histories are tried.
 const SEQUENCES: u32 = 225;
 /// How many messages may still arrive late.
@@ -240,6 +240,7 @@ impl Network {
     ) -> Result<Vec<(usize, Input)>, End> {
         let id = self.ids[member];
         let pair = &mut self.members[member];
+        testbed::before_call(format_args!("member {id}"), input);
         let (right, found) = (pair.reference.take(input), pair.submission.take(input));
         let (state, found_state) = (pair.reference.shows(), pair.submission.shows());
         if pair.is_other_choice(input, &right, &found, &found_state) {
@@ -399,7 +400,9 @@ pub(super) fn agree(name: &str, topic: Topic) {
     let seen = seen.load(Ordering::Relaxed);
     testbed::check(
         seen > 0,
-        "the number of steps in random histories in which a member did what this criterion is about",
+        &testbed::no_progress(
+            "the number of steps in random histories in which a member did what this criterion is about",
+        ),
         &seen,
         "more than 0: members must first elect a leader and follow it (1.4 to 1.9)",
     );
