@@ -4,7 +4,7 @@ use std::fmt;
 
 use chrono::{DateTime, Utc};
 use testbed::strategy::{BoxedStrategy, Strategy, edge, prop_oneof, select, vec};
-use testbed::{Difference, block_on, check_eq};
+use testbed::{Difference, block_on, check_eq, in_setup};
 
 use super::{DIFFERING_KEYS, keys, time, times};
 use crate::{ConflictResolver, ConflictableValue, MultiLeaderCluster};
@@ -39,7 +39,7 @@ impl fmt::Debug for Call {
                 };
                 write!(
                     f,
-                    "new({resolver}) with the leaders {}; the n-th write has the value vn",
+                    "new({resolver}) with the leaders {}; the writes have the values v1, v2 and so on",
                     LEADERS.join(", ")
                 )
             }
@@ -173,7 +173,7 @@ fn check_final_values(rule: &'static str, is_wrong: fn(bool, bool) -> bool) {
         .iter()
         .any(|leader| leader.data.contains_key("tea"));
     check_eq(
-        "write(paris, tea): whether a leader has tea",
+        &in_setup("write(paris, tea): whether a leader has tea"),
         stored,
         true,
         "each leader accepts writes (1.5)",
