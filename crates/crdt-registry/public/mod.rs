@@ -6,4 +6,5 @@ mod map;
 mod register;
 mod set;
 mod syllabus;
+mod threads;
 // end generated
