@@ -65,7 +65,7 @@ pub struct AppendEntriesRequest<C: Clone> {
 pub struct AppendEntriesResponse {
     pub term: Term,
     pub success: bool,
-    /// success: the index up to which the logs agree; refusal: where the conflict begins
+    /// success: the index up to which the logs agree; refusal: where the conflict begins, or None (1.8)
     pub conflict_index: Option<LogIndex>,
     pub conflict_term: Option<Term>,
 }

@@ -3,8 +3,8 @@
 use super::members::agree;
 use super::observed::Topic;
 use super::{
-    Core, append, appends, applied, ask, check_eq, command, entries, follower, leader, log_of,
-    matches_up_to, refusal, replicate, vote,
+    Core, append, appends, applied, ask, check_eq, command, entries, follower, in_setup, leader,
+    log_of, matches_up_to, no_progress, refusal, replicate, stall_if, vote,
 };
 
 #[test]
@@ -17,8 +17,11 @@ fn an_entry_is_committed_when_a_majority_holds_it() {
         for holders in 2..=size {
             node.handle_append_entries_response(holders, matches_up_to(1, 1));
             check_eq(
-                &format!(
-                    "is_committed(1) with the entry on {holders} of {size} members, the leader included"
+                &stall_if(
+                    holders >= needed,
+                    &format!(
+                        "is_committed(1) with the entry on {holders} of {size} members, the leader included"
+                    ),
                 ),
                 node.is_committed(1),
                 holders >= needed,
@@ -121,7 +124,9 @@ fn a_leader_that_is_elected_again_knows_no_match() {
     );
     node.handle_append_entries_response(2, matches_up_to(3, 3));
     check_eq(
-        "commit_index after member 2 confirmed it in term 3 too",
+        &no_progress(
+            "commit_index of a leader of 5 after members 2 and 3 confirmed its entry 3 in its term 3",
+        ),
         node.commit_index(),
         3,
         "3 of 5 members hold it",
@@ -176,7 +181,7 @@ fn bring_up_to_date(nodes: &mut [Core], id: usize, others: &[usize]) {
 fn an_entry_of_an_older_term_is_not_committed_by_count() {
     let mut nodes = figure_8_c();
     check_eq(
-        "The logs of members 1, 2 and 3 at Figure 8 (c)",
+        &in_setup("the logs of members 1, 2 and 3 at Figure 8 (c)"),
         [0, 1, 2].map(|at| log_of(&nodes[at])),
         [vec![1, 2], vec![1, 2], vec![1, 2]],
         "The leader of term 4 has brought entry 2 of term 2 to a majority",
@@ -192,7 +197,7 @@ fn an_entry_of_an_older_term_is_not_committed_by_count() {
     elect(&mut nodes, 5, &[2, 3, 4]);
     bring_up_to_date(&mut nodes, 5, &[2, 3, 4]);
     check_eq(
-        "The logs of members 2 and 3 at Figure 8 (d)",
+        &no_progress("the logs of members 2 and 3 at Figure 8 (d)"),
         [log_of(&nodes[1]), log_of(&nodes[2])],
         [vec![1, 3], vec![1, 3]],
         "Member 5 leads term 5: entry 2 of term 2 is gone, though a majority had it",
@@ -213,7 +218,10 @@ fn an_entry_of_the_leaders_term_commits_all_before_it() {
         }
     }
     check_eq(
-        "(commit_index, applied) of member 1 at Figure 8 (e), with entry 3 of term 4 on 3 of 5",
+        &stall_if(
+            nodes[0].commit_index() == 0 && all.is_empty(),
+            "(commit_index, applied) of member 1 at Figure 8 (e), after it has sent entry 3 of term 4 to members 2 and 3 of 5",
+        ),
         (nodes[0].commit_index(), all),
         (3, vec![1_001, 2_002, 4_003]),
         "An entry of the leader's term on a majority is committed, and with it all before it",
@@ -256,12 +264,18 @@ fn thousands_of_entries_are_repaired_and_applied() {
         all[0].extend(applied(&outputs));
     }
     let right: Vec<u32> = node.log().iter().map(|entry| entry.command).collect();
-    for (role, commands) in ["the leader", "a follower with a long conflict"]
-        .iter()
-        .zip(all)
-    {
+    let roles = [
+        ("the leader", &node),
+        ("a follower with a long conflict", &other),
+    ];
+    for ((role, member), commands) in roles.into_iter().zip(all) {
+        let is_behind =
+            right.starts_with(&commands) && commands.len() as u64 == member.commit_index();
         testbed::check_items(
-            &format!("What {role} has applied"),
+            &stall_if(
+                is_behind,
+                &format!("What {role} has applied after up to 400 heartbeats and round trips"),
+            ),
             &commands,
             &right,
             "Every committed entry is applied once, in order (1.9)",

@@ -2,7 +2,7 @@
 
 use super::members::agree;
 use super::observed::Topic;
-use super::{append, candidate, check_eq, vote};
+use super::{append, candidate, check_eq, no_progress, stall_if, vote};
 use crate::RaftState;
 
 /// §5.2: "votes from a majority of the servers in the full cluster for the same term".
@@ -19,7 +19,10 @@ fn a_majority_of_the_whole_cluster_elects_a_leader() {
                 RaftState::Candidate
             };
             check_eq(
-                &format!("The state with {votes} of {size} votes, its own included"),
+                &stall_if(
+                    votes >= needed,
+                    &format!("The state with {votes} of {size} votes, its own included"),
+                ),
                 node.state(),
                 role,
                 &format!("A majority of {size} is {needed}"),
@@ -53,7 +56,9 @@ fn a_vote_counts_once_and_only_in_its_term() {
     );
     node.handle_request_vote_response(2, vote(2, true));
     check_eq(
-        "The state after member 2 voted in term 2 too",
+        &no_progress(
+            "the state of a candidate with its own vote and those of members 2 and 3 in term 2",
+        ),
         node.state(),
         RaftState::Leader,
         "3 of 5 are a majority",

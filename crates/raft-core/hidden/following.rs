@@ -2,7 +2,7 @@
 
 use super::members::agree;
 use super::observed::Topic;
-use super::{append, applied, check_eq, entries, follower, log_of, member};
+use super::{append, applied, check_eq, entries, follower, log_of, member, stall_if};
 
 /// §5.3: "If the follower does not find an entry in its log with the same index and term, then it
 /// refuses the new entries".
@@ -32,8 +32,11 @@ fn entries_behind_an_entry_that_is_not_shared_are_refused() {
     let mut node = follower(2, 3, &log, 5);
     node.handle_append_entries(append(6, 1, (6, 4), entries(7, &[6]), 0));
     check_eq(
-        &format!(
-            "The log of a follower that had the log {log:?} and got a new entry after entry 6 of term 4"
+        &stall_if(
+            log_of(&node) == log,
+            &format!(
+                "The log of a follower that had the log {log:?} and got a new entry after entry 6 of term 4"
+            ),
         ),
         log_of(&node),
         vec![1, 1, 3, 3, 3, 4, 6],
@@ -103,34 +106,31 @@ fn a_late_message_removes_nothing() {
 /// Figure 2, AppendEntries, step 5: "set commitIndex = min(leaderCommit, index of last new entry)".
 #[test]
 fn a_follower_confirms_and_commits_only_up_to_the_messages_end() {
-    let rule = "The follower's entries after the message's end may differ from the leader's";
-    let mut node = follower(2, 3, &[1, 1, 2, 2], 3);
-    let (response, outputs) = node.handle_append_entries(append(4, 1, (2, 1), vec![], 4));
-    check_eq(
-        "(conflict_index, commit_index, applied) of a follower with the log [1, 1, 2, 2] that gets a \
-         heartbeat with prev_log_index 2 and leader_commit 4",
-        (
+    for (prev, terms, commit) in [((2, 1), vec![], 4), ((1, 1), vec![1], 9)] {
+        let mut node = follower(2, 3, &[1, 1, 2, 2], 3);
+        let request = append(4, 1, prev, entries(prev.0 + 1, &terms), commit);
+        let (response, outputs) = node.handle_append_entries(request);
+        let found = (
             response.conflict_index,
             node.commit_index(),
             applied(&outputs),
-        ),
-        (Some(2), 2, vec![1_001, 1_002]),
-        rule,
-    );
-    let mut node = follower(2, 3, &[1, 1, 2, 2], 3);
-    let request = append(4, 1, (1, 1), entries(2, &[1]), 9);
-    let (response, outputs) = node.handle_append_entries(request);
-    check_eq(
-        "(conflict_index, commit_index, applied) of a follower with the log [1, 1, 2, 2] after entry \
-         2 of term 1 with leader_commit 9",
-        (
-            response.conflict_index,
-            node.commit_index(),
-            applied(&outputs),
-        ),
-        (Some(2), 2, vec![1_001, 1_002]),
-        rule,
-    );
+        );
+        let is_behind =
+            found.0 <= Some(2) && found.1 <= 2 && found.2 == [1_001, 1_002][..found.1 as usize];
+        check_eq(
+            &stall_if(
+                is_behind,
+                &format!(
+                    "(conflict_index, commit_index, applied) of a follower with the log [1, 1, 2, 2] that gets the \
+                 entries {terms:?} after entry {} with leader_commit {commit}",
+                    prev.0
+                ),
+            ),
+            found,
+            (Some(2), 2, vec![1_001, 1_002]),
+            "A follower confirms and commits up to the message's end; its later entries may differ from the leader's",
+        );
+    }
 }
 
 #[test]
@@ -153,7 +153,10 @@ fn a_follower_applies_each_committed_entry_once_and_in_order() {
         commits.push(node.commit_index());
     }
     check_eq(
-        "What a follower applied over seven messages, three of them late or repeated",
+        &stall_if(
+            all.is_empty() && node.commit_index() == 0,
+            "What a follower applied over seven messages, three of them late or repeated",
+        ),
         all,
         vec![1_001, 1_002, 1_003, 1_004, 1_005],
         "Every committed entry is applied once, in the order of the log",

@@ -1,9 +1,12 @@
 //! Criterion "roles and terms" (§5.1, Figure 2 "Rules for Servers", Figure 4).
 
+use std::collections::BTreeSet;
+
 use super::members::agree;
 use super::observed::Topic;
 use super::{
-    Core, append, ask, candidate, check_eq, entries, follower, leader, log_of, refusal, vote,
+    Core, append, ask, candidate, check_eq, election_timers, entries, first_of, follower, leader,
+    log_of, refusal, vote,
 };
 use crate::RaftState;
 
@@ -85,6 +88,35 @@ fn a_request_of_an_older_term_is_refused_and_changes_nothing() {
             "A request of an older term changes nothing",
         );
     }
+}
+
+#[test]
+fn the_greatest_id_is_an_id_like_any_other() {
+    let rule = "Any u64 is an id (1.3)";
+    let mut voter = first_of(&[7, u64::MAX, 3]);
+    let votes =
+        [u64::MAX, 3].map(|id| voter.handle_request_vote(ask(1, id, (0, 0))).0.vote_granted);
+    voter.handle_append_entries(append(1, u64::MAX, (0, 0), vec![], 0));
+    check_eq(
+        "vote_granted for members u64::MAX and 3 in term 1, and leader_id() after a heartbeat of member u64::MAX",
+        (votes, voter.leader_id()),
+        ([true, false], Some(u64::MAX)),
+        rule,
+    );
+    let mut node = first_of(&[u64::MAX, 7, 3]);
+    let timeouts: BTreeSet<_> = (0..24)
+        .flat_map(|_| election_timers(&node.on_election_timeout()))
+        .collect();
+    node.handle_request_vote_response(7, vote(24, true));
+    check_eq(
+        &format!(
+            "Whether member u64::MAX draws at least 6 different timeouts in 24 elections ({timeouts:?} ms), and its \
+                  leader_id() after a vote of member 7"
+        ),
+        (timeouts.len() >= 6, node.leader_id()),
+        (true, Some(u64::MAX)),
+        rule,
+    );
 }
 
 #[test]

@@ -80,7 +80,7 @@ fn election_timeouts_vary_within_the_range_and_between_members() {
             .flat_map(|_| election_timers(&node.on_election_timeout()))
             .collect()
     };
-    let members = [0, 1, 2, 3, u64::MAX].map(|id| (id, draws(id)));
+    let members = [0, 1, 2, 3].map(|id| (id, draws(id)));
     for (at, (id, mine)) in members.iter().enumerate() {
         let mut distinct = mine.clone();
         distinct.sort_unstable();

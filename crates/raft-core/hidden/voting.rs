@@ -2,12 +2,14 @@
 
 use super::members::agree;
 use super::observed::Topic;
-use super::{append, ask, candidate, check_eq, entries, first_of, follower, leader, member};
+use super::{
+    append, ask, candidate, check_eq, entries, first_of, follower, leader, member, stall_if,
+};
 
 #[test]
 fn a_member_votes_once_per_term() {
-    // Also for members 0 and u64::MAX: no id means "none".
-    for (first, second) in [(2, 3), (0, 3), (u64::MAX, 0), (1, 1 + (1 << 32))] {
+    // Also for member 0: no id means "none".
+    for (first, second) in [(2, 3), (0, 3), (3, 0), (1, 1 + (1 << 32))] {
         let mut node = first_of(&[7, first, second]);
         let mut answers = Vec::new();
         for (term, asking) in [(1, first), (1, second), (2, second), (2, first)] {
@@ -15,9 +17,12 @@ fn a_member_votes_once_per_term() {
             answers.push(response.vote_granted);
         }
         check_eq(
-            &format!(
-                "vote_granted for {first} and {second} in term 1, then for {second} and {first} in \
+            &stall_if(
+                answers[..2] != [true; 2] && answers[2..] != [true; 2],
+                &format!(
+                    "vote_granted for {first} and {second} in term 1, then for {second} and {first} in \
                  term 2"
+                ),
             ),
             answers,
             vec![true, false, true, false],
@@ -84,10 +89,13 @@ fn only_an_up_to_date_candidate_gets_the_vote() {
         let mut node = follower(1, 3, &[1, 1, 2], 5);
         let (response, _) = node.handle_request_vote(ask(6, 2, last));
         check_eq(
-            &format!(
-                "vote_granted of a member with the log [1, 1, 2] for a candidate whose last entry is \
+            &stall_if(
+                granted,
+                &format!(
+                    "vote_granted of a member with the log [1, 1, 2] for a candidate whose last entry is \
                  {} of term {}",
-                last.0, last.1
+                    last.0, last.1
+                ),
             ),
             response.vote_granted,
             granted,

@@ -2,24 +2,27 @@
 
 use std::time::Duration;
 
-use super::{append, leader, member, member_of, vote};
+use super::{answer, append, ask, elect, leader, member, member_in, member_of, vote};
 use crate::{RaftOutput, RaftState, RequestVoteRequest, RequestVoteResponse};
 
 /// Section 1.6.
 #[test]
 fn the_election_timer_is_armed_within_the_configured_range() {
-    let outputs = member(1).on_election_timeout();
-    let armed = outputs.iter().find_map(|output| match output {
-        RaftOutput::ScheduleElectionTimeout(after) => Some(*after),
-        _ => None,
-    });
-    let after =
-        armed.expect("a candidate arms its election timer, in case the election has no winner");
-    let range = Duration::from_millis(150)..=Duration::from_millis(300);
-    assert!(
-        range.contains(&after),
-        "the election timeout should be within the configured {range:?}; got {after:?}"
-    );
+    let mut node = member(1);
+    for _election in 0..50 {
+        let outputs = node.on_election_timeout();
+        let armed = outputs.iter().find_map(|output| match output {
+            RaftOutput::ScheduleElectionTimeout(after) => Some(*after),
+            _ => None,
+        });
+        let after =
+            armed.expect("a candidate arms its election timer, in case the election has no winner");
+        let range = Duration::from_millis(150)..=Duration::from_millis(300);
+        assert!(
+            range.contains(&after),
+            "the election timeout should be within the configured {range:?}; got {after:?}"
+        );
+    }
 }
 
 /// Section 1.3.
@@ -53,12 +56,6 @@ fn a_leader_that_hears_of_a_newer_term_steps_down() {
 /// Section 1.5.
 #[test]
 fn a_member_votes_once_per_term_and_not_for_a_log_that_is_behind() {
-    let ask = |term, candidate_id| RequestVoteRequest {
-        term,
-        candidate_id,
-        last_log_index: 0,
-        last_log_term: 0,
-    };
     let mut node = member(1);
     assert!(
         node.handle_request_vote(ask(1, 2)).0.vote_granted,
@@ -83,38 +80,117 @@ fn a_leader_that_steps_down_arms_its_election_timer() {
         term: 4,
         vote_granted: false,
     };
-    let outputs = leader().handle_request_vote_response(3, newer);
-    let arms = |output: &RaftOutput<_>| matches!(output, RaftOutput::ScheduleElectionTimeout(_));
-    assert!(
-        outputs.iter().any(arms),
-        "a leader that steps down should arm its election timer, since it has none; got \
-         {outputs:?}"
-    );
+    let with_entry = || {
+        let mut node = member(1);
+        node.handle_append_entries(append(1, &[1], 0));
+        elect(&mut node, &[2]);
+        node
+    };
+    for (message, outputs) in [
+        (
+            "the answer to a RequestVote",
+            with_entry().handle_request_vote_response(3, newer),
+        ),
+        (
+            "the answer to an AppendEntries",
+            with_entry().handle_append_entries_response(3, answer(4, false, None)),
+        ),
+        (
+            "a RequestVote with an empty log",
+            with_entry().handle_request_vote(ask(4, 3)).1,
+        ),
+        (
+            "a heartbeat",
+            with_entry().handle_append_entries(append(4, &[], 0)).1,
+        ),
+        (
+            "a heartbeat that leaves a gap",
+            with_entry().handle_append_entries(append(4, &[1, 4], 2)).1,
+        ),
+        (
+            "a heartbeat that conflicts",
+            with_entry().handle_append_entries(append(4, &[4], 1)).1,
+        ),
+    ] {
+        assert!(
+            outputs
+                .iter()
+                .any(|output| matches!(output, RaftOutput::ScheduleElectionTimeout(_))),
+            "a leader of term 2 that steps down for {message} of term 4 should arm its election timer, since it has none; got {outputs:?}"
+        );
+    }
+}
+
+/// Section 1.6.
+#[test]
+fn every_heartbeat_arms_the_timer_for_the_next() {
+    let mut node = member(1);
+    node.on_election_timeout();
+    for (event, outputs) in [
+        (
+            "winning an election",
+            node.handle_request_vote_response(2, vote(1)),
+        ),
+        ("a heartbeat", node.on_heartbeat_timeout()),
+    ] {
+        assert!(
+            outputs
+                .iter()
+                .any(|output| matches!(output, RaftOutput::ScheduleHeartbeat(_))),
+            "{event} should arm the heartbeat timer; got {outputs:?}"
+        );
+    }
+}
+
+/// Section 1.5.
+#[test]
+fn a_heartbeat_frees_no_vote() {
+    let (mut voter, mut candidate) = (member(1), member(1));
+    voter.handle_request_vote(ask(1, 3));
+    candidate.on_election_timeout();
+    for (mut node, voted_for) in [(voter, "member 3"), (candidate, "itself")] {
+        node.handle_append_entries(append(1, &[], 0));
+        assert!(
+            !node.handle_request_vote(ask(1, 2)).0.vote_granted,
+            "a member that voted for {voted_for} in term 1 should refuse member 2 in that term, also after a heartbeat of the winner"
+        );
+    }
 }
 
 /// Section 1.5.
 #[test]
 fn a_vote_is_spent_until_the_next_term() {
-    let mut node = member(1);
-    node.on_election_timeout();
-    let mut grants = |term, candidate_id| {
-        let request = RequestVoteRequest {
-            term,
-            candidate_id,
-            last_log_index: 0,
-            last_log_term: 0,
-        };
-        node.handle_request_vote(request).0.vote_granted
-    };
-    assert!(
-        !grants(1, 2),
-        "a candidate of term 1 should refuse a rival: it has voted for itself"
-    );
-    assert!(grants(2, 2), "in term 2 the vote should be free again");
-    assert!(
-        !grants(2, 3),
-        "member 3 should be refused: the vote of term 2 went to member 2"
-    );
+    for (first, second) in [(2, 3), (0, 3), (1 << 32, 0)] {
+        let mut node = member_in(vec![1, first, second], 1);
+        node.on_election_timeout();
+        let mut grants = |term, id| node.handle_request_vote(ask(term, id)).0.vote_granted;
+        assert!(
+            !grants(1, first),
+            "a candidate of term 1 should refuse a rival: it has voted for itself"
+        );
+        assert!(grants(2, first), "in term 2 the vote should be free again");
+        assert!(
+            !grants(2, second),
+            "member {second} should be refused: the vote of term 2 went to member {first}"
+        );
+    }
+}
+
+/// Section 1.4.
+#[test]
+fn a_majority_elects_in_a_cluster_of_any_size() {
+    for size in (2..=7).chain([130]) {
+        let mut node = member_of(size, 1);
+        node.on_election_timeout();
+        for votes in 2..=size {
+            node.handle_request_vote_response(votes, vote(1));
+            assert_eq!(
+                node.state() == RaftState::Leader,
+                votes > size / 2,
+                "whether a candidate leads with {votes} of {size} votes, its own included: it needs more than half"
+            );
+        }
+    }
 }
 
 /// Section 1.4.
@@ -124,10 +200,17 @@ fn four_members_need_three_votes_of_one_term() {
     node.on_election_timeout();
     node.handle_request_vote_response(2, vote(1));
     node.handle_request_vote_response(2, vote(1));
+    node.handle_request_vote_response(
+        4,
+        RequestVoteResponse {
+            term: 1,
+            vote_granted: false,
+        },
+    );
     assert_eq!(
         node.state(),
         RaftState::Candidate,
-        "its own vote and that of member 2, which arrived twice, are only two of four"
+        "its own vote and that of member 2, which arrived twice, are only two of four; member 4 has refused"
     );
     node.on_election_timeout();
     node.handle_request_vote_response(3, vote(1));
@@ -165,4 +248,25 @@ fn the_last_term_counts_before_the_length() {
             "the voter's log ends with entry 3 of term 2, the candidate's with entry {last_log_index} of term {last_log_term}: the terms should decide, and then the lengths"
         );
     }
+}
+
+/// Section 1.4.
+#[test]
+fn a_candidate_names_its_last_entry() {
+    let mut node = member(1);
+    node.handle_append_entries(append(4, &[1, 2, 2], 0));
+    let last = node
+        .on_election_timeout()
+        .into_iter()
+        .find_map(|output| match output {
+            RaftOutput::SendRequestVote { request, .. } => {
+                Some((request.last_log_index, request.last_log_term))
+            }
+            _ => None,
+        });
+    assert_eq!(
+        last,
+        Some((3, 2)),
+        "a candidate of term 5 whose log ends with entry 3 of term 2 should send this index and this term"
+    );
 }

@@ -8,7 +8,10 @@ mod replication;
 mod syllabus;
 // end generated
 
-use crate::{AppendEntriesRequest, LogEntry, RaftConfig, RaftCore, RequestVoteResponse};
+use crate::{
+    AppendEntriesRequest, AppendEntriesResponse, LogEntry, RaftConfig, RaftCore,
+    RequestVoteRequest, RequestVoteResponse,
+};
 
 /// Member `id` of a cluster of 1, 2 and 3.
 fn member(id: u64) -> RaftCore<String> {
@@ -16,27 +19,51 @@ fn member(id: u64) -> RaftCore<String> {
 }
 
 fn member_of(size: u64, id: u64) -> RaftCore<String> {
+    member_in((1..=size).collect(), id)
+}
+
+fn member_in(cluster: Vec<u64>, id: u64) -> RaftCore<String> {
     RaftCore::new(RaftConfig {
         node_id: id,
-        cluster: (1..=size).collect(),
+        cluster,
         election_timeout_min: 150,
         election_timeout_max: 300,
         heartbeat_interval: 50,
     })
 }
 
-/// Member 1 as the leader of term 1, by the vote of member 2.
+/// Member 1 as the leader of term 1.
 fn leader() -> RaftCore<String> {
     let mut node = member(1);
-    node.on_election_timeout();
-    node.handle_request_vote_response(
-        2,
-        RequestVoteResponse {
-            term: 1,
-            vote_granted: true,
-        },
-    );
+    elect(&mut node, &[2]);
     node
+}
+
+/// The member starts an election, and gets the votes of `voters`.
+fn elect(node: &mut RaftCore<String>, voters: &[u64]) {
+    node.on_election_timeout();
+    for &voter in voters {
+        node.handle_request_vote_response(voter, vote(node.current_term()));
+    }
+}
+
+/// The RequestVote of a candidate whose log is empty.
+fn ask(term: u64, candidate_id: u64) -> RequestVoteRequest {
+    RequestVoteRequest {
+        term,
+        candidate_id,
+        last_log_index: 0,
+        last_log_term: 0,
+    }
+}
+
+fn answer(term: u64, success: bool, conflict_index: Option<u64>) -> AppendEntriesResponse {
+    AppendEntriesResponse {
+        term,
+        success,
+        conflict_index,
+        conflict_term: None,
+    }
 }
 
 fn vote(term: u64) -> RequestVoteResponse {

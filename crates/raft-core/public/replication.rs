@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use super::{append, leader, member, terms, vote};
-use crate::{AppendEntriesRequest, LogEntry, RaftOutput};
+use super::{answer, append, elect, leader, member, terms, vote};
+use crate::{AppendEntriesRequest, AppendEntriesResponse, LogEntry, RaftCore, RaftOutput};
 
 /// Section 1.8.
 #[test]
@@ -67,12 +67,45 @@ fn a_follower_takes_over_entries_and_says_how_far_it_agrees() {
 /// Section 1.7.
 #[test]
 fn the_previous_entry_must_match() {
+    for (log, reason) in [
+        (
+            &[1, 2, 2][..],
+            "its entry 2 is of term 1, and `prev_log_term` is 2",
+        ),
+        (
+            &[1, 1, 1, 1, 2],
+            "its log ends with entry 3, and `prev_log_index` is 4",
+        ),
+    ] {
+        let mut node = member(2);
+        node.handle_append_entries(append(1, &[1, 1, 1], 0));
+        let request = AppendEntriesRequest {
+            leader_commit: 3,
+            ..append(2, log, log.len() - 1)
+        };
+        let (response, _) = node.handle_append_entries(request);
+        assert_eq!(
+            (
+                response.success,
+                terms(&node).contains(&2),
+                node.commit_index()
+            ),
+            (false, false, 0),
+            "the follower should refuse, add nothing and commit nothing: {reason}"
+        );
+    }
+}
+
+/// Section 1.3.
+#[test]
+fn a_leader_of_an_older_term_is_refused() {
     let mut node = member(2);
-    node.handle_append_entries(append(1, &[1, 1, 1], 0));
-    let (response, _) = node.handle_append_entries(append(2, &[1, 2], 2));
-    assert!(
-        !response.success,
-        "the follower should refuse: its entry 2 is of term 1, and `prev_log_term` is 2"
+    node.handle_append_entries(append(2, &[2], 0));
+    let (response, _) = node.handle_append_entries(append(1, &[1], 0));
+    assert_eq!(
+        (response.success, response.term, terms(&node)),
+        (false, 2, vec![2]),
+        "a member of term 2 should refuse an entry of the leader of term 1, answer with term 2, and keep its log"
     );
 }
 
@@ -120,33 +153,93 @@ fn leftovers_are_neither_confirmed_nor_committed() {
 /// Section 1.8.
 #[test]
 fn a_follower_turns_clients_away() {
-    let mut node = member(2);
-    assert_eq!(
-        (node.propose("cmd1".to_string()), node.log().len()),
-        (None, 0),
-        "`propose` at a follower should return `None`, and leave the log empty"
-    );
+    let (mut candidate, mut deposed) = (member(1), leader());
+    candidate.on_election_timeout();
+    deposed.handle_append_entries(append(2, &[], 0));
+    for (role, mut node) in [
+        ("a follower", member(1)),
+        ("a candidate", candidate),
+        ("a deposed leader", deposed),
+    ] {
+        assert_eq!(
+            (node.propose("cmd1".to_string()), node.log().len()),
+            (None, 0),
+            "`propose` at {role} should return `None`, and leave the log empty"
+        );
+    }
 }
 
-/// Section 1.8.
-#[test]
-fn a_new_leader_fills_an_empty_log() {
-    let (mut node, mut follower) = (member(1), member(2));
-    node.handle_append_entries(append(1, &[1, 1, 1], 0));
-    node.on_election_timeout();
-    let mut outputs = node.handle_request_vote_response(2, vote(2));
-    outputs.extend(node.on_heartbeat_timeout());
-    for _round_trip in 0..5 {
+/// Carries the messages of member 1 to member 2 and the answers back, for ten round trips. Returns the answers.
+fn exchange(
+    node: &mut RaftCore<String>,
+    follower: &mut RaftCore<String>,
+    mut outputs: Vec<RaftOutput<String>>,
+) -> Vec<AppendEntriesResponse> {
+    let mut answers = Vec::new();
+    for _round_trip in 0..10 {
         for output in std::mem::take(&mut outputs) {
             if let RaftOutput::SendAppendEntries { target: 2, request } = output {
                 let (response, _) = follower.handle_append_entries(request);
+                answers.push(response.clone());
                 outputs.extend(node.handle_append_entries_response(2, response));
             }
         }
     }
+    answers
+}
+
+/// Section 1.8.
+#[test]
+fn a_new_leader_repairs_any_log() {
+    for log in [
+        &[][..],
+        &[1],
+        &[1, 1, 1, 1, 1],
+        &[2, 2],
+        &[1, 1, 2, 2, 2],
+        &[1, 1, 3, 4],
+    ] {
+        let (mut node, mut follower) = (member(1), member(2));
+        node.handle_append_entries(append(5, &[1, 1, 3, 3], 0));
+        follower.handle_append_entries(append(4, log, 0));
+        node.on_election_timeout();
+        let mut outputs = node.handle_request_vote_response(3, vote(6));
+        node.propose("cmd5".to_string());
+        outputs.extend(node.on_heartbeat_timeout());
+        let answers = exchange(&mut node, &mut follower, outputs);
+        assert_eq!(
+            terms(&follower),
+            [1, 1, 3, 3, 6],
+            "a follower with the log {log:?} should get the leader's without another heartbeat: after a refusal, the leader sends again at once"
+        );
+
+        for late in answers.into_iter().rev() {
+            node.handle_append_entries_response(2, late);
+        }
+        node.propose("cmd6".to_string());
+        let outputs = node.on_heartbeat_timeout();
+        exchange(&mut node, &mut follower, outputs);
+        assert_eq!(
+            terms(&follower),
+            [1, 1, 3, 3, 6, 6],
+            "the next heartbeat should carry a new entry, although all answers about the log {log:?} have arrived a second time"
+        );
+    }
+}
+
+/// Section 1.8.
+#[test]
+fn a_refusal_without_an_index_changes_nothing() {
+    // Member 1 has led term 1 and leads term 3. Member 2 refuses a heartbeat of term 1 that arrives only now.
+    let (mut node, mut follower) = (leader(), member(2));
+    node.handle_append_entries(append(2, &[2], 0));
+    elect(&mut node, &[2]);
+    node.handle_append_entries_response(2, answer(3, false, None));
+    let outputs = node.on_heartbeat_timeout();
+    exchange(&mut node, &mut follower, outputs);
     assert_eq!(
         terms(&follower),
-        [1, 1, 1],
-        "the follower should get all three entries without another heartbeat: after a refusal, the leader sends again at once"
+        [2],
+        "after a refusal of its own term whose `conflict_index` is `None`, the leader should replicate its log as before"
     );
 }
