@@ -80,7 +80,7 @@ pub struct Record {
 /// The answer of a node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Answer {
-    /// What the node has stored under the key.
+    /// The node's record; `None` if it has none.
     pub record: Option<Record>,
     /// The time for the request and the answer.
     pub after: Duration,

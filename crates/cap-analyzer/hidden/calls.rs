@@ -20,7 +20,6 @@ pub(crate) enum Client {
     Bob,
 }
 
-/// A write stores the text `call 7` if it is the seventh call. The second write stores no bytes.
 #[derive(Clone)]
 pub(crate) enum Call {
     /// A new system. Without `quorums`, it has those of its classification; else W and R.
@@ -47,6 +46,8 @@ pub(crate) enum Call {
     Write {
         client: Client,
         key: &'static str,
+        /// Set by [`with_values`].
+        value: String,
     },
     Read {
         client: Client,
@@ -79,12 +80,14 @@ impl fmt::Debug for Call {
                 quorums,
             } => {
                 write!(f, "CapSimulator::new({nodes}, {classification:?})")?;
-                if let Some((w, r)) = quorums {
-                    write!(f, ".with_quorum(w: {w}, r: {r})")?;
-                }
-                f.write_str("; the second write will have an empty value")
+                quorums.map_or(Ok(()), |(w, r)| {
+                    write!(f, ".with_quorum(n: {nodes}, w: {w}, r: {r})")
+                })
             }
-            Self::CreatePartition(nodes) => write!(f, "create_partition({nodes:?})"),
+            Self::CreatePartition(nodes) => {
+                let names: Vec<_> = nodes.iter().map(|node| format!("node-{node}")).collect();
+                write!(f, "create_partition({names:?})")
+            }
             Self::HealPartition => f.write_str("heal_partition()"),
             Self::Cut(nodes) => write!(f, "network().cut({nodes:?})"),
             Self::Reconnect => f.write_str("network().heal()"),
@@ -95,21 +98,21 @@ impl fmt::Debug for Call {
                     "network().stop_after(Some({messages})), for the next read or write"
                 )
             }
-            Self::ClientAt(node) => write!(f, "client_at(node-{node})"),
+            Self::ClientAt(node) => write!(f, "client_at(\"node-{node}\")"),
             Self::NewSession(client, guarantees) => {
                 write!(f, "{client:?} gets a new session with {guarantees:?}")
             }
             Self::CopySession { from, to } => {
                 write!(f, "{to:?} gets a clone of {from:?}'s session")
             }
-            Self::Write { client, key } => f.write_str(
-                &client.call_text("write", &format!("{key}, \"call <number of this call>\"")),
-            ),
-            Self::Read { client, key, level } => {
-                f.write_str(&client.call_text("read", &format!("{key}, {level:?}")))
+            Self::Write { client, key, value } => {
+                f.write_str(&client.call_text("write", &format!("{key:?}, {value:?}")))
             }
-            Self::ReachableFrom(node) => write!(f, "reachable_from(node-{node})"),
-            Self::CheckConsistency(key) => write!(f, "check_consistency({key})"),
+            Self::Read { client, key, level } => {
+                f.write_str(&client.call_text("read", &format!("{key:?}, {level:?}")))
+            }
+            Self::ReachableFrom(node) => write!(f, "reachable_from(\"node-{node}\")"),
+            Self::CheckConsistency(key) => write!(f, "check_consistency({key:?})"),
             Self::GivesUp(classification) => write!(f, "{classification:?}.gives_up()"),
             Self::Behavior => f.write_str("behavior()"),
         }
@@ -117,6 +120,11 @@ impl fmt::Debug for Call {
 }
 
 impl Call {
+    pub(crate) fn write(client: Client, key: &'static str) -> Self {
+        let value = String::new();
+        Self::Write { client, key, value }
+    }
+
     pub(crate) fn client(&self) -> Option<Client> {
         match self {
             Self::Write { client, .. } | Self::Read { client, .. } => Some(*client),
@@ -127,7 +135,7 @@ impl Call {
     /// The same call in a system of so many nodes, with one key and one client if it is `narrow`.
     fn within(mut self, nodes: u32, narrow: (bool, bool)) -> Self {
         let within = |node: &mut u32| *node = (*node - 1) % nodes + 1;
-        if let Self::Write { client, key } | Self::Read { client, key, .. } = &mut self {
+        if let Self::Write { client, key, .. } | Self::Read { client, key, .. } = &mut self {
             if narrow.0 {
                 *key = KEYS[0];
             }
@@ -146,6 +154,29 @@ impl Call {
         }
         self
     }
+}
+
+/// Gives each write a value of its own: `v1`, no bytes, `v3` and so on.
+pub(crate) fn with_values(mut calls: Vec<Call>) -> Vec<Call> {
+    let mut writes = 0;
+    for call in &mut calls {
+        if let Call::Write { value, .. } = call {
+            writes += 1;
+            if writes != 2 {
+                *value = format!("v{writes}");
+            }
+        }
+    }
+    calls
+}
+
+/// One call of each list. Only a failing story leaves many of them out, while it is shortened.
+pub(crate) fn one_of_each(story: Vec<Vec<Call>>) -> BoxedStrategy<Vec<Call>> {
+    let steps = story.into_iter().map(|calls| match calls[0] {
+        Call::New { .. } => select(calls).prop_map(Some),
+        _ => prop_oneof![1 => Just(None), 1_000 => select(calls).prop_map(Some)],
+    });
+    Vec::from_iter(steps).prop_map(|calls| calls.into_iter().flatten().collect())
 }
 
 /// A new system, and then up to `most` rounds of calls. Each kind of call is made in so many of eight rounds,
@@ -200,7 +231,7 @@ fn systems(classifications: &[CapClassification]) -> Vec<Call> {
 pub(crate) const KEYS: [&str; 3] = ["photo", "comment", "answer"];
 
 pub(crate) fn writes(clients: &[Client]) -> Vec<Call> {
-    let of = |&client| KEYS.map(|key| Call::Write { client, key });
+    let of = |&client| KEYS.map(|key| Call::write(client, key));
     clients.iter().flat_map(of).collect()
 }
 
@@ -254,7 +285,7 @@ pub(crate) fn tied_writes(
     let (client, key) = (Client::New, KEYS[0]);
     let reads = vec((1..4_u32, 1..4_u32), 4);
     (select(vec![(1, 3), (3, 1)]), reads).prop_map(move |((first, second), reads)| {
-        let write = Call::Write { client, key };
+        let write = Call::write(client, key);
         let mut calls = vec![
             Call::New {
                 nodes: 3,

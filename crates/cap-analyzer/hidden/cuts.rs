@@ -1,7 +1,7 @@
 //! Criterion "cuts": which operations are served during a partition.
 
 use testbed::strategy::{BoxedStrategy, prop_oneof};
-use testbed::{MANY, View, block_on, check_eq, check_items};
+use testbed::{BrokenRule, MANY, View, block_on, check_eq, check_items};
 
 use super::calls::{
     Call, Client, KEYS, delays, for_each_node, partitions, reads, rounds, tied_writes, writes,
@@ -10,7 +10,7 @@ use super::reference::{
     CapClassification::{AP, CA, CP},
     ConsistencyLevel::{Eventual, Linearizable, Sequential},
 };
-use super::systems::{Breach, Made, Outcome, check_rule, compare};
+use super::systems::{Made, Outcome, check_rule, compare};
 use super::{name, preload};
 use crate::{CapClassification, CapSimulator};
 
@@ -49,13 +49,7 @@ fn show(made: &Made<'_>, view: &mut View) {
         Call::Write { .. } if made.before.classification == AP => {
             "an AP system accepts every write (1.5)"
         }
-        _ if made.before.classification == CP => {
-            "a read finds the newest record among N - W + 1 answers, or R if that is more, and stores it at W nodes; a \
-             write needs N - W + 1 answers, or W if that is more (1.4, 1.5)"
-        }
-        _ => {
-            "a strong operation of an AP or CA system needs all nodes, and a read returns the newest record (1.5)"
-        }
+        _ => made.strong_rule(),
     };
     view.equal("the result", format_args!("{result}"), rule);
     let is_available = made.before.classification == AP;
@@ -130,7 +124,7 @@ fn served_calls(partitions: Vec<Call>) -> BoxedStrategy<Vec<Call>> {
     rounds(&[CP, AP, CA], kinds, 9)
 }
 
-fn refusal_breach((): &mut (), made: &Made<'_>) -> Option<Breach> {
+fn refusal_breach((): &mut (), made: &Made<'_>) -> Option<BrokenRule> {
     let Outcome::Result(result) = made.outcome else {
         return None;
     };
@@ -170,13 +164,13 @@ fn refusal_breach((): &mut (), made: &Made<'_>) -> Option<Breach> {
     } else {
         answers >= needed
     };
-    is_breach.then(|| Breach {
-        name: "the result",
+    is_breach.then(|| BrokenRule {
+        what: format!("{}, the result", made.before.quorums_text()),
         found: made.outcome.text(),
         expected: if is_served {
-            format!("an error, because only {answers} of {nodes} nodes answer")
+            "an error".to_owned()
         } else {
-            format!("success, because {answers} of {nodes} nodes answer")
+            "success".to_owned()
         },
         rule,
     })
@@ -208,7 +202,7 @@ fn healing_calls() -> BoxedStrategy<Vec<Call>> {
     ]
 }
 
-fn healing_breach((): &mut (), made: &Made<'_>) -> Option<Breach> {
+fn healing_breach((): &mut (), made: &Made<'_>) -> Option<BrokenRule> {
     let Call::HealPartition = made.call else {
         return None;
     };
@@ -225,8 +219,8 @@ fn healing_breach((): &mut (), made: &Made<'_>) -> Option<Breach> {
             // If two records have the same version, that is not the fault of `heal_partition`.
             let is_newest = found
                 .is_some_and(|found| found.version == newest.version && before.contains(&found));
-            (!is_newest).then(|| Breach {
-                name: "a replica's record",
+            (!is_newest).then(|| BrokenRule {
+                what: "a replica's record".to_owned(),
                 found: format!("{found:?} under {key:?} at node-{node}"),
                 expected: format!("{newest:?}"),
                 rule: "all replicas store the newest record of each key, with its causes (1.5)",

@@ -52,8 +52,17 @@ fn show(made: &Made<'_>, view: &mut View) {
     let is_synchronised = versions.is_empty() || is_everywhere && versions.len() == 1;
     let is_write = matches!(made.call, Call::Write { .. });
     let milliseconds = found.latency.as_secs_f64() * 1000.0;
-    let rule = "an operation waits only for the nodes that it needs; the own node answers at once, another after the \
-                greater delay of the two (1 ms at first), and two rounds take the sum (1.7)";
+    let rule = if is_strong_read {
+        "a strong read waits only for the answers that it needs, and for a second round only if fewer than W of them have \
+         the newest record; the client's own node answers at once (1.4, 1.7)"
+    } else if !is_write {
+        "the client's own node answers at once; if it lacks what the client must see, the nearest node that has it (1.6, 1.7)"
+    } else if before.classification == AP {
+        "an AP system writes at the client's own node, which answers at once (1.5, 1.7)"
+    } else {
+        "a write waits for the answers that it needs, and then until W nodes have stored it; the client's own node \
+         answers at once (1.4, 1.7)"
+    };
     if is_usual && (is_write || is_synchronised) {
         view.equal(name, milliseconds, rule);
     } else if is_strong_read {

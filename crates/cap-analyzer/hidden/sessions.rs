@@ -3,11 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select};
-use testbed::{View, block_on, check};
+use testbed::strategy::{BoxedStrategy, prop_oneof};
+use testbed::{BrokenRule, View, block_on, check};
 
 use super::calls::{
-    CRASHES, Call, Client, delays, for_each_node, only, partitions, reads, rounds, writes,
+    CRASHES, Call, Client, delays, for_each_node, one_of_each, only, partitions, reads, rounds,
+    writes,
 };
 use super::preload;
 use super::reference::{
@@ -15,7 +16,7 @@ use super::reference::{
     ConsistencyLevel::{self, Causal, Eventual, Linearizable, Sequential, Session},
     SessionGuarantees, Version,
 };
-use super::systems::{Breach, Made, Outcome, check_rule, compare};
+use super::systems::{Made, Outcome, check_rule, compare};
 use crate::{CapSimulator, ClientSession};
 
 const CLIENTS: &[Client] = &[Client::Ada, Client::Bob, Client::Own];
@@ -66,7 +67,7 @@ fn moves() -> BoxedStrategy<Vec<Call>> {
         places(),
         read(),
     ];
-    story.into_iter().map(select).collect::<Vec<_>>().boxed()
+    one_of_each(story)
 }
 
 fn session_calls() -> BoxedStrategy<Vec<Call>> {
@@ -96,11 +97,16 @@ fn show(made: &Made<'_>, view: &mut View) {
     // What strong operations return is no question of sessions.
     if !is_strong {
         let is_write = matches!(made.call, Call::Write { .. });
-        let rule = match is_write {
-            true => "an AP system accepts every write (1.5)",
-            false => {
-                "the client's own node answers, unless it lacks what the level and the guarantees of this session \
-                 require; then one that has it, and if there is none the read is refused (1.6)"
+        let rule = match made.call {
+            Call::Write { .. } => "an AP system accepts every write (1.5)",
+            Call::Read {
+                level: Eventual, ..
+            } => "the client's own node answers an Eventual read (1.6)",
+            _ if found.is_none() => {
+                "no node that answers has what this client must see at this level (1.6)"
+            }
+            _ => {
+                "the client's own node answers, unless it lacks what this client must see at this level; then another does (1.6)"
             }
         };
         view.text("the result", made.outcome.text(), rule);
@@ -133,11 +139,11 @@ fn show(made: &Made<'_>, view: &mut View) {
         })
         .collect();
     let rule = "what its writer had seen of other keys, and the causes of that (1.6)";
-    view.text(
-        "`causes` of the stored record",
-        Vec::from_iter(causes).join(" and "),
-        rule,
-    );
+    let shown = match causes.is_empty() {
+        true => format!("missing: no node has a record with the returned {version:?}"),
+        false => Vec::from_iter(causes).join(" and "),
+    };
+    view.text("`causes` of the stored record", shown, rule);
 }
 
 #[test]
@@ -167,6 +173,8 @@ struct Clients {
     known: BTreeMap<Client, Knowledge>,
     /// What the writer of a value had seen.
     causes: BTreeMap<Vec<u8>, BTreeMap<String, Version>>,
+    /// The value of each key and version.
+    values: BTreeMap<(&'static str, Version), String>,
 }
 
 impl Knowledge {
@@ -191,6 +199,14 @@ fn raise(versions: &mut BTreeMap<String, Version>, key: &str, version: Version) 
 }
 
 impl Clients {
+    /// A version with the value that it was written with.
+    fn describe(&self, key: &'static str, version: Option<Version>) -> String {
+        match version.and_then(|version| self.values.get(&(key, version))) {
+            Some(value) => format!("{value:?} with {}", text(version)),
+            None => text(version),
+        }
+    }
+
     /// Notes what a call has shown to its client.
     fn note(&mut self, made: &Made<'_>) {
         match *made.call {
@@ -206,13 +222,14 @@ impl Clients {
                 let knowledge = self.known.entry(from).or_default().clone();
                 self.known.insert(to, knowledge);
             }
-            Call::Write { client, key } => {
+            Call::Write { client, key, .. } => {
                 let knowledge = self.known.entry(client).or_default();
                 let mut causes = knowledge.all.clone();
                 causes.remove(key);
                 self.causes.insert(made.value.as_bytes().to_vec(), causes);
                 if let Some(version) = made.stored_version() {
                     raise(&mut knowledge.stored, key, version);
+                    self.values.insert((key, version), made.value.to_owned());
                 }
                 if let Some((version, _)) = shown(made) {
                     raise(&mut knowledge.written, key, version);
@@ -261,19 +278,25 @@ fn moving_calls() -> BoxedStrategy<Vec<Call>> {
     rounds(&[AP, CP], kinds, 15)
 }
 
-fn older_breach(clients: &mut Clients, made: &Made<'_>) -> Option<Breach> {
+fn older_breach(clients: &mut Clients, made: &Made<'_>) -> Option<BrokenRule> {
     let mut breach = None;
     if let Call::Read { client, key, level } = *made.call
         && let Outcome::Result(Ok(found)) = made.outcome
     {
         let knowledge = clients.known.entry(client).or_default();
         let floor = knowledge.floor(key, level);
-        breach = (found.version < floor).then(|| Breach {
-            name: "the result",
-            found: text(found.version),
-            expected: format!("{}, a newer one, or an error", text(floor)),
-            rule: "a client does not read an older state than it has already seen; from Causal on, whatever its \
-                   guarantees, and with what the writers of the records that it has read had seen (1.6)",
+        let rule = if knowledge.written.get(key) == floor.as_ref() {
+            "the client has written that value; read_your_writes, and each level from Causal on, allow nothing older (1.6)"
+        } else if knowledge.read.get(key) == floor.as_ref() {
+            "the client has read that value; monotonic_reads, and each level from Causal on, allow nothing older (1.6)"
+        } else {
+            "that value is a cause of a record that the client has read; each level from Causal on allows nothing older (1.6)"
+        };
+        breach = (found.version < floor).then(|| BrokenRule {
+            what: "the result".to_owned(),
+            found: clients.describe(key, found.version),
+            expected: format!("{}, a newer one, or an error", clients.describe(key, floor)),
+            rule,
         });
     }
     clients.note(made);
@@ -288,6 +311,7 @@ fn a_client_reads_no_older_state_than_it_has_seen() {
         || prop_oneof![3 => moving_calls(), 3 => moves(), 1 => session_calls()],
         older_breach,
     );
+    check_rule("own session", 60, || cut_off(Client::Own), older_breach);
     long_sessions_forget_nothing();
 }
 
@@ -338,9 +362,9 @@ fn long_sessions_forget_nothing() {
     }
 }
 
-fn lost_breach(clients: &mut Clients, made: &Made<'_>) -> Option<Breach> {
+fn lost_breach(clients: &mut Clients, made: &Made<'_>) -> Option<BrokenRule> {
     let mut breach = None;
-    if let Call::Write { client, key } = *made.call
+    if let Call::Write { client, key, .. } = *made.call
         && let Some(version) = made.stored_version()
     {
         let knowledge = clients.known.entry(client).or_default();
@@ -352,11 +376,19 @@ fn lost_breach(clients: &mut Clients, made: &Made<'_>) -> Option<Breach> {
             &knowledge.read
         };
         let floor = stored.max(seen.get(key)).copied();
-        breach = (Some(version) <= floor).then(|| Breach {
-            name: "the write's version",
+        let rule = match stored == floor.as_ref() {
+            true => {
+                "with monotonic_writes, a write is newer than the client's earlier ones, also those without an answer (1.6)"
+            }
+            false => {
+                "a write is newer than what the client has read, and than the causes of that (1.6)"
+            }
+        };
+        breach = (Some(version) <= floor).then(|| BrokenRule {
+            what: "the write's version".to_owned(),
             found: text(Some(version)),
-            expected: format!("one above {}", text(floor)),
-            rule: "it is above what the client has seen, and its earlier writes, also those without an answer (1.6)",
+            expected: format!("one above that of {}", clients.describe(key, floor)),
+            rule,
         });
     }
     clients.note(made);
@@ -396,7 +428,7 @@ fn stories() -> BoxedStrategy<Vec<Call>> {
     let slow = Call::Delay(2, Duration::from_millis(20));
     let cut = || Call::Cut(vec![3]);
     let places = || vec![Call::ClientAt(3), Call::ClientAt(3), Call::ClientAt(1)];
-    let write = |client, key| vec![Call::Write { client, key }];
+    let write = |client, key| vec![Call::write(client, key)];
     let read = |client, key, levels| only(key, reads(&[client], levels));
     let levels = &[Causal, Eventual, Session, Linearizable];
     let (ada, bob, own) = (Client::Ada, Client::Bob, Client::Own);
@@ -428,7 +460,7 @@ fn stories() -> BoxedStrategy<Vec<Call>> {
         vec![Call::ClientAt(3)],
         write(own, "photo"),
     ];
-    story.into_iter().map(select).collect::<Vec<_>>().boxed()
+    one_of_each(story)
 }
 
 #[test]
@@ -436,7 +468,7 @@ fn effects_do_not_come_without_their_causes() {
     check_rule("causes", 400, stories, older_breach);
 }
 
-fn needless_breach(clients: &mut Clients, made: &Made<'_>) -> Option<Breach> {
+fn needless_breach(clients: &mut Clients, made: &Made<'_>) -> Option<BrokenRule> {
     let mut breach = None;
     if let Call::Read { client, key, level } = *made.call
         && level < Sequential
@@ -446,8 +478,8 @@ fn needless_breach(clients: &mut Clients, made: &Made<'_>) -> Option<Breach> {
         let answers = made.before.answers(key).into_iter();
         let mut has_it =
             answers.filter(|(_, record)| record.as_ref().map(|record| record.version) >= seen);
-        breach = has_it.next().map(|(node, _)| Breach {
-            name: "the result",
+        breach = has_it.next().map(|(node, _)| BrokenRule {
+            what: "the result".to_owned(),
             found: made.outcome.text(),
             expected: format!("the value of node {node}, which answers and has what the client must see"),
             rule: "a weaker read is refused only if no node that answers has what the client must see (1.6)",
@@ -481,22 +513,22 @@ fn a_weaker_read_is_refused_only_if_what_the_client_must_see_is_missing() {
         needless_breach,
     );
 
-    // Ada may have written or read the photo, and moves to a node that lacks it. Her guarantees decide.
-    let cut_off = || {
-        let story = [
-            vec![Call::New {
-                nodes: 3,
-                classification: AP,
-                quorums: None,
-            }],
-            new_sessions()[..8].to_vec(),
-            vec![Call::Cut(vec![3])],
-            only("photo", writes(CLIENTS)),
-            only("photo", reads(CLIENTS, &[Session])),
-            vec![Call::ClientAt(3)],
-            only("photo", reads(&[Client::Ada], &[Session])),
-        ];
-        Vec::from(story.map(select)).boxed()
-    };
-    check_rule("guarantees", 80, cut_off, needless_breach);
+    check_rule("guarantees", 80, || cut_off(Client::Ada), needless_breach);
+}
+
+/// The reader may have written or read the photo, and moves to a node that lacks it. Its guarantees decide.
+fn cut_off(reader: Client) -> BoxedStrategy<Vec<Call>> {
+    one_of_each(vec![
+        vec![Call::New {
+            nodes: 3,
+            classification: AP,
+            quorums: None,
+        }],
+        new_sessions()[..8].to_vec(),
+        vec![Call::Cut(vec![3])],
+        only("photo", writes(CLIENTS)),
+        only("photo", reads(CLIENTS, &[Session])),
+        vec![Call::ClientAt(3)],
+        only("photo", reads(&[reader], &[Session])),
+    ])
 }

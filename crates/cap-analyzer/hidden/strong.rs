@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use testbed::strategy::{BoxedStrategy, Strategy};
-use testbed::{View, block_on, check_eq};
+use testbed::{BrokenRule, View, block_on, check_eq};
 
 use super::calls::{
     CRASHES, Call, Client, delays, for_each_node, only, partitions, reads, rounds, tied_writes,
@@ -15,7 +15,7 @@ use super::reference::{
     ConsistencyLevel::{self, Linearizable, Sequential},
     Version,
 };
-use super::systems::{Breach, Made, Outcome, check_rule, compare};
+use super::systems::{Made, Outcome, check_rule, compare};
 use super::{name, preload};
 use crate::CapSimulator;
 
@@ -41,10 +41,8 @@ fn show(made: &Made<'_>, view: &mut View) {
         Err(CapError::QuorumNotMet { .. }) => "QuorumNotMet".to_owned(),
         Err(CapError::PartitionUnavailable) => "PartitionUnavailable".to_owned(),
     };
-    let rule = "QuorumNotMet if too few nodes answer to find every write (N - W + 1, at least R for a read and W for a \
-                write; all in a CA system); PartitionUnavailable if fewer than W store the record; else the newest \
-                value (1.4, 1.5)";
-    view.equal("the result", format_args!("{text}"), rule);
+    let name = format!("{}, the result", made.before.quorums_text());
+    view.text(name, text, made.strong_rule());
     let Ok(found) = result else { return };
     let (Some(version), Call::Write { key, .. } | Call::Read { key, .. }) =
         (found.version, made.call)
@@ -89,22 +87,21 @@ fn crashing_calls() -> BoxedStrategy<Vec<Call>> {
     rounds(&[CP, CP, CP, CA, AP], kinds, 12)
 }
 
-fn register_breach(registers: &mut Registers, made: &Made<'_>) -> Option<Breach> {
+fn register_breach(registers: &mut Registers, made: &Made<'_>) -> Option<BrokenRule> {
     if let Call::New { .. } = made.call {
         *registers = Registers::default();
     }
     let Outcome::Result(result) = made.outcome else {
         return None;
     };
-    let breach = |name, found: String, expected: String, rule| {
-        Some(Breach {
-            name,
+    let breach = |what: &str, found: String, expected: String, rule| {
+        Some(BrokenRule {
+            what: what.to_owned(),
             found,
             expected,
             rule,
         })
     };
-    let single = "strong operations answer like a single register (1.4)";
     let (key, version) = match *made.call {
         Call::Write { key, .. } => {
             let version = made.stored_version();
@@ -140,13 +137,19 @@ fn register_breach(registers: &mut Registers, made: &Made<'_>) -> Option<Breach>
         // The two sides of a partition write independently.
         let is_apart = is_write && made.before.classification == AP;
         if is_write && !is_newer && !is_apart {
-            let found = format!("not above that of {last}");
-            let expected = "above it".to_owned();
-            return breach("the version of the write", found, expected, single);
+            let returned = result.as_ref().ok().and_then(|written| written.version);
+            let found = match version {
+                Some(version) => format!("{version:?}"),
+                None => format!("{:?}, and no node has stored its value", returned?),
+            };
+            let expected = format!("one above {newest:?}, which {last} has");
+            let rule = "a write gets a version above all that it finds; otherwise the register keeps the older value (1.4)";
+            return breach("the version of the write", found, expected, rule);
         }
         if !is_write && !is_newer && value != *last {
             let expected = format!("{last} or one with a greater version");
-            return breach("the result", made.outcome.text(), expected, single);
+            let rule = "once a write or a strong read has returned a value, no later read returns an older one (1.4)";
+            return breach("the result", made.outcome.text(), expected, rule);
         }
         if !is_newer {
             return None;
@@ -232,7 +235,7 @@ fn interrupted_write_backs() -> BoxedStrategy<Vec<Call>> {
                 quorums: None,
             },
             Call::CrashAfter(writer),
-            Call::Write { client, key },
+            Call::write(client, key),
             Call::CrashAfter(reader),
             read.clone(),
             Call::Cut(vec![1]),

@@ -3,16 +3,15 @@
 //! The reference makes each call from the state in which the submission is. So a submission may
 //! number its versions differently, and store more copies than it must.
 
-use std::any::Any;
 use std::collections::{BTreeMap, BTreeSet};
-use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::rc::Rc;
 use std::time::Duration;
 
-use testbed::strategy::BoxedStrategy;
-use testbed::{Step, View};
+use testbed::strategy::{BoxedStrategy, Strategy};
+use testbed::{BrokenRule, Step, View};
 
-use super::calls::{Call, Client, KEYS};
+use super::calls::{Call, Client, KEYS, with_values};
 use super::reference;
 use reference::{
     CapClassification, CapError, ConsistencyLevel, ReadResult, Record, SessionGuarantees, Version,
@@ -89,6 +88,16 @@ impl State {
             .collect()
     }
 
+    /// What decides on a strong operation, as a message names it.
+    pub(crate) fn quorums_text(&self) -> String {
+        let ((w, r), nodes, answers) = (self.quorums(), self.nodes, self.answers("").len());
+        let answering = format!("{answers} of {nodes} nodes answering");
+        match self.classification {
+            CapClassification::CP => format!("with W = {w}, R = {r}, and {answering}"),
+            _ => format!("with {answering}"),
+        }
+    }
+
     /// When the client has so many answers, or all that it gets.
     pub(crate) fn time_for(&self, answers: u32) -> Duration {
         let mut system = reference_side::system(self);
@@ -118,6 +127,12 @@ struct Submission {
     crash_after: Option<u32>,
 }
 
+impl Default for Submission {
+    fn default() -> Self {
+        Self::new(State::new(3, CapClassification::CP, None))
+    }
+}
+
 impl Submission {
     fn new(state: State) -> Self {
         Self {
@@ -126,6 +141,23 @@ impl Submission {
             sessions: BTreeMap::new(),
             crash_after: None,
         }
+    }
+
+    /// Makes the call, and shows `look` what it did.
+    fn watch<T>(&mut self, call: &Call, look: impl FnOnce(&Made<'_>) -> T) -> T {
+        let value = match call {
+            Call::Write { value, .. } => value,
+            _ => "",
+        };
+        let before = self.state.clone();
+        let outcome = self.make(call, value);
+        look(&Made {
+            call,
+            value,
+            before: &before,
+            outcome: &outcome,
+            replicas: &self.state.replicas,
+        })
     }
 
     fn make(&mut self, call: &Call, value: &str) -> Outcome {
@@ -326,6 +358,25 @@ fn follow_write(
 }
 
 impl Made<'_> {
+    /// The rule by which a strong operation has this outcome.
+    pub(crate) fn strong_rule(&self) -> &'static str {
+        let is_cp = self.before.classification == CapClassification::CP;
+        let Outcome::Result(result) = self.outcome else {
+            return "";
+        };
+        match (result, self.call) {
+            (Err(CapError::PartitionUnavailable), _) => {
+                "enough nodes answer to find every write, but fewer than W can store the record (1.4)"
+            }
+            (Ok(_), Call::Read { .. }) => {
+                "enough nodes answer, so a strong read returns the newest record among their answers (1.4)"
+            }
+            _ if !is_cp => "in an AP or CA system, a strong operation needs all nodes (1.5)",
+            (_, Call::Read { .. }) => "a read needs N - W + 1 answers, or R if that is more (1.4)",
+            _ => "a write needs N - W + 1 answers, or W if that is more (1.4)",
+        }
+    }
+
     /// The version of the value that the call writes, if a node has stored it.
     pub(crate) fn stored_version(&self) -> Option<Version> {
         let records = self.replicas.iter().map(|(_, _, record)| record);
@@ -358,13 +409,12 @@ pub(crate) fn compare(
     calls: impl FnOnce() -> BoxedStrategy<Vec<Call>> + Send + 'static,
     show: fn(&Made<'_>, &mut View),
 ) {
+    let calls = || calls().prop_map(with_values);
     testbed::compare(name, sequences, calls, move |calls| {
-        let mut reference = Reference::default();
+        let (mut submission, mut reference) = (Submission::default(), Reference::default());
         let mut unconfirmed = BTreeSet::new();
-        each_call(
-            calls,
-            |panic| resume_unwind(panic),
-            |found, right, shown| {
+        testbed::lockstep_with(calls, |call, right, shown| {
+            submission.watch(call, |found| {
                 // Whether a client must see its write that got no answer is open.
                 if found
                     .call
@@ -391,18 +441,9 @@ pub(crate) fn compare(
                 show(&expected, right);
                 show(found, shown);
                 Step::Compare
-            },
-        )
+            })
+        })
     });
-}
-
-/// What breaks a rule.
-pub(crate) struct Breach {
-    /// What was looked at.
-    pub(crate) name: &'static str,
-    pub(crate) found: String,
-    pub(crate) expected: String,
-    pub(crate) rule: &'static str,
 }
 
 /// Checks a rule after each call. `breach` keeps what it must remember in `T`.
@@ -411,54 +452,13 @@ pub(crate) fn check_rule<T: Default + 'static>(
     name: &str,
     sequences: u32,
     calls: impl FnOnce() -> BoxedStrategy<Vec<Call>> + Send + 'static,
-    breach: fn(&mut T, &Made<'_>) -> Option<Breach>,
+    breach: fn(&mut T, &Made<'_>) -> Option<BrokenRule>,
 ) {
+    let calls = || calls().prop_map(with_values);
     testbed::compare(name, sequences, calls, move |calls| {
-        let mut known = T::default();
-        // A submission that panics breaks another rule.
-        let open = |_| Step::Open;
-        each_call(calls, open, |found, right, shown| {
-            if let Some(breach) = breach(&mut known, found) {
-                right.equal(
-                    breach.name,
-                    format_args!("{}", breach.expected),
-                    breach.rule,
-                );
-                shown.equal(breach.name, format_args!("{}", breach.found), breach.rule);
-            }
-            Step::Compare
+        let (mut submission, mut known) = (Submission::default(), T::default());
+        testbed::until_broken(calls, |call| {
+            submission.watch(call, |made| breach(&mut known, made).map_or(Ok(()), Err))
         })
     });
-}
-
-fn each_call(
-    calls: &[Call],
-    panicked: impl Fn(Box<dyn Any + Send>) -> Step,
-    mut look: impl FnMut(&Made<'_>, &mut View, &mut View) -> Step,
-) -> Result<(), testbed::Difference> {
-    let mut submission = Submission::new(State::new(3, CapClassification::CP, None));
-    let (mut number, mut writes) = (0, 0);
-    testbed::lockstep_with(calls, |call, right, shown| {
-        number += 1;
-        writes += usize::from(matches!(call, Call::Write { .. }));
-        let value = if writes == 2 {
-            String::new()
-        } else {
-            format!("call {number}")
-        };
-        let before = submission.state.clone();
-        let outcome = catch_unwind(AssertUnwindSafe(|| submission.make(call, &value)));
-        let outcome = match outcome {
-            Ok(outcome) => outcome,
-            Err(panic) => return panicked(panic),
-        };
-        let made = Made {
-            call,
-            value: &value,
-            before: &before,
-            outcome: &outcome,
-            replicas: &submission.state.replicas,
-        };
-        look(&made, right, shown)
-    })
 }

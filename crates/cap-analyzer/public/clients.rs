@@ -3,7 +3,8 @@
 use crate::CapClassification::{AP, CA, CP};
 use crate::ConsistencyLevel::{Causal, Eventual, Linearizable, Sequential, Session};
 use crate::{
-    CapError, CapSimulator, ClientSession, ConsistencyLevel, QuorumConfig, SessionGuarantees,
+    CapError, CapSimulator, ClientSession, ConsistencyLevel, QuorumConfig, Record,
+    SessionGuarantees, Version,
 };
 
 fn client() -> ClientSession {
@@ -15,6 +16,17 @@ async fn write(system: &mut CapSimulator, client: &mut ClientSession, key: &str,
     written.expect("the write should succeed: enough nodes answer");
 }
 
+/// Reads in a session. No value is an empty text.
+async fn read_in(
+    system: &mut CapSimulator,
+    client: &mut ClientSession,
+    key: &str,
+    level: ConsistencyLevel,
+) -> Result<String, CapError> {
+    let value = system.read_in(client, key, level).await?.value;
+    Ok(String::from_utf8_lossy(&value.unwrap_or_default()).into_owned())
+}
+
 /// Reads as the simulator's own client. No value is an empty text.
 async fn read(
     system: &mut CapSimulator,
@@ -23,6 +35,29 @@ async fn read(
 ) -> Result<String, CapError> {
     let value = system.read(key, level).await?.value.unwrap_or_default();
     Ok(String::from_utf8_lossy(&value).into_owned())
+}
+
+/// Ends all partitions without copying a record, cuts these nodes off, and moves the client.
+fn move_to(system: &mut CapSimulator, node: u32, cut_off: impl IntoIterator<Item = u32>) {
+    system.network().heal();
+    system.network().cut(cut_off);
+    system.client_at(&format!("node-{node}"));
+}
+
+fn version_at(system: &mut CapSimulator, node: u32) -> Option<Version> {
+    Some(system.network().look(node, "tea")?.version)
+}
+
+/// A writer has crashed after it stored black at node 1 only.
+fn half_written() -> CapSimulator {
+    let mut system = CapSimulator::new(3, CP);
+    let record = Record {
+        version: Version { count: 1, node: 1 },
+        value: "black".into(),
+        causes: Default::default(),
+    };
+    system.network().store(1, 1, "tea", &record);
+    system
 }
 
 /// Nodes 1 and 2 have green. Node 3 is cut off, and still has black.
@@ -53,22 +88,86 @@ async fn a_node_that_is_behind_writes_the_newest_version() {
 
 /// Section 1.4.
 #[tokio::test]
-async fn a_small_write_quorum_means_asking_everybody() {
-    let mut system = CapSimulator::new(3, CP).with_quorum(QuorumConfig::available(3));
-    system.network().cut([3]);
-    let refusal = Some(CapError::QuorumNotMet { needed: 3, got: 2 });
-    for level in [Sequential, Linearizable] {
+async fn a_read_finds_the_last_write_through_one_common_node() {
+    for nodes in 1..=5 {
+        let mut system = CapSimulator::new(nodes, CP);
+        let minority = (nodes - 1) / 2;
+        // The writer is cut off from the last nodes, and the reader from the first.
+        for (value, level) in [("black", Linearizable), ("green", Sequential)] {
+            move_to(&mut system, 1, nodes - minority + 1..=nodes);
+            write(&mut system, &mut client(), "tea", value).await;
+            move_to(&mut system, nodes, 1..=minority);
+            assert_eq!(
+                read_in(&mut system, &mut client(), "tea", level).await,
+                Ok(value.into()),
+                "a {level:?} read at the last of {nodes} nodes should find the write of node 1: their majorities overlap"
+            );
+        }
+    }
+}
+
+/// Section 1.4. Green is written at node 3 without knowing of black, so both have the count 1.
+#[tokio::test]
+async fn the_node_decides_between_equal_counts() {
+    for (reader, cut_off) in [(1, 2), (1, 3), (2, 3), (3, 2)] {
+        let mut system = half_written();
+        move_to(&mut system, 3, [1]);
+        write(&mut system, &mut client(), "tea", "green").await;
+        move_to(&mut system, reader, [cut_off]);
         assert_eq!(
-            system.read("tea", level).await.err(),
-            refusal,
-            "with W = 1, a {level:?} read needs all nodes: any may have the newest write"
+            read(&mut system, "tea", Linearizable).await,
+            Ok("green".into()),
+            "a read at node {reader} without node {cut_off} should prefer version (1, node 3) to (1, node 1)"
         );
     }
-    assert_eq!(
-        system.write("tea", "green".into()).await.err(),
-        refusal,
-        "with W = 1, a write needs all nodes to find the newest version"
-    );
+}
+
+/// Section 1.4.
+#[tokio::test]
+async fn a_small_write_quorum_means_asking_everybody() {
+    for (w, r, read_needs, write_needs) in [(1, 1, 5, 5), (2, 5, 5, 4), (3, 3, 3, 3), (4, 1, 2, 4)]
+    {
+        for got in 1..=5 {
+            let mut system = CapSimulator::new(5, CP).with_quorum(QuorumConfig { n: 5, w, r });
+            system.network().cut(got + 1..=5);
+            let refusal = |needed| (got < needed).then_some(CapError::QuorumNotMet { needed, got });
+            let read = system.read("tea", Linearizable).await;
+            let written = system.write("tea", "green".into()).await;
+            assert_eq!(
+                [read.err(), written.err()],
+                [refusal(read_needs), refusal(write_needs)],
+                "the errors of a read and a write with W = {w} and R = {r}, when {got} of 5 nodes answer"
+            );
+        }
+    }
+}
+
+/// Section 1.4.
+#[tokio::test]
+async fn clients_may_crash_after_any_message() {
+    for (writer, reader) in (0..=8).flat_map(|writer| (0..=8).map(move |reader| (writer, reader))) {
+        let mut system = CapSimulator::new(3, CP);
+        system.network().stop_after(Some(writer));
+        let written = system.write("tea", "green".into()).await;
+        if let Err(CapError::QuorumNotMet { .. }) = written {
+            assert!(
+                system.network().keys().is_empty(),
+                "the writer stopped after {writer} messages with `QuorumNotMet`, so no node should have its value"
+            );
+        }
+        system.network().stop_after(Some(reader));
+        let first = read_in(&mut system, &mut client(), "tea", Linearizable).await;
+        system.network().stop_after(None);
+        move_to(&mut system, 3, [1]);
+        if written.is_ok() || first == Ok("green".into()) {
+            assert_eq!(
+                read_in(&mut system, &mut client(), "tea", Linearizable).await,
+                Ok("green".into()),
+                "at node 1, a write that stopped after {writer} messages gave {written:?}, and a read that stopped \
+                 after {reader} gave {first:?}; so nodes 2 and 3 must find green too"
+            );
+        }
+    }
 }
 
 /// Section 1.5.
@@ -77,6 +176,11 @@ async fn ap_and_ca_need_all_nodes_for_a_strong_read() {
     for kind in [AP, CA] {
         let mut system = CapSimulator::new(3, kind).with_quorum(QuorumConfig::strong(3));
         system.network().cut([3]);
+        assert_eq!(
+            system.write("tea", "green".into()).await.is_ok(),
+            kind == AP,
+            "during a partition, AP accepts every write and CA none; this system is {kind:?}"
+        );
         assert_eq!(
             read(&mut system, "tea", Linearizable).await,
             Err(CapError::QuorumNotMet { needed: 3, got: 2 }),
@@ -132,6 +236,121 @@ async fn a_comment_brings_its_photo() {
         Ok("teapot".into()),
         "the client has read the comment, so a `Causal` read must find its cause"
     );
+}
+
+/// Section 1.6.
+#[tokio::test]
+async fn a_session_must_see_what_its_level_and_guarantees_say() {
+    for (is_writer, read_your_writes) in
+        [(true, true), (true, false), (false, true), (false, false)]
+    {
+        let guarantees = SessionGuarantees {
+            read_your_writes,
+            monotonic_reads: !read_your_writes,
+            monotonic_writes: true,
+        };
+        let (mut system, mut ann) = (CapSimulator::new(3, AP), ClientSession::new(guarantees));
+        system.network().cut([3]);
+        // What the simulator's own client writes does not restrict Ann.
+        let _ = system.write("tea", "black".into()).await;
+        let (did, is_guaranteed) = if is_writer {
+            write(&mut system, &mut ann, "tea", "green").await;
+            ("written", guarantees.read_your_writes)
+        } else {
+            let _ = system.read_in(&mut ann, "tea", Eventual).await;
+            ("read", guarantees.monotonic_reads)
+        };
+        system.client_at("node-3");
+        for (level, is_refused) in [(Eventual, false), (Session, is_guaranteed), (Causal, true)] {
+            assert_eq!(
+                system.read_in(&mut ann, "tea", level).await.err(),
+                is_refused.then_some(CapError::PartitionUnavailable),
+                "a client with {guarantees:?} has {did} a value, and reads at {level:?}, cut off at an empty node"
+            );
+        }
+    }
+}
+
+/// Section 1.6.
+#[tokio::test]
+async fn a_session_restricts_strong_reads_too() {
+    for level in [Sequential, Linearizable] {
+        let mut system = half_written();
+        let first = read(&mut system, "tea", Eventual).await;
+        move_to(&mut system, 3, [1]);
+        assert_eq!(
+            read(&mut system, "tea", level).await,
+            Err(CapError::PartitionUnavailable),
+            "the client has read {first:?} at node 1, and the majority that its {level:?} read reaches has nothing"
+        );
+    }
+}
+
+/// Section 1.6.
+#[tokio::test]
+async fn a_session_follows_causes_from_client_to_client() {
+    for level in [Eventual, Session, Causal, Sequential, Linearizable] {
+        let (mut system, mut ann, mut bob) = (CapSimulator::new(3, CP), client(), client());
+        write(&mut system, &mut ann, "photo", "old").await;
+        write(&mut system, &mut ann, "comment", "look!").await;
+        system.network().cut([3]);
+        write(&mut system, &mut ann, "photo", "new").await;
+        write(&mut system, &mut ann, "question", "better?").await;
+        let _ = system.read_in(&mut bob, "question", level).await;
+        write(&mut system, &mut bob, "answer", "yes").await;
+        // A write-back brings the answer to node 3, which still has the old photo.
+        move_to(&mut system, 3, [2]);
+        let _ = system.read_in(&mut client(), "answer", Linearizable).await;
+        for key in ["answer", "comment"] {
+            let _ = system.read(key, level).await;
+        }
+        system.network().cut([3]);
+        let photo = read(&mut system, "photo", Causal).await;
+        assert!(
+            matches!(
+                photo.as_deref(),
+                Ok("new") | Err(CapError::PartitionUnavailable)
+            ),
+            "the new photo caused the question, and that the answer; after {level:?} reads of the answer and of an \
+             older comment, a `Causal` read should return the new photo or be refused; got {photo:?}"
+        );
+    }
+}
+
+/// Section 1.6.
+#[tokio::test]
+async fn a_session_writes_above_what_it_has_read() {
+    for key in ["tea", "cup"] {
+        let (mut system, mut ann) = (CapSimulator::new(3, AP), client());
+        move_to(&mut system, 3, [3]);
+        write(&mut system, &mut ann, "tea", "black").await;
+        write(&mut system, &mut ann, "cup", "large").await;
+        let _ = system.read(key, Eventual).await;
+        system.client_at("node-1");
+        let _ = system.write("tea", "green".into()).await;
+        assert!(
+            version_at(&mut system, 1) > version_at(&mut system, 3),
+            "node 1 has missed black, which caused the cup; a client that has read {key:?} should write a newer tea there"
+        );
+    }
+}
+
+/// Section 1.6.
+#[tokio::test]
+async fn a_session_writes_above_its_unanswered_write() {
+    for messages in 0..=8 {
+        let mut system = CapSimulator::new(3, CP);
+        system.client_at("node-3");
+        system.network().stop_after(Some(messages));
+        let first = system.write("tea", "black".into()).await;
+        system.network().stop_after(None);
+        move_to(&mut system, 1, [3]);
+        let _ = system.write("tea", "green".into()).await;
+        assert!(
+            version_at(&mut system, 1) > version_at(&mut system, 3),
+            "a write at node 3 stopped after {messages} messages with {first:?}; the client's next one, at node 1, should be newer"
+        );
+    }
 }
 
 /// Section 1.6.
