@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use testbed::Difference;
 use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
+use testbed::{Difference, in_setup};
 
 use super::world::{Forgery, Reply, WRAPAROUND, World};
 use super::{check, outside};
@@ -171,15 +171,27 @@ fn first_bounds(replies: &[Reply]) -> Option<(f64, f64)> {
     Some((world.error_of(earliest), world.error_of(latest)))
 }
 
-#[test]
-fn the_bounds_hold_the_truth_and_grow_with_time() {
-    let errors = first_bounds(&[Reply::Right]);
+#[track_caller]
+fn check_first_bounds(replies: &[Reply], situation: &str) {
+    let errors = first_bounds(replies);
+    let action = in_setup(format!("bounds() {situation}"));
+    check(
+        errors.is_some(),
+        &action,
+        &errors,
+        "some: a majority agrees (1.4)",
+    );
     check(
         errors.is_some_and(|errors| outside(errors, 0.0) == 0.0),
-        "bounds() minus the true time, in seconds, after the reply of a right server",
+        &format!("bounds() minus the true time, in seconds, {situation}"),
         &errors,
         "0 to lie between them: the true time lies within the bounds (1.3, 1.4)",
     );
+}
+
+#[test]
+fn the_bounds_hold_the_truth_and_grow_with_time() {
+    check_first_bounds(&[Reply::Right], "after the reply of a right server");
     let reply = || prop_oneof![2 => Just(Reply::Right), 2 => slow(), 1 => Just(Reply::Missing), 1 => invalid()];
     let call = move || {
         let drift = select(vec![14.0, -14.0]).prop_map(Call::Drift);
@@ -221,16 +233,8 @@ fn a_client_finds_the_true_time_among_liars() {
     for (wrong, first) in [(1, 0), (150, 0), (150, 151)] {
         let mut replies = vec![Reply::Right; 2 * wrong + 1];
         replies[first..][..wrong].fill(Reply::Wrong(-30.0));
-        let errors = first_bounds(&replies);
-        check(
-            errors.is_some_and(|errors| outside(errors, 0.0) == 0.0),
-            &format!(
-                "bounds() minus the true time, in seconds, with {wrong} wrong servers of {}",
-                replies.len()
-            ),
-            &errors,
-            "0 to lie between them: the true time lies within the bounds (1.3, 1.4)",
-        );
+        let situation = format!("with {wrong} wrong servers of {}", replies.len());
+        check_first_bounds(&replies, &situation);
     }
     // The machine's clock does not drift, and both directions take equally long: another essential rule
     // is about them.

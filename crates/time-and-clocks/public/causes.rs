@@ -43,15 +43,43 @@ fn a_receipt_is_later_than_its_message() {
 
 /// Section 1.6.
 #[test]
+fn a_receipt_is_later_than_the_event_before_it() {
+    for (message, expected) in [
+        (at(900, 9), at(1300, 6)),
+        (at(1200, 9), at(1300, 6)),
+        (at(1300, 2), at(1300, 6)),
+        (at(1300, 5), at(1300, 6)),
+        (at(1300, 9), at(1300, 10)),
+        (at(1301, 0), at(1301, 1)),
+    ] {
+        // The wall clock is behind the last event, or has just reached it.
+        for wall_ms in [1000, 1300] {
+            let (machine, mut clock) = node();
+            let last = clock.receive(at(1300, 4));
+            machine.set_wall_ms(wall_ms);
+            assert_eq!(
+                (clock.receive(message), clock.now()),
+                (Ok(expected), at(expected.wall_ms, expected.counter + 1)),
+                "after {last:?}, with the wall clock at {wall_ms}: the receipt of {message:?}, and the next event"
+            );
+        }
+    }
+}
+
+/// Section 1.6.
+#[test]
 fn setting_the_wall_clock_back_keeps_the_order() {
     let (machine, mut clock) = node();
-    let first = clock.now();
-    machine.set_wall_ms(900);
-    let second = clock.now();
-    assert!(
-        second > first,
-        "the event after {first:?} should have a greater time; got {second:?}"
-    );
+    let mut last = clock.now();
+    for wall_ms in [1000, 900, 900, 1000, 1001, 1001] {
+        machine.set_wall_ms(wall_ms);
+        let next = clock.now();
+        assert!(
+            next > last,
+            "with the wall clock at {wall_ms}, the event after {last:?} should have a greater time; got {next:?}"
+        );
+        last = next;
+    }
 }
 
 /// Section 1.6.

@@ -31,6 +31,23 @@ fn four_times_enclose_the_true_offset() {
     );
 }
 
+/// Section 1.3. The request takes no time, and the reply 2 s.
+#[test]
+fn the_bounds_hold_on_both_sides_of_2036() {
+    // The timestamps start again at 0 after these seconds.
+    const ERA: i64 = 1 << 32;
+    for (sent, ahead) in [(100, -10), (ERA - 1, 0), (ERA - 5, 10), (ERA + 5, -10)] {
+        let seconds = [sent, sent + ahead, sent + ahead, sent + 2];
+        let [t1, t2, t3, t4] = seconds.map(|seconds| NtpTimestamp((seconds as u64) << 32));
+        let (least, greatest) = NtpSample { t1, t2, t3, t4 }.bounds();
+        assert_eq!(
+            (least.round() as i64, greatest.round() as i64),
+            (ahead - 2, ahead),
+            "the bounds of a server {ahead} s ahead, with t1 to t4 at {seconds:?} s since 1900"
+        );
+    }
+}
+
 /// Section 1.3.
 #[test]
 fn the_quickest_round_trip_is_the_best_sample() {

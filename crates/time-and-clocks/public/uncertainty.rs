@@ -35,53 +35,86 @@ fn every_offset_that_a_majority_allows_is_kept() {
         Some((-10.0, 50.0)),
         "-10 is the least and 50 the greatest offset that three of {intervals:?} allow"
     );
+    assert_eq!(
+        intersect(&[(0.0, 1.0), (0.0, 1.0), (5.0, 6.0), (5.0, 6.0)]),
+        None,
+        "two against two: no offset is allowed by more than half of the intervals"
+    );
 }
 
 /// Section 1.4.
 #[tokio::test]
 async fn one_wrong_server_is_outvoted() {
-    let machine = Machine::new(0);
-    let mut client = machine.client(&[("a", 0), ("b", 0), ("wrong", 3600)]);
-    client.sync().await.expect("two of three servers agree");
-    assert_bounds_hold(&client, &machine, "with one of three servers an hour ahead");
+    for servers in [
+        [("a", 0), ("b", 0), ("wrong", 3600)],
+        [("wrong", -3600), ("a", 0), ("b", 0)],
+    ] {
+        let machine = Machine::new(0);
+        let mut client = machine.client(&servers);
+        client.sync().await.expect("two of three servers agree");
+        assert_bounds_hold(&client, &machine, "with one of three servers an hour off");
 
-    machine.disconnect("a");
-    machine.disconnect("b");
-    client
-        .sync()
-        .await
-        .expect("one server replies, and the samples of the two others still agree");
-    assert_bounds_hold(&client, &machine, "after only the wrong server has replied");
+        machine.disconnect("a");
+        machine.disconnect("b");
+        for _ in 0..20 {
+            client
+                .sync()
+                .await
+                .expect("one server replies, and the samples of the two others still agree");
+            assert_bounds_hold(&client, &machine, "after only the wrong server has replied");
+        }
+    }
 }
 
-/// Section 1.4. The machine gains 10 ppm, which is 36 ms in an hour.
+/// Section 1.4. The machine gains or loses 14 ppm, which is 50 ms in an hour.
 #[tokio::test]
 async fn the_bounds_widen_while_the_clock_drifts() {
-    let machine = Machine::new(10);
-    let mut client = machine.client(&[("a", 0)]);
-    client.sync().await.expect("the server replies");
-    machine.advance(HOUR);
-    assert_bounds_hold(&client, &machine, "an hour after the last `sync`");
+    for ppm in [14, -14] {
+        let machine = Machine::new(ppm);
+        let mut client = machine.client(&[("a", 0), ("b", 0)]);
+        machine.disconnect("b");
+        client.sync().await.expect("server a replies");
+        machine.advance(HOUR);
+        assert_bounds_hold(&client, &machine, "an hour after the last `sync`");
 
-    machine.disconnect("a");
-    assert_eq!(
-        client.sync().await,
-        Err(NTPError::NoReply),
-        "the only server is disconnected"
-    );
-    assert_bounds_hold(&client, &machine, "after a `sync` that measured nothing");
+        machine.disconnect("a");
+        assert_eq!(
+            client.sync().await,
+            Err(NTPError::NoReply),
+            "both servers are disconnected"
+        );
+        assert_bounds_hold(&client, &machine, "after a `sync` that measured nothing");
+
+        machine.connect("b", 3600);
+        assert_eq!(
+            client.sync().await,
+            Err(NTPError::NoMajority),
+            "b is an hour ahead, and so contradicts the sample of a"
+        );
+        assert_bounds_hold(&client, &machine, "after a `sync` without a majority");
+
+        machine.forge_origins();
+        assert_eq!(
+            client.sync().await,
+            Err(NTPError::NoReply),
+            "a reply should not count unless its `origin` is the time in the request"
+        );
+        assert_bounds_hold(&client, &machine, "after a forged reply");
+    }
 }
 
 /// Section 1.4. The second reply is slow, so the first one remains the best sample.
 #[tokio::test]
 async fn an_old_sample_is_less_certain_than_it_was() {
-    let machine = Machine::new(10);
-    let mut client = machine.client(&[("a", 0)]);
-    client.sync().await.expect("the server replies");
-    machine.advance(HOUR);
-    machine.set_one_way(Duration::from_millis(200));
-    client.sync().await.expect("the server replies again");
-    assert_bounds_hold(&client, &machine, "when the best sample is an hour old");
+    for ppm in [14, -14] {
+        let machine = Machine::new(ppm);
+        let mut client = machine.client(&[("a", 0)]);
+        client.sync().await.expect("the server replies");
+        machine.advance(HOUR);
+        machine.set_one_way(Duration::from_millis(200));
+        client.sync().await.expect("the server replies again");
+        assert_bounds_hold(&client, &machine, "when the best sample is an hour old");
+    }
 }
 
 /// Section 1.4. The client knows the time to within ± 5 ms.
