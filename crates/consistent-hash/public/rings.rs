@@ -26,11 +26,17 @@ fn ring(virtual_nodes: usize, replication_factor: usize, ids: &[&str]) -> Consis
 /// Section 1.3.
 #[test]
 fn positions_are_those_of_the_handout() {
-    assert_eq!(
-        hash_key("abc"),
-        0xba78_16bf_8f01_cfea,
-        "the position of a key should be the first eight bytes of its SHA-256 digest, big-endian"
-    );
+    for (key, position) in [
+        ("abc", 0xba78_16bf_8f01_cfea),
+        ("clé", 0x51cb_cf30_514d_0802),
+        (" Abc\n", 0x2a46_74d4_9370_beee),
+    ] {
+        assert_eq!(
+            hash_key(key),
+            position,
+            "the position of {key:?} should be the first eight bytes of its SHA-256 digest, big-endian"
+        );
+    }
     let position = hash_vnode("node-1", 0);
     assert_eq!(
         position, 0x1e76_4963_f03e_78af,
@@ -53,47 +59,71 @@ fn the_order_of_arrival_leaves_no_trace() {
 #[test]
 fn a_key_belongs_to_the_next_position() {
     let ring = ring(1, 1, &["a", "b"]);
-    let found = ring
-        .lookup_hash(hash_vnode("b", 0) - 1)
-        .expect("there are two nodes");
-    assert_eq!(
-        found.primary.id, "b",
-        "the primary should be b, which has the first position at or after the hash"
-    );
+    let (a, b) = (hash_vnode("a", 0), hash_vnode("b", 0));
+    for (hash, primary) in [
+        (0, "b"),
+        (b, "b"),
+        (b + 1, "a"),
+        (a, "a"),
+        (a + 1, "b"),
+        (u64::MAX, "b"),
+    ] {
+        let found = ring.lookup_hash(hash).map(|found| found.primary.id);
+        assert_eq!(
+            found.as_deref(),
+            Some(primary),
+            "{hash:#x} should belong to the first position at or after it, around the circle: b is at {b:#x}, a at {a:#x}"
+        );
+    }
 }
 
 /// Section 1.8.
 #[test]
 fn the_smaller_id_owns_a_shared_position() {
     let (smaller, greater) = ("node-48493b8c24e2efef", "node-ef3145663cbe4414");
-    let ring = ring(1, 1, &[smaller, greater]);
-    let found = ring.lookup_hash(0).expect("there are two nodes");
-    assert_eq!(
-        found.primary.id, smaller,
-        "of two nodes at the same position, the one with the smaller id should be the primary"
-    );
+    for ids in [[smaller, greater], [greater, smaller]] {
+        for (leaves, stays) in [(smaller, greater), (greater, smaller)] {
+            let mut ring = ring(1, 2, &ids);
+            assert_eq!(
+                holders(&ring, "chai"),
+                [smaller, greater],
+                "of two nodes at the same position, the walk should meet the smaller id first; added were {ids:?}"
+            );
+            ring.remove_node(leaves);
+            assert_eq!(
+                holders(&ring, "chai"),
+                [stays],
+                "when {leaves} leaves, the other node should keep the position"
+            );
+        }
+    }
 }
 
 /// Section 1.9. It also checks what the removal of the same node returns (1.10).
 #[test]
 fn a_newcomer_moves_keys_at_its_positions_and_a_leaver_too() {
-    let mut ring = ring(10, 1, &["a", "b"]);
-    let came = ring.add_node(node("c", 1));
-    assert!(
-        came.contains(&hash_vnode("c", 0)),
-        "`add_node` should return the positions of c, that of its virtual node 0 included; got \
-         {came:?}"
-    );
-    assert_eq!(
-        ring.remove_node("c"),
-        came,
-        "`remove_node` should return the positions that c had, which `add_node` returned before"
-    );
-    assert_eq!(
-        ring.node_count(),
-        2,
-        "only a and b should be members after c was removed"
-    );
+    for (others, weight) in [
+        (&["a", "b"][..], 1),
+        (&["a", "b"], 3),
+        (&["a"], 0),
+        (&[], 1),
+    ] {
+        let mut ring = ring(10, 1, others);
+        let indices = 0..10 * weight as usize;
+        let positions: HashSet<_> = indices.map(|index| hash_vnode("c", index)).collect();
+        assert_eq!(
+            [ring.add_node(node("c", weight)), ring.remove_node("c")],
+            [positions.clone(), positions],
+            "`add_node` and `remove_node` should both return all positions of c, which has weight {weight} and joins {others:?}"
+        );
+        for unknown in ["c", "ab", ""] {
+            assert_eq!(
+                (ring.remove_node(unknown), ring.node_count()),
+                (HashSet::new(), others.len()),
+                "after c has left, removing {unknown:?} should move nothing, and keep {others:?}"
+            );
+        }
+    }
 }
 
 /// Section 1.11.
@@ -139,7 +169,7 @@ fn three_teas_find_their_servers() {
 /// Section 1.6.
 #[test]
 fn the_weight_multiplies_the_positions() {
-    for weight in [1, 3, 0] {
+    for weight in [1, 3, 0, 300] {
         let mut ring = ring(2, 1, &[]);
         ring.add_node(node("a", weight));
         let count = 2 * weight as usize;
@@ -147,6 +177,11 @@ fn the_weight_multiplies_the_positions() {
             .map(|index| (hash_vnode("a", index), "a".to_string()))
             .collect();
         expected.sort();
+        assert_eq!(
+            ring.lookup("chai").is_some(),
+            weight > 0,
+            "a lookup should find a node exactly if one has a position; the only node has weight {weight}"
+        );
         assert_eq!(
             ring.ring_debug(),
             expected,
@@ -169,6 +204,27 @@ fn the_walk_skips_machines_that_have_a_copy() {
         ["c", "b", "a"],
         "the walk from chai meets c, b, c, b and a, and should take each machine once"
     );
+}
+
+/// Section 1.7.
+#[test]
+fn each_copy_is_on_another_machine_while_there_are_enough() {
+    for (machines, copies) in [(1, 3), (2, 3), (3, 3), (5, 4), (100, 200)] {
+        let mut ring = ring(4, copies, &[]);
+        ring.add_node(node("drained", 0));
+        for number in 0..machines {
+            ring.add_node(node(&format!("node-{number}"), 1));
+        }
+        for key in ["rooibos", "assam", "chai"] {
+            let holders = holders(&ring, key);
+            let distinct: HashSet<_> = holders.iter().filter(|id| *id != "drained").collect();
+            assert_eq!(
+                [holders.len(), distinct.len()],
+                [copies.min(machines); 2],
+                "the copies of {key} and their machines, with {copies} copies and {machines} nodes that are not drained; got {holders:?}"
+            );
+        }
+    }
 }
 
 /// Section 1.9. It also checks the removal of the same node (1.10).

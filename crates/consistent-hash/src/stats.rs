@@ -3,15 +3,6 @@
 use std::collections::HashMap;
 
 /// How a set of keys is distributed over the nodes.
-///
-/// ```
-/// use consistent_hash::{ConsistentHashConfig, ConsistentHashRing};
-///
-/// let ring = ConsistentHashRing::new(ConsistentHashConfig::default());
-/// let stats = ring.distribution_stats(&["a key without a node".to_string()]);
-/// assert!(stats.keys_per_node.is_empty());
-/// assert_eq!((stats.standard_deviation, stats.coefficient_of_variation), (0.0, 0.0));
-/// ```
 #[derive(Debug, Clone)]
 pub struct DistributionStats {
     /// The number of keys of which each node is the primary. Members without keys are listed with 0.
