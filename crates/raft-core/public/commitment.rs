@@ -53,7 +53,8 @@ fn a_majority_of_copies_commits_in_a_cluster_of_any_size() {
             assert_eq!(
                 (node.is_committed(1), applied.len()),
                 (copies > size / 2, usize::from(copies == size / 2 + 1)),
-                "{copies} of {size} members hold the entry, and each success arrives twice: the entry should be committed, and applied once, as soon as more than half hold it"
+                "{copies} of {size} members hold the entry, and each success arrives twice: the \
+                 entry should be committed, and applied once, as soon as more than half hold it"
             );
         }
     }
@@ -128,7 +129,8 @@ fn a_follower_applies_each_entry_once() {
                 node.commit_index()
             ),
             (expected.to_vec(), before + expected.len() as u64),
-            "at `commit_index` {before}, entries 1 to {last} arrive with `leader_commit` {leader_commit}: only newly committed entries should be applied, and `commit_index` should never fall"
+            "at `commit_index` {before}, entries 1 to {last} arrive with `leader_commit` \
+             {leader_commit}: only newly committed entries should be applied, and `commit_index` should never fall"
         );
     }
 }

@@ -116,7 +116,8 @@ fn a_leader_that_steps_down_arms_its_election_timer() {
             outputs
                 .iter()
                 .any(|output| matches!(output, RaftOutput::ScheduleElectionTimeout(_))),
-            "a leader of term 2 that steps down for {message} of term 4 should arm its election timer, since it has none; got {outputs:?}"
+            "a leader of term 2 that steps down for {message} of term 4 should arm its election \
+             timer, since it has none; got {outputs:?}"
         );
     }
 }
@@ -152,7 +153,8 @@ fn a_heartbeat_frees_no_vote() {
         node.handle_append_entries(append(1, &[], 0));
         assert!(
             !node.handle_request_vote(ask(1, 2)).0.vote_granted,
-            "a member that voted for {voted_for} in term 1 should refuse member 2 in that term, also after a heartbeat of the winner"
+            "a member that voted for {voted_for} in term 1 should refuse member 2 in that term, \
+             also after a heartbeat of the winner"
         );
     }
 }
@@ -245,7 +247,8 @@ fn the_last_term_counts_before_the_length() {
         assert_eq!(
             node.handle_request_vote(request).0.vote_granted,
             expected,
-            "the voter's log ends with entry 3 of term 2, the candidate's with entry {last_log_index} of term {last_log_term}: the terms should decide, and then the lengths"
+            "the voter's log ends with entry 3 of term 2, the candidate's with entry \
+             {last_log_index} of term {last_log_term}: the terms should decide, and then the lengths"
         );
     }
 }

@@ -210,7 +210,8 @@ fn a_new_leader_repairs_any_log() {
         assert_eq!(
             terms(&follower),
             [1, 1, 3, 3, 6],
-            "a follower with the log {log:?} should get the leader's without another heartbeat: after a refusal, the leader sends again at once"
+            "a follower with the log {log:?} should get the leader's without another heartbeat: \
+             after a refusal, the leader sends again at once"
         );
 
         for late in answers.into_iter().rev() {
