@@ -486,8 +486,13 @@ impl<O: Orchestrator> Sagas<O> {
             (None, Some(expected)) => (format!("\"{effects}\""), expected),
             (None, None) => return Ok(()),
         };
+        let mut what = format!("the history of the saga {:?}", ran.saga);
+        if ran.result.is_none() && truth.broken.is_none() {
+            what =
+                testbed::no_progress(format!("{} still waits after years, and {what}", ran.made));
+        }
         Err(BrokenRule {
-            what: format!("the history of {}", ran.saga),
+            what,
             found,
             expected: expected.to_owned(),
             rule: "all steps take effect, each once, or all are compensated, the last one first (1.6)",

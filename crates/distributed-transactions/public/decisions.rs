@@ -37,10 +37,11 @@ impl TransactionLog for Disk {
     }
 }
 
-/// A request reaches it only when the reply is awaited. Without a `vote`, all its replies are `None`.
+/// A request reaches it only when the reply is awaited, and after `delay`. Without a `vote`, all its replies are `None`.
 #[derive(Clone)]
 struct Company {
     vote: Option<ParticipantVote>,
+    delay: Duration,
     requests: Arc<Mutex<Records>>,
 }
 
@@ -48,6 +49,7 @@ impl Company {
     fn new(vote: Option<ParticipantVote>) -> Self {
         Self {
             vote,
+            delay: Duration::ZERO,
             requests: Arc::default(),
         }
     }
@@ -59,7 +61,9 @@ impl Company {
         answer: Option<T>,
     ) -> Reply<T> {
         let (requests, request) = (Arc::clone(&self.requests), (txn.to_owned(), phase));
+        let delay = self.delay;
         Box::pin(async move {
+            sleep(delay).await;
             requests.lock().expect("no test panics here").push(request);
             answer
         })
@@ -89,14 +93,22 @@ impl Participant for Company {
     }
 }
 
+/// Its timeout is one second.
+fn coordinator(companies: &[Company], disk: Disk) -> TwoPhaseCoordinator {
+    let participants = companies
+        .iter()
+        .map(|company| Arc::new(company.clone()) as Arc<dyn Participant>);
+    TwoPhaseCoordinator::new(
+        participants.collect(),
+        Duration::from_secs(1),
+        Arc::new(disk),
+    )
+}
+
 /// A coordinator of a flight, a hotel and a car, and the flight among them. The flight and the hotel vote yes.
 fn agency(car: Option<ParticipantVote>, disk: Disk) -> (TwoPhaseCoordinator, Company) {
     let companies = [Some(VoteCommit), Some(VoteCommit), car].map(Company::new);
-    let flight = companies[0].clone();
-    let participants = companies.map(|company| Arc::new(company) as Arc<dyn Participant>);
-    let coordinator =
-        TwoPhaseCoordinator::new(participants.into(), Duration::from_secs(1), Arc::new(disk));
-    (coordinator, flight)
+    (coordinator(&companies, disk), companies[0].clone())
 }
 
 /// The result of `execute`, and what the flight has heard.
@@ -140,6 +152,48 @@ async fn two_of_three_are_not_enough() {
 
 /// Section 1.4.
 #[tokio::test(start_paused = true)]
+async fn slow_participants_hear_the_decision_too() {
+    for (vote, delay, decision) in [
+        (Some(VoteCommit), Duration::ZERO, Commit),
+        (Some(VoteAbort), Duration::ZERO, Abort),
+        (None, Duration::ZERO, Abort),
+        (Some(VoteCommit), 60 * MINUTE, Abort),
+    ] {
+        let slow = || Company {
+            delay: Duration::from_millis(500),
+            ..Company::new(Some(VoteCommit))
+        };
+        let companies = [
+            slow(),
+            Company {
+                delay,
+                ..Company::new(vote)
+            },
+            slow(),
+        ];
+        let mut coordinator = coordinator(&companies, Disk::default());
+        for txn in ["rome", "oslo"] {
+            let result = timeout(MINUTE, coordinator.execute(txn)).await;
+            sleep(MINUTE).await;
+            let told = [0, 2].map(|at| {
+                companies[at]
+                    .heard(txn)
+                    .into_iter()
+                    .find(|phase| *phase != Prepare)
+            });
+            assert_eq!(
+                (result.map(|result| result.is_ok()), told),
+                (Ok(decision == Commit), [Some(decision); 2]),
+                "in each transaction the hotel replies {vote:?} after {delay:?}, and the two others \
+                 vote yes after half of the timeout: \
+                 for {txn}, `execute` should return, and both should be told the decision"
+            );
+        }
+    }
+}
+
+/// Section 1.4.
+#[tokio::test(start_paused = true)]
 async fn the_log_comes_before_the_message() {
     let (result, heard) = book(Some(VoteCommit), Some(Prepare)).await;
     assert!(
@@ -156,6 +210,12 @@ async fn the_log_comes_before_the_message() {
         (Err(TwoPCError::InDoubt), vec![Prepare]),
         "if the log fails at `Commit`, the result should be `InDoubt`, and no decision should be sent"
     );
+    let (result, heard) = book(Some(VoteAbort), Some(Abort)).await;
+    assert_eq!(
+        (result, heard.last()),
+        (Err(TwoPCError::Aborted), Some(&Abort)),
+        "`execute` should send an abort even if it cannot be logged: it needs no record"
+    );
 }
 
 /// Section 1.4.
@@ -163,15 +223,22 @@ async fn the_log_comes_before_the_message() {
 async fn a_restart_finishes_what_the_log_has_begun() {
     for car in [Some(VoteCommit), None] {
         let disk = Disk::default();
-        for (txn, phase) in [("rome", Prepare), ("rome", Commit), ("oslo", Prepare)] {
+        for (txn, phase) in [
+            ("rome", Prepare),
+            ("rome", Commit),
+            ("oslo", Prepare),
+            ("bern", Prepare),
+            ("bern", Abort),
+        ] {
             disk.log_phase(txn, phase);
         }
         let (mut coordinator, flight) = agency(car, disk);
         let confirmed = timeout(MINUTE, coordinator.resume()).await;
         assert_eq!(
-            [flight.heard("rome"), flight.heard("oslo")],
-            [[Commit], [Abort]],
-            "`resume` should repeat the logged commit and abort the undecided transaction, even if another participant is unreachable"
+            ["rome", "oslo", "bern"].map(|txn| flight.heard(txn)),
+            [[Commit], [Abort], [Abort]],
+            "`resume` should repeat the logged decisions and abort the undecided transaction, even \
+             if another participant is unreachable"
         );
         assert_eq!(
             confirmed,
@@ -179,4 +246,27 @@ async fn a_restart_finishes_what_the_log_has_begun() {
             "`resume` should return whether all have confirmed; the reply `None` confirms nothing"
         );
     }
+}
+
+/// Section 1.4.
+#[tokio::test(start_paused = true)]
+async fn a_restart_gets_to_the_end_of_a_long_log_on_a_full_disk() {
+    let disk = Disk {
+        fails_at: Some(Abort),
+        ..Disk::default()
+    };
+    disk.log_phase("oslo", Prepare);
+    for trip in 1..=2_500 {
+        for phase in [Prepare, Commit] {
+            disk.log_phase(&format!("trip {trip}"), phase);
+        }
+    }
+    let (mut coordinator, flight) = agency(Some(VoteCommit), disk);
+    let confirmed = timeout(60 * MINUTE, coordinator.resume()).await;
+    assert_eq!(
+        (confirmed, flight.heard("trip 2500")),
+        (Ok(false), vec![Commit]),
+        "the abort of the first transaction cannot be logged, so `resume` should return `false`, \
+         and still send all later decisions"
+    );
 }

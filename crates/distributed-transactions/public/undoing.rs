@@ -1,9 +1,10 @@
 //! Sagas in which a step fails, or the orchestrator crashes.
 
+use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
 use crate::{
     EventLog, SagaError, SagaEvent, SagaEventStore, SagaOrchestrator, SagaState, rebuild_state,
@@ -19,6 +20,7 @@ struct Call {
 /// The saga "rome", which books a flight, a hotel and a car.
 struct Journey {
     saga: SagaOrchestrator,
+    log: Arc<SagaEventStore>,
     calls: Arc<Mutex<Vec<Call>>>,
 }
 
@@ -53,7 +55,7 @@ impl Journey {
                 service(format!("cancel {step}")),
             );
         }
-        Self { saga, calls }
+        Self { saga, log, calls }
     }
 
     fn calls(&self) -> Vec<Call> {
@@ -67,7 +69,7 @@ impl Journey {
 
 async fn finish<T>(saga: impl Future<Output = T>) -> T {
     let result = timeout(Duration::from_secs(24 * 60 * 60), saga).await;
-    result.expect("the saga should end: no call fails more than once")
+    result.expect("the saga should end: no call fails forever")
 }
 
 fn refused() -> SagaError {
@@ -124,6 +126,31 @@ async fn a_silent_hotel_is_cancelled_too() {
 
 /// Section 1.6.
 #[tokio::test(start_paused = true)]
+async fn a_cancellation_is_never_given_up() {
+    let (start, tries) = (Instant::now(), AtomicU32::new(0));
+    let cancelled = Arc::new(AtomicU32::new(0));
+    let count = Arc::clone(&cancelled);
+    let cancel = move || {
+        // The service is down for two hours, or for 12,000 tries if the pauses are short.
+        let tries = tries.fetch_add(1, Relaxed) as usize;
+        if start.elapsed() < Duration::from_secs(7_200) && tries < 12_000 {
+            return Err([refused(), SagaError::Timeout, SagaError::Log][tries % 3].clone());
+        }
+        count.fetch_add(1, Relaxed);
+        Ok(())
+    };
+    let mut saga = SagaOrchestrator::new("rome", Arc::new(SagaEventStore::default()));
+    saga.add_step("hotel", || Err(SagaError::Timeout), cancel);
+    let _ = finish(saga.execute()).await;
+    assert_eq!(
+        cancelled.load(Relaxed),
+        1,
+        "a compensation should be retried until it succeeds, however long that takes and whatever its error"
+    );
+}
+
+/// Section 1.6.
+#[tokio::test(start_paused = true)]
 async fn the_log_shows_a_step_in_doubt() {
     let log = log_during("book hotel").await;
     assert_eq!(
@@ -153,5 +180,80 @@ async fn a_crash_leaves_no_half_journey() {
             Err(SagaError::Timeout),
             "`resume` should return `Timeout` when it has compensated the saga"
         );
+    }
+}
+
+/// The log of another saga, whose steps have the same names, and which gets no hotel.
+fn oslo() -> Vec<SagaEvent> {
+    let (id, flight, hotel) = (
+        || "oslo".to_owned(),
+        || "flight".to_owned(),
+        || "hotel".to_owned(),
+    );
+    vec![
+        SagaEvent::StepStarted {
+            saga_id: id(),
+            step: flight(),
+        },
+        SagaEvent::StepCompleted {
+            saga_id: id(),
+            step: flight(),
+        },
+        SagaEvent::StepStarted {
+            saga_id: id(),
+            step: hotel(),
+        },
+        SagaEvent::StepFailed {
+            saga_id: id(),
+            step: hotel(),
+            error: "full".to_owned(),
+        },
+        SagaEvent::CompensationStarted {
+            saga_id: id(),
+            step: flight(),
+        },
+        SagaEvent::CompensationCompleted {
+            saga_id: id(),
+            step: flight(),
+        },
+    ]
+}
+
+/// Section 1.6.
+#[tokio::test(start_paused = true)]
+async fn a_crash_at_any_moment_leaves_all_or_nothing() {
+    let failing = ["book flight", "book hotel", "book car", "no call"];
+    for (call, error) in failing
+        .into_iter()
+        .flat_map(|call| [(call, refused()), (call, SagaError::Timeout)])
+    {
+        let mut first = Journey::new(Vec::new(), &[(call, error.clone())]);
+        let _ = finish(first.saga.execute()).await;
+        let log = first.log.events();
+        for written in 0..=log.len() {
+            let mut second = Journey::new([&log[..written], &oslo()].concat(), &[]);
+            let result = finish(second.saga.resume()).await;
+
+            // The worst case: a booking that has timed out or was cut short has taken effect, and such a cancellation has not.
+            let mut before = first.calls();
+            before
+                .retain(|it| it.log.len() + usize::from(it.name.starts_with("cancel")) <= written);
+            before.retain(|it| it.name != call || error == SagaError::Timeout);
+            let mut booked = Vec::new();
+            for Call { name, .. } in [before, second.calls()].concat() {
+                match name.strip_prefix("cancel ") {
+                    Some(step) => booked.retain(|booking| *booking != format!("book {step}")),
+                    None => booked.push(name),
+                }
+            }
+            assert_eq!(
+                booked,
+                if result.is_ok() { &failing[..3] } else { &[] },
+                "all steps should be in effect once, or none: {call} returns {error:?}, the saga crashes with the log {:?}, \
+                 another saga runs, and then `resume` calls [{}] and returns {result:?}",
+                &log[..written],
+                second.history()
+            );
+        }
     }
 }

@@ -5,18 +5,23 @@ use crate::{ParticipantState, ParticipantVote, TwoPhaseParticipant};
 /// Section 1.3.
 #[test]
 fn a_participant_votes_and_then_follows() {
-    let mut participant = TwoPhaseParticipant::restore(ParticipantState::Working);
-    assert_eq!(
-        participant.prepare(true),
-        ParticipantVote::VoteCommit,
-        "a working participant that is able to commit should vote yes"
-    );
-    participant.decide(true);
-    assert_eq!(
-        participant.state(),
-        ParticipantState::Committed,
-        "a participant that has voted yes should follow the decision to commit"
-    );
+    for (commit, outcome) in [
+        (true, ParticipantState::Committed),
+        (false, ParticipantState::Aborted),
+    ] {
+        let mut participant = TwoPhaseParticipant::restore(ParticipantState::Working);
+        assert_eq!(
+            participant.prepare(true),
+            ParticipantVote::VoteCommit,
+            "a working participant that is able to commit should vote yes"
+        );
+        participant.decide(commit);
+        assert_eq!(
+            participant.state(),
+            outcome,
+            "a participant that has voted yes should follow `decide({commit})`"
+        );
+    }
 }
 
 /// Section 1.3.
@@ -65,11 +70,18 @@ fn a_participant_that_has_aborted_votes_no() {
 /// Section 1.3.
 #[test]
 fn an_outcome_is_final() {
-    let mut hotel = TwoPhaseParticipant::restore(ParticipantState::Committed);
-    hotel.decide(false);
-    assert_eq!(
-        hotel.state(),
-        ParticipantState::Committed,
-        "a participant that has committed should keep that outcome, whatever arrives later"
-    );
+    for (outcome, opposite) in [
+        (ParticipantState::Committed, false),
+        (ParticipantState::Aborted, true),
+    ] {
+        let mut hotel = TwoPhaseParticipant::restore(outcome);
+        hotel.prepare(opposite);
+        hotel.on_timeout();
+        hotel.decide(opposite);
+        assert_eq!(
+            hotel.state(),
+            outcome,
+            "a participant should keep its outcome through `prepare({opposite})`, a timeout and `decide({opposite})`"
+        );
+    }
 }
