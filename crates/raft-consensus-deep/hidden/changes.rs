@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use testbed::{check, check_eq};
 
 use super::crashes::at_every_effect;
-use super::rules::{Broken, Rule};
+use super::rules::{Broken, Rule, marked};
 use super::spread::Spread;
 use super::steering::Cluster;
 use super::storm::{Weather, all_keep};
@@ -29,7 +29,7 @@ fn no_schedule_of_a_change_elects_two_leaders() {
     println!("{covered}; in {electing} of them a server can win an election");
     check(
         electing > 0,
-        "the states of a change in which a server can win an election",
+        &testbed::no_progress("the states of a change in which a server can win an election"),
         &electing,
         "more than 0: the old members can at the beginning",
     );
@@ -85,7 +85,7 @@ fn a_crash_at_any_point_of_a_change_does_not_stop_the_cluster() {
 pub(super) fn story<T>(played: Result<T, Broken>) -> T {
     match played {
         Ok(result) => result,
-        Err((_, message)) => panic!("{message}"),
+        Err(broken) => panic!("{}", marked(broken)),
     }
 }
 

@@ -1,6 +1,6 @@
 //! One crash at every place of a fixed history: between any two effects of any member.
 
-use super::rules::{Broken, Rule};
+use super::rules::{Broken, Rule, marked};
 use super::steering::Cluster;
 
 /// Plays `script` again and again, each time with a crash before another effect. In the end all messages arrive, and the
@@ -12,7 +12,7 @@ pub(super) fn at_every_effect(
     script: impl Fn(&mut Cluster) -> Result<(), Broken>,
 ) {
     let mut whole = start();
-    let undisturbed = script(&mut whole).map_err(|(_, message)| message);
+    let undisturbed = script(&mut whole).map_err(marked);
     let effects = whole.shared.borrow().effects;
     testbed::check(
         undisturbed.is_ok() && effects > 0,

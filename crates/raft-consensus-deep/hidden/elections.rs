@@ -40,7 +40,7 @@ fn a_vote_counts_only_in_its_term() {
     check_eq(action, candidate.state, RaftState::Candidate, rule);
     candidate.handle_vote_response(2, &vote(2));
     check_eq(
-        "its role after a vote of term 2",
+        &testbed::no_progress("its role after a vote of term 2"),
         candidate.state,
         RaftState::Leader,
         rule,
@@ -68,6 +68,7 @@ fn a_log_that_is_behind_gets_no_vote() {
             "vote_granted of a voter with 3 entries, the last one of term 4, for a candidate whose last index and term are {last:?}"
         );
         let rule = "the later last term wins, then the longer log (1.4)";
+        let action = super::rules::vote_action(action, granted);
         check_eq(&action, response.vote_granted, granted, rule);
     }
 }

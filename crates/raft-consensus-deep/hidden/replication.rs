@@ -169,6 +169,12 @@ fn commands_are_applied_as_they_were_proposed() {
             command.len()
         );
         let rule = "each committed command once, as it was proposed (1.3)";
+        check(
+            !applied.is_empty(),
+            &testbed::no_progress(&action),
+            &applied,
+            "an applied command (1.3)",
+        );
         check_eq(
             &format!("{action}: commands that it applies"),
             applied.len(),
@@ -233,7 +239,7 @@ pub(super) fn replicate_long_log() -> Result<(), Broken> {
                 "a follower has {last} committed entries. Commands that it applies {when} a restart: got {applied}, \
                  expected all (1.7)"
             );
-            return Err((Rule::Commands, message));
+            return Err((Rule::Commands, testbed::no_progress(message)));
         }
         cluster.restart(3);
     }

@@ -69,13 +69,16 @@ fn a_restarted_member_has_its_vote_and_its_term() {
         match answer {
             Some(Message::RequestVoteResponse(response)) => (response.term, response.vote_granted),
             other => {
-                panic!("server {candidate_id} asks for a vote: got {other:?}, expected an answer")
+                let action = testbed::no_progress(format!("server {candidate_id} asks for a vote"));
+                panic!("{action}: got {other:?}, expected an answer")
             }
         }
     };
     let rule = "the vote of a term is kept over restarts (1.6)";
     testbed::check_eq(
-        "term and vote_granted when server 1 asks server 3 for a vote in term 7",
+        &testbed::in_setup(
+            "term and vote_granted when server 1 asks server 3 for a vote in term 7",
+        ),
         ask(1),
         (7, true),
         rule,

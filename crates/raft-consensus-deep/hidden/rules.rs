@@ -21,6 +21,23 @@ pub(super) enum Rule {
 /// What went wrong, and the rule that it breaks.
 pub(super) type Broken = (Rule, String);
 
+/// The message for a test that has only run into this failure. Disks have a test of their own.
+pub(super) fn marked((rule, message): Broken) -> String {
+    match rule {
+        Rule::Progress => testbed::no_progress(message),
+        Rule::Disks => testbed::in_setup(message),
+        Rule::Leaders | Rule::Commands => message,
+    }
+}
+
+/// The action of a check that a vote is granted, or is not. To refuse a vote breaks no guarantee.
+pub(super) fn vote_action(action: String, is_due: bool) -> String {
+    match is_due {
+        true => testbed::no_progress(action),
+        false => action,
+    }
+}
+
 /// What the members have done so far. Most facts have the step in which they were first seen, for the picture.
 #[derive(Default)]
 pub(super) struct History {

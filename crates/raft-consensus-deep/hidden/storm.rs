@@ -152,7 +152,9 @@ pub(super) fn all_keep(test: &str, rule: Rule, weather: Weather, runs: usize) {
     }
     testbed::check(
         applied > 0,
-        &format!("the commands that are applied in {runs} random histories"),
+        &testbed::no_progress(format!(
+            "the commands that are applied in {runs} random histories"
+        )),
         &applied,
         "more than 0: most of them have a leader for some time",
     );
