@@ -1,5 +1,6 @@
 //! Criterion "hostile input": what `from_bytes` must refuse, without a panic.
 
+use testbed::in_setup;
 use testbed::strategy::{BoxedStrategy, Index, Strategy, any, prop_oneof, select, vec};
 
 use super::clocks::{Call, agree_with_the_reference, entries, gap, object};
@@ -20,7 +21,7 @@ fn texts() -> BoxedStrategy<String> {
     ];
     let inserted = vec!["{", "}", ",", ":", "\"", "\\", "x", "null", "[]"];
     let valid = || {
-        let counts = vec![0, 1, 2, u64::MAX];
+        let counts = vec![0, 1, 2, 1 << 62];
         (entries(counts), gap()).prop_map(|(entries, gap)| object(&entries, gap))
     };
     prop_oneof![
@@ -66,9 +67,8 @@ fn check_refused(input: &[u8], rule: &str) {
 #[track_caller]
 fn check_read(json: &str) {
     if let Err(error) = VectorClock::from_bytes(json.as_bytes()) {
-        panic!(
-            "from_bytes({json}): got {error:?}, expected a clock: this is one whole JSON object (1.9)"
-        );
+        let action = in_setup(format!("from_bytes({json})"));
+        panic!("{action}: got {error:?}, expected a clock: this is one whole JSON object (1.9)");
     }
 }
 

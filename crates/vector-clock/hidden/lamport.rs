@@ -24,8 +24,12 @@ testbed::sides!("lamport_side.rs");
 
 #[test]
 fn lamport_clocks_agree_with_the_reference() {
-    let calls = || {
-        let times = vec![0, 1, 2, 3, 5, 1 << 32, 1 << 63, u64::MAX - 1, u64::MAX];
+    agree_on_times(&[0, 1, 2, 3, 5, 1 << 32, 1 << 62]);
+}
+
+/// Compares a clock that receives messages with these times.
+pub(super) fn agree_on_times(times: &'static [u64]) {
+    let calls = move || {
         let nodes = vec!["node-9", "node-10", "a", "B", ""];
         let call = prop_oneof![
             2 => Just(Call::Tick),
@@ -57,7 +61,7 @@ fn a_receive_is_later_than_its_send_and_than_the_local_past() {
         (70_000, at(0, "a")),
         (1, at(1 << 32, "a")),
         (1, at((1 << 53) + 1, "a")),
-        (1, at(u64::MAX - 9, "a")),
+        (1, at(1 << 62, "a")),
     ] {
         let mut clock = LamportClock::new("b".to_owned());
         (0..now).for_each(|_| {
@@ -132,7 +136,7 @@ fn timestamps_of_two_nodes_never_tie() {
     for (left, right) in [
         (at(1, "a"), at(1, "b")),
         (at(7, "c"), at(7, "b")),
-        (at(u64::MAX, "a"), at(u64::MAX, "b")),
+        (at(1 << 62, "a"), at(1 << 62, "b")),
     ]
     .into_iter()
     .chain(ticked)

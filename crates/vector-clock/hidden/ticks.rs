@@ -3,7 +3,8 @@
 use testbed::check_eq;
 use testbed::strategy::{prop_oneof, vec};
 
-use super::clocks::{Shown, agree_with_the_reference, clone, large_clock, tick};
+use super::clocks::{Shown, agree_with_the_reference, clone, large_clock, read, tick};
+use super::lamport::agree_on_times;
 use crate::{TimestampedEvent, VectorClock};
 
 #[test]
@@ -18,6 +19,7 @@ fn ticks_agree_with_the_reference() {
     );
 }
 
+/// The only test with counts and times at the limit of `u64`.
 #[test]
 fn a_full_count_stays_full() {
     let rule =
@@ -50,4 +52,9 @@ fn a_full_count_stays_full() {
         [u64::MAX, u64::MAX, 1],
         rule,
     );
+
+    const LIMITS: &[u64] = &[1, 1 << 63, u64::MAX - 1, u64::MAX];
+    let calls = || vec(read(LIMITS.to_vec()), 1..5);
+    agree_with_the_reference("limits", 100, calls, &[Shown::Order, Shown::Bytes]);
+    agree_on_times(LIMITS);
 }

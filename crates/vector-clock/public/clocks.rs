@@ -1,7 +1,29 @@
-//! Vector clocks: bytes from other writers, and threads.
+//! Vector clocks: receiving, comparing, bytes from other writers, and threads.
+
+use std::cmp::Ordering;
 
 use super::id;
-use crate::VectorClock;
+use crate::CausalOrder::{After, Before, Concurrent, Equal};
+use crate::{ClockError, VectorClock};
+
+/// A clock with one tick for each letter: "aab" is {a:2, b:1}.
+fn ticked(letters: &str) -> VectorClock {
+    let mut clock = VectorClock::new();
+    for node in letters.chars() {
+        clock.tick(&node.to_string());
+    }
+    clock
+}
+
+#[track_caller]
+fn assert_refused(bytes: &[u8]) {
+    let parsed = VectorClock::from_bytes(bytes);
+    assert!(
+        matches!(parsed, Err(ClockError::DeserializationError(_))),
+        "`{}` is not one whole JSON object, and should give a `DeserializationError`; got {parsed:?}",
+        bytes.escape_ascii()
+    );
+}
 
 /// Section 1.8.
 #[test]
@@ -17,11 +39,10 @@ fn a_zero_says_the_same_as_no_entry() {
 /// Section 1.9.
 #[test]
 fn garbage_is_refused() {
-    let parsed = VectorClock::from_bytes(b"not a clock");
-    assert!(
-        parsed.is_err(),
-        "bytes that are no JSON object should be refused; got {parsed:?}"
-    );
+    for text in ["not a clock", "null", "[]", "{a:1}", r#"{"a":1,}"#] {
+        assert_refused(text.as_bytes());
+    }
+    assert_refused(b"{\"\xff\":1}");
 }
 
 /// Section 1.3.
@@ -43,55 +64,102 @@ fn threads_can_share_a_clock() {
 
 /// Section 1.4.
 #[test]
-fn a_late_message_lowers_no_count() {
-    let (mut lima, mut oslo) = (VectorClock::new(), VectorClock::new());
-    oslo.tick(&id("Oslo"));
-    lima.tick(&id("Lima"));
-    let slow = lima.clone();
-    lima.tick(&id("Lima"));
-    oslo.merge(&lima, &id("Oslo"));
-    oslo.merge(&slow, &id("Oslo"));
-    assert_eq!(
-        oslo.get(&id("Lima")),
-        2,
-        "Oslo received Lima:2 and then Lima:1, and should keep the greater count"
-    );
+fn a_receive_keeps_the_greater_of_each_count() {
+    for (receiver, message, expected) in [
+        ("aab", "a", [2, 2, 0]),   // The message is late.
+        ("bc", "aacc", [2, 2, 2]), // It has a new node, and a greater count.
+        ("", "abbb", [1, 4, 0]),   // Node b has restarted, and hears of its own past.
+    ] {
+        let mut clock = ticked(receiver);
+        clock.merge(&ticked(message), &id("b"));
+        assert_eq!(
+            ["a", "b", "c"].map(|node| clock.get(&id(node))),
+            expected,
+            "the counts of a, b and c after the clock of the ticks {receiver:?} receives that of {message:?} at b"
+        );
+    }
+}
+
+/// Section 1.4.
+#[test]
+fn a_receive_learns_of_any_number_of_nodes() {
+    let mut clock = VectorClock::new();
+    for number in 0..200 {
+        let (mut message, sender) = (VectorClock::new(), format!("node-{number}"));
+        message.tick(&sender);
+        clock.merge(&message, &id("Oslo"));
+        assert_eq!(
+            clock.get(&sender),
+            1,
+            "Oslo should know the event of {sender}"
+        );
+    }
 }
 
 /// Section 1.5.
 #[test]
-fn neither_of_two_concurrent_clocks_is_less() {
-    let (mut lima, mut oslo) = (VectorClock::new(), VectorClock::new());
-    lima.tick(&id("Lima"));
-    oslo.tick(&id("Oslo"));
-    assert_eq!(
-        lima.partial_cmp(&oslo),
-        None,
-        "the clocks should have no order: each has an event that the other lacks"
-    );
+fn all_comparisons_follow_the_table() {
+    for (left, right, order, ordering) in [
+        ("", "", Equal, Some(Ordering::Equal)),
+        ("ab", "ba", Equal, Some(Ordering::Equal)),
+        ("a", "aa", Before, Some(Ordering::Less)),
+        ("a", "ab", Before, Some(Ordering::Less)),
+        ("b", "ab", Before, Some(Ordering::Less)),
+        ("aa", "a", After, Some(Ordering::Greater)),
+        ("ab", "a", After, Some(Ordering::Greater)),
+        ("ab", "b", After, Some(Ordering::Greater)),
+        ("a", "b", Concurrent, None),
+        ("b", "ac", Concurrent, None),
+        ("aab", "abb", Concurrent, None),
+        ("abb", "aab", Concurrent, None),
+    ] {
+        let (one, other) = (ticked(left), ticked(right));
+        assert_eq!(
+            (one.compare(&other), one.partial_cmp(&other)),
+            (order, ordering),
+            "`compare` and `partial_cmp` of the clocks of the ticks {left:?} and {right:?}"
+        );
+        assert_eq!(
+            (one.happened_before(&other), one.is_concurrent_with(&other)),
+            (order == Before, order == Concurrent),
+            "`happened_before` and `is_concurrent_with` of the clocks of the ticks {left:?} and {right:?}"
+        );
+    }
 }
 
 /// Section 1.7.
 #[test]
-fn names_arrive_as_they_were_sent() {
+fn names_and_counts_arrive_as_they_were_sent() {
     let mut sent = VectorClock::new();
-    sent.tick(&id("Oslo"));
-    sent.tick(&id("Lima"));
-    let arrived = VectorClock::from_bytes(&sent.to_bytes()).expect("a clock reads its own bytes");
-    assert_eq!(
-        arrived, sent,
-        "the clock should arrive with the same names and counts"
-    );
+    for node in ["Oslo", "Lima", "São Paulo ", "", "\"a\":1,\\\n"] {
+        sent.tick(&id(node));
+        let arrived = VectorClock::from_bytes(&sent.to_bytes());
+        assert_eq!(
+            arrived.ok().as_ref(),
+            Some(&sent),
+            "a clock should read its own bytes"
+        );
+    }
+    // A `u32` cannot hold the first count, and an `f64` cannot hold the second.
+    for count in [1_u64 << 32, (1 << 53) + 1] {
+        let [earlier, later] = [count - 1, count].map(|count| {
+            let json = format!(r#"{{"a":{count}}}"#);
+            VectorClock::from_bytes(json.as_bytes()).expect("this is a valid clock")
+        });
+        assert_eq!(
+            (later.get(&id("a")), earlier.compare(&later)),
+            (count, Before),
+            "the count {count} should be read exactly, and come after the one below it"
+        );
+    }
 }
 
 /// Section 1.9.
 #[test]
 fn half_a_clock_and_two_clocks_are_refused() {
-    for text in [r#"{"Lima":2"#, r#"{"Lima":1}{"Lima":2}"#] {
-        let parsed = VectorClock::from_bytes(text.as_bytes());
-        assert!(
-            parsed.is_err(),
-            "`{text}` is not one whole JSON object, and should be refused; got {parsed:?}"
-        );
+    let whole = br#"{"Lima":2,"Oslo":1}"#;
+    for end in 0..whole.len() {
+        assert_refused(&whole[..end]);
     }
+    assert_refused(&whole.repeat(2));
 }

@@ -1,6 +1,6 @@
 //! Lamport's clock.
 
-use crate::LamportClock;
+use crate::{LamportClock, LamportTimestamp};
 
 /// Section 1.10.
 #[test]
@@ -21,17 +21,32 @@ fn a_message_is_sent_before_it_is_received() {
 
 /// Section 1.10.
 #[test]
-fn an_old_message_still_moves_the_time_forward() {
-    let slow = LamportClock::new("Pune".to_string()).send();
-    let mut lima = LamportClock::new("Lima".to_string());
-    for _ in 0..5 {
-        lima.tick();
+fn every_message_moves_the_time_forward() {
+    // A message from Lima itself was sent before a restart.
+    for node in ["Pune", "Lima"] {
+        for (now, time, expected) in [(5, 1, 6), (5, 5, 6), (1, 5, 6), (0, 1 << 32, (1 << 32) + 1)]
+        {
+            let mut lima = LamportClock::new("Lima".to_string());
+            for _ in 0..now {
+                lima.tick();
+            }
+            let sent = LamportTimestamp {
+                time,
+                node: node.to_string(),
+            };
+            let received = lima.receive(&sent);
+            assert_eq!(
+                (received.time, received.node.as_str()),
+                (expected, "Lima"),
+                "Lima receives {sent:?} at time {now}: expected the greater time plus 1, and Lima's name"
+            );
+            assert_eq!(
+                [lima.send().time, lima.tick().time],
+                [expected + 1, expected + 2],
+                "a send and a tick should count on from {received:?}"
+            );
+        }
     }
-    assert_eq!(
-        lima.receive(&slow).time,
-        6,
-        "a message of time 1 arrives at time 5: expected the greater of the two, plus 1"
-    );
 }
 
 /// Section 1.10.
