@@ -4,7 +4,7 @@ use std::fmt;
 use std::time::Duration;
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
-use testbed::{MANY, compare, lockstep_bounds};
+use testbed::{MANY, compare, in_setup, lockstep_bounds};
 
 use super::check;
 
@@ -246,11 +246,14 @@ fn calls() -> BoxedStrategy<Vec<Action>> {
     with_caller(setup(), vec(call, 1..9))
 }
 
-/// Calls with hundreds of tries, of which only the first and the last may arrive.
-fn long_calls() -> BoxedStrategy<Vec<Action>> {
-    setup().prop_map(|setup| {
+/// So many tries that the pause reaches its limit, and so few that doubling it cannot overflow.
+const MANY_TRIES: usize = 20;
+
+/// Calls with `count` tries, of which only the first and the last may arrive.
+fn long_calls(count: usize) -> BoxedStrategy<Vec<Action>> {
+    setup().prop_map(move |setup| {
         let setup = Setup {
-            retry_count: 300,
+            retry_count: count as u32,
             burst: 1_000,
             backoff_base_ms: 100,
             time_ms: DAY_MS,
@@ -262,9 +265,9 @@ fn long_calls() -> BoxedStrategy<Vec<Action>> {
                     ends: Ends::ConnectionRefused,
                     after_ms: 0
                 };
-                300
+                count
             ];
-            (tries[0].ends, tries[299].ends) = (
+            (tries[0].ends, tries[count - 1].ends) = (
                 Ends::PacketLost {
                     request_arrives: true,
                 },
@@ -297,7 +300,7 @@ fn keeps_the_essential_rule(name: &str, judged: Judged) {
     let done = "whether a call whose response arrives at once returns it";
     check(
         right,
-        done,
+        &in_setup(done),
         &returned,
         "true: a call returns the response with its key (1.5)",
     );
@@ -311,7 +314,7 @@ fn keeps_the_essential_rule(name: &str, judged: Judged) {
         })
     };
     testbed::compare_bounds!(name, 150, calls, Caller::new(judged));
-    testbed::compare_bounds!(name, 1, long_calls, Caller::new(judged));
+    testbed::compare_bounds!(name, 1, || long_calls(MANY_TRIES), Caller::new(judged));
 }
 
 #[test]
@@ -339,7 +342,12 @@ fn an_error_says_whether_it_may_have_happened() {
 #[test]
 fn callers_agree_with_the_reference() {
     testbed::compare_sides!("callers", 250, calls, Caller::new(Judged::Everything));
-    testbed::compare_sides!("long calls", 1, long_calls, Caller::new(Judged::Everything));
+    agree_on_long_calls(MANY_TRIES);
+}
+
+pub(super) fn agree_on_long_calls(tries: usize) {
+    let calls = move || long_calls(tries);
+    testbed::compare_sides!("long calls", 1, calls, Caller::new(Judged::Everything));
 }
 
 #[test]
@@ -411,7 +419,7 @@ impl fmt::Debug for Requests {
 
 /// Requests for many keys, some of them again. Retries say the same, if `same_orders`.
 fn requests(same_orders: bool) -> BoxedStrategy<Vec<Requests>> {
-    let far = vec![0, 1, 2, 3, 1 << 32, (1 << 32) + 1, u64::MAX - 1, u64::MAX];
+    let far = vec![0, 1, 2, 3, 1 << 32, (1 << 32) + 1, 1 << 62, (1 << 62) + 1];
     let one = (select(far), 0..3_u64).prop_map(move |(key, order)| Requests::One {
         key,
         order: if same_orders { key % 3 } else { order },
@@ -429,7 +437,7 @@ fn a_question_is_known_after_others_too() {
     let done = "whether a new receiver carries out its first request";
     check(
         carried_out == right,
-        done,
+        &in_setup(done),
         &carried_out,
         "true: a request is carried out once for each key (1.5)",
     );
@@ -461,4 +469,10 @@ fn receivers_agree_with_the_reference() {
         || requests(false),
         Service::new(Judged::Everything)
     );
+}
+
+pub(super) fn agree_on_the_last_keys() {
+    let keys = [u64::MAX, u64::MAX - 1, 0, u64::MAX];
+    let requests = move || Just(keys.map(|key| Requests::One { key, order: 1 }).to_vec()).boxed();
+    testbed::compare_sides!("last keys", 1, requests, Service::new(Judged::Everything));
 }

@@ -4,7 +4,7 @@ use std::fmt;
 use std::time::Duration;
 
 use testbed::check_eq;
-use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
+use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
 
 use crate::FailureDetector;
 
@@ -26,6 +26,8 @@ enum Call {
     Heartbeat {
         ms_ago: u64,
     },
+    /// Another thread asks with a time that it read 50 ms ago, perhaps before the latest heartbeat.
+    AskLate,
 }
 
 impl fmt::Debug for Call {
@@ -37,6 +39,7 @@ impl fmt::Debug for Call {
             Self::Wait { ms } => write!(f, "{ms} ms pass"),
             Self::Heartbeat { ms_ago: 0 } => write!(f, "heartbeat(now)"),
             Self::Heartbeat { ms_ago } => write!(f, "heartbeat(now - {ms_ago} ms, at least 0)"),
+            Self::AskLate => write!(f, "is_node_alive(now - 50 ms, at least 0)"),
         }
     }
 }
@@ -66,8 +69,9 @@ fn heartbeats() -> BoxedStrategy<Call> {
     ]);
     let ms_ago = select(vec![0, 0, 1, 100, 299, 3_600_000]);
     prop_oneof![
-        ms.prop_map(|ms| Call::Wait { ms }),
-        ms_ago.prop_map(|ms_ago| Call::Heartbeat { ms_ago }),
+        2 => ms.prop_map(|ms| Call::Wait { ms }),
+        2 => ms_ago.prop_map(|ms_ago| Call::Heartbeat { ms_ago }),
+        1 => Just(Call::AskLate),
     ]
 }
 

@@ -1,6 +1,5 @@
 // Included once for each side of the comparison, which is `api` there.
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 
 use testbed::{Side, View};
@@ -27,6 +26,8 @@ impl Default for Node {
 
 impl Side<Call> for Node {
     fn apply(&mut self, call: &Call, view: &mut View) {
+        let mut asked_at = None;
+        let mut rule = "a node is alive until `suspicion_threshold` intervals have passed since its latest heartbeat (1.6)";
         match *call {
             Call::New { timeout_ms } => {
                 self.detector = FailureDetector::new(timeout_ms);
@@ -41,21 +42,14 @@ impl Side<Call> for Node {
                 let received = self.now.saturating_sub(Duration::from_millis(ms_ago));
                 self.detector.heartbeat(received);
             }
+            Call::AskLate => {
+                asked_at = Some(self.now.saturating_sub(Duration::from_millis(50)));
+                rule = "a node is alive until `suspicion_threshold` intervals have passed since its latest heartbeat, also \
+                        if that heartbeat arrived after the clock was read (1.6)";
+            }
         }
-        let name = |now: Duration| {
-            format!(
-                "is_node_alive({now:?}) of the detector from new({})",
-                self.timeout_ms
-            )
-        };
-        let rule = "a node is alive until `suspicion_threshold` intervals have passed since its latest heartbeat (1.6)";
-        view.equal(name(self.now), self.detector.is_node_alive(self.now), rule);
-        // Another thread may have read the clock before the heartbeat.
-        let earlier = self.now.saturating_sub(Duration::from_millis(50));
-        let is_alive = catch_unwind(AssertUnwindSafe(|| self.detector.is_node_alive(earlier)));
-        let shown = is_alive.map_or("a panic".to_string(), |is_alive| is_alive.to_string());
-        let rule = "a node is alive until `suspicion_threshold` intervals have passed since its latest heartbeat, also \
-                    if that heartbeat arrived after the clock was read (1.6)";
-        view.text(name(earlier), shown, rule);
+        let (now, timeout_ms) = (asked_at.unwrap_or(self.now), self.timeout_ms);
+        let name = format!("is_node_alive({now:?}) of the detector from new({timeout_ms})");
+        view.equal(name, self.detector.is_node_alive(now), rule);
     }
 }

@@ -6,9 +6,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use testbed::check_eq;
-use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
+use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
 use tokio::time::Instant;
 
+use super::calls::{agree_on_long_calls, agree_on_the_last_keys};
 use super::check;
 use crate::{
     CallError, Caller, NetworkError, PartialFailureHandler, Reply, Request, RetryBudget, Transport,
@@ -96,8 +97,10 @@ where
     testbed::compare_sides!(name, sequences, calls, Retries::default());
 }
 
-fn pauses() -> BoxedStrategy<Pauses> {
-    let base = select(vec![0, 1, 100, 250, 60_000, u64::MAX]);
+const BASES_MS: [u64; 5] = [0, 1, 100, 250, 60_000];
+
+fn pauses(bases_ms: &[u64]) -> BoxedStrategy<Pauses> {
+    let base = select(bases_ms.to_vec());
     let most = select(vec![0, 150, 60_000, 86_400_000]);
     (base, most).prop_map(|(backoff_base_ms, max_backoff_ms)| Pauses {
         backoff_base_ms,
@@ -128,22 +131,19 @@ fn each_pause_is_twice_as_long_up_to_a_limit() {
         "100 ms, doubled 30 times (1.4)",
     );
     agree("backoff", 200, || {
-        let attempt = prop_oneof![
-            0..70_u32,
-            select(vec![31, 32, 63, 64, 65, 128, 1_000, u32::MAX]),
-        ];
-        (pauses(), attempt).prop_map(|(pauses, attempt)| Action::Backoff { pauses, attempt })
+        (pauses(&BASES_MS), 0..16_u32)
+            .prop_map(|(pauses, attempt)| Action::Backoff { pauses, attempt })
     });
 }
 
 #[test]
 fn there_are_pauses_between_tries_and_nowhere_else() {
     agree("with_retry", 60, || {
-        let retry_count = select(vec![0, 1, 2, 3, 5, 80, 300]);
-        let failures = select(vec![0, 1, 2, 4, u32::MAX]);
+        let retry_count = select(vec![0, 1, 2, 3, 5, 15]);
+        let failures = select(vec![0, 1, 2, 4, 20]);
         (
             retry_count,
-            pauses(),
+            pauses(&BASES_MS),
             failures,
             select(vec![0, 5, 7_200_000]),
         )
@@ -161,7 +161,7 @@ fn there_are_pauses_between_tries_and_nowhere_else() {
 #[test]
 fn a_budget_saves_up_no_more_than_its_burst() {
     agree("budgets", 200, || {
-        let burst = select(vec![0, 1, 2, 3, 100, 1 << 32, u64::MAX]);
+        let burst = select(vec![0, 1, 2, 3, 100, 1 << 32]);
         let times = || select(vec![1, 2, 5, 9, 10, 11, 100, 4_200]);
         prop_oneof![
             1 => burst.prop_map(|burst| Action::NewBudget { burst }),
@@ -181,6 +181,30 @@ fn a_budget_saves_up_no_more_than_its_burst() {
         [true, false, true],
         "a full budget saves nothing (1.4)",
     );
+}
+
+/// The only test with values at the limits of their types.
+#[test]
+fn nothing_overflows_after_many_tries_or_at_the_greatest_values() {
+    agree("limits", 200, || {
+        let attempt = prop_oneof![0..70_u32, select(vec![32, 64, 128, 1_000, u32::MAX])];
+        let backoff = (pauses(&[100, 0, 1, 60_000, u64::MAX]), attempt);
+        let with_retry = pauses(&[100, u64::MAX]).prop_map(|pauses| Action::WithRetry {
+            retry_count: 300,
+            pauses,
+            failures: 300,
+            try_takes_ms: 0,
+        });
+        prop_oneof![
+            40 => backoff.prop_map(|(pauses, attempt)| Action::Backoff { pauses, attempt }),
+            1 => with_retry,
+            6 => Just(Action::NewBudget { burst: u64::MAX }),
+            6 => Just(Action::OnCall { times: 11 }),
+            6 => Just(Action::MayRetry { times: 100 }),
+        ]
+    });
+    agree_on_long_calls(300);
+    agree_on_the_last_keys();
 }
 
 /// A service that refuses every connection.

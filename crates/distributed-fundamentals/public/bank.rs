@@ -54,13 +54,20 @@ fn a_lost_response_does_not_charge_twice() {
 /// Section 1.5.
 #[test]
 fn an_old_key_is_still_remembered() {
-    let mut bank = Bank::default();
-    for key in 0..=2000 {
-        bank.handle(&charge(key));
+    // Keys come in any order, may be far apart, and a response may be empty.
+    let keys = || (0..20_000).rev().chain([1 << 32, 1 << 62]);
+    let mut receiver = Receiver::default();
+    for (round, expected) in [("first", 1), ("second", 0)] {
+        for key in keys() {
+            let mut runs = 0;
+            receiver.handle(&charge(key), |_| {
+                runs += 1;
+                Vec::new()
+            });
+            assert_eq!(
+                runs, expected,
+                "`act` should run once for each of many keys; this is the {round} request with key {key}"
+            );
+        }
     }
-    bank.handle(&charge(0));
-    assert_eq!(
-        bank.charges, 2001,
-        "the keys 0 to 2,000 should be charged once each, although key 0 came again at the end"
-    );
 }

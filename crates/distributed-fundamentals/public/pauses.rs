@@ -7,9 +7,9 @@ use crate::{PartialFailureHandler, RetryBudget};
 fn pauses_double_up_to_the_limit() {
     let retries = PartialFailureHandler::default();
     assert_eq!(
-        [0, 1, 2, 10, 64].map(|attempt| retries.backoff(attempt).as_millis()),
-        [100, 200, 400, 60_000, 60_000],
-        "`backoff` of 0, 1, 2, 10 and 64 should double from 100 ms, and stay at 60 s"
+        [0, 1, 2, 10, 64, u32::MAX].map(|attempt| retries.backoff(attempt).as_millis()),
+        [100, 200, 400, 60_000, 60_000, 60_000],
+        "`backoff` of 0, 1, 2, 10, 64 and `u32::MAX` should double from 100 ms, and stay at 60 s"
     );
 }
 

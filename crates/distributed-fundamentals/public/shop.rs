@@ -10,7 +10,7 @@ use crate::{
     CallError, Caller, NetworkError, PartialFailureHandler, Reply, Request, Response, RetryBudget,
     Transport,
 };
-use Try::{Answered, OtherKey, Refused, ResponseLost, Silence};
+use Try::{Answered, OtherKey, Refused, ResponseLost, Silence, TimedOut};
 
 const MINUTE: Duration = Duration::from_secs(60);
 
@@ -19,6 +19,7 @@ const MINUTE: Duration = Duration::from_secs(60);
 enum Try {
     Answered,
     ResponseLost,
+    TimedOut,
     OtherKey(u64),
     Refused,
     Silence,
@@ -86,6 +87,7 @@ impl Transport for Network {
                 key,
                 body: format!("the response for key {key}").into_bytes(),
             }),
+            TimedOut => Err(NetworkError::Timeout),
             Refused => Err(NetworkError::ConnectionRefused),
             Silence => return Box::pin(std::future::pending()),
         }))
@@ -127,18 +129,29 @@ async fn two_orders_are_charged_once_each() {
 /// Section 1.5.
 #[tokio::test(start_paused = true)]
 async fn a_late_response_is_not_mine() {
-    let network = Network::new(&[OtherKey(7), OtherKey(9), Answered]);
-    assert_eq!(
-        pay(&mut network.caller(8, 10), MINUTE).await,
-        Ok("receipt 1".into()),
-        "call 8 should try again after responses with the keys 7 and 9, and return its own"
-    );
+    for other in [7, 9, 0, 8 + (1 << 32)] {
+        let network = Network::new(&[OtherKey(other), OtherKey(other), Answered]);
+        assert_eq!(
+            pay(&mut network.caller(8, 10), MINUTE).await,
+            Ok("receipt 1".into()),
+            "call 8 should try again after two responses with the key {other}, and return its own"
+        );
+    }
 }
 
 /// Section 1.5.
 #[tokio::test(start_paused = true)]
-async fn a_dropped_call_uses_up_its_key() {
-    let network = Network::new(&[Silence, Silence]);
+async fn a_dropped_or_failed_call_uses_up_its_key() {
+    // A call is dropped while it waits for a response, and another one while it pauses.
+    let script = [
+        Silence,
+        ResponseLost,
+        TimedOut,
+        OtherKey(0),
+        Refused,
+        Answered,
+    ];
+    let network = Network::new(&script);
     let mut caller = network.caller(7, 10);
     for _ in 0..2 {
         let dropped = timeout(Duration::from_millis(10), pay(&mut caller, MINUTE)).await;
@@ -147,28 +160,44 @@ async fn a_dropped_call_uses_up_its_key() {
             "the call should still be waiting after 10 ms; got {dropped:?}"
         );
     }
+    for _ in 0..2 {
+        let _ = pay(&mut caller, MINUTE).await;
+    }
     assert_eq!(
         network.keys(),
-        [7, 8],
-        "call 7 was dropped while it waited, and the next call should still get a new key"
+        [7, 8, 9, 9, 9, 10],
+        "two calls were dropped and the third failed three times; each call should still get a new key"
     );
 }
 
 /// Section 1.5.
 #[tokio::test(start_paused = true)]
 async fn a_refusal_does_not_remove_the_doubt() {
-    for (first, expected) in [
+    for (doubtful, expected) in [
         (Silence, CallError::Unknown),
         (ResponseLost, CallError::Unknown),
+        (TimedOut, CallError::Unknown),
         (OtherKey(6), CallError::Unknown),
         (Refused, CallError::NotDone),
     ] {
-        let script = [first, Refused, Refused];
-        assert_eq!(
-            pay(&mut Network::new(&script).caller(7, 10), MINUTE).await,
-            Err(expected),
-            "a call is `NotDone` exactly if no try can have reached the bank; its tries were {script:?}"
-        );
+        // The call runs out of tries, of budget, or of time.
+        let moment = Duration::from_millis(20);
+        for (place, burst, time) in [
+            (0, 10, MINUTE),
+            (1, 10, MINUTE),
+            (2, 10, MINUTE),
+            (0, 1, MINUTE),
+            (0, 10, moment),
+        ] {
+            let mut script = [Refused; 3];
+            script[place] = doubtful;
+            assert_eq!(
+                pay(&mut Network::new(&script).caller(7, burst), time).await,
+                Err(expected),
+                "a call is `NotDone` exactly if no try can have reached the bank; this one had {time:?}, \
+                 a budget of {burst}, and the script {script:?}"
+            );
+        }
     }
 }
 
