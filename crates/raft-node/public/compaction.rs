@@ -3,6 +3,7 @@
 use tokio::time::{Duration, sleep};
 
 use super::cluster::TestCluster;
+use crate::RaftConfig;
 
 /// Section 1.6.
 #[tokio::test(start_paused = true)]
@@ -11,10 +12,7 @@ async fn a_short_log_still_holds_the_whole_catalogue() {
     let leader = cluster.wait_for_leader().await;
     let away = cluster.others(leader)[0];
     cluster.machines.kill(away, 1);
-    let names: Vec<_> = (0..30).map(|n| format!("tea {n}")).collect();
-    for name in &names {
-        cluster.add(leader, name).await;
-    }
+    let names = cluster.add_many(leader, 30).await;
     sleep(Duration::from_millis(200)).await;
     let entries = cluster.metrics(leader).log_size_entries;
     assert!(
@@ -31,6 +29,109 @@ async fn a_short_log_still_holds_the_whole_catalogue() {
             names,
             "node {} should get all 30 products from a snapshot and the later entries",
             node + 1
+        );
+    }
+}
+
+/// Section 1.4.
+#[tokio::test(start_paused = true)]
+async fn a_follower_that_is_far_behind_catches_up_in_time() {
+    type Configure = fn(usize, &mut RaftConfig);
+    let cases: [(Configure, usize, &str); 2] = [
+        (
+            |_, config| config.snapshot_threshold = 5,
+            12,
+            "a snapshot was lost in the partition",
+        ),
+        (
+            |_, config| config.max_payload_entries = 2,
+            100,
+            "it needs 50 requests, more than there are heartbeats",
+        ),
+    ];
+    for (configure, products, difficulty) in cases {
+        let cluster = TestCluster::start(3, configure);
+        let leader = cluster.wait_for_leader().await;
+        let away = cluster.others(leader)[0];
+        cluster.isolate(away);
+        cluster.add_many(leader, products).await;
+        sleep(Duration::from_millis(2_550)).await;
+        cluster.machines.network().heal();
+        sleep(Duration::from_secs(2)).await;
+        assert_eq!(
+            cluster.names(away).await.len(),
+            products,
+            "a follower should have all products 2 s after the partition heals, although {difficulty}"
+        );
+    }
+}
+
+/// Section 1.6.
+#[tokio::test(start_paused = true)]
+async fn a_large_snapshot_arrives_and_is_stored() {
+    // Node 1 leads, and is the only one that takes a snapshot.
+    let mut cluster = TestCluster::start(3, |node, config| {
+        config.election_timeout_ms = [300, 1_000, 1_000][node];
+        config.snapshot_threshold = [35, 1_000, 1_000][node];
+        config.max_payload_entries = 1;
+    });
+    let leader = cluster.wait_for_leader().await;
+    cluster.machines.kill(1, 1);
+    // JSON has 6 bytes for each of these characters, and each remembered answer has the name too (1.7).
+    let name = format!("tea {}", "\u{1}".repeat(10_000));
+    for _ in 0..4 {
+        let tea = cluster.add(leader, &name).await;
+        for price in 2..10 {
+            cluster.set_price(leader, &tea, price).await;
+        }
+    }
+    cluster.machines.kill(2, 1);
+    cluster.machines.start(1);
+    sleep(Duration::from_secs(4)).await;
+    assert_eq!(
+        cluster.create(leader, "coffee").await.0,
+        201,
+        "nodes 1 and 2 should be a majority again: node 2 gets a snapshot, which may have more than 2 MB"
+    );
+
+    cluster.machines.kill(leader, 1);
+    cluster.restart(&[1]);
+    cluster.machines.start(2);
+    sleep(Duration::from_secs(10)).await;
+    assert_eq!(
+        cluster.names(1).await.len(),
+        5,
+        "node 2 should have stored the leader's snapshot, and list all products after a restart"
+    );
+}
+
+/// Section 1.6.
+#[tokio::test(start_paused = true)]
+async fn a_crash_during_a_snapshot_keeps_it_or_its_entries() {
+    for commit in 1..=8 {
+        let mut cluster = TestCluster::start(3, |_, config| config.snapshot_threshold = 4);
+        let leader = cluster.wait_for_leader().await;
+        let node = cluster.others(leader)[0];
+        cluster.add(leader, "coffee").await;
+        sleep(Duration::from_millis(200)).await;
+        cluster.machines.machine(node).store().fail_at(commit);
+        for _ in 0..6 {
+            cluster.add(leader, "tea").await;
+            sleep(Duration::from_millis(200)).await;
+            if cluster.machines.machine(node).store().has_failed() {
+                break;
+            }
+        }
+        cluster.isolate(node);
+        // With an even seed, the commit that has failed is not on the disk.
+        cluster.machines.kill(node, 0);
+        cluster.machines.start(node);
+        sleep(Duration::from_millis(10)).await;
+        let metrics = cluster.metrics(node);
+        assert!(
+            metrics.log_size_entries + metrics.commit_index > 0,
+            "a follower that had stored coffee, and crashed {commit} commits later, should restart \
+             with its entries or their snapshot; got {metrics:?}"
         );
     }
 }

@@ -65,3 +65,30 @@ async fn a_follower_catches_up_after_a_lost_request() {
         "all lists should be equal 2 s after the partition heals, although a reply never came"
     );
 }
+
+/// Section 1.4.
+#[tokio::test(start_paused = true)]
+async fn the_longer_log_and_the_later_term_find_a_leader() {
+    let mut cluster = TestCluster::new(3).await;
+    let old = cluster.wait_for_leader().await;
+    cluster.add(old, "tea").await;
+    cluster.set_distance(Duration::from_millis(20));
+    sleep(Duration::from_millis(200)).await;
+    cluster.isolate(old);
+    let client = tokio::spawn(cluster.create(old, "coffee"));
+
+    // The next leader crashes before its voter has an entry of the new term.
+    let new = cluster.wait_for_leader_among(&cluster.others(old)).await;
+    cluster.isolate(new);
+    cluster.machines.kill(new, 1);
+    client.abort();
+    cluster.restart(&[old]);
+    sleep(Duration::from_millis(40)).await;
+    cluster.machines.network().heal();
+    sleep(Duration::from_secs(10)).await;
+    assert!(
+        cluster.has_leader().await,
+        "two nodes should elect a leader, although one has the longer log and the other the later \
+         term: a node adopts a newer term from any answer"
+    );
+}

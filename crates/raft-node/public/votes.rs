@@ -1,8 +1,13 @@
 //! Elections, with crashes and full disks.
 
-use tokio::time::{Duration, sleep};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
+
+use node_kit::{Bounds, MemoryStore, Network, Pairs, Store, StoreError, Writes};
+use tokio::time::{Duration, sleep, timeout};
 
 use super::cluster::TestCluster;
+use crate::{RaftConfig, RaftNode};
 
 /// Section 1.3.
 #[tokio::test(start_paused = true)]
@@ -49,4 +54,57 @@ async fn a_vote_waits_for_the_disk() {
         cluster.has_leader().await,
         "the nodes should elect a leader once their disks have room again"
     );
+}
+
+/// A store of which one read fails. The first read is 1.
+#[derive(Debug)]
+struct FailingRead {
+    store: MemoryStore,
+    reads: AtomicU32,
+    failing: u32,
+}
+
+impl Store for FailingRead {
+    fn range(&self, table: &str, range: Bounds) -> Result<Pairs, StoreError> {
+        if self.reads.fetch_add(1, Relaxed) + 1 == self.failing {
+            return Err(StoreError::Disk(std::io::Error::other("a read has failed")));
+        }
+        self.store.range(table, range)
+    }
+
+    fn commit(&self, writes: Writes) -> Result<(), StoreError> {
+        self.store.commit(writes)
+    }
+}
+
+/// Section 1.3.
+#[tokio::test(start_paused = true)]
+async fn a_failed_read_is_not_an_empty_store() {
+    let cluster = TestCluster::new(3).await;
+    sleep(Duration::from_millis(500)).await;
+    let address = |node| cluster.machines.machine(node).address().to_owned();
+    let open = async |failing| {
+        let config = RaftConfig {
+            cluster_nodes: (0..3).map(address).collect(),
+            ..RaftConfig::default()
+        };
+        let store = FailingRead {
+            store: cluster.machines.machine(0).store().clone(),
+            reads: AtomicU32::new(0),
+            failing,
+        };
+        let node =
+            RaftNode::open(config, Arc::new(store), Network::new(1).peers(&address(0))).ok()?;
+        let _ = timeout(Duration::from_millis(10), node.run()).await;
+        Some((node.metrics().current_term, node.metrics().log_size_entries))
+    };
+    let stored = open(0).await;
+    for failing in 1..=10 {
+        let found = open(failing).await;
+        assert!(
+            found.is_none() || found == stored,
+            "if read {failing} of the store fails, `open` should return the error, or a node with the \
+             stored term and log size {stored:?}; got {found:?}"
+        );
+    }
 }

@@ -1,5 +1,6 @@
 //! What "created" promises. Every request goes straight to a leader.
 
+use http::Method;
 use tokio::time::{Duration, sleep};
 
 use super::cluster::TestCluster;
@@ -83,5 +84,23 @@ async fn an_overwritten_entry_is_not_reported_as_created() {
         cluster.names(old).await,
         names,
         "the old leader should have the new leader's list after the partition heals"
+    );
+}
+
+/// Section 1.4.
+#[tokio::test(start_paused = true)]
+async fn a_restart_applies_nothing_that_is_not_committed() {
+    let mut cluster = TestCluster::new(3).await;
+    let old = cluster.wait_for_leader().await;
+    cluster.add(old, "cocoa").await;
+    cluster.isolate(old);
+    cluster.create(old, "coffee").await;
+    cluster.restart(&[old]);
+    let (_, list) = cluster
+        .ask(old, Method::GET, "/api/products", &[], "")
+        .await;
+    assert!(
+        !list.to_string().contains("coffee"),
+        "the restarted node must not list coffee, which is only in its own log; got {list}"
     );
 }
