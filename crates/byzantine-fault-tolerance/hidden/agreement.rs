@@ -31,7 +31,7 @@ fn no_later_view_replaces_an_executed_request() {
         .map(|at| NAMES[at])
         .collect();
     testbed::check_eq(
-        action,
+        &testbed::in_setup(action),
         executed,
         vec!["x"],
         "a quorum has committed it (1.4)",
@@ -50,7 +50,7 @@ fn a_replica_prepares_one_request_at_a_number() {
     });
     let action = "whether a replica prepares x, and then y, at sequence number 1 of one view";
     let rule = "the first pre-prepare counts: both could get a quorum (1.4)";
-    testbed::check_eq(action, prepares, [true, false], rule);
+    super::check_steps(action, prepares, [true, false], rule);
 }
 
 #[test]
@@ -72,7 +72,7 @@ fn only_commits_of_one_view_count_together() {
     let answers = [1, 0, 3].map(|id| replica.on_commit(&faulty.commits[1][0][id]));
     let action = "what on_commit returns for the commits of the replicas 1, 0 and 3 in view 4, after one of replica \
                   2 in view 0";
-    testbed::check_eq(action, answers, [false, false, true], rule);
+    super::check_steps(action, answers, [false, false, true], rule);
 }
 
 fn text(report: Report) -> String {
@@ -189,6 +189,12 @@ fn a_replica_enters_no_view_before_the_one_that_it_has_asked_for() {
     });
     let action = "the view of a replica that has asked for view 8, after the `NewView` of view 4 and that of view 8";
     let rule = "its report lacks what it would prepare before (1.5)";
+    testbed::check(
+        views != [0, 0],
+        &testbed::no_progress(action),
+        &views,
+        "[0, 8] (1.5)",
+    );
     testbed::check_eq(action, views, [0, 8], rule);
 }
 
@@ -208,6 +214,12 @@ fn a_new_view_repeats_what_was_prepared_last() {
     let action = "y was prepared in view 0 and x in view 4: the view of a replica after a `NewView` of view 8 \
                   that repeats y, nothing, x";
     let rule = "x may be committed, y cannot be (1.5)";
+    testbed::check(
+        views != [0; 3],
+        &testbed::no_progress(action),
+        &views,
+        "[0, 0, 8] (1.5)",
+    );
     testbed::check_eq(action, views, [0, 0, 8], rule);
 }
 
@@ -237,7 +249,7 @@ fn a_number_before_a_proven_checkpoint_is_not_given_again() {
     let action = "whether a replica that has executed nothing prepares sequence number 1, if the view-changes of \
                   its view prove no checkpoint, and if they prove that of sequence number 1";
     let rule = "others have executed a request at this sequence number (1.5)";
-    testbed::check_eq(action, prepares, [true, false], rule);
+    super::check_steps(action, prepares, [true, false], rule);
 }
 
 /// `first` are the moves that have led to `start`.
@@ -267,7 +279,7 @@ fn all_execute_the_same(mut pbft: Pbft, start: State, first: &[Move]) {
     println!("{covered}; {count} of them with an executed request");
     testbed::check(
         count > 0,
-        "the number of states with an executed request",
+        &testbed::no_progress("the number of states with an executed request"),
         &count,
         "more than 0: three of four replicas are enough (1.4)",
     );
@@ -296,7 +308,7 @@ fn no_storm_executes_two_requests() {
     }
     testbed::check(
         executed.get() > 0,
-        "the requests that are executed in 60 random histories",
+        &testbed::no_progress("the requests that are executed in 60 random histories"),
         &executed.get(),
         "more than 0: three of four replicas are enough (1.4)",
     );

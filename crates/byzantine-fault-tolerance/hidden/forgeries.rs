@@ -48,7 +48,7 @@ fn no_forged_vote_completes_a_quorum() {
         );
         let is_prepared = pre_prepare.deliver(&mut replica);
         check_eq(
-            "whether a backup prepares a valid pre-prepare",
+            &testbed::in_setup("whether a backup prepares a valid pre-prepare"),
             is_prepared,
             true,
             rule,
@@ -154,7 +154,7 @@ fn no_forged_new_view_replaces_a_request() {
     valid.view_changes.push(ViewChange::new(21, 0));
     let enters = valid.is_entered_by(&mut PbftReplica::new(0, 4));
     check_eq(
-        "whether a backup enters a view with a valid NewView",
+        &testbed::in_setup("whether a backup enters a view with a valid NewView"),
         enters,
         true,
         "it proves all that it says (1.5)",
