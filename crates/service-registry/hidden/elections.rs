@@ -97,6 +97,7 @@ fn a_lock_has_one_holder() {
         let mut most = 0;
         for task in tasks.collect::<Vec<_>>() {
             let Ok(result) = timeout(seconds(8), task).await else {
+                let done = testbed::no_progress(done);
                 panic!(
                     "{done}: one still waits after 8 s, expected that a revoked lease frees its lock (1.10)"
                 );
@@ -104,6 +105,12 @@ fn a_lock_has_one_holder() {
             most = most.max(result.expect("no call panics"));
         }
         let done = format!("the most holders at one time, when {done}");
+        testbed::check(
+            most > 0,
+            &testbed::no_progress(&done),
+            &most,
+            "1: a free lock is granted (1.10)",
+        );
         check_eq(&done, most, 1, "one lease holds a lock (1.10)");
     });
     check_holders(true);

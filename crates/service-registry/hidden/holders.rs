@@ -144,9 +144,9 @@ impl Run {
                 false => self.holder(resource).is_none_or(|holder| holder == lease),
             };
             if is_stuck {
-                return Err(format!(
+                return Err(testbed::no_progress(format!(
                     "lease {lease} still waits for {resource:?}, expected a result: no other lease holds it"
-                ));
+                )));
             }
         }
         if !only_essential {

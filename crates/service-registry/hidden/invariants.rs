@@ -106,7 +106,7 @@ impl Observer {
             prefix: true,
             ..GetOptions::default()
         };
-        let mut kvs = caller.registry.get("", all).await.expect("a list").kvs;
+        let mut kvs = super::prepared("get", caller.registry.get("", all).await).kvs;
         // A list that lacks a key is a mistake of 1.3.
         for key in self.owners.keys() {
             if !kvs.iter().any(|kv| kv.key == *key)

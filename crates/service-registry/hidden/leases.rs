@@ -79,7 +79,7 @@ async fn check_ends_in_time() {
     let rule = "a key ends with its lease, at most a second late (1.7)";
     for (ttl, renewals) in [(ms(5_900), 300), (testbed::LONG, 1)] {
         let registry = registry();
-        let lease = registry.lease_grant(ttl).await.expect("a lease");
+        let lease = super::prepared("lease_grant", registry.lease_grant(ttl).await);
         put_with(&registry, "key", lease).await;
         for renewal in 0..renewals {
             sleep(if renewal % 2 == 0 {
@@ -128,19 +128,16 @@ async fn check_ends_in_time() {
 #[tokio::test(start_paused = true)]
 async fn the_end_of_a_lease_is_an_event() {
     let registry = registry();
-    let lease = registry.lease_grant(seconds(10)).await.expect("a lease");
+    let lease = lease(&registry, 10).await;
     put_with(&registry, "a", lease).await;
     put_with(&registry, "b", lease).await;
-    let mut watch = registry
-        .watch("", from(None))
-        .await
-        .expect("the first watcher");
+    let mut watch = super::prepared("watch", registry.watch("", from(None)).await);
     for _ in 0..12 {
         sleep(seconds(5)).await;
         let renewed = registry.lease_keepalive(lease).await;
         check(
             renewed.is_ok(),
-            "`lease_keepalive` each 5 s, TTL 10 s",
+            &testbed::in_setup("`lease_keepalive` each 5 s, TTL 10 s"),
             &renewed,
             "`Ok` (1.7)",
         );
@@ -152,6 +149,12 @@ async fn the_end_of_a_lease_is_an_event() {
     }
     let is_both = ["a deleted, b deleted", "b deleted, a deleted"].contains(&got.as_str());
     let done = "what a watcher gets in the minute after the last keep-alive of the lease of `a` and `b`, TTL 10 s";
+    check(
+        got != "nothing",
+        &testbed::no_progress(done),
+        &got,
+        "both deletions (1.7)",
+    );
     check(
         is_both,
         done,

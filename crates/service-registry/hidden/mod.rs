@@ -42,7 +42,7 @@ pub(crate) fn many() -> impl Iterator<Item = usize> {
 }
 
 pub(crate) async fn lease(registry: &ServiceRegistry, ttl: u64) -> u64 {
-    registry.lease_grant(seconds(ttl)).await.expect("a lease")
+    prepared("lease_grant", registry.lease_grant(seconds(ttl)).await)
 }
 
 pub(crate) async fn exists(registry: &ServiceRegistry, key: &str) -> bool {
@@ -89,9 +89,18 @@ pub(crate) fn race(rounds: u64, test: impl AsyncFn(u64, &'static str)) {
 /// Writes a key that must be writable. Returns the revision.
 #[track_caller]
 pub(crate) fn written(result: Result<crate::PutResponse, crate::RegistryError>) -> u64 {
+    prepared("put", result).revision
+}
+
+/// The result of a call that only prepares a test.
+#[track_caller]
+pub(crate) fn prepared<T>(call: &str, result: Result<T, crate::RegistryError>) -> T {
     match result {
-        Ok(response) => response.revision,
-        Err(error) => panic!("`put`: got {error:?}, expected `Ok`"),
+        Ok(value) => value,
+        Err(error) => panic!(
+            "{}: got {error:?}, expected `Ok`",
+            testbed::in_setup(format!("`{call}`"))
+        ),
     }
 }
 

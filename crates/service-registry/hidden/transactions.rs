@@ -116,7 +116,7 @@ fn no_update_is_lost_under_contention() {
         );
         check(
             successes > 0,
-            &format!("the transactions that succeed when {done}"),
+            &testbed::no_progress(format!("the transactions that succeed when {done}")),
             &successes,
             "more than 0: the first comparison holds (1.5)",
         );

@@ -171,7 +171,7 @@ async fn a_watcher_that_was_too_slow_can_go_on_without_a_gap() {
         let watch = registry
             .watch("key", from(Some(first + got.len() as u64)))
             .await;
-        let mut watch = watch.expect("nothing was compacted");
+        let mut watch = super::prepared("watch", watch);
         for (from, to) in [(written + 1, written + 20), (written + 21, written + 40)] {
             for number in from..=to {
                 put(&registry, "key", &number.to_string()).await;
@@ -184,13 +184,14 @@ async fn a_watcher_that_was_too_slow_can_go_on_without_a_gap() {
             got.extend(numbers(&mut watch, until).await);
         }
     }
-    let is_whole = got.len() >= 30 && got.iter().copied().eq(0..got.len() as u64);
+    let is_whole = got.iter().copied().eq(0..got.len() as u64);
     let done = "what three watchers get one after the other, each from the revision after the last";
+    check(is_whole, done, &got, "numbers without a gap (1.6)");
     check(
-        is_whole,
-        done,
+        got.len() >= 30,
+        &testbed::no_progress(done),
         &got,
-        "30 numbers or more, without a gap (1.6)",
+        "30 numbers or more (1.6)",
     );
 }
 
@@ -220,7 +221,7 @@ async fn a_long_history_is_delivered_whole() {
         put(&registry, &format!("key{number}"), "0").await;
     }
     let mut watch = registry.watch("key", from(None)).await.expect("a watcher");
-    registry.delete("key", true).await.expect("a deletion");
+    super::prepared("delete", registry.delete("key", true).await);
     for _ in 0..50 {
         put(&registry, "other", "0").await;
     }
@@ -342,10 +343,7 @@ async fn check_many_events() {
         put(&registry, &format!("key{number}"), "x").await;
         count += 1;
     }
-    let mut watch = registry
-        .watch("key", from(Some(start)))
-        .await
-        .expect("a watcher");
+    let mut watch = super::prepared("watch", registry.watch("key", from(Some(start))).await);
     drop(registry.watch("key", from(None)).await);
     for what in ["are in the history", "were deleted at once an hour later"] {
         let (mut got, mut restarts) = (0, 0);
@@ -355,19 +353,12 @@ async fn check_many_events() {
             if let Some(response) = response {
                 (start, got) = (response.revision + 1, got + response.events.len());
             } else {
-                watch = registry
-                    .watch("key", from(Some(start)))
-                    .await
-                    .expect("a watcher");
+                watch = super::prepared("watch", registry.watch("key", from(Some(start))).await);
                 restarts += 1;
             }
         }
         let done = format!("the number of events for {count} keys that {what}");
         check_eq(&done, got, count, "each change once, without gaps (1.6)");
-        count = registry
-            .delete("key", true)
-            .await
-            .expect("a deletion")
-            .deleted;
+        count = super::prepared("delete", registry.delete("key", true).await).deleted;
     }
 }
