@@ -80,7 +80,7 @@ fn a_consumer_that_keeps_polling_gets_its_overdue_messages() {
                 bench.attempt(Poll("c", 10));
                 deliveries += bench.polled.iter().filter(|it| it.offset == 1).count();
             }
-            bench.check("whether t:0 [1] came again at least twice", deliveries >= 2, true,
+            bench.check(&testbed::no_progress("whether t:0 [1] came again at least twice"), deliveries >= 2, true,
                 &format!("It is overdue after 30,000 ms, also with {semantics:?} and a max_unacked_messages of {max_unacked_messages} (1.9)."));
         }
     }

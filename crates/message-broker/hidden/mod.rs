@@ -141,7 +141,11 @@ impl Bench {
                 self.record(&call.to_string(), &answer);
                 answer
             }
-            Err(error) => panic!("{call} was refused: {error}\n{}", self.story()),
+            Err(error) => panic!(
+                "{} was refused: {error}\n{}",
+                testbed::in_setup(call),
+                self.story()
+            ),
         }
     }
 
@@ -219,7 +223,11 @@ impl Bench {
                 self.record(&call, &at);
                 place
             }
-            Err(error) => panic!("{call} was refused: {error}\n{}", self.story()),
+            Err(error) => panic!(
+                "{} was refused: {error}\n{}",
+                testbed::in_setup(call),
+                self.story()
+            ),
         }
     }
 

@@ -374,8 +374,9 @@ pub(super) fn keeps(
     let committed = submission.broker.committed(ann.group, &[place])[0];
     assert!(
         polled > 0 && committed > 0,
-        "after three messages, a poll and an acknowledgement of offset 2 ({}): {polled} messages were delivered, and \
+        "{} ({}): {polled} messages were delivered, and \
          the committed offset is {committed}, expected 3 of each: a group goes through its partitions",
+        testbed::no_progress("after three messages, a poll and an acknowledgement of offset 2"),
         text_of(done)
     );
     let calls = || vec(one_of(kinds()), 1..40);

@@ -25,7 +25,7 @@ fn what_is_not_acknowledged_in_time_is_delivered_again() {
         bench.pass(110);
         let again = bench.drain("c", 10);
         bench.check(
-            "offsets delivered after 110 ms",
+            &testbed::no_progress("offsets delivered after 110 ms"),
             again,
             "t:0 [0, 1]",
             "Messages that are not acknowledged within ack_timeout_ms, here 100, are delivered again: \
