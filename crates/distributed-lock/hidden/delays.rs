@@ -11,7 +11,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use super::clock::TestClock;
-use super::{check, ms};
+use super::{check, in_setup, ms};
 use crate::{Clock, FencingToken, LockClient, LockGuard, LockService, LockServiceConfig};
 
 /// How often each test runs its scenario. A thread that reads too early passes a round only if the other thread gets
@@ -83,10 +83,15 @@ impl Scene {
         let mut service = LockService::with_clock(LockServiceConfig::default(), clock.clone());
         let alice = LockClient::new("alice".to_string());
         let guard = alice.acquire_with_auto_renew(&mut service, "door".to_string(), ms(10_000));
-        let guard = guard.expect("a free lock is granted");
+        let guard = guard.unwrap_or_else(|error| {
+            panic!(
+                "{}: got {error:?}, expected a guard",
+                in_setup("alice asks for a free lock")
+            )
+        });
         clock.clock.pause(ms(9_000));
         check(
-            "is_valid of a guard for 10,000 ms, 9,000 ms later",
+            &in_setup("is_valid of a guard for 10,000 ms, 9,000 ms later"),
             valid(&service, guard.fencing_token()),
             "true",
             "the lease has not ended yet",

@@ -1,6 +1,6 @@
 //! Criterion "one holder at a time", on one thread.
 
-use testbed::MANY;
+use testbed::{MANY, in_setup};
 
 use super::ledger::{Rule, check_random_requests};
 use super::{Desk, LOCK_COUNT, NANOSECOND, check, ms, names};
@@ -27,7 +27,9 @@ fn a_held_lock_is_refused_to_everybody() {
         );
     }
     for (lock, token) in [("door", door), ("gate", gate)] {
-        let done = format!("is_valid of the holder's token of {lock} after the refusals");
+        let done = in_setup(format!(
+            "is_valid of the holder's token of {lock} after the refusals"
+        ));
         check(
             &done,
             desk.valid(lock, token),
@@ -97,10 +99,12 @@ fn a_lease_ends_at_expires_at_and_needs_nobody_for_that() {
             false,
             "a lease has expired from expires_at on, whether or not a clean-up has run",
         );
-        let next = desk.acquire(lock, "bob", 1_000);
+        let next = desk.ask(lock, "bob", 1_000);
         check(
-            &format!("is_valid of bob's token of {lock}"),
-            desk.valid(lock, next),
+            &format!(
+                "whether bob gets a valid token at expires_at of alice's lease of {lock} ({next:?})"
+            ),
+            next.is_ok_and(|token| desk.valid(lock, token)),
             true,
             "the next client gets the lock as soon as the previous lease has ended",
         );

@@ -194,12 +194,14 @@ fn only_the_token_of_the_last_grant_is_taken() {
             rule,
         );
     }
-    check(
-        "alice releases door with gate's token",
-        desk.release("door", "alice", gate),
-        "InvalidFencingToken",
-        rule,
-    );
+    for token in [gate, door + (1 << 32), u64::MAX] {
+        check(
+            &format!("alice releases door with token {token}; the token of door is {door}"),
+            desk.release("door", "alice", token),
+            "InvalidFencingToken",
+            rule,
+        );
+    }
     check(
         "is_valid of door's own token",
         desk.valid("door", door),

@@ -27,7 +27,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use testbed::strategy::edge;
-use testbed::{Random, check_text as check, ms};
+use testbed::{Random, check_text as check, in_setup, ms};
 
 use ::distributed_lock as reference;
 
@@ -122,8 +122,11 @@ impl Desk {
         match self.ask(lock, client, lease) {
             Ok(token) => token,
             Err(answer) => panic!(
-                "{client} asks for the free lock {lock} at {now} ms: got [{answer}], expected a \
-                 grant: a lock that was released or has expired is free at once"
+                "{}: got [{answer}], expected a grant: a lock that was released or has expired is \
+                 free at once",
+                in_setup(format!(
+                    "{client} asks for the free lock {lock} at {now} ms"
+                ))
             ),
         }
     }
@@ -215,8 +218,8 @@ impl Desk {
         match self.try_guard(lock, client, lease) {
             Ok(guard) => guard,
             Err(error) => panic!(
-                "acquire_with_auto_renew of the free lock {lock} by {client} for {lease} ms: got \
-                 [{error:?}], expected a guard"
+                "{} of the free lock {lock} by {client} for {lease} ms: got [{error:?}], expected a guard",
+                in_setup("acquire_with_auto_renew")
             ),
         }
     }

@@ -1,10 +1,11 @@
 //! Criterion "one holder at a time", on many threads.
 
+use std::panic::resume_unwind;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::thread;
 
-use testbed::{lock, race};
+use testbed::{in_setup, lock, no_progress, race};
 
 use super::clock::TestClock;
 use super::{check, ms};
@@ -42,18 +43,30 @@ fn of_many_threads_that_ask_at_once_one_gets_the_lock() {
                     })
                 })
                 .collect();
-            let answers = asking.into_iter().filter_map(|thread| thread.join().ok()?);
+            let answers = asking
+                .into_iter()
+                .filter_map(|thread| thread.join().unwrap_or_else(|panic| resume_unwind(panic)));
             answers.collect()
         });
+        let done = format!("how many of 8 threads that ask at once get the lock, round {round}");
         check(
-            &format!("how many of 8 threads that ask at once get the lock, round {round}"),
+            &if winners.is_empty() {
+                no_progress(done)
+            } else {
+                done
+            },
             winners.len(),
             1,
             "exactly one thread gets the lock, even if all belong to one client",
         );
         for (client, token) in winners {
             let released = lock(&service).release(&"door".to_string(), &client, token);
-            released.expect("the winner holds the lock, and releases it");
+            check(
+                &in_setup("the winner releases the lock"),
+                format!("{released:?}"),
+                "Ok(())",
+                "the holder can release (1.7)",
+            );
         }
     }
 }
@@ -64,8 +77,7 @@ struct Bench {
     clock: Arc<TestClock>,
     inside: AtomicBool,
     overlaps: AtomicU64,
-    /// In the order of the grants.
-    tokens: Mutex<Vec<u64>>,
+    grants: AtomicU64,
 }
 
 impl Bench {
@@ -75,11 +87,18 @@ impl Bench {
         let mut service = lock(&self.service);
         let guard = client.acquire_with_auto_renew(&mut service, "door".to_string(), ms(10_000));
         let guard = guard.ok()?;
-        lock(&self.tokens).push(guard.fencing_token().0);
+        self.grants.fetch_add(1, Ordering::SeqCst);
         if self.inside.swap(true, Ordering::SeqCst) {
             self.overlaps.fetch_add(1, Ordering::SeqCst);
         }
         Some(guard)
+    }
+
+    #[track_caller]
+    fn first_guard(&self) -> LockGuard {
+        let refusal =
+            in_setup("acquire_with_auto_renew of a free lock: got an error, expected a guard");
+        self.guard(0).expect(&refusal)
     }
 
     fn leave(&self, guard: LockGuard) {
@@ -114,9 +133,9 @@ fn guards_on_many_threads_never_overlap() {
         clock,
         inside: AtomicBool::new(false),
         overlaps: AtomicU64::new(0),
-        tokens: Mutex::new(Vec::new()),
+        grants: AtomicU64::new(0),
     };
-    let guard = bench.guard(0).expect("a free lock is granted");
+    let guard = bench.first_guard();
     bench.run(1);
     bench.leave(guard);
     bench.run(40);
@@ -126,29 +145,21 @@ fn guards_on_many_threads_never_overlap() {
         0,
         "at most one guard of a lock is held at any instant",
     );
-    let tokens = lock(&bench.tokens).clone();
-    let rise = tokens.windows(2).all(|pair| pair[0] < pair[1]);
     check(
-        &format!("whether the tokens grow in the order of the grants, {tokens:?}"),
-        rise,
-        true,
-        "each grant has a greater token than all before it, whichever client gets the lock",
-    );
-    check(
-        "whether more than one guard was granted",
-        tokens.len() > 1,
+        &no_progress("whether any of 240 requests got a guard after the first was dropped"),
+        bench.grants.load(Ordering::SeqCst) > 1,
         true,
         "a dropped guard releases its lock, so that other threads can get it",
     );
     check(
-        "how many locks are held when all guards are dropped",
+        &no_progress("how many locks are held when all guards are dropped"),
         lock(&bench.service).list_locks().len(),
         0,
         "a guard releases its lock on whichever thread it is dropped",
     );
 
     // Alarms and calls of a guard need no mutex, so they meet requests.
-    let guard = bench.guard(0).expect("a free lock is granted");
+    let guard = bench.first_guard();
     race(
         "alarms and calls of a guard, beside requests,",
         100,

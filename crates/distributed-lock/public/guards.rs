@@ -1,9 +1,12 @@
 //! A lock that is renewed and released automatically.
 
+use std::collections::HashMap;
 use std::sync::Arc;
-use std::time::Duration;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
+use std::thread;
+use std::time::{Duration, Instant};
 
-use crate::{LockClient, LockError, LockService, LockServiceConfig, ManualClock};
+use crate::{Clock, LockClient, LockError, LockGuard, LockService, LockServiceConfig, ManualClock};
 
 /// Section 1.5.
 #[test]
@@ -64,4 +67,94 @@ fn a_guard_that_wakes_too_late_has_lost_its_lock() {
             .unwrap_or(false),
         "bob should still hold the lock after alice's guard is dropped"
     );
+}
+
+/// A clock on which time can pass without any alarm running.
+#[derive(Default)]
+struct PausingClock {
+    alarms: ManualClock,
+    /// The seconds that have passed in pauses; alarms run this much later.
+    paused: AtomicU64,
+    /// Whether a second passes after the next reading, before its thread goes on.
+    delays_next_reading: AtomicBool,
+}
+
+impl Clock for PausingClock {
+    fn now(&self) -> Instant {
+        let now = self.alarms.now() + Duration::from_secs(self.paused.load(SeqCst));
+        if self.delays_next_reading.swap(false, SeqCst) {
+            self.paused.fetch_add(1, SeqCst);
+            thread::sleep(Duration::from_millis(100));
+        }
+        now
+    }
+
+    fn call_at(&self, deadline: Instant, action: Box<dyn FnOnce() + Send>) {
+        self.alarms.call_at(deadline, action);
+    }
+}
+
+/// Alice gets a guard of the door for 10 s, and then her process is paused.
+fn paused_guard(seconds: u64) -> (LockService, Arc<PausingClock>, LockGuard) {
+    let clock = Arc::new(PausingClock::default());
+    let mut service = LockService::with_clock(LockServiceConfig::default(), clock.clone());
+    let guard = LockClient::new("alice".to_string())
+        .acquire_with_auto_renew(&mut service, "door".to_string(), Duration::from_secs(10))
+        .expect("alice should get a guard for the free lock");
+    clock.paused.store(seconds, SeqCst);
+    (service, clock, guard)
+}
+
+/// Section 1.5.
+#[test]
+fn a_lost_guard_neither_extends_nor_ends_the_next_lease() {
+    for next in ["bob", "alice"] {
+        let (mut service, clock, guard) = paused_guard(10);
+        let (door, lease) = ("door".to_string(), Some(Duration::from_secs(10)));
+        let _ = service.try_acquire(door.clone(), next.to_string(), lease, HashMap::new());
+        clock.alarms.advance(Duration::from_secs(9));
+        assert_eq!(
+            (guard.handle().is_some(), guard.time_remaining()),
+            (false, Duration::ZERO),
+            "alice's guard has lost the lock to a new grant of {next}: expected no handle, and no time left"
+        );
+        drop(guard);
+        let is_held = [0, 1].map(|seconds| {
+            clock.alarms.advance(Duration::from_secs(seconds));
+            service.get_lock_info(&door).is_some()
+        });
+        assert_eq!(
+            is_held,
+            [true, false],
+            "whether the lock is held 9 s and 10 s into {next}'s lease of 10 s: neither the late \
+             alarm nor the drop of the lost guard should change that lease"
+        );
+    }
+}
+
+/// Section 1.3.
+#[test]
+fn a_delayed_thread_does_not_revive_a_lease() {
+    for (late, paused) in [("the guard's alarm", 4), ("`renew`", 9)] {
+        let (mut service, clock, guard) = paused_guard(paused);
+        let (door, alice) = ("door".to_string(), "alice".to_string());
+        let token = guard.fencing_token();
+        clock.delays_next_reading.store(true, SeqCst);
+        let seen = thread::scope(|scope| {
+            let renewal = scope.spawn(|| match late {
+                "`renew`" => drop(service.renew(&door, &alice, token, None)),
+                _ => clock.alarms.advance(Duration::from_secs(5)),
+            });
+            while clock.paused.load(SeqCst) == paused && !renewal.is_finished() {
+                thread::yield_now();
+            }
+            guard.time_remaining()
+        });
+        let later = guard.time_remaining();
+        assert!(
+            !seen.is_zero() || later.is_zero(),
+            "{late} read the clock at 9 s and was delayed. At 10 s another thread saw that the lease \
+             had ended, but now it has {later:?} left: lock the state first, then read the clock"
+        );
+    }
 }

@@ -238,3 +238,58 @@ fn a_token_lasts_through_a_renewal_and_ends_with_the_release() {
         "a renewal after the release should be refused; got {late:?}"
     );
 }
+
+/// Section 1.3.
+#[test]
+fn only_the_current_grant_releases_or_renews() {
+    // The client, and its token: of an earlier grant, of the current one, or a greater one.
+    for (client, index) in [("alice", 0), ("alice", 2), ("bob", 0), ("bob", 1)] {
+        let (mut service, clock) = service();
+        let (door, client) = ("door".to_string(), client.to_string());
+        let earlier = grant(&mut service, "alice");
+        clock.advance(Duration::from_secs(30));
+        let current = grant(&mut service, "alice");
+        let token = [earlier, current, FencingToken(current.0 + 1)][index];
+        let _ = service.renew(&door, &client, token, Some(Duration::from_secs(90)));
+        let _ = service.release(&door, &client, token);
+        let is_granted = [29, 1].map(|seconds| {
+            clock.advance(Duration::from_secs(seconds));
+            gets(&mut service, "door", "carol")
+        });
+        assert_eq!(
+            is_granted,
+            [false, true],
+            "whether carol gets the lock after 29 s and after 30 s: alice holds it with {current:?}, \
+             so a renewal and a release by {client} with {token:?} should change nothing"
+        );
+    }
+}
+
+/// Section 1.3.
+#[test]
+fn no_clean_up_ends_a_renewed_lease_or_resets_the_tokens() {
+    let (mut service, clock) = service();
+    let (door, alice) = ("door".to_string(), "alice".to_string());
+    let token = grant(&mut service, "alice");
+    for round in 1..=20 {
+        let renewed = service.renew(&door, &alice, token, None);
+        renewed.expect("the holder should be able to renew in time");
+        clock.advance(Duration::from_secs(20));
+        service.cleanup_expired();
+        service.tick();
+        assert!(
+            !gets(&mut service, "door", "bob"),
+            "bob asks after a clean-up, 20 s after alice's renewal {round} by 30 s: expected a refusal"
+        );
+    }
+    service.end_session(&alice);
+    for _ in 0..3 {
+        clock.advance(Duration::from_secs(86_400));
+        service.tick();
+    }
+    let next = grant(&mut service, "bob");
+    assert!(
+        next > token,
+        "after three idle days, the next grant should have a greater token than {token:?}; got {next:?}"
+    );
+}
