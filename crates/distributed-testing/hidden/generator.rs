@@ -11,7 +11,7 @@ use crate::{Step, find};
 fn a_seed_gives_the_same_histories_each_time_and_another_seed_others() {
     let lab = Lab::new(
         &[
-            ("push", &[1_000_000]),
+            ("push", &[10_000]),
             ("pop", &[]),
             ("peek", &[1]),
             ("clear", &[]),
@@ -84,7 +84,7 @@ fn another_step_is_drawn_if_one_is_not_allowed() {
         "one in five: only some 100 draws in a row end a history (1.5)",
     );
     let draws = Cell::new(0);
-    let lab = Lab::new(&[("a", &[u64::MAX; 8])], |_| Ok(())).allowing(|_, _| {
+    let lab = Lab::new(&[("a", &[10_000])], |_| Ok(())).allowing(|_, _| {
         draws.set(draws.get() + 1);
         false
     });

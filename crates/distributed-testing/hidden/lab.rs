@@ -63,7 +63,7 @@ impl<'a> Lab<'a> {
         self.made.set(0);
         let result = search();
         if let Some(story) = self.impossible.take() {
-            panic!("{story}");
+            panic!("{}", testbed::in_setup(story));
         }
         (self.made.get(), result)
     }

@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::collections::HashSet;
 use std::panic::resume_unwind;
 
-use testbed::{check, check_eq, seed_for};
+use testbed::{check, check_eq, no_progress, seed_for};
 
 use super::lab::{Lab, show};
 use super::{broker, raft, sets};
@@ -21,7 +21,7 @@ fn passes<S: System>(system: &str, correct: impl Fn() -> S, wrong: impl Fn() -> 
     let found = find(wrong, seed, 10_000).is_some();
     check(
         found,
-        &format!("{action} with a bug"),
+        &no_progress(format!("10000 runs of {action} with a bug")),
         "None",
         "a failure (1.5)",
     );
@@ -39,27 +39,38 @@ fn a_correct_broker_raises_no_alarm() {
     use broker::{Broker, Mistake};
     let wrong = || Broker::new(Some(Mistake::FormerOwnerNotFenced));
     passes("message broker", || Broker::new(None), wrong);
-    // A correct system may rely on its limits and on `allows`. The lab checks both.
-    let unusual: [&[(&str, &[u64])]; 6] = [
-        &[],
-        &FEW,
-        &[("a", &[0, 17]), ("b", &[18, 1_000])],
-        &[("a", &[u64::MAX; 3]), ("b", &[u64::MAX, 20])],
+    passes_with_dead_ends(&[]);
+    passes_with_dead_ends(&FEW);
+    passes_with_dead_ends(&[("a", &[0, 17]), ("b", &[18, 1_000])]);
+}
+
+#[test]
+fn the_number_of_possible_steps_may_exceed_64_bits() {
+    for actions in [
+        &[("a", &[u64::MAX; 3][..]), ("b", &[u64::MAX, 20])][..],
         &[("a", &[0xffff_ffff; 2])],
         &[("a", &[1; 70])],
-    ];
-    for actions in unusual {
-        let lab = Lab::new(actions, |_| Ok(()))
-            .allowing(|steps, _| steps.len() < 3 || steps[0].name == "b");
-        let runs = if actions.len() == 1 { 10 } else { 250 };
-        let (_, found) = lab.count(|| find(|| lab.system(), seed_for("unusual").as_u64(), runs));
-        check_eq(
-            &format!("`find` with the actions {actions:?}, where some histories reach a dead end"),
-            found,
-            None,
-            "a system without bugs raises no alarm (1.5)",
-        );
+    ] {
+        let made = passes_with_dead_ends(actions);
+        let action = format!("the systems that `find` makes for the actions {actions:?}");
+        check(made >= 10, &action, &made, "one for each run (1.5)");
     }
+}
+
+/// A correct system may rely on its limits and on `allows`. The lab checks both. Returns how many systems were made.
+#[track_caller]
+fn passes_with_dead_ends(actions: &[(&'static str, &[u64])]) -> usize {
+    let lab =
+        Lab::new(actions, |_| Ok(())).allowing(|steps, _| steps.len() < 3 || steps[0].name == "b");
+    let runs = if actions.len() == 1 { 10 } else { 250 };
+    let (made, found) = lab.count(|| find(|| lab.system(), seed_for("unusual").as_u64(), runs));
+    check_eq(
+        &format!("`find` with the actions {actions:?}, where some histories reach a dead end"),
+        found,
+        None,
+        "a system without bugs raises no alarm (1.5)",
+    );
+    made
 }
 
 #[test]
@@ -237,7 +248,7 @@ fn the_shortest_failure_is_reported() {
 #[test]
 fn what_is_reported_fails_again() {
     // Each history of five steps fails, each in its own way.
-    let lab = Lab::new(&[("push", &[1_000_000])], |steps| {
+    let lab = Lab::new(&[("push", &[10_000])], |steps| {
         let sum: u64 = steps.iter().map(|step| step.args[0]).sum();
         if steps.len() == 5 {
             Err(format!("the sum is {sum}"))
@@ -248,6 +259,10 @@ fn what_is_reported_fails_again() {
     .allowing(|steps, step| steps.len() % 2 == 0 || step.args[0] != 0);
     for seed in 0..50 {
         let (_, found) = lab.count(|| find(|| lab.system(), seed, 1_000));
+        let action = no_progress(
+            "1000 runs of `find` on a system in which each history of five steps fails",
+        );
+        check(found.is_some(), &action, &found, "a failure (1.5)");
         let found = found.map(|failure| lab.fails(&failure.steps) == Some(failure.message));
         let action = "whether the history that `find` reports fails with the reported message";
         check_eq(

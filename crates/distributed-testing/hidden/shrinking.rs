@@ -265,6 +265,18 @@ fn shrinking_does_not_slip_into_another_failure() {
             shrunk(&lab, &steps);
         }
     }
+    let lab = Lab::new(&LETTERS, |steps| match steps.last() {
+        Some(step) if step.name == "c" => Err("stale".to_owned()),
+        _ => Ok(()),
+    });
+    let mut failure = lab.failure(&["a", "b", "c"].map(|name| Step::new(name, &[])));
+    failure.message = "lost".to_owned();
+    check_eq(
+        "`shrink` of a history that failed with \"lost\", and now fails with \"stale\"",
+        show(&shrink(|| lab.system(), &failure).steps),
+        show(&failure.steps),
+        "no shorter history fails as before (1.6)",
+    );
 }
 
 #[test]

@@ -3,59 +3,34 @@
 use std::cell::{Cell, RefCell};
 use std::collections::HashSet;
 
+use super::watched::watched;
 use crate::{Action, Outcome, Step, System, find, run};
 
-/// A system of three actions that shows its history to a closure. The closure says whether all is well.
-struct Watched<F> {
-    steps: Vec<Step>,
-    holds: F,
-}
-
-fn watched<F: Fn(&[Step]) -> bool>(holds: F) -> Watched<F> {
-    Watched {
-        steps: Vec::new(),
-        holds,
-    }
-}
-
-impl<F: Fn(&[Step]) -> bool> System for Watched<F> {
-    fn actions(&self) -> Vec<Action> {
-        ["write", "crash", "read"]
-            .map(|name| Action::new(name, &[]))
-            .into()
-    }
-
-    fn apply(&mut self, step: &Step) {
-        self.steps.push(step.clone());
-    }
-
-    fn check(&self) -> Result<(), String> {
-        if (self.holds)(&self.steps) {
-            Ok(())
-        } else {
-            Err("the log overflows".to_owned())
-        }
-    }
-}
+const THREE: [(&str, &[u64]); 3] = [("write", &[]), ("crash", &[]), ("read", &[])];
 
 /// Section 1.5.
 #[test]
 fn all_81_histories_of_four_steps_are_tried() {
-    for seed in 0..3 {
+    // Three ways to have three possible steps.
+    for actions in [
+        &THREE[..],
+        &[("write", &[2])],
+        &[("write", &[0, 1]), ("read", &[])],
+    ] {
         let tried = RefCell::new(HashSet::new());
         let record = |steps: &[Step]| {
             if steps.len() == 4 {
                 tried.borrow_mut().insert(steps.to_vec());
             }
-            true
+            None
         };
-        let found = find(|| watched(record), seed, 250);
+        let found = find(|| watched(actions, record), 1, 242);
         assert_eq!(found, None, "no check fails, so there is nothing to report");
         assert_eq!(
             tried.borrow().len(),
             81,
-            "different histories of four steps with seed {seed}: all 121 histories of up to four \
-             steps fit in half of the 250 runs"
+            "different histories of four steps with the actions {actions:?}: all 121 histories of up \
+             to four steps fit in half of the 242 runs"
         );
     }
 }
@@ -63,7 +38,11 @@ fn all_81_histories_of_four_steps_are_tried() {
 /// Section 1.5.
 #[test]
 fn a_bug_at_the_twelfth_step_is_found_and_fails_again() {
-    let make = || watched(|steps| steps.len() < 12);
+    let make = || {
+        watched(&THREE, |steps| {
+            (steps.len() >= 12).then(|| "the log overflows".into())
+        })
+    };
     let found = find(make, 1, 250).expect("some random histories should have 12 steps or more");
     assert_eq!(
         run(make, &found.steps),
@@ -72,8 +51,47 @@ fn a_bug_at_the_twelfth_step_is_found_and_fails_again() {
     );
 }
 
+/// Section 1.5.
+#[test]
+fn a_failure_that_does_not_repeat_is_flaky() {
+    for length in [0, 2, 12] {
+        let has_failed = Cell::new(false);
+        let once = |steps: &[Step]| {
+            (steps.len() == length && !has_failed.replace(true)).then(|| "a timeout".into())
+        };
+        assert_eq!(
+            find(|| watched(&THREE, once), 1, 250).map(|found| found.flaky),
+            Some(true),
+            "`flaky` of what is reported if only the first history of {length} steps fails"
+        );
+    }
+}
+
+/// Section 1.5.
+#[test]
+fn random_steps_stay_within_their_limits() {
+    for actions in [
+        &[][..],
+        &[("write", &[0, 1, 17, 1_000][..])],
+        &[("write", &[16, 18])],
+    ] {
+        let above_limit = |steps: &[Step]| {
+            let mut args = steps.last()?.args.iter().zip(actions[0].1);
+            args.any(|(arg, limit)| arg > limit)
+                .then(|| "above its limit".into())
+        };
+        assert_eq!(
+            find(|| watched(actions, above_limit), 1, 250),
+            None,
+            "a system with the actions {actions:?} is correct, as long as no argument is above its limit"
+        );
+    }
+}
+
 /// A correct broker. Only an impossible step, an acknowledgement without a delivery, breaks its property.
+/// Once all messages are acknowledged, it allows no step at all.
 struct Broker {
+    undelivered: i32,
     unacknowledged: i32,
 }
 
@@ -83,10 +101,14 @@ impl System for Broker {
     }
 
     fn allows(&self, step: &Step) -> bool {
-        step.name == "deliver" || self.unacknowledged > 0
+        match step.name {
+            "deliver" => self.undelivered > 0,
+            _ => self.unacknowledged > 0,
+        }
     }
 
     fn apply(&mut self, step: &Step) {
+        self.undelivered -= i32::from(step.name == "deliver");
         self.unacknowledged += if step.name == "deliver" { 1 } else { -1 };
     }
 
@@ -104,7 +126,10 @@ fn a_correct_broker_survives_all_200_runs() {
     let made = Cell::new(0);
     let make = || {
         made.set(made.get() + 1);
-        Broker { unacknowledged: 0 }
+        Broker {
+            undelivered: 5,
+            unacknowledged: 0,
+        }
     };
     assert_eq!(
         find(make, 1, 200),

@@ -9,4 +9,5 @@ mod search;
 mod shrink;
 mod store;
 mod syllabus;
+mod watched;
 // end generated
