@@ -233,7 +233,7 @@ fn fetch_returns_no_other_data() {
         })
     });
     check_eq(
-        "`fetch` while the only other node has the data",
+        &testbed::in_setup("`fetch` while the only other node has the data"),
         run(dht.fetch(&key)),
         Ok(b"a page".to_vec()),
         "its hash is the key (1.9)",

@@ -192,7 +192,7 @@ impl Network {
 
     fn put(&mut self, key: u8) -> BTreeSet<u8> {
         let result = run(self.node.put(Key(bytes(key)), value_of(key)));
-        let action = format!("`put` of key {key}, while most nodes answer");
+        let action = testbed::no_progress(format!("`put` of key {key}, while most nodes answer"));
         check_eq(&action, result, Ok(()), "the value is stored (1.8)");
         self.stored(key)
     }
