@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 
+pub use debugger::Stack;
 pub use output::{Line, Panic, Transcript};
 pub use process::{CAN_LIMIT_MEMORY, Finished, IsObsolete};
 
@@ -119,7 +120,10 @@ impl Program {
         let has_run = names_a_run(&read());
         if found.has_passed() || !found.has_ended && !has_run {
             return Ok(Rerun {
-                program: self.with(SHOW_VARIABLE, journal.display()),
+                program: match found.has_ended {
+                    true => self.clone(),
+                    false => self.with(SHOW_VARIABLE, journal.display()),
+                },
                 finished: found,
                 result: transcript.result(),
                 transcript,
@@ -145,7 +149,7 @@ impl Program {
 }
 
 impl Rerun {
-    /// Whether the run hung or crashed, so that only [a debugger](Program::stack) can tell where.
+    /// Whether the run hung or crashed, so that only [a debugger](Rerun::stack) can tell where.
     #[must_use]
     pub fn needs_a_debugger(&self) -> bool {
         !self.finished.has_ended || self.finished.status.code().is_none_or(|code| code < 0)

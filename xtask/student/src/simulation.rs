@@ -45,6 +45,7 @@ pub fn fails(workspace: &Workspace, exercise: &Exercise, seed: &str) -> bool {
     built.is_some_and(|built| {
         let mut program = check::program(built.path, built.crates, workspace, exercise);
         program.arguments = vec![seed.to_owned()];
+        let program = program.with("SPLITBRAIN_SHRINK", 0);
         program
             .execute(&|| false)
             .is_ok_and(|it| it.status.code() == Some(1))

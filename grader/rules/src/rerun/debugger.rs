@@ -10,11 +10,20 @@ use crate::source::Place;
 /// For gdb to read the debug information, on a busy machine.
 const STARTING: Duration = Duration::from_secs(20);
 
+/// Where a run was when it crashed or was interrupted.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct Stack {
+    /// The calls in the student's code that were under way, the innermost first.
+    pub frames: Vec<Place>,
+    /// Whether the innermost was waiting for a lock, a channel or another thread.
+    pub is_blocked: bool,
+}
+
 impl Rerun {
-    /// Makes the run once more in gdb, and returns the calls in the student's code that are under way when it crashes or
-    /// is interrupted, the innermost first. `None` if gdb cannot be started.
+    /// Makes the run once more in gdb. `None` if gdb cannot be started.
     #[must_use]
-    pub fn stack(&self) -> Option<Vec<Place>> {
+    pub fn stack(&self) -> Option<Stack> {
         let program = &self.program;
         let mut commands = vec![
             "set filename-display absolute".to_owned(),
@@ -50,18 +59,21 @@ impl Rerun {
         gdb.arg(&program.path);
         let finished = process::watch(gdb, program.limit + STARTING, &|| false).ok()?;
         let mut threads = finished.output.split("\nThread ").map(|thread| {
-            let frames = thread.lines().filter(|line| line.starts_with('#'));
+            let lines = thread.lines().filter(|line| line.starts_with('#'));
             // The grader has put a `main` into the student's `lib.rs`.
-            let frames = frames.take_while(|line| !line.contains("::main ("));
-            Vec::from_iter(frames.filter_map(|line| own_frame(line, &program.crates)))
+            let lines = lines.take_while(|line| !line.contains("::main ("));
+            let frame = |line| own_frame(line, &program.crates);
+            let mut inner = lines.clone().take_while(|line| frame(line).is_none());
+            Stack {
+                is_blocked: inner.any(|line| line.contains("futex")),
+                frames: lines.filter_map(frame).collect(),
+            }
         });
-        let mut frames = threads
-            .find(|frames| !frames.is_empty())
-            .unwrap_or_default();
+        let mut stack = threads.find(|it| !it.frames.is_empty()).unwrap_or_default();
         // A recursion repeats its frames.
         let mut seen = std::collections::BTreeSet::new();
-        frames.retain(|frame| seen.insert(frame.clone()));
-        Some(frames)
+        stack.frames.retain(|frame| seen.insert(frame.clone()));
+        Some(stack)
     }
 }
 

@@ -68,7 +68,7 @@ pub fn failure(workspace: &Workspace, rerun: &Rerun, has_own_result: bool) -> St
             rerun.program.limit
         ),
     });
-    text + &match rerun.stack().as_deref() {
+    text + &match rerun.stack().map(|stack| stack.frames).as_deref() {
         None => "  With gdb installed, this command shows the line.\n".to_owned(),
         Some([]) => wrap(
             "No function of yours is running. If your code is async, look for an `.await` that nothing completes.",

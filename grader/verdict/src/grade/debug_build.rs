@@ -1,0 +1,125 @@
+//! The hidden tests with a learner's own code, in a debug build that runs outside the sandbox.
+
+use std::path::Path;
+use std::time::Duration;
+
+use super::judge::{HIDDEN, SEED_VARIABLE};
+use super::options::Options;
+use super::pipeline::admit;
+use super::prepared::Prepared;
+use crate::compile;
+use crate::course::{Course, Exercise};
+use crate::stage::{self, Names, Plan, StagedTest};
+use crate::submission::Submission;
+use rules::rerun::Program;
+
+/// Why a hidden test cannot be run again.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum ReplayFault {
+    /// There is no test of that name.
+    #[error("{0}")]
+    UnknownTest(String),
+    /// The sources do not get as far as the tests.
+    #[error("your code does not get as far as the tests; `cargo xtask check` says why")]
+    NotBuilt,
+    /// The course or the machine is at fault.
+    #[error("cannot build the tests for a replay: {0}")]
+    Ours(String),
+}
+
+fn ours(fault: impl ToString) -> ReplayFault {
+    ReplayFault::Ours(fault.to_string())
+}
+
+/// A learner's sources with the hidden tests, compiled with debug information.
+pub struct DebugBuild {
+    /// Without the argument that selects a test.
+    program: Program,
+    tests: Vec<StagedTest>,
+    exercise: Exercise,
+}
+
+impl DebugBuild {
+    /// Compiles the sources at `path`, a crate's folder or its `src`. The program stays in the course's work folder, until
+    /// the next such build of the exercise. The thread's stack must be [deep](rules::deep_stack).
+    ///
+    /// # Errors
+    ///
+    /// [`ReplayFault`].
+    pub fn of(
+        course: &Course,
+        exercise: &Exercise,
+        path: &Path,
+        options: &Options,
+    ) -> Result<Self, ReplayFault> {
+        let prepared = Prepared::of(course, exercise).map_err(ours)?;
+        let kit = &prepared.kit;
+        let submission = Submission::read(path, &exercise.name, course.entries());
+        let files = submission.map_err(|_| ReplayFault::NotBuilt)?.files;
+        let files = admit(&prepared, &files, options).map_err(|_| ReplayFault::NotBuilt)?;
+        options.report_step(&exercise.name, "compiling with debug information");
+        let plan = Plan {
+            own_name: None,
+            files: &files,
+            suites: &[(HIDDEN, &kit.hidden)],
+            probes: None,
+            names: &Names {
+                folder: HIDDEN.to_owned(),
+                ..Names::fresh()
+            },
+        };
+        let path = std::path::absolute(path).map_err(ours)?;
+        let folder = path
+            .parent()
+            .filter(|_| path.ends_with("src"))
+            .unwrap_or(&path);
+        let staged = stage::stage(&kit.workplace.folder().join("stage"), &plan);
+        let staged = staged.map_err(ours)?.with_sources_in(folder);
+        let mut program = Program::default().with(SEED_VARIABLE, &options.seed);
+        let name = format!("{}{}", exercise.name, std::env::consts::EXE_SUFFIX);
+        program.path = kit.work_folder.join("replay").join(name);
+        if !compile::for_replay(&kit.recipe, &staged, &program.path).map_err(ours)? {
+            return Err(ReplayFault::NotBuilt);
+        }
+        program.crates = folder.parent().unwrap_or(folder).to_owned();
+        program.folder = folder.to_owned();
+        program.memory_mib = exercise.spec.limits.memory_mib;
+        Ok(Self {
+            program,
+            tests: staged.tests.clone(),
+            exercise: exercise.clone(),
+        })
+    }
+
+    /// The call that runs the test with this [full name](Self::full_name).
+    #[must_use]
+    pub fn program(&self, test: &str) -> Program {
+        let mut program = self.program.clone();
+        let staged = self.tests.iter().filter(|it| it.name == test);
+        program.arguments = staged.map(|it| it.id.to_string()).collect();
+        program.limit = Duration::from_millis(self.exercise.spec.timeout_ms(test));
+        program
+    }
+
+    /// The `file::test` that `name` stands for, with or without its file.
+    ///
+    /// # Errors
+    ///
+    /// [`ReplayFault::UnknownTest`].
+    pub fn full_name(exercise: &Exercise, name: &str) -> Result<String, ReplayFault> {
+        let tests = exercise.spec.tests();
+        let is_meant = |test: &&&str| **test == name || test.ends_with(&format!("::{name}"));
+        let found = tests.iter().find(is_meant).map(ToString::to_string);
+        found.ok_or_else(|| {
+            let advice = match rules::text::nearest(name, tests.iter().copied()) {
+                Some(near) => format!("did you mean `{near}`?"),
+                None => "copy the command from the output of `check` or `grade`".to_owned(),
+            };
+            let exercise = &exercise.name;
+            ReplayFault::UnknownTest(format!(
+                "{exercise} has no test or story `{name}`; {advice}"
+            ))
+        })
+    }
+}
