@@ -7,7 +7,7 @@ use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, 
 use testbed::{Difference, Step};
 
 /// The nodes of a cluster. Each of them may be down.
-const NODES: [u64; 5] = [0, 1, 5, 1 << 32, u64::MAX];
+const NODES: [u64; 5] = [0, 1, 5, 1 << 32, 1 << 63];
 /// More messages than this mean that an election does not end.
 const MOST_MESSAGES: usize = 2_000;
 
@@ -534,7 +534,7 @@ fn one_leader_after(
 #[test]
 fn the_greatest_that_lives_leads_whoever_begins() {
     one_leader("one leader", false);
-    for starter in [0, 5, u64::MAX] {
+    for starter in [0, 5, 1 << 63] {
         one_leader_after(
             false,
             "each node also knows 1,100 dead ones, with the ids from 10 on",
@@ -552,7 +552,7 @@ fn the_greatest_that_lives_leads_whoever_begins() {
             ),
             |cluster| {
                 if has_leader {
-                    cluster.start(u64::MAX);
+                    cluster.start(1 << 63);
                     cluster.settle(true);
                 }
                 cluster.start(starter);
@@ -607,4 +607,19 @@ fn a_ring_elects_one_leader_whoever_begins() {
         cluster.change_ring();
         cluster.start(0);
     });
+}
+
+#[test]
+fn the_greatest_possible_id_can_lead() {
+    for is_ring in [false, true] {
+        one_leader_after(
+            is_ring,
+            "a node with the id u64::MAX joins and starts an election",
+            |cluster| {
+                cluster.nodes.insert(u64::MAX, Node::new(u64::MAX, is_ring));
+                cluster.set_peers(&[&NODES[..], &[u64::MAX]].concat());
+                cluster.start(u64::MAX);
+            },
+        );
+    }
 }

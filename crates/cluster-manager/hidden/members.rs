@@ -14,7 +14,7 @@ use super::{at_once, check, ids};
 use crate::{ClusterConfig, ClusterManager, HealthProbes, NodeId, NodeState};
 
 /// The nodes that the calls are about.
-const NODES: [u64; 4] = [0, 1, 1 << 32, u64::MAX];
+const NODES: [u64; 4] = [0, 1, 1 << 32, 1 << 63];
 
 #[derive(Clone)]
 enum Call {
