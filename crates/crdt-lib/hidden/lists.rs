@@ -13,12 +13,7 @@ use crate::{CrdtList, OpCrdt};
 #[test]
 fn all_replicas_keep_one_order() {
     let calls = || {
-        let place = || {
-            (
-                0..3_usize,
-                edge::or(0..8_usize, vec![0, 1, 1 << 32, usize::MAX]),
-            )
-        };
+        let place = || (0..3_usize, edge::or(0..8_usize, vec![0, 1, 1 << 32]));
         let call = prop_oneof![
             5 => place().prop_map(|(replica, index)| Edit::Insert { replica, index }),
             2 => place().prop_map(|(replica, index)| Edit::Delete { replica, index }),

@@ -304,3 +304,17 @@ fn a_long_text_is_in_order() {
         );
     }
 }
+
+#[test]
+fn the_greatest_index_is_past_the_end() {
+    let mut list = CrdtList::new();
+    list.insert(usize::MAX, 1, 1);
+    list.apply(list.prepare_insert(usize::MAX, 2, 1));
+    list.delete(usize::MAX);
+    check_eq(
+        "the items after insert(usize::MAX, 1, 1), prepare_insert(usize::MAX, 2, 1) with its `apply`, and delete(usize::MAX)",
+        Vec::from_iter(list.iter().copied()),
+        vec![1, 2],
+        "without an item at the index, an insertion appends and `delete` does nothing (1.8)",
+    );
+}
