@@ -2,11 +2,15 @@
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, vec};
 
-use super::calls::AcceptorCall as Call;
+use super::calls::{AcceptorCall as Call, Number};
 use super::numbers;
 use super::sides::{reference_side, submission_side};
 
 fn calls() -> BoxedStrategy<Vec<Call>> {
+    calls_with(numbers)
+}
+
+pub(super) fn calls_with(numbers: fn() -> BoxedStrategy<Number>) -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![
         3 => numbers().prop_map(Call::Prepare),
         3 => numbers().prop_map(Call::Accept),

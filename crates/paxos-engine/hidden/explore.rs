@@ -114,7 +114,10 @@ impl<const N: usize> Paxos<N> {
             let mut proposer = Proposer::restore(Self::id(at), at.min(1) as u64);
             match proposer.prepare() {
                 Phase1Message::Prepare { proposal } => (proposal, proposer),
-                other => panic!("prepare: got {other:?}, expected a `Prepare`"),
+                other => panic!(
+                    "{}: got {other:?}, expected a `Prepare`",
+                    testbed::in_setup("prepare")
+                ),
             }
         });
         let mut members = Interner::default();

@@ -8,8 +8,11 @@ use super::diagram::{self, READER};
 use super::explore::text;
 use super::histories::{History, all_keep_the_rule, note};
 use super::sides::{reference_side, submission_side};
-use super::{check, prepared, value};
-use crate::{Acceptor, ConsensusResult, PaxosInstance, Phase1Message, Phase2Message, Proposer};
+use super::{acceptors, check, logs, prepared, value};
+use crate::{
+    Acceptor, ConsensusResult, Learner, PaxosInstance, PaxosLog, Phase1Message, Phase2Message,
+    ProposalNumber, Proposer,
+};
 
 fn calls() -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![
@@ -40,7 +43,7 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 #[test]
 fn instances_agree_with_the_reference() {
     testbed::compare_sides!("instances", 220, calls, Instance::default());
-    let mut instance = PaxosInstance::new(u64::MAX, 300, 70);
+    let mut instance = PaxosInstance::new(1, 300, 70);
     (150..300).for_each(|id| instance.fail_acceptor(id));
     let half = block_on(instance.propose(value("x")));
     instance.recover_acceptor(299);
@@ -62,13 +65,44 @@ fn instances_agree_with_the_reference() {
     );
 }
 
+#[test]
+fn the_greatest_u64_is_a_number_like_any_other() {
+    const MAX: u64 = u64::MAX;
+    let calls = || acceptors::calls_with(|| (select(vec![1, MAX]), select(vec![0, MAX])).boxed());
+    testbed::compare_sides!("greatest numbers", 40, calls, OneAcceptor::default());
+    let mut learner = Learner::new(0);
+    for from in [0, MAX] {
+        learner.learn(
+            ProposalNumber {
+                round: 1,
+                proposer_id: 1,
+            },
+            value("x"),
+            from,
+        );
+    }
+    let found = (
+        learner.learned_value(3),
+        block_on(PaxosInstance::new(MAX, 3, 0).propose(value("x"))),
+        PaxosLog::new(3).chosen(MAX),
+    );
+    check(
+        found == (Some(value("x")), ConsensusResult::Chosen(value("x")), None),
+        "learned_value(3) after the acceptors 0 and u64::MAX have accepted x, propose(x) of proposer u64::MAX, and \
+         chosen(u64::MAX) of a new log",
+        &found,
+        "x, x and None: ids and slots may be any u64 (1.2)",
+    );
+    logs::finish_the_later_value((MAX, 0), 2, (0, 1));
+}
+
 /// Three acceptors that are up choose the proposed value: otherwise the test checks nothing.
 async fn check_that_three_choose() {
     let result = PaxosInstance::new(1, 3, 0).propose(value("x")).await;
     let right = result == ConsensusResult::Chosen(value("x"));
     check(
         right,
-        "propose(x)",
+        &testbed::in_setup("propose(x)"),
         &result,
         "x to be chosen: all three acceptors are up",
     );

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
-use testbed::{MANY, check_items};
+use testbed::{MANY, check_items, in_setup, no_progress};
 
 use super::calls::LogCall as Call;
 use super::diagram::READER;
@@ -39,17 +39,12 @@ fn logs_agree_with_the_reference() {
     (150..299).for_each(|id| log.fail_acceptor(id));
     let first = log.append(value("x"));
     log.fail_acceptor(299);
-    let found = (
-        first,
-        log.append(value("y")),
-        log.chosen(1 << 32),
-        log.chosen(u64::MAX),
-    );
+    let found = (first, log.append(value("y")), log.chosen(1 << 32));
     check(
-        found == (Some(0), None, None, None),
-        "append with 151 and with 150 of 300 acceptors, chosen(1 << 32) and chosen(u64::MAX)",
+        found == (Some(0), None, None),
+        "append with 151 and with 150 of 300 acceptors, and chosen(1 << 32)",
         &found,
-        "slot 0, and then None three times (1.8)",
+        "slot 0, and then None twice (1.8)",
     );
 }
 
@@ -171,7 +166,7 @@ fn slots_that_were_only_begun_leave_no_gap() {
 #[test]
 fn a_value_that_was_only_begun_is_proposed_again() {
     // The promises make each leader's number greater than those before, whatever its id and its own rounds.
-    for (first, second) in [(1, 2), (2, 1), (1, 1), (u64::MAX, 0)] {
+    for (first, second) in [(1, 2), (2, 1), (1, 1), (1 << 32, 0)] {
         for times in [1, 2, 300] {
             for (x, y) in [(0, 1), (1, 0)] {
                 finish_the_later_value((first, second), times, (x, y));
@@ -181,7 +176,11 @@ fn a_value_that_was_only_begun_is_proposed_again() {
 }
 
 /// The first leader is elected so many `times`. `x` and `y` are the acceptors that get these values.
-fn finish_the_later_value((first, second): (u64, u64), times: usize, (x, y): (u64, u64)) {
+pub(super) fn finish_the_later_value(
+    (first, second): (u64, u64),
+    times: usize,
+    (x, y): (u64, u64),
+) {
     let mut log = PaxosLog::new(3);
     for _ in 0..times {
         log.lead(first);
@@ -192,7 +191,7 @@ fn finish_the_later_value((first, second): (u64, u64), times: usize, (x, y): (u6
         let slot = log.append(value(text));
         check(
             slot.is_none(),
-            "append with one of three acceptors",
+            &in_setup("append with one of three acceptors"),
             &slot,
             "`None`: one of three is not a majority",
         );
@@ -203,7 +202,7 @@ fn finish_the_later_value((first, second): (u64, u64), times: usize, (x, y): (u6
         log.fail_acceptor(absent);
         check(
             log.lead(leader),
-            &format!("lead({leader})"),
+            &in_setup(format!("lead({leader}) without acceptor {absent}")),
             &false,
             "true: two of three acceptors are up",
         );
@@ -456,10 +455,17 @@ fn a_long_log_is_whole_after_a_change_of_leader() {
         let found = Vec::from_iter(
             (0..expected.len()).map(|slot| log.chosen(slot as u64).as_ref().map(text)),
         );
-        let done = format!(
+        let mut done = format!(
             "{chosen} values reach the acceptors 0 and 1 of 3, and {begun} more only acceptor 1. The next leader is \
              elected without acceptor 0, and appends. The chosen values"
         );
+        if found
+            .iter()
+            .zip(&expected)
+            .all(|(found, expected)| found.is_none() || found == expected)
+        {
+            done = no_progress(done);
+        }
         check_items(
             &done,
             &found,

@@ -55,12 +55,16 @@ pub(crate) fn value(text: &str) -> Value {
 pub(crate) fn prepared(message: &Phase1Message) -> ProposalNumber {
     match message {
         Phase1Message::Prepare { proposal } => *proposal,
-        other => panic!("prepare: got {}, expected a `Prepare`", shown(other)),
+        other => panic!(
+            "{}: got {}, expected a `Prepare`",
+            testbed::in_setup("prepare"),
+            shown(other)
+        ),
     }
 }
 
 /// Proposal numbers, of which many share the round or the proposer.
 pub(crate) fn numbers() -> BoxedStrategy<Number> {
-    let rounds = vec![1, 2, 2, 3, 3, 4, 70, 0, (1 << 32) + 1, u64::MAX];
-    (select(rounds), select(vec![0, 1, 2, 1 << 32, u64::MAX])).boxed()
+    let rounds = vec![1, 2, 2, 3, 3, 4, 70, 0, (1 << 32) + 1];
+    (select(rounds), select(vec![0, 1, 2, 1 << 32])).boxed()
 }

@@ -53,9 +53,15 @@ fn an_accept_has_a_quorum_and_the_latest_reported_value() {
             value: value("round 299"),
         }),
     ];
+    let mut done =
+        "accept for 600 and 599 acceptors, after 300 promises that report the rounds 0 to 299"
+            .to_owned();
+    if sent == [None, None] {
+        done = testbed::no_progress(done);
+    }
     check(
         sent == expected,
-        "accept for 600 and 599 acceptors, after 300 promises that report the rounds 0 to 299",
+        &done,
         &sent,
         "None, and the value of round 299 (1.4)",
     );

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use testbed::{Side, View, block_on};
+use testbed::{Side, View, block_on, in_setup, no_progress};
 
 use super::super::calls::{Accepted, AcceptorCall, InstanceCall, LogCall, Number, ProposerCall};
 use api::{
@@ -54,7 +54,7 @@ impl OneAcceptor {
     fn show(&mut self, proposal: Number, is_granted: bool, view: &mut View) {
         let rule = "an acceptor keeps its promise (1.3)";
         if self.granted.is_none() {
-            let name = "a new acceptor grants the first request";
+            let name = no_progress("a new acceptor grants the first request");
             view.holds(name, is_granted, "it has promised nothing (1.3)");
         }
         let kept = !is_granted || Some(proposal) >= self.granted;
@@ -179,7 +179,7 @@ impl OneProposer {
                 let message = self.proposer.prepare();
                 let Phase1Message::Prepare { proposal } = message else {
                     view.holds(
-                        "prepare() returns a Prepare",
+                        in_setup("prepare() returns a Prepare"),
                         false,
                         "it starts a proposal (1.4)",
                     );
@@ -318,7 +318,7 @@ impl Side<Accepted> for Learners {
             }
             // The acceptors of the largest cluster have ids that are equal in their low bits.
             let id = if total == 5 {
-                [0, 64, 256, 1 << 32, u64::MAX][by as usize]
+                [0, 64, 256, 1 << 32, 1 << 48][by as usize]
             } else {
                 by
             };
@@ -339,7 +339,11 @@ impl Side<Accepted> for Learners {
                 let name = format!(
                     "learned_value({total}) is a value after all have accepted one proposal"
                 );
-                view.holds(name, learned.is_some(), "its value is chosen (1.5)");
+                view.holds(
+                    no_progress(name),
+                    learned.is_some(),
+                    "its value is chosen (1.5)",
+                );
             }
             let name = format!("learned_value({total})");
             if chosen.len() > 1 {
