@@ -265,8 +265,12 @@ impl<N: Node> Cluster<N> {
             let leader = node.leader().0;
             (leader != greatest).then(|| {
                 let algorithm = if self.is_ring { "Ring" } else { "Bully" };
+                let mut when = "when all messages and timeouts have arrived".to_owned();
+                if leader.is_none() || !self.mail.is_empty() {
+                    when = testbed::no_progress(when);
+                }
                 format!(
-                    "when all messages and timeouts have arrived, leader() of node {id} is {leader:?}, expected \
+                    "{when}, leader() of node {id} is {leader:?}, expected \
                      {greatest:?}: all nodes that can reach each other follow the one with the greatest id (1.4)\n\
                      The last events, with {algorithm}, without calls of on_timeout that sent nothing:{}",
                     last_lines(self.events.iter().map(|event| match event {
