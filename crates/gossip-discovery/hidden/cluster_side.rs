@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use testbed::{Side, View};
 
 use super::super::poll::now;
-use super::{Call, NAMES};
+use super::{ALL, Call, NAMES};
 use api::{ChitchatCluster, Delta, NodeDelta, NodeState};
 
 /// Three nodes, and the deltas that were sent.
@@ -86,9 +86,8 @@ impl Nodes {
                         .unwrap_or_default()
                 };
                 for copy in copies {
-                    (0..3).for_each(|_| {
-                        now(copy.apply(now(owner.delta(&now(copy.digest()), usize::MAX))))
-                    });
+                    (0..3)
+                        .for_each(|_| now(copy.apply(now(owner.delta(&now(copy.digest()), ALL)))));
                     let (own, found, id) = (keys(owner), keys(copy), &copy.node_id);
                     match checks_deleted {
                         true => view.holds(

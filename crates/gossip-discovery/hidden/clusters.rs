@@ -4,6 +4,7 @@ use std::fmt;
 
 use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 
+use super::explore::ALL;
 use super::poll::now;
 use crate::ChitchatCluster;
 
@@ -69,10 +70,6 @@ impl fmt::Debug for Call {
                 most,
             } => {
                 let [from, to, about] = [from, to, about].map(|node| NAMES[node]);
-                let most = match most {
-                    usize::MAX => "no limit".to_owned(),
-                    most => most.to_string(),
-                };
                 write!(
                     f,
                     "{to}.apply({from}.delta(the digest of {to} about {about}, {most}))"
@@ -99,7 +96,7 @@ fn calls(deletes: bool) -> BoxedStrategy<Vec<Call>> {
     let delete = (node(), key()).prop_map(|(node, key)| Call::Delete { node, key, now: 0 });
     // Until the calls have their times, this is how many of the last ones keep their tombstones.
     let purge = (node(), 0..4_u64).prop_map(|(node, before)| Call::Purge { node, before });
-    let send = (pair(), node(), select(vec![1, 2, usize::MAX, usize::MAX]));
+    let send = (pair(), node(), select(vec![1, 2, ALL, ALL]));
     let send = send.prop_map(|((from, to), about, most)| Call::Send {
         from,
         to,

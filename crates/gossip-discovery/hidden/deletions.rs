@@ -5,6 +5,7 @@ use testbed::{MANY, check_eq};
 use super::clusters::{agree, catch_up, copies_catch_up};
 
 use super::diagram::check_every_order;
+use super::explore::ALL;
 use super::explore::Event::{Delete, ForgetTombstones, Set};
 use super::poll::now;
 use crate::ChitchatCluster;
@@ -28,7 +29,7 @@ fn no_order_of_messages_brings_a_deleted_key_back() {
             ["a", "b", "c"].map(|id| ChitchatCluster::with_generation(id.into(), 1));
         let spread = || {
             for (from, to) in [(&owner, &relay), (&relay, &copy)] {
-                catch_up(to, from, usize::MAX);
+                catch_up(to, from, ALL);
             }
         };
         let count = if before == 0 { MANY as u64 } else { 300 };
@@ -60,14 +61,14 @@ fn nothing_is_kept_of_keys_that_were_deleted_long_ago() {
     for time in 0..300 {
         let key = format!("job {time}");
         now(owner.set(key.clone(), "running".into()));
-        now(copy.apply(now(owner.delta(&now(copy.digest()), usize::MAX))));
+        now(copy.apply(now(owner.delta(&now(copy.digest()), ALL))));
         now(owner.delete(&key, time));
     }
-    now(copy.apply(now(owner.delta(&now(copy.digest()), usize::MAX))));
+    now(copy.apply(now(owner.delta(&now(copy.digest()), ALL))));
     now(owner.purge(300));
-    now(copy.apply(now(owner.delta(&now(copy.digest()), usize::MAX))));
+    now(copy.apply(now(owner.delta(&now(copy.digest()), ALL))));
     for node in [&owner, &copy] {
-        let delta = now(node.delta(&crate::Digest::new(), usize::MAX));
+        let delta = now(node.delta(&crate::Digest::new(), ALL));
         let changes: usize = delta.iter().map(|delta| delta.changes.len()).sum();
         let action = format!(
             "changes that node {} sends to a new node after 300 deletions",

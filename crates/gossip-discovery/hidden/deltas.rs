@@ -4,6 +4,7 @@ use testbed::{MANY, check, check_eq};
 
 use super::clusters::{agree, catch_up, copies_catch_up};
 use super::diagram::check_every_order;
+use super::explore::ALL;
 use super::explore::Event::{self, Restart, Set};
 use super::overlaps::{self, Demand};
 use super::poll::now;
@@ -70,7 +71,7 @@ fn changes_of_many_nodes_arrive_in_parts() {
     let owner = &nodes[1];
     now(owner.set("large".into(), "é".repeat(600_000)));
     (0..MANY).for_each(|key| now(owner.set(key.to_string(), String::new())));
-    for most in [1_500, usize::MAX] {
+    for most in [1_500, ALL] {
         let copy = ChitchatCluster::with_generation("new".into(), 1);
         catch_up(&copy, owner, most);
         let sizes = now(copy.node_states()).get("b").map(|it| {
@@ -153,7 +154,7 @@ fn a_node_ignores_what_others_say_of_itself() {
     // Its clock was wrong before, or is now.
     let node = ChitchatCluster::with_generation("a".into(), 6);
     now(node.set("y".into(), "new".into()));
-    now(node.apply(now(other.delta(&now(node.digest()), usize::MAX))));
+    now(node.apply(now(other.delta(&now(node.digest()), ALL))));
     now(node.merge(&now(other.state.read()).clone()));
     let own = now(node.self_node_state()).map(|own| own.key_values);
     let expected = Some([("y".to_owned(), "new".to_owned())].into());

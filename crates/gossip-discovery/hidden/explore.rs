@@ -9,6 +9,9 @@ use testbed::{Interner, Steps};
 use super::poll::now;
 use crate::{ChitchatCluster, ClusterState, Delta, Digest};
 
+/// A `max_changes` that no delta of these tests reaches.
+pub(super) const ALL: usize = 10_000;
+
 pub(super) const OWNER: usize = 0;
 pub(super) const NODES: [&str; 3] = ["a", "b", "c"];
 
@@ -111,7 +114,7 @@ impl Copies {
     fn keep(&mut self, node: &ChitchatCluster) -> usize {
         let digest = now(node.digest());
         let mut text = format!("{}: {:?}", node.node_id, digest.get(NODES[OWNER]));
-        for delta in of_owner(now(node.delta(&Digest::new(), usize::MAX))) {
+        for delta in of_owner(now(node.delta(&Digest::new(), ALL))) {
             write!(text, "{delta:?}").expect("a string takes any text");
         }
         let id = self.states.id(text);
@@ -181,7 +184,7 @@ impl Copies {
             if self.checked.contains(&key) {
                 continue;
             }
-            let delta = self.ask(state, at, OWNER, usize::MAX);
+            let delta = self.ask(state, at, OWNER, ALL);
             let copy = self.take(at, state.nodes[at], delta);
             let (expected, found) = (self.keys(state.nodes[OWNER]), self.keys(copy));
             if is_wrong(&expected, &found) {
@@ -234,7 +237,7 @@ impl Copies {
         next.nodes[1] = self.keep(&ChitchatCluster::with_generation(NODES[1].into(), 1));
         steps.add(next, || Move::Restart(1));
         for (to, from) in [(1, 0), (2, 0), (1, 2), (2, 1)] {
-            for most in [1, usize::MAX] {
+            for most in [1, ALL] {
                 let delta = self.ask(state, to, from, most);
                 if self.sent[delta].is_empty() {
                     continue;
