@@ -142,6 +142,12 @@ fn no_exchange_changes_the_sum() {
         );
         now(other.exchange(one));
         let action = "the estimates 10 and 20 after an exchange";
+        check(
+            estimates() != [10.0, 20.0],
+            &testbed::no_progress(action),
+            &estimates(),
+            "the mean (1.6)",
+        );
         check_eq(action, estimates(), [15.0, 15.0], rule);
     });
 }
@@ -173,10 +179,20 @@ fn exchanges_that_cross_end() {
         let ended = ended || try_to_finish(&mut calls).is_some();
         let action =
             "whether two nodes that begin an exchange with each other at the same time end it";
-        check_eq(action, ended, true, "no call waits forever (1.5)");
+        check_eq(
+            &testbed::no_progress(action),
+            ended,
+            true,
+            "no call waits forever (1.5)",
+        );
         let ended = try_to_finish(&mut pin!(one.exchange(one))).is_some();
         let action = "whether an exchange of a node with itself ends";
-        check_eq(action, ended, true, "no call waits forever (1.5)");
+        check_eq(
+            &testbed::no_progress(action),
+            ended,
+            true,
+            "no call waits forever (1.5)",
+        );
     });
 }
 

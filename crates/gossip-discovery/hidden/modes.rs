@@ -233,7 +233,9 @@ fn comparisons_that_cross_end() {
     try_to_finish(&mut calls);
     drop(locks);
     check_eq(
-        "whether two nodes that compare themselves with each other while both announce an address end it",
+        &testbed::no_progress(
+            "whether two nodes that compare themselves with each other while both announce an address end it",
+        ),
         try_to_finish(&mut calls).is_some(),
         true,
         "no call waits forever (1.5)",

@@ -17,7 +17,7 @@ impl Demand {
     fn wants_result(self, (calls, have_ended): &(String, bool)) -> bool {
         if self == Self::End {
             check_eq(
-                &format!("whether {calls} end"),
+                &testbed::no_progress(format!("whether {calls} end")),
                 *have_ended,
                 true,
                 "no call waits forever (1.5)",

@@ -6,7 +6,8 @@ use std::task::{Context, Poll, Waker};
 /// The result of a future. Nothing else runs, so it has nothing to wait for.
 pub(super) fn now<T>(future: impl Future<Output = T>) -> T {
     let result = try_to_finish(&mut pin!(future));
-    result.expect("the call waits forever, although no other call is running")
+    let stall = "the call waits forever, although no other call is running";
+    result.unwrap_or_else(|| panic!("{}", testbed::no_progress(stall)))
 }
 
 /// The result of a future, if it has one before it has to wait for something else.
