@@ -10,6 +10,9 @@ use crate::source::Place;
 /// For gdb to read the debug information, on a busy machine.
 const STARTING: Duration = Duration::from_secs(20);
 
+/// An async loop spends most of its time in the runtime, so it takes many stacks to find it in one.
+const SAMPLES: usize = 40;
+
 /// Where a run was when it crashed or was interrupted.
 #[derive(Debug, Default)]
 #[non_exhaustive]
@@ -24,6 +27,14 @@ impl Rerun {
     /// Makes the run once more in gdb. `None` if gdb cannot be started.
     #[must_use]
     pub fn stack(&self) -> Option<Stack> {
+        match self.sample(1)? {
+            stack if stack.frames.is_empty() && !self.finished.has_ended => self.sample(SAMPLES),
+            stack => Some(stack),
+        }
+    }
+
+    /// The first of so many stacks that has the student's code in it.
+    fn sample(&self, count: usize) -> Option<Stack> {
         let program = &self.program;
         let mut commands = vec![
             "set filename-display absolute".to_owned(),
@@ -40,17 +51,21 @@ impl Rerun {
             commands.insert(0, wrapper);
         }
         if !self.finished.has_ended {
-            // A single run is at its hang at once. A whole test may need all its time to get there.
-            let is_single = program.limit == RUN_LIMIT;
-            let seconds = if is_single {
-                1
-            } else {
-                program.limit.as_secs()
+            // A single run is at its hang at once, and most whole tests take less than a second.
+            let seconds = if program.limit == RUN_LIMIT { 1 } else { 3 };
+            let interrupts = match count {
+                1 => "kill -INT $PPID".to_owned(),
+                _ => format!(
+                    "for _ in $(seq {}); do kill -INT $PPID || break; sleep 0.1; done",
+                    5 * count
+                ),
             };
-            let interrupt = format!("(sleep {seconds}; kill -INT $PPID) >/dev/null 2>&1 &");
-            commands.push(format!("shell {interrupt}"));
+            commands.push(format!(
+                "shell (sleep {seconds}; {interrupts}) >/dev/null 2>&1 &"
+            ));
         }
-        commands.extend(["continue", "thread apply all backtrace 300"].map(str::to_owned));
+        let sample = ["continue", "thread apply all backtrace 300"].map(str::to_owned);
+        commands.extend(std::iter::repeat_n(sample, count).flatten());
         let mut gdb = Command::new("gdb");
         program.prepare(&mut gdb).env("SHELL", "/bin/sh");
         // No settings of the user, and no debug information from the network.
