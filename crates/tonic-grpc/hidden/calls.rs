@@ -242,11 +242,15 @@ async fn a_server_on_a_tcp_port_answers() {
         }
         sleep(Duration::from_millis(10)).await;
     }
+    let mut action = format!(
+        "a call to {address} after `serve(\"{address}\")`, at a service that answers with `Ada`"
+    );
+    if answer.is_none() {
+        action = testbed::in_setup(format!("`connect`, for {action}"));
+    }
     check(
         matches!(&answer, Some(Ok(name)) if name == "Ada"),
-        &format!(
-            "a call to {address} after `serve(\"{address}\")`, at a service that answers with `Ada`"
-        ),
+        &action,
         &answer,
         "that user: the server listens on the port, and the client connects to it (1.3)",
     );

@@ -32,9 +32,14 @@ async fn a_client_outlives_its_server() {
         let server = network.serve(ready());
         for method in METHODS {
             let answer = Call::new(method, "1").make(&client).await;
+            let mut action =
+                format!("{method:?} after start {round} of the server, with the same client");
+            if round == 1 {
+                action = testbed::in_setup(action);
+            }
             check(
                 answer.is_ok(),
-                &format!("{method:?} after start {round} of the server, with the same client"),
+                &action,
                 &answer,
                 "an answer: the client connects again by itself (1.7)",
             );
