@@ -27,7 +27,7 @@ async fn register_both(registry: &EtcdServiceRegistry, etcd: &Etcd) {
             .expect_ok("`register`");
     }
     check_eq(
-        "keys after two calls of `register`",
+        &testbed::in_setup("keys after two calls of `register`"),
         etcd.pairs("").len(),
         2,
         "one for each instance (1.6)",
