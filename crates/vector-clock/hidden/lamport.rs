@@ -24,12 +24,8 @@ testbed::sides!("lamport_side.rs");
 
 #[test]
 fn lamport_clocks_agree_with_the_reference() {
-    agree_on_times(&[0, 1, 2, 3, 5, 1 << 32, 1 << 62]);
-}
-
-/// Compares a clock that receives messages with these times.
-pub(super) fn agree_on_times(times: &'static [u64]) {
-    let calls = move || {
+    let calls = || {
+        let times = vec![0, 1, 2, 3, 5, 1 << 32, 1 << 63, u64::MAX - 1, u64::MAX];
         let nodes = vec!["node-9", "node-10", "a", "B", ""];
         let call = prop_oneof![
             2 => Just(Call::Tick),

@@ -3,8 +3,7 @@
 use testbed::check_eq;
 use testbed::strategy::{prop_oneof, vec};
 
-use super::clocks::{Shown, agree_with_the_reference, clone, large_clock, read, tick};
-use super::lamport::agree_on_times;
+use super::clocks::{Shown, agree_with_the_reference, clone, large_clock, tick};
 use crate::{TimestampedEvent, VectorClock};
 
 #[test]
@@ -19,7 +18,7 @@ fn ticks_agree_with_the_reference() {
     );
 }
 
-/// The only test with counts and times at the limit of `u64`.
+/// The only test with counts at the limit of `u64`.
 #[test]
 fn a_full_count_stays_full() {
     let rule =
@@ -53,8 +52,21 @@ fn a_full_count_stays_full() {
         rule,
     );
 
-    const LIMITS: &[u64] = &[1, 1 << 63, u64::MAX - 1, u64::MAX];
-    let calls = || vec(read(LIMITS.to_vec()), 1..5);
-    agree_with_the_reference("limits", 100, calls, &[Shown::Order, Shown::Bytes]);
-    agree_on_times(LIMITS);
+    // Against small counts of the same solution, so that a mistake in the order itself costs nothing here.
+    let read = |count: u64| VectorClock::from_bytes(format!("{{\"a\":{count}}}").as_bytes()).ok();
+    let order = |left, right| Some(read(left)?.compare(&read(right)?));
+    for (smaller, greater) in [(1, 1 << 63), (u64::MAX - 1, u64::MAX)] {
+        check_eq(
+            &format!("compare of {{a: {smaller}}} with {{a: {greater}}}, and the other way round"),
+            [order(smaller, greater), order(greater, smaller)],
+            [order(1, 2), order(2, 1)],
+            "the greatest counts are compared as any others (1.5)",
+        );
+    }
+    let sent = |count| {
+        let back = VectorClock::from_bytes(&read(count)?.to_bytes()).ok()?;
+        Some(back.get(&"a".to_owned()) == count)
+    };
+    let action = "whether a count of u64::MAX comes back from to_bytes";
+    check_eq(action, sent(u64::MAX), sent(1), "as any other count (1.7)");
 }
