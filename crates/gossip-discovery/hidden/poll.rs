@@ -6,8 +6,7 @@ use std::task::{Context, Poll, Waker};
 /// The result of a future. Nothing else runs, so it has nothing to wait for.
 pub(super) fn now<T>(future: impl Future<Output = T>) -> T {
     let result = try_to_finish(&mut pin!(future));
-    let stall = "the call waits forever, although no other call is running";
-    result.unwrap_or_else(|| panic!("{}", testbed::no_progress(stall)))
+    result.expect("the last call has not returned, although no other call is running")
 }
 
 /// The result of a future, if it has one before it has to wait for something else.
