@@ -141,8 +141,13 @@ impl Program {
         if rerun.finished.has_passed() || !is_the_same {
             return self.run_whole();
         }
-        if found.has_ended {
-            rerun.result = transcript.result();
+        // A search would call an assertion that fails inside one of its runs a panic of the submission.
+        match rerun.transcript.panics.as_slice() {
+            [first, _, ..] if first.place.starts_with("hidden/") => {
+                rerun.result.clone_from(&first.message)
+            }
+            _ if found.has_ended => rerun.result = transcript.result(),
+            _ => {}
         }
         Ok(rerun)
     }

@@ -16,3 +16,6 @@ pub const RETURNED: &str = "(the slow call has returned)";
 
 /// A test caught a panic of the submission. The panic's own message follows.
 pub const PANICS: &str = "the submission panics: ";
+
+/// Ends the message of a comparison that forgives a panic now and then.
+pub const PANICS_TOO_OFTEN: &str = "\nIt panics so often that this rule could not be checked.";

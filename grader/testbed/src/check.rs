@@ -46,7 +46,8 @@ pub fn check(holds: bool, action: &str, actual: &(impl Debug + ?Sized), expected
 /// have happened by when, and what happened instead. A report does not call the test's rule broken then.
 #[must_use]
 pub fn no_progress(text: impl Display) -> String {
-    format!("{NO_PROGRESS}{text}")
+    let text = text.to_string();
+    format!("{NO_PROGRESS}{}", text.trim_start_matches(NO_PROGRESS))
 }
 
 /// Marks a failure's message as that of a step which only prepares the test, such as the election before

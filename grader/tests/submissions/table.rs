@@ -43,8 +43,8 @@ pub const SAMPLES: &[Expected] = &[
         ],
         &[
             "NOT PASSED  32 of 100 points",
-            "your code panicked: not yet implemented",
-            "at src/lib.rs:",
+            "Your code reaches a `todo!()` at src/lib.rs:",
+            "not yet implemented",
         ],
     ),
     graded(

@@ -13,7 +13,7 @@ use std::thread;
 use std::time::Duration;
 
 use proptest::test_runner::{Config, TestError};
-use spacetime::phrase::{NOT_RETURNED, PANICS, RETURNED};
+use spacetime::phrase::{NOT_RETURNED, PANICS, PANICS_TOO_OFTEN, RETURNED};
 
 use super::{Difference, coverage};
 use crate::cases::{self, Draw};
@@ -204,7 +204,7 @@ impl Comparison {
                 progress.start(&*calls);
                 let mut story = story(&calls.texts(), &message);
                 if coverage::panics_are_differences() {
-                    story.push_str("\nIt panics so often that this rule could not be checked.");
+                    story.push_str(PANICS_TOO_OFTEN);
                 }
                 match shrink::is_wanted()
                     .then(|| (self.record)(&*calls))

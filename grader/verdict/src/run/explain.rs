@@ -207,6 +207,23 @@ pub(super) mod tests {
     }
 
     #[test]
+    fn an_assertion_inside_a_comparison_gets_its_calls_and_is_no_panic() {
+        let messages = [
+            "7 of 9",
+            "1 of 2",
+            "after `get`: the submission panics: 1 of 2",
+        ];
+        let panics = messages.map(|message| panic(true, message)).to_vec();
+        let seen = Observation {
+            panics,
+            ..seen(Ending::Exited(101))
+        };
+        let result = TestResult::of("a::b", DEADLINE, &seen);
+        assert_eq!(result.message.as_deref(), Some("after `get`: 1 of 2"));
+        assert_eq!(result.failure_kind(), Some(FailureKind::Assertion));
+    }
+
+    #[test]
     fn a_timeout_names_the_call_that_has_still_not_returned() {
         let result = |text: String| {
             let stderr = Captured {

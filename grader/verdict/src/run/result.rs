@@ -9,7 +9,7 @@ use crate::stage::{IN_THE_BACKGROUND, Staged};
 use rules::source::Place;
 use sandbox::{Ending, Observation, PanicReport};
 use spacetime::Run;
-use spacetime::phrase::{NOT_RETURNED, PANICS, RETURNED};
+use spacetime::phrase::{NOT_RETURNED, PANICS, PANICS_TOO_OFTEN, RETURNED};
 
 /// What came of one hidden test.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -78,7 +78,9 @@ impl TestResult {
         if status == Status::Passed {
             return result;
         }
-        let (mut message, picture) = Run::of_message(&explain::explain(status, deadline, seen));
+        let message = assertion_with_calls(seen).filter(|_| status == Status::Failed);
+        let message = message.unwrap_or_else(|| explain::explain(status, deadline, seen));
+        let (mut message, picture) = Run::of_message(&message);
         let (stderr, stuck_call) = without_notes(&seen.stderr.text);
         if let Some(call) = stuck_call.filter(|_| status == Status::TimedOut) {
             message = format!("{call}\n{message}");
@@ -125,6 +127,19 @@ fn place(panic: &PanicReport) -> Option<Place> {
         line: panic.line,
         column: panic.column,
     })
+}
+
+/// A search takes an assertion that fails inside one of its runs for a panic of the submission. It is none, but the
+/// search's message has the calls that lead to it.
+fn assertion_with_calls(seen: &Observation) -> Option<String> {
+    let [.., inner, last] = seen.panics.as_slice() else {
+        return None;
+    };
+    let (calls, _) = last
+        .message
+        .split_once(&format!("{PANICS}{}", inner.message))?;
+    let rest = last.message[calls.len() + PANICS.len()..].replace(PANICS_TOO_OFTEN, "");
+    (inner.hidden && last.hidden).then(|| format!("{calls}{rest}"))
 }
 
 /// The panic of the submission that made the test fail: one that ended the test, one that a hidden test has caught and

@@ -176,6 +176,7 @@ fn harness(suites: &[(&str, &Suite)], entries: &[String], names: &Names) -> Stri
     let has_tasks = tests.any(|test| test.runtime != Runtime::Plain)
         || texts.any(|text| signs.iter().any(|sign| text.contains(sign)));
     let mut text = TEMPLATE
+        .replace("QUOTES_A_PANIC", spacetime::phrase::PANICS)
         .replace("IN_THE_BACKGROUND", IN_THE_BACKGROUND)
         .replace("/* IN A TASK */", if has_tasks { IN_A_TASK } else { "" })
         .replace("HIDDEN_PREFIX", &names.folder)

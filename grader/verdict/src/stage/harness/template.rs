@@ -153,6 +153,7 @@ fn tell_panics(stream: ::std::fs::File) {
             }
             message.replace_range(end..start, "\n…\n");
         }
+        let is_told = is_told || hidden && message.contains("QUOTES_A_PANIC");
         let side = if hidden { "H" } else { "S" };
         let mark = if is_background { "IN_THE_BACKGROUND" } else { "" };
         let text = ::std::format!("{side}\n{file}\n{line}\n{column}\n{message}{mark}");
