@@ -275,7 +275,7 @@ impl Cluster {
             "after 6 s in which messages between the servers {connected:?} arrive, {}; expected {what}",
             roles.join("; ")
         );
-        Err((Rule::Progress, message))
+        Err((Rule::Progress, testbed::no_progress(message)))
     }
 
     /// The network is reliable from now on: a new command reaches all members of the last configuration.
