@@ -65,7 +65,7 @@ fn rejected(
 
 fn open(exercise: &ExerciseUnderTest) -> Result<Workspace<'_>, Box<dyn Error>> {
     let workspace = Workspace::open(&exercise.kit.exercise, &exercise.kit.work_folder)?;
-    Ok(workspace.fold(|selector| exercise.fold_with_selector(selector))?)
+    workspace.fold(|selector| exercise.fold_with_selector(selector))
 }
 
 fn check_all(
