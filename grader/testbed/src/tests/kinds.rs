@@ -112,7 +112,7 @@ fn locks_in_the_opposite_order_are_reported_as_a_deadlock() {
         both_locked.wait();
         let _second = lock(&locks[1 - thread]);
     };
-    let expected = "no call has returned for 50ms, expected no deadlock";
+    let expected = "a call has not returned for 50ms, expected no deadlock";
     assert_eq!(
         try_race(1, ms(50), Box::new(work)),
         Err(expected.to_owned())
