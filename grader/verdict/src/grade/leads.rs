@@ -146,11 +146,7 @@ mod tests {
             let is_broken = subject == "A broken guarantee";
             assert_eq!(!verdict.broken_rules.is_empty(), is_broken, "{report}");
             assert_eq!(report.contains("rule is broken"), is_broken, "{report}");
-            assert_eq!(
-                report.contains("from being checked"),
-                !is_broken,
-                "{report}"
-            );
+            assert_eq!(report.contains("being checked"), !is_broken, "{report}");
             assert_eq!(report.matches(message).count(), 1, "{report}");
         }
     }
