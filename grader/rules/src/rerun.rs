@@ -18,8 +18,10 @@ pub use process::{CAN_LIMIT_MEMORY, Finished, IsObsolete};
 
 const FIND_VARIABLE: &str = "SPLITBRAIN_FIND";
 const SHOW_VARIABLE: &str = "SPLITBRAIN_SHOW";
+/// The environment variable that asks a simulation to print [`END_MARK`] before its result.
+pub const MARK_VARIABLE: &str = "SPLITBRAIN_MARK_RESULT";
 /// Ends the journal once a search has failed, and the runs in the output of a program.
-const END: &str = "■";
+pub const END_MARK: &str = "■";
 /// A single run of a search takes milliseconds. One that takes this long hangs.
 const RUN_LIMIT: Duration = Duration::from_secs(2);
 
@@ -29,7 +31,7 @@ const RUN_LIMIT: Duration = Duration::from_secs(2);
 pub struct Program {
     /// The executable.
     pub path: PathBuf,
-    /// They select the test.
+    /// The arguments that select the test.
     pub arguments: Vec<String>,
     /// Variables in addition to those of this process.
     pub environment: Vec<(String, String)>,
@@ -53,12 +55,12 @@ pub struct Rerun {
     pub finished: Finished,
     /// Its calls, prints and panics.
     pub transcript: Transcript,
-    /// What the test says in the end, if it got so far.
+    /// The test's failure message, or a simulation's summary. Empty after a hang or a crash.
     pub result: String,
 }
 
 impl Program {
-    /// The same with one more variable.
+    /// A copy with this environment variable set.
     #[must_use]
     pub fn with(&self, name: &str, value: impl ToString) -> Self {
         let mut program = self.clone();
@@ -112,7 +114,7 @@ impl Program {
             if text != last.0 {
                 *last = (text, Instant::now());
             }
-            names_a_run(&last.0) && !last.0.ends_with(END) && last.1.elapsed() > RUN_LIMIT
+            names_a_run(&last.0) && !last.0.ends_with(END_MARK) && last.1.elapsed() > RUN_LIMIT
         };
         let finder = self.with(FIND_VARIABLE, journal.display());
         let found = finder.execute(&run_hangs)?;

@@ -2,6 +2,9 @@
 //!
 //! `testbed` writes them, and a report looks for them in a message.
 
+/// Begins the message of a simulated cluster whose invariant was violated.
+pub const BROKEN: &str = "broken: ";
+
 /// Something that had to happen did not happen in time. No rule was seen broken.
 pub const NO_PROGRESS: &str = "no progress: ";
 

@@ -33,7 +33,7 @@ macro_rules! within {
         let limit = $limit;
         let ::core::result::Result::Ok(output) = ::tokio::time::timeout(limit, $future).await
         else {
-            ::core::panic!("{}", $crate::waited_in_vain(limit, &$expected))
+            ::core::panic!("{}", $crate::timeout_message(limit, &$expected))
         };
         output
     }};
@@ -47,7 +47,7 @@ macro_rules! until {
         let (limit, start) = ($limit, ::tokio::time::Instant::now());
         while !$condition {
             if start.elapsed() >= limit {
-                ::core::panic!("{}", $crate::waited_in_vain(limit, &$expected));
+                ::core::panic!("{}", $crate::timeout_message(limit, &$expected));
             }
             ::tokio::time::sleep($pause).await;
         }
@@ -56,7 +56,7 @@ macro_rules! until {
 
 #[doc(hidden)]
 #[must_use]
-pub fn waited_in_vain(limit: Duration, expected: &dyn Display) -> String {
+pub fn timeout_message(limit: Duration, expected: &dyn Display) -> String {
     no_progress(format_args!(
         "waited for {limit:?} in vain, expected {expected}"
     ))

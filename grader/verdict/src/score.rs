@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+pub(crate) mod failure_group;
 mod known_mistake;
-pub(crate) mod lead;
 mod points;
 mod verdict;
 

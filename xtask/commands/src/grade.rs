@@ -107,10 +107,10 @@ pub fn run_own(
     })?;
     for verdict in verdicts.iter_mut().filter(|it| !it.is_full()) {
         let course = session.course();
-        // The grade stands without it.
+        // If the debug build fails, the report only lacks its backtraces.
         let _ = session.with_progress(None, |options| {
             on_a_deep_stack(|| {
-                grade::lead_to_the_mistakes(verdict, course, &exercise, folder, &options)
+                grade::add_backtraces_and_commands(verdict, course, &exercise, folder, &options)
             })
         });
         // The workspace runs the stories, and names one only if it fails.

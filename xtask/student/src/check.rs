@@ -119,7 +119,7 @@ pub fn run_on(
     })
 }
 
-/// One public test as `check` runs it. `None` if the code does not get that far, which has been said then.
+/// One public test as `check` runs it. If the code is refused or does not compile, it prints why and returns `None`.
 pub fn public_test(
     workspace: &Workspace,
     exercise: &Exercise,

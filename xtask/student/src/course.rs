@@ -87,7 +87,7 @@ fn advice(workspace: &Workspace, exercise: &Exercise, report: &Path) -> String {
     text
 }
 
-/// The call that runs a hidden test on the learner's code. `None` if that does not compile, which has been said then.
+/// The program that runs a hidden test on the learner's code. If that does not compile, it prints why and returns `None`.
 pub fn hidden_test(
     workspace: &Workspace,
     exercise: &Exercise,
@@ -118,7 +118,7 @@ pub fn hidden_test(
     let text = rules::text::read(&call).map_err(Failure::setup)?;
     serde_json::from_str(&text).map(Some).map_err(|error| {
         Failure::setup(format!(
-            "the course's answer cannot be read ({error}); update this workspace with `cargo xtask start` in the course"
+            "cannot read the test's command line that the course has written ({error}); update this workspace with `cargo xtask start` in the course"
         ))
     })
 }

@@ -54,7 +54,7 @@ pub fn for_outcome(
             ..
         }
     );
-    if failure.map_or(story_fails, |it| it.cause.kind == check::Kind::Slip) {
+    if failure.map_or(story_fails, |it| it.cause.kind == check::Kind::PanicOrHang) {
         // The hints are about the rules of a section, and this failure belongs to none.
         terminal::print(&check::findings(exercise, checked, false));
         return Ok(SUCCESS);

@@ -6,7 +6,7 @@ mod render;
 use std::time::Duration;
 
 use rules::catalogue::Exercise;
-use rules::rerun::Program;
+use rules::rerun::{END_MARK, Program};
 
 pub use debugger::Debugger;
 
@@ -60,7 +60,7 @@ pub fn command(
     let rerun = rerun.map_err(|error| check::not_run(&program, &error))?;
     let has_own_result = matches!(kind, Kind::Story | Kind::Simulation);
     if has_own_result && rerun.finished.status.code() == Some(2) {
-        let said = rerun.finished.output.replace('■', "");
+        let said = rerun.finished.output.replace(END_MARK, "");
         return Err(Failure::usage(said.trim().trim_start_matches("error: ")));
     }
     if let Some(debugger) = request.debugger {
@@ -108,7 +108,7 @@ pub fn command(
     Ok(FINDINGS)
 }
 
-/// `None` if the student's code keeps it from being built, which has been said then.
+/// If the student's code is refused or does not compile, it prints why and returns `None`.
 fn build(
     workspace: &Workspace,
     exercise: &Exercise,

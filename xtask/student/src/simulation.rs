@@ -20,12 +20,7 @@ pub fn for_replay(workspace: &Workspace, exercise: &Exercise) -> Result<Program,
         |it| it.simulation.as_deref(),
     )?;
     let built = build(workspace, package, true)?;
-    Ok(check::program(
-        built.path,
-        built.crates,
-        workspace,
-        exercise,
-    ))
+    Ok(check::program(&built, workspace, exercise))
 }
 
 /// The seed that the failure of a simulated cluster names.
@@ -43,7 +38,7 @@ pub fn fails(workspace: &Workspace, exercise: &Exercise, seed: &str) -> bool {
         .story_package(exercise)
         .and_then(|it| build(workspace, it, false).ok());
     built.is_some_and(|built| {
-        let mut program = check::program(built.path, built.crates, workspace, exercise);
+        let mut program = check::program(&built, workspace, exercise);
         program.arguments = vec![seed.to_owned()];
         let program = program.with("SPLITBRAIN_SHRINK", 0);
         program

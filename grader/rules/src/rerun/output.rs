@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use super::END;
+use super::END_MARK;
 use crate::source::Place;
 
 const CALL: &str = "▶ ";
@@ -81,7 +81,7 @@ impl Transcript {
         let (mut transcript, mut within) = (Self::default(), Within::Nothing);
         let mut lines = output.lines();
         while let Some(line) = lines.next() {
-            if line == END {
+            if line == END_MARK {
                 transcript.conclusion = Some(Vec::from_iter(lines).join("\n"));
                 break;
             }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::course::Course;
-use crate::score::lead::NOT_WRITTEN;
+use crate::score::failure_group::NOT_WRITTEN;
 use crate::score::{Finding, Outcome, Place, Points, TestResult, Verdict};
 use rules::contract::{Contract, Item};
 use rules::source::{Enclosing, Files, SourceTree};

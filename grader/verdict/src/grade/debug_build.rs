@@ -20,8 +20,10 @@ pub enum ReplayFault {
     /// There is no test of that name.
     #[error("{0}")]
     UnknownTest(String),
-    /// The sources do not get as far as the tests.
-    #[error("your code does not get as far as the tests; `cargo xtask check` says why")]
+    /// The sources do not compile, or are refused.
+    #[error(
+        "your code does not compile, or breaks one of the grader's rules; run `cargo xtask check` to see where"
+    )]
     NotBuilt,
     /// The course or the machine is at fault.
     #[error("cannot build the tests for a replay: {0}")]

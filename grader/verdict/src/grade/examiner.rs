@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use super::advice;
 use super::control;
-use super::leads;
+use super::failure_findings;
 use super::options::Options;
 use super::overlay_control;
 use super::pipeline::grade_within;
@@ -196,7 +196,7 @@ impl<'a> Examiner<'a> {
         }
         let findings = match advice::nothing_written(&verdict, &submission.files) {
             Some(where_to_start) => vec![where_to_start],
-            None => leads::findings(&verdict, &submission.files),
+            None => failure_findings::findings(&verdict, &submission.files),
         };
         verdict.findings.extend(findings);
         verdict.folder = Some(submission.folder.display().to_string());

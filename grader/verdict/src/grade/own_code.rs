@@ -8,11 +8,11 @@ use std::path::Path;
 use spacetime::phrase::NOT_RETURNED;
 
 use super::debug_build::DebugBuild;
-use super::leads;
+use super::failure_findings;
 use super::options::Options;
 use crate::course::{Course, Exercise};
 use crate::run::{FailureKind, Status, TestResult};
-use crate::score::lead::Lead;
+use crate::score::failure_group::FailureGroup;
 use crate::score::{Place, Verdict};
 use crate::submission::Submission;
 use rules::rerun::{Line, Rerun};
@@ -24,26 +24,26 @@ const MOST_CALLERS: usize = 3;
 /// Adds to the verdict on the learner's own code at `path` how to run each of its first failures again. Where the tests
 /// could not tell the line of a panic or a hang, or the call that led there, a debug build is asked. If that fails, the
 /// verdict goes without. The thread's stack must be [deep](rules::deep_stack).
-pub fn lead_to_the_mistakes(
+pub fn add_backtraces_and_commands(
     verdict: &mut Verdict,
     course: &Course,
     exercise: &Exercise,
     path: &Path,
     options: &Options,
 ) {
-    let has_leads = verdict.findings.iter().any(|it| it.is_about_failed_tests());
+    let has_failures = verdict.findings.iter().any(|it| it.is_about_failed_tests());
     let submission = Submission::read(path, &exercise.name, course.entries());
-    let Some(Submission { files, .. }) = submission.ok().filter(|_| has_leads) else {
+    let Some(Submission { files, .. }) = submission.ok().filter(|_| has_failures) else {
         return;
     };
     let build = LazyCell::new(|| DebugBuild::of(course, exercise, path, options).ok());
     let (mut places, mut details) = (BTreeMap::new(), BTreeMap::new());
-    for lead in verdict
-        .leads()
+    for group in verdict
+        .failure_groups()
         .iter()
-        .filter(|lead| needs_a_backtrace(lead))
+        .filter(|group| needs_a_backtrace(group))
     {
-        let test = lead.tests[0];
+        let test = group.tests[0];
         let rerun = build.as_ref().and_then(|build| {
             options.report_step(&exercise.name, "looking for the line");
             let program = build.program(&test.name);
@@ -52,23 +52,26 @@ pub fn lead_to_the_mistakes(
                 .ok()
         });
         let Some(rerun) = rerun else { continue };
-        let frames = frames(lead.kind, &rerun, &files);
+        let frames = frames(group.kind, &rerun, &files);
         details.insert(test.name.clone(), details_of(test, &rerun, &frames, &files));
         // Tests with one panic have one place. Tests that hang need not.
-        let count = if lead.kind == FailureKind::Panic {
+        let count = if group.kind == FailureKind::Panic {
             usize::MAX
         } else {
             1
         };
-        let names = lead.tests.iter().take(count).map(|test| test.name.clone());
+        let names = group.tests.iter().take(count).map(|test| test.name.clone());
         places.extend(names.map(|name| (name, frames.first().cloned())));
     }
     for test in verdict.criteria.iter_mut().flat_map(|row| &mut row.tests) {
         test.place = test.place.take().or(places.remove(&test.name).flatten());
     }
     let mut findings = Vec::new();
-    for lead in verdict.leads() {
-        let (mut finding, name) = (leads::finding(verdict, &lead, &files), &lead.tests[0].name);
+    for group in verdict.failure_groups() {
+        let (mut finding, name) = (
+            failure_findings::finding(verdict, &group, &files),
+            &group.tests[0].name,
+        );
         finding.message.extend(details.remove(name));
         finding.remedy = Some(format!("cargo xtask replay {} {name}", exercise.name));
         findings.push(finding);
@@ -78,11 +81,11 @@ pub fn lead_to_the_mistakes(
 }
 
 /// A panic that no search has caught comes without a call.
-fn needs_a_backtrace(lead: &Lead<'_>) -> bool {
-    let test = lead.tests[0];
-    let lacks_something = test.place.is_none() || test.status == Status::Panicked;
-    let is_panic = lead.kind == FailureKind::Panic && !lead.is_todo();
-    lead.kind == FailureKind::Hang || is_panic && lacks_something
+fn needs_a_backtrace(group: &FailureGroup<'_>) -> bool {
+    let test = group.tests[0];
+    let lacks_place_or_call = test.place.is_none() || test.status == Status::Panicked;
+    let is_panic = group.kind == FailureKind::Panic && !group.is_todo();
+    group.kind == FailureKind::Hang || is_panic && lacks_place_or_call
 }
 
 /// The learner's calls that were under way at the panic or the hang, the one at fault first.
@@ -127,11 +130,11 @@ fn details_of(test: &TestResult, rerun: &Rerun, frames: &[Place], files: &Files)
             Line::Call(node, call) => Some(format!("\nThe last call, {node}: {call}")),
             _ => None,
         });
-    let names_it = test
+    let names_the_call = test
         .message
         .as_ref()
         .is_some_and(|it| it.contains(NOT_RETURNED));
-    text.extend(last_call.filter(|_| rerun.needs_a_debugger() && !names_it));
+    text.extend(last_call.filter(|_| rerun.needs_a_debugger() && !names_the_call));
     for caller in frames.iter().skip(1).take(MOST_CALLERS) {
         let function = Enclosing::of(text_of(files, caller), caller).in_function();
         text += &format!(

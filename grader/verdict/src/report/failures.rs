@@ -46,8 +46,9 @@ pub(super) fn concerns_its_passage(row: &Row) -> bool {
         .iter()
         .filter_map(TestResult::failure_kind)
         .collect();
-    let is_slip = |kind: &FailureKind| matches!(kind, FailureKind::Panic | FailureKind::Hang);
-    kinds.is_empty() || !kinds.iter().all(is_slip)
+    let is_panic_or_hang =
+        |kind: &FailureKind| matches!(kind, FailureKind::Panic | FailureKind::Hang);
+    kinds.is_empty() || !kinds.iter().all(is_panic_or_hang)
 }
 
 /// What was told of failed tests so far, so that one reason is told once in the whole report.
@@ -76,20 +77,20 @@ impl<'a> Told<'a> {
         if !verdict.findings.iter().any(|it| it.is_about_failed_tests()) {
             return told;
         }
-        for lead in verdict.leads() {
-            let words = match (lead.kind, &lead.tests[0].place) {
-                _ if lead.is_todo() => "a `todo!()`".to_owned(),
+        for group in verdict.failure_groups() {
+            let words = match (group.kind, &group.tests[0].place) {
+                _ if group.is_todo() => "a `todo!()`".to_owned(),
                 (FailureKind::Panic, Some(at)) => format!("the panic at {}:{}", at.file, at.line),
                 (FailureKind::Panic, None) => "the panic".to_owned(),
                 (FailureKind::Hang, _) => "a call that does not return".to_owned(),
                 (FailureKind::Stall, _) => "the stall".to_owned(),
                 _ => "the failure".to_owned(),
             };
-            if lead.kind == FailureKind::Stall {
-                told.first_stall = Some(&lead.tests[0].name);
+            if group.kind == FailureKind::Stall {
+                told.first_stall = Some(&group.tests[0].name);
             }
-            let (_, is_whole) = lead.excerpt();
-            let tests = lead.tests.iter().skip(usize::from(!is_whole));
+            let (_, is_whole) = group.excerpt();
+            let tests = group.tests.iter().skip(usize::from(!is_whole));
             told.in_findings
                 .extend(tests.map(|test| (test.name.as_str(), words.clone())));
         }

@@ -18,7 +18,7 @@ pub enum Kind {
     /// The test has reached a `todo!()`.
     Todo,
     /// The student's code panics, crashes or hangs. No rule of the handout explains that.
-    Slip,
+    PanicOrHang,
     /// An assertion of the test has failed.
     Assertion,
 }
@@ -43,7 +43,7 @@ impl Cause {
             return Self {
                 message,
                 place: None,
-                kind: Kind::Slip,
+                kind: Kind::PanicOrHang,
             };
         };
         let text = Vec::from_iter(panic.message.lines().take(LINES)).join("\n");
@@ -51,7 +51,7 @@ impl Cause {
             _ if text.starts_with("not yet implemented") => {
                 (Kind::Todo, "the test has reached a `todo!()`".to_owned())
             }
-            Some(_) => (Kind::Slip, format!("your code panics: {text}")),
+            Some(_) => (Kind::PanicOrHang, format!("your code panics: {text}")),
             None => (Kind::Assertion, reword(&text)),
         };
         let frame = own.and_then(|it| it.frames.first());
@@ -80,6 +80,18 @@ pub fn reword(message: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    #[test]
+    #[cfg(unix)]
+    fn a_process_that_ends_without_a_panic_is_reported_with_its_status() {
+        let mut program = super::Program::default();
+        (program.path, program.folder) = ("/bin/sh".into(), ".".into());
+        program.arguments = vec!["-c".to_owned(), "echo term 3; exit 7".to_owned()];
+        (program.limit, program.memory_mib) = (std::time::Duration::from_secs(60), 512);
+        let rerun = program.run_whole().unwrap();
+        let cause = super::Cause::of(&rerun.finished, &rerun.transcript, &program);
+        assert_eq!(cause.message, "the test ended with exit status: 7");
+    }
+
     #[test]
     fn a_failed_comparison_says_what_came_and_what_was_expected() {
         let message =

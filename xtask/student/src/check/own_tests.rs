@@ -59,12 +59,7 @@ impl OwnTests<'_> {
             Ok(Build::Errors(errors)) => notes.extend(self.note_on(&errors)),
             Ok(Build::Binary(binary)) if !edited.is_empty() => {
                 let tests = TestBinary {
-                    program: test_process::program(
-                        binary.path,
-                        binary.crates,
-                        self.workspace,
-                        self.exercise,
-                    ),
+                    program: test_process::program(&binary, self.workspace, self.exercise),
                     module: "public",
                 };
                 if let Some(first) = failed.first_mut()

@@ -39,7 +39,7 @@ pub fn report(workspace: &Workspace, exercise: &Exercise, checked: &Checked, all
         outcome
             if outcome
                 .first_failure()
-                .is_some_and(|it| it.cause.kind != Kind::Slip) =>
+                .is_some_and(|it| it.cause.kind != Kind::PanicOrHang) =>
         {
             "The grade comes from other tests; these are a start. Stuck? cargo xtask hint\n"
                 .to_owned()
@@ -75,7 +75,7 @@ pub fn findings(exercise: &Exercise, checked: &Checked, all: bool) -> String {
                     .cause
                     .place
                     .as_ref()
-                    .filter(|_| it.cause.kind == Kind::Slip);
+                    .filter(|_| it.cause.kind == Kind::PanicOrHang);
                 place.is_none_or(|place| places.insert(place.clone()))
             };
             failed
@@ -162,7 +162,11 @@ fn failed_test(package: &str, failed: &FailedTest) -> String {
     } = failed;
     let function = test.name.rsplit("::").next().unwrap_or_default();
     let mut text = format!("{BAD}✗ {}{BAD:#}", function.replace('_', " "));
-    if let Some(section) = test.section.as_ref().filter(|_| cause.kind != Kind::Slip) {
+    if let Some(section) = test
+        .section
+        .as_ref()
+        .filter(|_| cause.kind != Kind::PanicOrHang)
+    {
         text += &format!("  (handout {section})");
     }
     text += &format!("\n{}", wrap(&cause.message, "  "));

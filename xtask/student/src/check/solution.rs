@@ -91,16 +91,12 @@ impl<'a> Solution<'a> {
         };
         let sources = tree.texts();
         Ok(match binary {
-            Ok(Binary {
-                path,
-                warnings,
-                crates,
-            }) => Ok(Compiled {
+            Ok(binary) => Ok(Compiled {
                 tests: TestBinary {
-                    program: test_process::program(path, crates, self.workspace, self.exercise),
+                    program: test_process::program(&binary, self.workspace, self.exercise),
                     module: stage::PUBLIC,
                 },
-                warnings: warnings::worth_showing(warnings, self.package, library, &sources),
+                warnings: warnings::worth_showing(binary.warnings, self.package, library, &sources),
                 sources,
             }),
             Err(errors) => Err(Checked::with_notes(

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use rules::catalogue::Exercise;
-use rules::rerun::{IsObsolete, Program};
+use rules::rerun::{END_MARK, IsObsolete, MARK_VARIABLE, Program};
 
 use super::cause::Kind;
 use super::outcome::FailedTest;
@@ -39,7 +39,7 @@ pub fn check(
         return Ok(Stories::default());
     };
     let program = match cargo::build_program(workspace.root(), package, false)? {
-        Build::Binary(it) => test_process::program(it.path, it.crates, workspace, exercise),
+        Build::Binary(it) => test_process::program(&it, workspace, exercise),
         Build::Errors(errors) => {
             let notes = vec![format!(
                 "The stories do not compile:\n{}",
@@ -79,7 +79,7 @@ pub fn failing(workspace: &Workspace, exercise: &Exercise) -> Option<String> {
     let Build::Binary(built) = cargo::build_program(workspace.root(), package, false).ok()? else {
         return None;
     };
-    let program = test_process::program(built.path, built.crates, workspace, exercise);
+    let program = test_process::program(&built, workspace, exercise);
     let report = run(&program, &["test"], &|| false).ok()?.1.join("\n");
     report.contains("cargo xtask why").then_some(report)
 }
@@ -90,13 +90,14 @@ fn run(
     arguments: &[&str],
     is_obsolete: IsObsolete<'_>,
 ) -> Result<(bool, Vec<String>), Failure> {
-    let mut program = program.with("SPLITBRAIN_MARK_RESULT", 1);
+    let mut program = program.with(MARK_VARIABLE, 1);
     program.arguments = arguments.iter().map(ToString::to_string).collect();
     program.limit = TIME_LIMIT;
     let finished = program
         .execute(is_obsolete)
         .map_err(|error| not_run(&program, &error))?;
-    let report = finished.output.rsplit("\n■\n").next().unwrap_or_default();
+    let mark = format!("\n{END_MARK}\n");
+    let report = finished.output.rsplit(&mark).next().unwrap_or_default();
     let mut lines: Vec<String> = report.lines().map(str::to_owned).collect();
     if !finished.has_ended {
         lines.push(format!(

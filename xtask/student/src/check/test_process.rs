@@ -1,6 +1,5 @@
 //! Runs one test in a process of its own, so that a deadlock or a stack overflow hides no other result.
 
-use std::path::PathBuf;
 use std::time::Duration;
 
 use rules::catalogue::{Exercise, PublicTest};
@@ -8,18 +7,14 @@ use rules::rerun::{IsObsolete, Line, Program, Transcript};
 
 use super::cause::Cause;
 use super::outcome::FailedTest;
+use crate::cargo::Binary;
 use crate::exit::Failure;
 use crate::workspace::Workspace;
 
-/// A program that runs under the exercise's limits. `crates` is the folder that it was compiled from.
-pub fn program(
-    path: PathBuf,
-    crates: PathBuf,
-    workspace: &Workspace,
-    exercise: &Exercise,
-) -> Program {
+/// The binary as a program that runs under the exercise's limits.
+pub fn program(binary: &Binary, workspace: &Workspace, exercise: &Exercise) -> Program {
     let (mut program, limits) = (Program::default(), &exercise.spec.limits);
-    (program.path, program.crates) = (path, crates);
+    (program.path, program.crates) = (binary.path.clone(), binary.crates.clone());
     program.folder = workspace.folder(exercise);
     program.limit = Duration::from_millis(limits.test_timeout_ms);
     program.memory_mib = limits.memory_mib;

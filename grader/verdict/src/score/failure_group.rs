@@ -1,5 +1,5 @@
-//! The failures that a report begins with. Tests that fail for one reason make one lead, and each lead is one of the
-//! verdict's findings.
+//! The failures that a report begins with. Tests that fail for one reason form a group, and each group is one of
+//! the verdict's findings.
 
 use std::cmp::Reverse;
 
@@ -26,9 +26,9 @@ pub(crate) const NOT_WRITTEN: &str = "not yet implemented";
 
 /// Tests that have failed for one reason.
 #[derive(Debug)]
-pub(crate) struct Lead<'a> {
+pub(crate) struct FailureGroup<'a> {
     pub(crate) kind: FailureKind,
-    /// The one that shows it best comes first.
+    /// Sorted by [`rank`].
     pub(crate) tests: Vec<&'a TestResult>,
 }
 
@@ -44,7 +44,7 @@ impl Finding {
 impl Verdict {
     /// Panics by their place, then a hang, then a stall and the shortest wrong value or broken guarantee. What is not
     /// written yet is no mistake, and comes last.
-    pub(crate) fn leads(&self) -> Vec<Lead<'_>> {
+    pub(crate) fn failure_groups(&self) -> Vec<FailureGroup<'_>> {
         let rows = self.criteria.iter();
         let mut failed: Vec<(FailureKind, &TestResult)> = rows
             .filter(|_| self.outcome == Outcome::Graded)
@@ -53,40 +53,40 @@ impl Verdict {
             .filter_map(|test| Some((test.failure_kind()?, test)))
             .collect();
         failed.sort_by_key(|(_, test)| rank(test));
-        let mut leads: Vec<Lead<'_>> = Vec::new();
+        let mut groups: Vec<FailureGroup<'_>> = Vec::new();
         for (kind, test) in failed {
             let kind = match kind {
                 FailureKind::Setup => FailureKind::Assertion,
                 FailureKind::Other => continue,
                 kind => kind,
             };
-            let is_same = |lead: &&mut Lead<'_>| {
-                lead.kind == kind && reason(kind, lead.tests[0]) == reason(kind, test)
+            let is_same = |group: &&mut FailureGroup<'_>| {
+                group.kind == kind && reason(kind, group.tests[0]) == reason(kind, test)
             };
-            match leads.iter_mut().find(is_same) {
-                Some(lead) => lead.tests.push(test),
-                None => leads.push(Lead {
+            match groups.iter_mut().find(is_same) {
+                Some(group) => group.tests.push(test),
+                None => groups.push(FailureGroup {
                     kind,
                     tests: vec![test],
                 }),
             }
         }
-        leads.sort_by_key(|lead| {
-            let count = Some(lead.tests.len()).filter(|_| lead.kind != FailureKind::Assertion);
-            (lead.is_todo(), lead.kind, Reverse(count))
+        groups.sort_by_key(|group| {
+            let count = Some(group.tests.len()).filter(|_| group.kind != FailureKind::Assertion);
+            (group.is_todo(), group.kind, Reverse(count))
         });
         let mut kept = Vec::new();
-        leads.retain(|lead| {
-            let kind = (lead.is_todo(), lead.kind);
+        groups.retain(|group| {
+            let kind = (group.is_todo(), group.kind);
             kept.push(kind);
-            let most = if lead.kind == FailureKind::Panic {
+            let most = if group.kind == FailureKind::Panic {
                 MOST_PANICS
             } else {
                 1
             };
             kept.iter().filter(|other| **other == kind).count() <= most
         });
-        leads
+        groups
     }
 }
 
@@ -110,8 +110,8 @@ fn reason(kind: FailureKind, test: &TestResult) -> String {
     text.lines().next().unwrap_or_default().to_owned()
 }
 
-/// The lowest is the best to begin with: the fewest calls, or without a list of calls the shortest message. Of equals,
-/// the first in the spec is the most basic.
+/// Sorts the test with the fewest calls first, or without a list of calls the one with the shortest message. A tie keeps
+/// the order of the spec, where basic tests come first.
 fn rank(test: &TestResult) -> (bool, bool, usize) {
     let message = test.message_without_picture();
     let calls = message
@@ -124,7 +124,7 @@ fn rank(test: &TestResult) -> (bool, bool, usize) {
     (calls.is_none(), says_less, calls.unwrap_or(message.len()))
 }
 
-impl Lead<'_> {
+impl FailureGroup<'_> {
     pub(crate) fn is_todo(&self) -> bool {
         self.kind == FailureKind::Panic && reason(self.kind, self.tests[0]) == NOT_WRITTEN
     }
@@ -134,14 +134,14 @@ impl Lead<'_> {
         let message = self.tests[0].message_without_picture();
         let all: Vec<&str> = message.trim_end().lines().collect();
         let is_event = |line: &&&str| line.contains(" ms  ");
-        let is_of_simulator = |line: &&&str| {
+        let is_fault_summary = |line: &&&str| {
             line.starts_with("faults that it takes")
                 || line.starts_with("shrunk from ")
                 || line.starts_with("no fault is needed")
         };
         let shown = all
             .iter()
-            .take_while(|line| !is_event(line) && !is_of_simulator(line));
+            .take_while(|line| !is_event(line) && !is_fault_summary(line));
         let mut shown: Vec<&str> = shown.copied().collect();
         if shown.len() > MOST_LINES {
             // The first line says what is wrong, and the last ones are the calls just before it.

@@ -1,26 +1,33 @@
 //! The findings that a report begins with: what kind of failure the tests saw, each reason once.
 
+use spacetime::phrase::BROKEN;
+
 use crate::report::{sanitize, sentence};
 use crate::run::{FailureKind, Status, TestResult};
-use crate::score::lead::{BROKEN_GUARANTEE, HANG, Lead, PANIC, STALL, TODO, WRONG_VALUE};
+use crate::score::failure_group::{
+    BROKEN_GUARANTEE, FailureGroup, HANG, PANIC, STALL, TODO, WRONG_VALUE,
+};
 use crate::score::{Finding, Verdict};
 use rules::source::{Enclosing, Files};
 
-/// One finding for each of the verdict's leads. `files` are the submission's.
+/// One finding for each group of failed tests. `files` are the submission's.
 pub(super) fn findings(verdict: &Verdict, files: &Files) -> Vec<Finding> {
-    let leads = verdict.leads();
-    leads.iter().map(|it| finding(verdict, it, files)).collect()
+    let groups = verdict.failure_groups();
+    groups
+        .iter()
+        .map(|it| finding(verdict, it, files))
+        .collect()
 }
 
-pub(super) fn finding(verdict: &Verdict, lead: &Lead<'_>, files: &Files) -> Finding {
-    let test = lead.tests[0];
+pub(super) fn finding(verdict: &Verdict, group: &FailureGroup<'_>, files: &Files) -> Finding {
+    let test = group.tests[0];
     let text = test.place.as_ref().and_then(|place| files.get(&place.file));
     let at = test.place.as_ref().map_or(String::new(), |place| {
         let function = Enclosing::of(text.map_or("", String::as_str), place).in_function();
         format!(" at {}:{}{function}", place.file, place.line)
     });
-    let subject = match (lead.kind, test.status) {
-        _ if lead.is_todo() => format!("{TODO}{at}"),
+    let subject = match (group.kind, test.status) {
+        _ if group.is_todo() => format!("{TODO}{at}"),
         (FailureKind::Panic, _) => format!("{PANIC}{at}"),
         (FailureKind::Hang, Status::TimedOut) if at.is_empty() => format!("{HANG} in time"),
         (FailureKind::Hang, _) if at.is_empty() => HANG.to_owned(),
@@ -30,11 +37,11 @@ pub(super) fn finding(verdict: &Verdict, lead: &Lead<'_>, files: &Files) -> Find
         _ => WRONG_VALUE.to_owned(),
     };
     let name = sentence(&test.name);
-    let mut message = match lead.tests.len() {
+    let mut message = match group.tests.len() {
         1 => format!("In the test \"{name}\":\n"),
         count => format!("In {count} tests, such as \"{name}\":\n"),
     };
-    message += &lead.excerpt().0;
+    message += &group.excerpt().0;
     let printed = sanitize::last_lines(test.output.as_deref().unwrap_or_default());
     if !printed.is_empty() {
         message += &format!("\nit printed:\n  {}", printed.join("\n  "));
@@ -52,7 +59,7 @@ pub(super) fn finding(verdict: &Verdict, lead: &Lead<'_>, files: &Files) -> Find
 
 fn breaks_a_guarantee(verdict: &Verdict, test: &TestResult) -> bool {
     let mut essential = verdict.broken_rules.iter().flat_map(|rule| &rule.tests);
-    let is_invariant = |message: &String| message.starts_with("broken: ");
+    let is_invariant = |message: &String| message.starts_with(BROKEN);
     essential.any(|name| *name == test.name) || test.message.as_ref().is_some_and(is_invariant)
 }
 
