@@ -291,10 +291,16 @@ fn operations(call: &Call) -> &[Op] {
     }
 }
 
-async fn run(topic: Topic, caller: &mut Caller, calls: &[Call]) -> Result<(), Difference> {
+async fn run(
+    topic: Topic,
+    caller: &mut Caller,
+    calls: &[Call],
+    begin_call: &dyn Fn(usize),
+) -> Result<(), Difference> {
     let mut observer = Observer::default();
     observer.snapshots.push(Snapshot::default());
     for (after, call) in (1..).zip(calls) {
+        begin_call(after);
         for operation in operations(call) {
             if let Op::Put { key, .. } = *operation {
                 observer.owners.entry(key.to_owned()).or_default();
@@ -316,9 +322,10 @@ async fn run(topic: Topic, caller: &mut Caller, calls: &[Call]) -> Result<(), Di
 #[track_caller]
 pub(crate) fn check_invariant(topic: Topic, calls: fn() -> BoxedStrategy<Vec<Call>>) {
     testbed::compare("invariants", 250, calls, move |calls| {
-        testbed::unless_it_panics(calls, || {
+        testbed::unless_it_panics(calls, |begin_call| {
             let mut side = Registry::new(topic);
-            side.runtime.block_on(run(topic, &mut side.caller, calls))
+            side.runtime
+                .block_on(run(topic, &mut side.caller, calls, begin_call))
         })
     });
 }

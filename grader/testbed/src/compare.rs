@@ -15,7 +15,7 @@ use spacetime::phrase::PANICS;
 
 use crate::cases::{Draw, Drawn};
 use crate::recording::Recording;
-use search::record_progress;
+pub(crate) use search::record_progress;
 
 /// What a caller sees after a call. Both sides must show the same names in the same order.
 #[derive(Debug, Default)]

@@ -1,6 +1,8 @@
 //! Calls on a submission alone, until it breaks an essential rule.
 
-use crate::compare::{Difference, Step, coverage, run_steps};
+use std::cell::Cell;
+
+use crate::compare::{Difference, Step, coverage, record_progress, run_steps};
 
 /// How a submission breaks an essential rule.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -48,21 +50,26 @@ fn run_until_broken(
 }
 
 /// As [`until_broken`], for a `check` that makes all the `calls` itself. A panic leaves the whole list unchecked.
+/// Before each call, `check` passes its number, from 1, to the function that it gets: a report then names the call that hangs or panics.
 ///
 /// # Errors
 ///
 /// The [`Difference`] that `check` finds.
 pub fn unless_it_panics<C>(
     calls: &[C],
-    mut check: impl FnMut() -> Result<(), Difference>,
+    mut check: impl FnMut(&dyn Fn(usize)) -> Result<(), Difference>,
 ) -> Result<(), Difference> {
-    let mut result = Ok(());
+    let (mut result, last) = (Ok(()), Cell::new(calls.len()));
+    let begin_call = |number| {
+        last.set(number);
+        record_progress(number, calls.len());
+    };
     let panicked = run_until_broken(1, &mut |_| {
-        result = check();
+        result = check(&begin_call);
         Ok(())
     });
     panicked.map_err(|panic| Difference {
-        after: calls.len(),
+        after: last.get(),
         ..panic
     })?;
     result
@@ -77,12 +84,32 @@ mod tests {
     use crate::strategy::vec;
 
     #[test]
+    fn a_hang_is_reported_with_the_calls_up_to_the_one_that_hangs() {
+        let calls = || proptest::strategy::Just(vec!["grant", "revoke", "compact"]);
+        let failure = catch_unwind(|| {
+            compare("hangs", 1, calls, |calls| {
+                unless_it_panics(calls, |begin_call| {
+                    begin_call(1);
+                    begin_call(2);
+                    loop {
+                        std::thread::park();
+                    }
+                })
+            });
+        });
+        let failure = failure.unwrap_err();
+        let message = text_of(&*failure);
+        let listed = ["grant", "revoke", "compact"].map(|call| message.contains(call));
+        assert_eq!(listed, [true, true, false], "{message}");
+    }
+
+    #[test]
     fn a_check_fails_only_if_panics_leave_next_to_nothing_of_it() {
         let panicking_below = |limit: u32| {
             let calls = || vec(0..1_000_u32, 1..=1);
             catch_unwind(|| {
                 compare("panics", 200, calls, move |calls| {
-                    unless_it_panics(calls, || {
+                    unless_it_panics(calls, |_| {
                         assert!(calls[0] >= limit, "another mistake");
                         Ok(())
                     })

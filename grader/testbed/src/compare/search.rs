@@ -257,7 +257,7 @@ thread_local! {
 }
 
 /// The step with the number `calls`, of `steps` in all, begins.
-pub(super) fn record_progress(calls: usize, steps: usize) {
+pub(crate) fn record_progress(calls: usize, steps: usize) {
     SHOWN.with_borrow(|texts| match texts.len() {
         0 => {}
         count if count == steps => {
