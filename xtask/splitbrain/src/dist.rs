@@ -23,9 +23,10 @@ pub fn run(program: &dyn Program) -> Result<u8, Failure> {
     let course = session.checkout()?;
     // The build would fail for the same reason, but only after minutes.
     grader::course::files::of_checkout(course.root()).map_err(Failure::setup)?;
+    let rust = rust_version(course.root())?;
     let built = build(course)?;
     let folder = course.root().join("target/dist");
-    let written = pack(course, &built, &folder).map_err(|error| {
+    let written = pack(course, &built, &rust, &folder).map_err(|error| {
         Failure::setup(format!("{} cannot be written: {error}", folder.display()))
     })?;
     for path in written {
@@ -59,12 +60,12 @@ fn build(course: &Course) -> Result<PathBuf, Failure> {
 }
 
 /// Writes the archive and its checksum into `folder`.
-fn pack(course: &Course, built: &Path, folder: &Path) -> io::Result<[PathBuf; 2]> {
+fn pack(course: &Course, built: &Path, rust: &str, folder: &Path) -> io::Result<[PathBuf; 2]> {
     let version = course.version().unwrap_or_default();
     let name = format!("splitbrain-{version}-{TARGET}");
     let program = fs::read(built)?;
     let licence = fs::read(course.root().join("LICENSE"))?;
-    let start = how_to_start(&version, &rust_version(course.root())?, &program);
+    let start = how_to_start(&version, rust, &program);
     let file = format!("splitbrain{}", std::env::consts::EXE_SUFFIX);
 
     // Neither times nor owners: the same program gives the same archive.
@@ -98,12 +99,14 @@ fn pack(course: &Course, built: &Path, folder: &Path) -> io::Result<[PathBuf; 2]
 }
 
 /// The version of the compiler that rustup chooses in the course's folder, such as `1.95.0`.
-fn rust_version(root: &Path) -> io::Result<String> {
+fn rust_version(root: &Path) -> Result<String, Failure> {
     let line = grader::sandbox::tools::first_line("rustc", &["--version"], root);
     let version = line.as_ref().and_then(|line| line.split(' ').nth(1));
-    version
-        .map(str::to_owned)
-        .ok_or_else(|| io::Error::other("`rustc --version` names no version"))
+    version.map(str::to_owned).ok_or_else(|| {
+        Failure::setup(
+            "`rustc --version` names no version; install the Rust toolchain, then try again",
+        )
+    })
 }
 
 fn how_to_start(version: &str, rust: &str, program: &[u8]) -> String {
