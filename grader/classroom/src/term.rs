@@ -101,7 +101,7 @@ enum Topic {
     NotGraded,
     Open,
     OtherOnPlatform,
-    Strangers,
+    UnknownIds,
     Missing,
     BelowMinimum,
     Left,

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use rules::source::Files;
 
+use super::story::entities;
 use super::{BookFault, read_json};
 
 /// By page and by the first words of a figure, its description.
@@ -34,7 +35,7 @@ pub(super) fn describe(pages: &mut Files, course: &Path) -> Result<Vec<String>, 
                     .cloned();
                 match key.and_then(|key| own.remove(&key)) {
                     Some(text) => {
-                        let text = text.replace('&', "&amp;").replace('<', "&lt;");
+                        let text = entities(&text);
                         let indent = described.rsplit('\n').next().unwrap_or_default().to_owned();
                         described +=
                             &format!("<p class=\"spoken\">Figure: {text}</p>\n{indent}\n{indent}");

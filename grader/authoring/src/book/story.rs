@@ -157,7 +157,7 @@ fn html(text: &str) -> String {
         .collect()
 }
 
-fn entities(text: &str) -> String {
+pub(super) fn entities(text: &str) -> String {
     text.replace('&', "&amp;")
         .replace('<', "&lt;")
         .replace('"', "&quot;")

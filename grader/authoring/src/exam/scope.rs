@@ -2,12 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use rules::outline::{Outline, Placement};
+use rules::outline::{Chapter, Outline, Placement};
 
 use super::OpenQuestion;
-
-/// A link to a chapter of theory has this in its path. Nothing says that a class has read the chapter.
-const THEORY: &str = "docs/book";
 
 /// Tells the questions that a class can answer from those about a later or foreign subject.
 #[derive(Debug, Clone)]
@@ -57,7 +54,8 @@ impl Scope {
             BTreeSet::from_iter(places.flat_map(names).map(|it| spaced(it)))
         };
         let mut foreign = &names(false) - &names(true);
-        foreign.insert(spaced(THEORY));
+        // A class may have read a chapter before the exam or after it, so no question may link to one.
+        foreign.insert(spaced(Chapter::FOLDER));
         Self { foreign }
     }
 

@@ -45,8 +45,8 @@ pub(super) fn files(folder: &Path, manifest: String) -> Result<Files, ExportFaul
     let is_wanted = |entry: &walkdir::DirEntry| {
         // File managers leave binary files in every folder that they show.
         let name = entry.file_name().to_string_lossy();
-        let is_litter = name.starts_with('.') || name == "Thumbs.db" || name == "desktop.ini";
-        entry.depth() == 0 || !(is_litter || entry.path() == folder.join(STORED_DATA))
+        let is_metadata = name.starts_with('.') || name == "Thumbs.db" || name == "desktop.ini";
+        entry.depth() == 0 || !(is_metadata || entry.path() == folder.join(STORED_DATA))
     };
     for entry in entries.filter_entry(is_wanted) {
         let entry = entry.map_err(|error| ExportFault::Read {

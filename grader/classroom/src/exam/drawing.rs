@@ -13,7 +13,7 @@ const PADDING: usize = 3;
 const TEN_CHARACTERS: usize = 53;
 const REACTION: &str = "Reaction: new values, and messages sent";
 /// For screen readers only. It is no class, since a latecomer's sheet joins a file with an earlier style sheet.
-pub(super) const UNSEEN: &str =
+pub(super) const VISUALLY_HIDDEN: &str =
     "position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)";
 
 pub(super) struct Drawing {
@@ -45,7 +45,7 @@ impl Drawing {
     pub(super) fn figure(&self, number: u8) -> Markup {
         html! {
             (self.svg(Some(&format!("Diagram of run {number}. The table after it has the same steps."))))
-            div style=(UNSEEN) { table {
+            div style=(VISUALLY_HIDDEN) { table {
                 caption { "Run " (number) }
                 tr { @for header in ["Step", "Event", REACTION] { th scope="col" { (header) } } }
                 @for row in &self.rows { (row) }

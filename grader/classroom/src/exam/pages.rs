@@ -6,7 +6,7 @@ use platforms::person::Person;
 use spacetime::story::Narration;
 
 use super::deal::{Question, Sheet};
-use super::drawing::{UNSEEN, event};
+use super::drawing::{VISUALLY_HIDDEN, event};
 use super::printed::{Entry, Frame};
 
 pub(super) fn label(student: &Person) -> String {
@@ -42,7 +42,7 @@ fn header(exercise: &str, entry: &Entry) -> Markup {
 pub(super) fn frame_of_sheets(exercise: &str) -> Frame {
     let title = format!("Exam: {exercise}");
     let top = html! {
-        h1 style=(UNSEEN) { (title) }
+        h1 style=(VISUALLY_HIDDEN) { (title) }
         svg.markers width="0" height="0" aria-hidden="true" {
             marker #arrow markerWidth="7" markerHeight="6" refX="9" refY="3" orient="auto" { path d="M0 0L7 3L0 6z" {} }
         }

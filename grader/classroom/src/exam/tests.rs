@@ -125,7 +125,7 @@ fn the_order_of_the_roster_changes_no_sheet_and_none_asks_about_a_foreign_subjec
 }
 
 #[test]
-fn a_printed_sheet_stays_whoever_joins_or_leaves_and_whatever_the_course_becomes() {
+fn a_printed_sheet_stays_when_the_roster_or_the_course_changes() {
     let old = first(students(10..40), "<s&>", pool(5, 6));
     let mut roster = students((0..38).rev());
     roster[0].name = "Ada Married".to_owned();

@@ -102,7 +102,7 @@ fn read(
         match owners[..] {
             [] if text.is_empty() => {}
             [] => notes.add(
-                Topic::Strangers,
+                Topic::UnknownIds,
                 format!(
                     "{}, line {line}: {} with `{text}`",
                     path.display(),

@@ -55,7 +55,7 @@ fn of_group(row: &Row, weighting: &Weighting<'_>, group: &Group, result: &GroupR
             weighting,
             result.dropped.contains(&place),
         );
-        match group.is_its_item() {
+        match group.is_named_after_its_only_item() {
             true => text,
             false => format!("{} {text}", item.name),
         }

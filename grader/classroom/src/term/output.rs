@@ -158,7 +158,7 @@ impl Topic {
             Self::OtherOnPlatform => {
                 "the platform has another grade, which does not count here; to count it, use `correct` or [[final.excused]]"
             }
-            Self::Strangers => "results whose id matches no student, so they do not count",
+            Self::UnknownIds => "results whose id matches no student, so they do not count",
             Self::Missing => "missing work that counts as 0",
             Self::BelowMinimum => "below `at-least`, so they get the lowest letter",
             Self::Left => {

@@ -43,13 +43,13 @@ pub struct Item {
 }
 
 /// What a scheme needs to know of a course.
-pub(super) struct Offer<'a> {
+pub(super) struct Curriculum<'a> {
     pub(super) exercises: Vec<&'a str>,
     /// The exercises of each plan, with the number of weeks that each takes.
     pub(super) plans: Vec<(&'a str, Vec<(&'a str, usize)>)>,
 }
 
-impl<'a> Offer<'a> {
+impl<'a> Curriculum<'a> {
     fn of(course: &'a Course) -> Self {
         let outline = course.outline();
         let plan = |name: &'a str| {
@@ -83,18 +83,21 @@ impl Scheme {
     ///
     /// What cannot hold, and what to write instead.
     pub fn resolve(&self, course: &Course) -> Result<Weighting<'_>, String> {
-        self.resolve_in(&Offer::of(course))
+        self.resolve_in(&Curriculum::of(course))
     }
 
-    pub(super) fn resolve_in(&self, offer: &Offer<'_>) -> Result<Weighting<'_>, String> {
+    pub(super) fn resolve_in(&self, curriculum: &Curriculum<'_>) -> Result<Weighting<'_>, String> {
         self.check_scale()?;
-        let groups = self.groups.iter().map(|group| self.group(group, offer));
+        let groups = self
+            .groups
+            .iter()
+            .map(|group| self.group(group, curriculum));
         let weighting = Weighting {
             scheme: self,
             groups: groups.collect::<Result<_, _>>()?,
         };
         self.check_weights()?;
-        weighting.check_names(offer)?;
+        weighting.check_names(curriculum)?;
         Ok(weighting)
     }
 
@@ -153,7 +156,7 @@ impl Scheme {
         }
     }
 
-    fn group(&self, written: &WrittenGroup, offer: &Offer<'_>) -> Result<Group, String> {
+    fn group(&self, written: &WrittenGroup, curriculum: &Curriculum<'_>) -> Result<Group, String> {
         let only_item = written.items.first().filter(|_| written.items.len() == 1);
         let name = written
             .name
@@ -162,7 +165,7 @@ impl Scheme {
             .or(only_item);
         let name = name.ok_or("a group has no name; add one, such as `name = \"labs\"`")?;
         let fault = |text: String| format!("the group `{name}` {text}");
-        let items = self.items(written, offer).map_err(fault)?;
+        let items = self.items(written, curriculum).map_err(fault)?;
         let count = items.len();
         let dropped = match (written.best, written.drop_lowest) {
             _ if count == 0 => Err("is empty; give it `items` or a `plan`".to_owned()),
@@ -200,17 +203,21 @@ impl Scheme {
     }
 
     /// A fault continues a sentence that begins with the group.
-    fn items(&self, written: &WrittenGroup, offer: &Offer<'_>) -> Result<Vec<Item>, String> {
+    fn items(
+        &self,
+        written: &WrittenGroup,
+        curriculum: &Curriculum<'_>,
+    ) -> Result<Vec<Item>, String> {
         let mut items: Vec<(&str, usize)> = Vec::new();
         if let Some(plan) = &written.plan {
-            let names = offer.plans.iter().map(|(name, _)| *name);
+            let names = curriculum.plans.iter().map(|(name, _)| *name);
             check_known(plan, names, "a plan of the course")?;
-            let planned = offer.plans.iter().filter(|(name, _)| name == plan);
+            let planned = curriculum.plans.iter().filter(|(name, _)| name == plan);
             items.extend(planned.flat_map(|(_, exercises)| exercises));
         }
         for name in &written.items {
             let columns = self.columns.keys().map(String::as_str);
-            let known = offer.exercises.iter().copied().chain(columns);
+            let known = curriculum.exercises.iter().copied().chain(columns);
             check_known(name, known, "an exercise or a table [final.columns.NAME]")?;
             items.push((name, 1));
         }
@@ -258,7 +265,7 @@ impl Weighting<'_> {
         })
     }
 
-    fn check_names(&self, offer: &Offer<'_>) -> Result<(), String> {
+    fn check_names(&self, curriculum: &Curriculum<'_>) -> Result<(), String> {
         let mut names = BTreeSet::new();
         for item in self.items() {
             if !names.insert(item.name.as_str()) {
@@ -270,7 +277,9 @@ impl Weighting<'_> {
         }
         for (name, column) in &self.scheme.columns {
             let fault = match name.as_str() {
-                name if offer.exercises.contains(&name) => "has the name of an exercise; rename it",
+                name if curriculum.exercises.contains(&name) => {
+                    "has the name of an exercise; rename it"
+                }
                 name if !names.contains(name) => {
                     "is in no group, so it would not count; add it to the `items` of one"
                 }
@@ -281,7 +290,11 @@ impl Weighting<'_> {
             };
             return Err(format!("the column `{name}` {fault}"));
         }
-        for group in self.groups.iter().filter(|group| !group.is_its_item()) {
+        for group in self
+            .groups
+            .iter()
+            .filter(|group| !group.is_named_after_its_only_item())
+        {
             if !names.insert(&group.name) {
                 return Err(format!(
                     "the group `{}` has the name of an item or of another group; rename it",
@@ -302,7 +315,7 @@ impl Weighting<'_> {
 impl Group {
     /// Whether it has one item, and that item's name.
     #[must_use]
-    pub fn is_its_item(&self) -> bool {
+    pub fn is_named_after_its_only_item(&self) -> bool {
         matches!(&self.items[..], [only] if only.name == self.name)
     }
 }

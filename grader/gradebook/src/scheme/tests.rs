@@ -1,17 +1,17 @@
 use std::path::Path;
 
-use super::resolve::Offer;
+use super::resolve::Curriculum;
 use super::{Exact, Mark, Score, Weighting};
 use crate::Rules;
 
 /// Resolves `text` in a course with the exercises `a` to `e`, whose plan has `a` for one week and `b` for two.
 fn resolved<T>(text: &str, read: impl FnOnce(&Weighting<'_>) -> T) -> Result<T, String> {
     let rules = Rules::parse(text, Path::new("class.toml")).map_err(|fault| fault.to_string())?;
-    let offer = Offer {
+    let curriculum = Curriculum {
         exercises: vec!["a", "b", "c", "d", "e"],
         plans: vec![("short", vec![("a", 1), ("b", 2)])],
     };
-    Ok(read(&rules.scheme().unwrap().resolve_in(&offer)?))
+    Ok(read(&rules.scheme().unwrap().resolve_in(&curriculum)?))
 }
 
 /// `scores` are those in `a`, `b` and so on: a percentage, `-` for missing, `x` for excused or `?` for open.
