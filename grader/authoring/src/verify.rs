@@ -38,7 +38,7 @@ mod variants;
 mod words;
 
 pub use at_home::{AtHome, at_home};
-pub use generated::{Generated, try_generated, write_record};
+pub use generated::{Generated, try_generated, try_generated_keeping_survivors, write_record};
 pub use matrix::{matrix, matrix_for_headers, matrix_of};
 pub use messages::{Messages, messages};
 pub use options::Options;

@@ -169,6 +169,15 @@ fn keeps_what_came_of_generated_mutants(copy: &Copy) -> Result<(), String> {
     if written.is_none() {
         return Err("no record was written, expected mutants/generated.json".to_owned());
     }
+    let again = verify::try_generated_keeping_survivors(&course, &[], &options(&course, 1))
+        .map_err(|fault| fault.to_string())?;
+    if again[0].render() != generated.render() {
+        return Err(format!(
+            "{}expected the same as before:\n{}",
+            again[0].render(),
+            generated.render()
+        ));
+    }
     let report = verified(&copy, &[], 1).map_err(|fault| fault.to_string())?;
     keeps_every_law(&(copy, report))
 }

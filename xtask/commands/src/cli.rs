@@ -52,6 +52,8 @@ pub struct Invocation {
     pub messages: bool,
     /// Whether `mutants --public` is asked for.
     pub public: bool,
+    /// Whether `mutants --keep-survivors` is asked for.
+    pub keep_survivors: bool,
     /// Whether `grade --no-diagnosis` is asked for.
     pub no_diagnosis: bool,
     /// The name after `export --plan`.
@@ -88,6 +90,11 @@ pub fn parse_invocation(name: &'static str, version: Option<&'static str>) -> In
         .action(ArgAction::SetTrue)
         .conflicts_with_all(["messages", "record", "convert", "generated"])
         .help("Show which mutants the public tests and the stories reject; with --write, record the stories anew");
+    let keep_survivors = Arg::new("keep-survivors")
+        .long("keep-survivors")
+        .action(ArgAction::SetTrue)
+        .requires("generated")
+        .help("With --generated, do not try the recorded survivors again");
     let no_diagnosis = Arg::new("no-diagnosis")
         .long("no-diagnosis")
         .action(ArgAction::SetTrue)
@@ -96,7 +103,7 @@ pub fn parse_invocation(name: &'static str, version: Option<&'static str>) -> In
         .help("Take the exercises of a plan in spec/course.json, besides those that are named: 6-weeks, 14-weeks or core");
     let command =
         GradescopeArgs::add_to(Cli::command()).mut_subcommands(|verb| match verb.get_name() {
-            "mutants" => verb.args([&messages, &public]),
+            "mutants" => verb.args([&messages, &public, &keep_survivors]),
             "grade" => verb.arg(&no_diagnosis),
             "export" => verb.arg(&plan),
             _ => verb,
@@ -117,6 +124,9 @@ pub fn parse_invocation(name: &'static str, version: Option<&'static str>) -> In
             messages: matches
                 .subcommand_matches("mutants")
                 .is_some_and(|matches| matches.get_flag("messages")),
+            keep_survivors: matches
+                .subcommand_matches("mutants")
+                .is_some_and(|matches| matches.get_flag("keep-survivors")),
             no_diagnosis: matches
                 .subcommand_matches("grade")
                 .is_some_and(|matches| matches.get_flag("no-diagnosis")),

@@ -19,7 +19,7 @@ pub fn run(arguments: &MutantsArgs, program: &dyn Program) -> Result<u8, Failure
         return convert(&session, &arguments.exercises);
     }
     if arguments.generated {
-        return generated(&session, arguments);
+        return generated(&session, arguments, false);
     }
     if arguments.write {
         return write(&session, arguments);
@@ -130,9 +130,24 @@ fn write(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
     Ok(exit_code(&matrices))
 }
 
-fn generated(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
-    let work =
-        |grading| verify::try_generated(session.course(), &arguments.exercises, &options(grading));
+/// `mutants --generated --keep-survivors`.
+pub(crate) fn generated_keeping_survivors(
+    arguments: &MutantsArgs,
+    program: &dyn Program,
+) -> Result<u8, Failure> {
+    generated(&Session::open(program)?, arguments, true)
+}
+
+fn generated(
+    session: &Session,
+    arguments: &MutantsArgs,
+    keeps_survivors: bool,
+) -> Result<u8, Failure> {
+    let try_all = match keeps_survivors {
+        true => verify::try_generated_keeping_survivors,
+        false => verify::try_generated,
+    };
+    let work = |grading| try_all(session.course(), &arguments.exercises, &options(grading));
     let results = session
         .with_progress(arguments.jobs, work)
         .map_err(Failure::usage)?;

@@ -84,10 +84,39 @@ pub fn try_generated(
     names: &[String],
     options: &Options,
 ) -> Result<Vec<Generated>, CourseFault> {
+    try_exercises(course, names, options, Survivors::Retry)
+}
+
+/// As [`try_generated`], but the survivors of the last record count as survivors without being tried. They take most of
+/// the time, since each meets every test that reaches it. The result can only understate what the tests reject.
+///
+/// # Errors
+///
+/// A name that the course does not know.
+pub fn try_generated_keeping_survivors(
+    course: &Course,
+    names: &[String],
+    options: &Options,
+) -> Result<Vec<Generated>, CourseFault> {
+    try_exercises(course, names, options, Survivors::Keep)
+}
+
+#[derive(Clone, Copy)]
+enum Survivors {
+    Retry,
+    Keep,
+}
+
+fn try_exercises(
+    course: &Course,
+    names: &[String],
+    options: &Options,
+    survivors: Survivors,
+) -> Result<Vec<Generated>, CourseFault> {
     let names = chosen(course, names)?;
     Ok(names
         .iter()
-        .map(|name| of_exercise(course, name, options))
+        .map(|name| of_exercise(course, name, options, survivors))
         .collect())
 }
 
@@ -104,7 +133,7 @@ pub fn write_record(course: &Course, generated: &Generated) -> io::Result<Option
     }
 }
 
-fn of_exercise(course: &Course, name: &str, options: &Options) -> Generated {
+fn of_exercise(course: &Course, name: &str, options: &Options, survivors: Survivors) -> Generated {
     let mut report = ExerciseReport::new(name);
     let exercise = open(course, name, options, &mut report);
     let mut generated = Generated {
@@ -121,13 +150,17 @@ fn of_exercise(course: &Course, name: &str, options: &Options) -> Generated {
         generated.trouble = generated.trouble.or(first);
         return generated;
     };
-    if let Err(trouble) = try_mutants(&exercise, &mut generated) {
+    if let Err(trouble) = try_mutants(&exercise, survivors, &mut generated) {
         generated.trouble = Some(trouble);
     }
     generated
 }
 
-fn try_mutants(exercise: &ExerciseUnderTest, generated: &mut Generated) -> Result<(), String> {
+fn try_mutants(
+    exercise: &ExerciseUnderTest,
+    survivors: Survivors,
+    generated: &mut Generated,
+) -> Result<(), String> {
     let explanations = Explanations::read(&exercise.kit.exercise)?;
     let tree = SourceTree::parse(&exercise.sources).expect("it was parsed before");
     let mut generation = mutant::generate_by(explanations.rule_set(), &tree);
@@ -135,7 +168,16 @@ fn try_mutants(exercise: &ExerciseUnderTest, generated: &mut Generated) -> Resul
         .candidates
         .retain(|it| !is_given(exercise, &it.mutant));
     generated.made = generation.candidates.len();
-    let fates = trial::try_all(exercise, &tree, &generation, &last_run::read(exercise))?;
+    let kept = match survivors {
+        Survivors::Retry => Vec::new(),
+        Survivors::Keep => {
+            Record::read(exercise)
+                .map_err(|error| format!("there are no survivors to keep: {error}"))?
+                .survivors
+        }
+    };
+    let last = last_run::read(exercise);
+    let fates = trial::try_all(exercise, &tree, &generation, &last, &kept)?;
     last_run::write(exercise, &fates);
     generated.viable = fates
         .values()

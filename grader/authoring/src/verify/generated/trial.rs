@@ -17,20 +17,25 @@ const IN_ONE_BINARY: usize = 600;
 
 type Numbered<'a> = BTreeMap<u32, &'a Candidate>;
 
-/// The fate of every candidate. Those of the `last` run only save time.
+/// The fate of every candidate. Those of the `last` run only save time, and the `kept` ones survive untried.
 pub(super) fn try_all(
     exercise: &ExerciseUnderTest,
     tree: &SourceTree,
     generation: &Generation,
     last: &Fates,
+    kept: &[String],
 ) -> Result<Fates, String> {
     let all = generation.candidates.iter();
+    let untried = |it: &Candidate| match kept.contains(&it.name) {
+        true => Fate::Survives,
+        false => Fate::DoesNotCompile,
+    };
     let mut fates: Fates = all
         .clone()
-        .map(|it| (it.name.clone(), Fate::DoesNotCompile))
+        .map(|it| (it.name.clone(), untried(it)))
         .collect();
     let open: Vec<&Candidate> = all
-        .filter(|it| last.get(&it.name) != Some(&Fate::DoesNotCompile))
+        .filter(|it| !kept.contains(&it.name) && last.get(&it.name) != Some(&Fate::DoesNotCompile))
         .collect();
     for some in open.chunks(IN_ONE_BINARY) {
         let mut viable: Numbered<'_> = (1..).zip(some.iter().copied()).collect();
