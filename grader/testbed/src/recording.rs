@@ -64,7 +64,7 @@ impl Recording {
         self.push(node, Some(from), message.into());
     }
 
-    /// Sets the state of the node after its last step. A box holds some 18 letters, up to the first comma.
+    /// Sets the state of the node after its last step. A box holds some 18 letters, up to the first `, `.
     pub fn set_state(&mut self, node: NodeId, state: impl Into<String>) {
         if let Some(&row) = self.last.get(&node) {
             self.rows[row].state = Some(state.into());
