@@ -27,7 +27,6 @@ jobs:
           - { script: tests, install: build tests }
           - { script: oldest, install: build }
           - { script: targets, install: build }
-          - { script: benchmarks, install: build }
     steps:
       - uses: actions/checkout@v5
         with:

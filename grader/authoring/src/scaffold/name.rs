@@ -17,7 +17,7 @@ pub struct NameFault {
 }
 
 /// Names that mean something else to the compiler, to cargo or to this course.
-const RESERVED: [&str; 15] = [
+const RESERVED: [&str; 14] = [
     "alloc",
     "build",
     "core",
@@ -26,7 +26,6 @@ const RESERVED: [&str; 15] = [
     "grader",
     "hidden",
     "main",
-    "peer-bench",
     "proc-macro",
     "public",
     "std",
