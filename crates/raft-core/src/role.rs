@@ -1,26 +1,30 @@
-//! What a member knows only as long as it has its role.
+//! The three roles, each with the state that a member keeps only while it has that role.
 
 use crate::{LogIndex, NodeId};
 
-/// The role, with its knowledge: it cannot outlive the role.
+/// A change of role drops the old role's state, so votes and progress never leak into a later term.
 #[derive(Debug)]
 pub(crate) enum Role {
     Follower,
     Candidate {
-        /// Who has voted for this member, itself left out; each once.
+        /// The peers that have granted their vote in the current term, each once. The candidate is not listed.
         votes: Vec<NodeId>,
     },
     Leader {
-        /// How far each peer is, in the order of the peers.
+        /// One for each peer, in the order of `RaftCore::peers`.
         progress: Vec<Progress>,
     },
 }
 
 /// What the leader knows of one peer's log (Figure 2, "Volatile state on leaders").
+///
+/// Invariant: `match_index < next_index <= last index of the leader's log + 1`.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Progress {
-    /// The next entry to send: a guess, which replies correct.
-    pub(crate) next: LogIndex,
-    /// The last entry known to be replicated there: a fact, which never falls within a term.
-    pub(crate) matched: LogIndex,
+    /// The first entry of the next AppendEntries. It is a guess: it starts behind the leader's last entry, a refusal
+    /// lowers it, and a success raises it.
+    pub(crate) next_index: LogIndex,
+    /// The peer has confirmed that its log equals the leader's up to this index. It starts at 0 and never falls within
+    /// a term. Only this field counts towards a commit.
+    pub(crate) match_index: LogIndex,
 }
