@@ -54,7 +54,7 @@ impl CapSimulator {
     fn store_in_quorum(&mut self, key: &str, record: &Record) -> Result<Duration, CapError> {
         let stored = self.store_everywhere(key, record);
         let last = (self.stored_by() as usize).saturating_sub(1);
-        // Whoever has no answer may have stored it all the same.
+        // A node that did not answer may have stored the record all the same, so the outcome is unknown.
         stored
             .get(last)
             .copied()
@@ -77,12 +77,12 @@ impl CapSimulator {
         key: &str,
         value: Vec<u8>,
     ) -> Result<WriteResult, CapError> {
-        // Who cannot reach enough nodes must find out before any of them has stored something.
+        // A client that cannot reach enough nodes must find out before any node has stored the record.
         let needed = self.to_meet_writes().max(self.stored_by());
         let (answers, asked) = self.ask_quorum(key, needed, None)?;
         let known = newest(&answers).map(|record| record.version);
         let record = self.next(session, key, value, known);
-        // It may take effect whatever comes now, and must not win over the client's next one.
+        // From here on the write may take effect even if it fails, and must not win over the client's next write.
         session.note_attempt(key, record.version);
         let stored = self.store_in_quorum(key, &record)?;
         Ok(WriteResult {
@@ -107,7 +107,7 @@ impl CapSimulator {
         if have.count() >= self.stored_by() as usize {
             return Ok((Some(newest), asked));
         }
-        // Its writer may be dead. The next reader may ask others: they must have it before anybody sees it.
+        // The write-back of ABD. The writer may have crashed, and the next reader may ask other nodes.
         let stored = self.store_in_quorum(key, &newest)?;
         Ok((Some(newest), asked + stored))
     }

@@ -24,7 +24,9 @@ const RECORDS: &str = "records";
 pub(crate) struct Tables {
     store: Arc<dyn Store>,
     collections: BTreeMap<String, Box<dyn Kind>>,
+    /// Held while the leader commits or takes a snapshot, so changes are numbered in the order of their commits.
     feed: tokio::sync::Mutex<Feed>,
+    /// The writes for the next commit. The task that gets `feed` commits all of them (group commit).
     waiting: Mutex<Vec<Waiting>>,
     failed: Mutex<rollback::UndoLog>,
     /// Set at a follower.

@@ -8,7 +8,7 @@ pub struct KBucket {
     // solution
     /// In the order of their last message, the oldest first.
     nodes: Vec<NodeAddr>,
-    /// Newcomers that found the bucket full, in the same order.
+    /// The replacement cache: at most k newcomers, in the same order. It is empty unless `nodes` is full.
     waiting: Vec<NodeAddr>,
     k: usize,
     // end solution

@@ -7,7 +7,7 @@ use crate::{KBucket, NodeAddr, NodeId};
 pub struct RoutingTable {
     // solution
     local_id: NodeId,
-    /// Up to the last one that has a node.
+    /// Bucket i has the nodes that share exactly i leading bits with `local_id`. Empty buckets at the end are left out.
     buckets: Vec<KBucket>,
     k: usize,
     // end solution

@@ -4,7 +4,7 @@
 #[derive(Debug, Clone)]
 pub struct RetryBudget {
     // solution
-    /// Tenths of a retry.
+    /// The balance, in tenths of a retry. It never exceeds `most`, or 10 if `most` is 0.
     tenths: u64,
     most: u64,
     // end solution

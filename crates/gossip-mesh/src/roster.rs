@@ -9,6 +9,7 @@ use crate::slots::{ME, Slot};
 
 /// The member list of one node, itself included.
 pub(crate) struct Roster {
+    /// By slot. The slot `ME` is always taken; the empty ones are listed in `free`.
     records: Vec<Option<Member>>,
     free: Vec<Slot>,
     index: Index,

@@ -32,6 +32,7 @@ const OPEN_SERVICES: [&str; 3] = [
 pub(crate) struct Calls {
     pub(crate) interceptors: Vec<Box<dyn AnyInterceptor>>,
     pub(crate) request_timeout: Duration,
+    /// Only moves forward: `Serving`, `Draining`, `Closed`.
     pub(crate) phase: watch::Sender<Phase>,
     /// Each call in flight has a receiver.
     pub(crate) in_flight: watch::Sender<()>,

@@ -18,8 +18,11 @@ use crate::{BrokerError, Offset};
 /// go up by one, and what is taken back is always its upper end.
 #[derive(Default)]
 pub(crate) struct Cursor {
+    /// Where the group continues after a rebalance. It never falls.
     committed: Option<Offset>,
+    /// The messages in `unacked..position` are in flight, except for dead letters.
     unacked: Offset,
+    /// The next message to deliver. It is at least `unacked`, and never that of a dead letter.
     position: Offset,
     /// What is in flight, by the poll that delivered it.
     deliveries: VecDeque<Delivery>,

@@ -36,6 +36,7 @@ pub struct LeaderNode {
 /// A cluster with a leader in each region.
 pub struct MultiLeaderCluster {
     // solution
+    /// Each leader with its region. A leader stores all concurrent values, and never the result of the resolver.
     leaders: Mutex<Vec<(String, QuorumNode)>>,
     conflict_resolver: ConflictResolver,
     // end solution

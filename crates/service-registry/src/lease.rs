@@ -24,6 +24,7 @@ pub struct LeaseInfo {
 pub(crate) struct Lease {
     pub(crate) ttl: Duration,
     pub(crate) renewed: Instant,
+    /// Exactly the keys whose current value names this lease. `Leases::attach` updates it with each commit.
     pub(crate) keys: BTreeSet<String>,
     /// The task that ends the lease in time.
     pub(crate) timer: AbortHandle,

@@ -35,7 +35,7 @@ pub(crate) struct Store {
     pub(crate) compacted: Revision,
     /// The states of each key, the oldest first: `None` from a deletion on.
     keys: BTreeMap<String, Vec<(Revision, Option<KeyValue>)>>,
-    /// The commits from `compacted` on.
+    /// The commits from `compacted` on. Their revisions are consecutive, and the last one is `revision`.
     history: VecDeque<Commit>,
 }
 

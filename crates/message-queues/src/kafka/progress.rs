@@ -10,6 +10,7 @@ use crate::message::Message;
 
 #[derive(Default)]
 struct Partition {
+    /// The offsets that were polled and not acknowledged. No commit may pass the first of them.
     unacked: BTreeSet<u64>,
     /// The offset after the record that was polled last.
     next: u64,
