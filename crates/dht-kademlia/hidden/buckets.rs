@@ -41,7 +41,7 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 }
 
 #[test]
-fn buckets_agree_with_the_reference() {
+fn buckets_agree_with_the_reference_and_k_newcomers_wait() {
     testbed::compare_sides!("buckets", 190, calls, Bucket::default());
 
     let mut bucket = KBucket::new(70);
@@ -103,10 +103,11 @@ const BUCKETS: [usize; 3] = [0, 1, 240];
 
 fn events() -> BoxedStrategy<Vec<Event>> {
     let event = prop_oneof![
-            8 => (0..15_u8).prop_map(Event::PingFrom),
-            3 => (0..15_u8).prop_map(Event::PongFrom),
-            3 => subsequence(Vec::from_iter(0..15_u8), 0..15).prop_map(|failed| Event::CheckOldest { failed }),
-            1 => Just(Event::PutWhileOffline),
+        8 => (0..15_u8).prop_map(Event::PingFrom),
+        3 => (0..15_u8).prop_map(Event::PongFrom),
+        3 => subsequence(Vec::from_iter(0..15_u8), 0..15)
+            .prop_map(|failed| Event::CheckOldest { failed }),
+        1 => Just(Event::PutWhileOffline),
     ];
     vec(event, 1..45)
 }
@@ -223,7 +224,7 @@ fn a_node_that_does_not_answer_makes_room() {
 }
 
 #[test]
-fn nobody_is_pinged_without_need() {
+fn the_oldest_node_is_pinged_only_if_a_newcomer_waits() {
     let (mut local, world) = besieged(&[]);
     let transport = Arc::new(world.clone());
     let mut calm = KademliaNode::with_transport(NodeId([0; 32]), transport, 20, 3);

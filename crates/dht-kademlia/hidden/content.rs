@@ -64,7 +64,10 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 #[test]
 fn content_agrees_with_the_reference() {
     testbed::compare_sides!("content", 30, calls, Network::new());
+}
 
+#[test]
+fn wrong_data_is_not_stored_and_does_not_end_a_fetch() {
     for (what, key, value) in forgeries() {
         let (mut dht, _) = dht_among(0, |_, _| None);
         let answer = dht.handle_message(addr(1), KademliaMessage::Store { key, value });
@@ -125,8 +128,12 @@ fn content_agrees_with_the_reference() {
         )),
         "a node that answered `ValueNotFound` gets a copy (1.8)",
     );
+}
 
+#[test]
+fn fetch_and_store_fail_when_no_node_answers() {
     let (mut dht, _) = dht_among(2, |_, _| None);
+    let key = Key::from_bytes(b"");
     let results = (run(dht.fetch(&key)), run(dht.store(b"a page")));
     check(
         matches!(
@@ -137,7 +144,10 @@ fn content_agrees_with_the_reference() {
         &results,
         "`Network` (1.8)",
     );
+}
 
+#[test]
+fn by_default_k_is_20_and_alpha_is_3() {
     let (mut dht, world) = dht_among(30, |_, request| Some(answer_with(request, Vec::new())));
     let found = run(dht.node().find_node(addr(1).id)).len();
     check_eq(

@@ -34,16 +34,18 @@ testbed::sides!("tables_side.rs");
 fn calls() -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![
         2 => (ids(), ids()).prop_map(|(one, other)| Call::Distance(one, other)),
-        1 => (ids(), edge::or(0..270_usize, vec![0, 255, 256, 257, 1 << 32, usize::MAX])).prop_map(|(id, bit)| Call::BitAt(id, bit)),
+        1 => (ids(), edge::or(0..270_usize, vec![0, 255, 256, 257, 1 << 32, usize::MAX]))
+            .prop_map(|(id, bit)| Call::BitAt(id, bit)),
         1 => edge::or(vec(0..3_u8, 0..3), vec![vec![7; 32], vec![255; 65]]).prop_map(Call::PublicKey),
         6 => edge::or(ids(), vec![vec![1, 8, 255], vec![1, 8]]).prop_map(Call::Add),
-        4 => (ids(), edge::or(0..8_usize, vec![256, usize::MAX])).prop_map(|(to, count)| Call::Closest { to, count }),
+        4 => (ids(), edge::or(0..8_usize, vec![256, usize::MAX]))
+            .prop_map(|(to, count)| Call::Closest { to, count }),
     ];
     vec(call, 1..20)
 }
 
 #[test]
-fn tables_agree_with_the_reference() {
+fn tables_agree_with_the_reference_and_keep_k_nodes_in_each_bucket() {
     testbed::compare_sides!("tables", 150, calls, Table::default());
 
     // One node for each bucket, and 1,100 more for the first one.

@@ -306,13 +306,14 @@ impl Network {
 
 #[test]
 fn values_agree_with_the_reference() {
-    testbed::compare("values", 120, calls, |calls| {
+    let setup = format!(
+        "at node {LOCAL}, with k = {K} and the other nodes {MEMBERS:?} (ids and keys by their first byte)"
+    );
+    testbed::compare("values", 120, calls, move |calls| {
         let mut network = Network::new();
         (1..).zip(calls).try_for_each(|(after, call)| {
             network.check(call).map_err(|what| {
-                let message = format!(
-                    "at node {LOCAL}, with k = {K} and the other nodes {MEMBERS:?} (ids and keys by their first byte), {what}"
-                );
+                let message = format!("{setup}, {what}");
                 Difference { after, message }
             })
         })
@@ -330,7 +331,10 @@ fn values_agree_with_the_reference() {
             MEMBERS[0]
         );
     }
+}
 
+#[test]
+fn get_ends_with_the_first_value() {
     // Node 1 is silent, node 2 has no value, and node 3 has it.
     let world = World::new(|to, request| match to.0[0] {
         1 => None,
@@ -339,7 +343,13 @@ fn values_agree_with_the_reference() {
     });
     let mut node = KademliaNode::with_transport(addr(LOCAL).id, Arc::new(world.clone()), K, 2);
     (1..=3).for_each(|id| _ = node.handle_message(addr(id), KademliaMessage::Ping));
-    let (_, returned) = run(async { (node.get(&Key(bytes(0))).await, Instant::now()) });
+    let (value, returned) = run(async { (node.get(&Key(bytes(0))).await, Instant::now()) });
+    check_eq(
+        "`get` while one node is silent, one has no value, and one has it",
+        value,
+        Ok(Some(vec![7])),
+        "the lookup ends with the first value (1.8)",
+    );
     let request_to = |id| {
         world
             .requests()
@@ -358,7 +368,10 @@ fn values_agree_with_the_reference() {
             "the lookup ends with the first value (1.8)",
         );
     }
+}
 
+#[test]
+fn republish_stores_each_of_many_values_again() {
     let (mut node, world) = node_among(1, K);
     store_many(&mut node, 1_100);
     _ = run(node.republish());
