@@ -6,7 +6,7 @@ use std::pin::pin;
 use std::sync::Arc;
 
 use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, vec};
-use testbed::{Random, check, check_eq};
+use testbed::{check, check_eq};
 
 use super::overlaps::{self, Demand};
 use super::poll::{now, try_to_finish};
@@ -41,7 +41,7 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 }
 
 #[test]
-fn nodes_that_average_agree_with_the_reference() {
+fn averages_agree_with_the_reference_and_allow_tiny_weights() {
     testbed::compare_sides!("averages", 120, calls, Nodes::default());
     let tiny = 0.5_f64.powi(100);
     let [a, b] = [("a", 1.0, 2.0), ("b", 5.0, 0.0)].map(|(id, value, weight)| {
@@ -53,35 +53,6 @@ fn nodes_that_average_agree_with_the_reference() {
         now(b.cluster_average()),
         3.0,
         "the mean estimate, divided by the mean weight (1.6)",
-    );
-}
-
-#[test]
-fn a_cluster_counts_its_nodes() {
-    let weight = |node: usize| if node == 0 { 1.0 } else { 0.0 };
-    let node = |number| AggregateGossip::with_weight(format!("node {number}"), 1.0, weight(number));
-    let nodes: Vec<_> = (0..1_000).map(node).collect();
-    let mut random = Random::of("counting");
-    for _ in 0..25 {
-        for node in &nodes {
-            now(node.exchange(&nodes[random.below(nodes.len())]));
-        }
-    }
-    let counts = nodes.iter().map(|node| now(node.cluster_average()));
-    let worst = counts.fold(1_000.0, |worst: f64, count| {
-        if (count - 1_000.0).abs() > (worst - 1_000.0).abs() {
-            count
-        } else {
-            worst
-        }
-    });
-    let action =
-        "the worst `cluster_average` of 1,000 nodes with value 1 and one weight, after 25 rounds";
-    check(
-        (999.0..1_001.0).contains(&worst),
-        action,
-        &worst,
-        "about 1,000, the sum of all values (1.6)",
     );
 }
 

@@ -11,7 +11,7 @@ use super::poll::now;
 use crate::{ChitchatCluster, Digest};
 
 #[test]
-fn nodes_agree_with_the_reference() {
+fn nodes_agree_with_the_reference_and_merge_without_a_limit() {
     agree("deltas", false);
     let [hub, copy] = ["hub", "copy"].map(|id| ChitchatCluster::with_generation(id.into(), 1));
     for id in 0..1_100 {

@@ -138,9 +138,11 @@ impl Side<Call> for Nodes {
 
 fn show(members: &[MemberInfo]) -> String {
     let records = members.iter().map(|member| {
-        let MemberInfo { id, address, generation, heartbeat, .. } = member;
         let metadata: BTreeMap<_, _> = member.metadata.iter().collect();
-        format!("{id} at {address}, generation {generation}, heartbeat {heartbeat}, metadata {metadata:?}")
+        format!(
+            "{} at {}, generation {}, heartbeat {}, metadata {metadata:?}",
+            member.id, member.address, member.generation, member.heartbeat
+        )
     });
     let records: Vec<String> = records.collect::<BTreeSet<_>>().into_iter().collect();
     format!("[{}]", records.join("; "))

@@ -11,7 +11,7 @@ use super::poll::now;
 use crate::{ChitchatCluster, GossipMessage, GossipMode, GossipProtocol, MemberInfo, MemberState};
 
 #[test]
-fn nodes_that_watch_each_other_agree_with_the_reference() {
+fn members_agree_with_the_reference_and_overlapping_calls_lose_nothing() {
     agree("membership", true);
     overlaps::of_members(Demand::Result);
 }
@@ -137,56 +137,63 @@ fn dead_members_are_kept_and_asked_at_random() {
         5,
         "a random one that is not alive (1.7)",
     );
-    let asked = [testbed::MANY, 200].map(|rounds| {
-        let node = start("a", 1, "here");
-        meet_five(&node);
-        let mut asked = Vec::new();
-        for round in 1..=rounds as u64 {
-            for (peer, message) in now(node.gossip_round()) {
-                asked.push(peer.id);
-                let heartbeat = match message {
-                    GossipMessage::PushPull(records) => records
-                        .iter()
-                        .find(|it| it.id == "a")
-                        .map(|it| it.heartbeat),
-                    _ => None,
-                };
-                check_eq(
-                    &format!("the own heartbeat in a message of round {round}"),
-                    heartbeat,
-                    Some(round + 1),
-                    "it rises first (1.7)",
-                );
-            }
-        }
-        let action =
-            format!("different members, of five dead ones, in the last 150 of {rounds} rounds");
-        check_eq(
-            &action,
-            BTreeSet::from_iter(asked.iter().rev().take(150)).len(),
-            5,
-            "a random one in each round (1.7)",
-        );
-        now(node.handle_data(GossipMessage::PushPull(vec![ MemberInfo { heartbeat: 1 << 32,
-            last_seen: u64::MAX,
-            ..record("b") }, MemberInfo { generation: 10, ..record("d") }]))); let found = ["b", "c", "d"].map(|id| now(node.members.read()).get(id).map(|it| it.state.clone()));
-        let action =
-            format!("the states of b, c and d after {rounds} rounds, and then a new heartbeat of b and a restart of d");
-        check_eq(
-            &action,
-            found,
-            [Some(MemberState::Alive), Some(MemberState::Dead), Some(MemberState::Alive)],
-            "records are kept, and a newer one makes a member Alive (1.7, 1.8)",
-        );
-        asked.truncate(60);
-        asked
-    });
+    let asked = [testbed::MANY, 200].map(check_dead_members);
     testbed::check_items(
         "the receivers of a second node with the same seed",
         &asked[1],
         &asked[0],
         "the same choices (1.5)",
     );
+}
+
+/// Runs a node whose five members stay silent. Returns the first 60 members that it has asked.
+fn check_dead_members(rounds: usize) -> Vec<String> {
+    let node = start("a", 1, "here");
+    meet_five(&node);
+    let messages = (0..rounds).flat_map(|_| now(node.gossip_round()));
+    let mut asked = Vec::from_iter(messages.map(|(peer, _)| peer.id));
+    check_eq(
+        &format!("different members, of five dead ones, in the last 150 of {rounds} rounds"),
+        BTreeSet::from_iter(asked.iter().rev().take(150)).len(),
+        5,
+        "a random one in each round (1.7)",
+    );
+    let (mut b, mut d) = (record("b"), record("d"));
+    (b.heartbeat, b.last_seen) = (1 << 32, u64::MAX);
+    d.generation = 10;
+    now(node.handle_data(GossipMessage::PushPull(vec![b, d])));
+    check_eq(
+        &format!(
+            "the states of b, c and d after {rounds} rounds, and then a new heartbeat of b and a \
+             restart of d"
+        ),
+        ["b", "c", "d"].map(|id| now(node.members.read()).get(id).map(|it| it.state.clone())),
+        [MemberState::Alive, MemberState::Dead, MemberState::Alive].map(Some),
+        "records are kept, and a newer one makes a member Alive (1.7, 1.8)",
+    );
+    asked.truncate(60);
+    asked
+}
+
+#[test]
+fn each_round_sends_a_new_heartbeat() {
+    let node = start("a", 1, "here");
+    meet_five(&node);
+    for round in 1..=testbed::MANY as u64 {
+        let own_heartbeat = |(_, message)| match message {
+            GossipMessage::PushPull(records) => {
+                let own = records.iter().find(|it| it.id == "a");
+                own.map(|it| it.heartbeat)
+            }
+            _ => None,
+        };
+        check_eq(
+            &format!("the own heartbeats in the messages of round {round}"),
+            BTreeSet::from_iter(now(node.gossip_round()).into_iter().map(own_heartbeat)),
+            BTreeSet::from([Some(round + 1)]),
+            "it rises first (1.7)",
+        );
+    }
 }
 
 #[test]

@@ -17,7 +17,7 @@ fn node(number: usize, mode: GossipMode, test: &str) -> GossipProtocol {
 }
 
 #[test]
-fn nodes_of_each_mode_agree_with_the_reference() {
+fn all_modes_agree_with_the_reference_and_handle_1100_members() {
     agree("modes", false);
     let [hub, mut copy] = [0, 1].map(|number| node(number, GossipMode::Pull, "many"));
     let records = Vec::from_iter(
