@@ -200,7 +200,11 @@ async fn run(calls: &[Call], only_essential: bool) -> Result<(), Difference> {
 pub(crate) fn check_holders(only_essential: bool) {
     let calls = move || {
         let second = Resource::Lock(if only_essential { "other" } else { "file2" });
-        let resource = prop_oneof![2 => Just(Resource::Lock("file")), 2 => Just(Resource::Election("shards")), 1 => Just(second)];
+        let resource = prop_oneof![
+            2 => Just(Resource::Lock("file")),
+            2 => Just(Resource::Election("shards")),
+            1 => Just(second),
+        ];
         let call = prop_oneof![
             8 => (resource, 0..5_usize).prop_map(|(resource, lease)| Call::Acquire { resource, lease }),
             2 => (0..5_usize).prop_map(|lease| Call::DropWaitingCalls { lease }),

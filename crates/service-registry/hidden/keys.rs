@@ -8,7 +8,7 @@ use super::{check_eq, many, put, registry, written};
 use crate::{GetOptions, PutOptions};
 
 #[test]
-fn keys_agree_with_the_reference() {
+fn keys_agree_with_the_reference_and_may_be_many_or_large() {
     compare("keys", Topic::Keys, || {
         let call = prop_oneof![
             4 => puts(0),

@@ -27,11 +27,13 @@ fn leases_agree_with_the_reference() {
         ];
         lists(call, 25).prop_map(at_odd_seconds)
     });
-    testbed::paused_runtime!().block_on(async {
-        for is_revoked in [true, false] {
-            check_end_of_a_large_lease(is_revoked).await;
-        }
-    });
+}
+
+#[tokio::test(start_paused = true)]
+async fn all_keys_of_a_large_lease_end_in_one_revision() {
+    for is_revoked in [true, false] {
+        check_end_of_a_large_lease(is_revoked).await;
+    }
 }
 
 async fn check_end_of_a_large_lease(is_revoked: bool) {
@@ -226,7 +228,7 @@ fn a_put_that_races_with_a_revocation_leaves_no_key() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn short_leases_are_raised_and_long_ones_work() {
+async fn short_leases_are_raised_long_ones_work_and_ended_ones_are_remembered() {
     let registry = registry();
     for (asked, granted) in [
         (0, 5_000),
@@ -258,7 +260,10 @@ async fn short_leases_are_raised_and_long_ones_work() {
         registry.lease_info(first).await,
         registry.lease_info(0).await,
     ];
-    let is_right = matches!(got, [Err(RegistryError::LeaseExpired(id)), Err(RegistryError::LeaseNotFound(0))] if id == first);
+    let is_right = matches!(
+        got,
+        [Err(RegistryError::LeaseExpired(id)), Err(RegistryError::LeaseNotFound(0))] if id == first
+    );
     let done =
         "`lease_info` of a lease that ended an hour and over 1,000 leases ago, and of lease 0";
     check(

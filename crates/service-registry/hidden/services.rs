@@ -177,7 +177,10 @@ async fn a_replacement_is_one_put_under_a_new_lease() {
             "three timeouts, at least 5 s (1.7, 1.8)",
         );
         let response = next(&mut watch).await;
-        let is_put = matches!(response.as_ref().map(|it| &it.events[..]), Some([WatchEvent::Put(kv)]) if kv.lease == Some(lease));
+        let is_put = matches!(
+            response.as_ref().map(|it| &it.events[..]),
+            Some([WatchEvent::Put(kv)]) if kv.lease == Some(lease)
+        );
         check(
             is_put,
             "the events of a registration",

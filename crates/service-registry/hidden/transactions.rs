@@ -162,7 +162,7 @@ fn a_transaction_writes_all_or_nothing() {
 }
 
 #[tokio::test]
-async fn a_transaction_writes_a_key_once() {
+async fn a_transaction_writes_any_number_of_keys_but_each_only_once() {
     let registry = registry();
     let delete = |key: &str, prefix| TxnOp::Delete {
         key: key.to_owned(),
