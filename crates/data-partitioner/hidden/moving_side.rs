@@ -149,10 +149,15 @@ impl Side<Order> for Server {
                 (keys.0..=keys.1).contains(key) && matches!(self.0.get(**key), Ok(Some(_)))
             };
             partition.size = border_keys().iter().filter(has_row).count();
-            view.equal("hand_over()", self.0.hand_over(&partition), "the partition and its rows, if the server has all its keys from smaller epochs (1.6)");
+            let rule = "the partition and its rows, if the server has all its keys from smaller \
+                epochs (1.6)";
+            view.equal("hand_over()", self.0.hand_over(&partition), rule);
         }
         for key in border_keys() {
-            view.text(format!("get({})", key_text(key)), show(self.0.get(key)), "the row of the last message, `Moved` with the partition that `hand_over` got, or `Unknown` (1.6)");
+            let action = format!("get({})", key_text(key));
+            let rule = "the row of the last message, `Moved` with the partition that `hand_over` \
+                got, or `Unknown` (1.6)";
+            view.text(action, show(self.0.get(key)), rule);
         }
     }
 }

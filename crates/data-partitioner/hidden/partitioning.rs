@@ -88,7 +88,8 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
     let row = select(vec![i64::MIN, 0, 0, 1, 100, 150, i64::MAX]);
     let call = prop_oneof![
         4 => (boundaries(), key()).prop_map(|(boundaries, key)| Call::Range { boundaries, key }),
-        3 => (edge::or(0..9_u32, vec![256, 70_000, u32::MAX]), key()).prop_map(|(num_partitions, key)| Call::Hash { num_partitions, key }),
+        3 => (edge::or(0..9_u32, vec![256, 70_000, u32::MAX]), key())
+            .prop_map(|(num_partitions, key)| Call::Hash { num_partitions, key }),
         2 => (boundaries(), vec(row, 0..8)).prop_map(|(boundaries, keys)| Call::Rows { boundaries, keys }),
         2 => vec(any::<bool>(), 0..6).prop_map(Call::Columns),
     ];
@@ -96,7 +97,7 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 }
 
 #[test]
-fn keys_rows_and_columns_are_where_the_reference_has_them() {
+fn placement_agrees_with_the_reference_and_many_rows_keep_their_order() {
     testbed::compare_sides!("partitioning", 300, calls, Tables::new(1.5));
 
     let boundaries = (1..300).map(|number| number * 14).collect();

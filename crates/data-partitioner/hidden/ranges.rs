@@ -113,7 +113,7 @@ fn merges() -> BoxedStrategy<Vec<Call>> {
 }
 
 #[test]
-fn the_map_is_that_of_the_reference() {
+fn the_map_agrees_with_the_reference_and_splits_and_merges_hundreds_of_times() {
     testbed::compare_sides!("ranges", 120, calls, Table::new());
     testbed::compare_sides!("merges", 150, merges, Table::new());
 

@@ -74,21 +74,43 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 }
 
 #[test]
-fn answers_time_and_missing_partitions_are_those_of_the_reference() {
+fn queries_agree_with_the_reference_ask_all_partitions_at_once_and_add_up() {
     testbed::compare_sides!("scatter-gather", 150, calls, Query::default());
-
     testbed::paused_runtime!().block_on(async {
-let all = Vec::from_iter(0..MANY as u32);
-let ask = |partition| async move { sleep(LONG).await; partition };
-let (mut plain, mut limited) = (ScatterGather::new(), ScatterGather::new());
-_ = timeout(LONG * 3 / 2, plain.scatter(&all, ask)).await;
-limited.scatter_until(&all, ask, sleep(LONG * 3 / 2)).await;
-for (call, query) in [("scatter", plain), ("scatter_until", limited)] { check_items(&format!("`gather` after `{call}` had one and a half times as long as each of 4,200 partitions takes"), &query.gather(), &all, "all are asked at the same time (1.8)"); }
+        check_many_slow_partitions().await;
+        check_calls_add_up().await;
+    });
+}
 
-let mut query = ScatterGather::new();
-query.scatter(&[1, 2], ready).await;
-query.scatter_until(&[2, 3], |_| pending(), ready(())).await;
-_ = timeout(LONG, query.scatter(&[1, 3], |_| pending())).await;
-check_eq("1 and 2 answer at once; then 2 and 3 are asked with a deadline that is over, and the caller gives up a call for 1 and 3: `missing` and `gather`", (query.missing(), query.gather()), (vec![3], vec![1, 2]), "calls add up, and the last answer of a partition counts (1.8)");
-});
+async fn check_many_slow_partitions() {
+    let all = Vec::from_iter(0..MANY as u32);
+    let ask = |partition| async move {
+        sleep(LONG).await;
+        partition
+    };
+    let (mut plain, mut limited) = (ScatterGather::new(), ScatterGather::new());
+    _ = timeout(LONG * 3 / 2, plain.scatter(&all, ask)).await;
+    limited.scatter_until(&all, ask, sleep(LONG * 3 / 2)).await;
+    for (call, query) in [("scatter", plain), ("scatter_until", limited)] {
+        let action = format!(
+            "`gather` after `{call}` had one and a half times as long as each of 4,200 \
+             partitions takes"
+        );
+        let rule = "all are asked at the same time (1.8)";
+        check_items(&action, &query.gather(), &all, rule);
+    }
+}
+
+async fn check_calls_add_up() {
+    let mut query = ScatterGather::new();
+    query.scatter(&[1, 2], ready).await;
+    query.scatter_until(&[2, 3], |_| pending(), ready(())).await;
+    _ = timeout(LONG, query.scatter(&[1, 3], |_| pending())).await;
+    check_eq(
+        "1 and 2 answer at once; then 2 and 3 are asked with a deadline that is over, and the \
+         caller gives up a call for 1 and 3: `missing` and `gather`",
+        (query.missing(), query.gather()),
+        (vec![3], vec![1, 2]),
+        "calls add up, and the last answer of a partition counts (1.8)",
+    );
 }
