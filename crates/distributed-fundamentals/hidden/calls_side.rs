@@ -268,7 +268,9 @@ impl Caller {
                 let is_foreign = |sent: &Sent| match sent.fate.ends {
                     Ends::ResponseToAnother { key_offset } => {
                         let other = response_to(sent.request.key.wrapping_add(key_offset));
-                        matches!(outcome, Some(Ok(body)) if body.as_bytes() == other.body && other.body != response_to(sent.request.key).body)
+                        matches!(outcome, Some(Ok(body))
+                            if body.as_bytes() == other.body
+                                && other.body != response_to(sent.request.key).body)
                     }
                     _ => false,
                 };

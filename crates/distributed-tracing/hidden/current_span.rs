@@ -203,7 +203,8 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![
         2 => Just(Call::Start),
         1 => (0..4_usize).prop_map(Call::StartWithContext),
-        1 => (select(vec![0, 1, 2, 0xff]), any::<bool>()).prop_map(|(flags, state)| Call::StartBelowRemote { flags, state }),
+        1 => (select(vec![0, 1, 2, 0xff]), any::<bool>())
+            .prop_map(|(flags, state)| Call::StartBelowRemote { flags, state }),
         3 => (0..4_usize).prop_map(Call::Enter),
         2 => (0..4_usize).prop_map(Call::DropGuard),
     ];

@@ -88,8 +88,10 @@ impl TestServer {
             .handshake::<_, Body>(TokioIo::new(ours))
             .await
             .unwrap_or_else(|error| {
-        panic!("a new connection: got \"{error}\", expected the server to take connections until its last call has ended (1.8)")
-    });
+                panic!(
+                    "a new connection: got \"{error}\", expected the server to take connections until its last call has ended (1.8)"
+                )
+            });
         tokio::spawn(connection);
         let calls = tower::service_fn(move |request| {
             let mut sender = sender.clone();

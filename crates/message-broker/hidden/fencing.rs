@@ -130,7 +130,8 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![
         2 => select(vec![Call::Publish, Call::Rebalance]),
         4 => select(vec![Call::AllPoll]),
-        4 => (done, place(), 0..3_u64).prop_map(|(call, place, earlier)| Call::ByOwner { call, place, earlier }),
+        4 => (done, place(), 0..3_u64)
+            .prop_map(|(call, place, earlier)| Call::ByOwner { call, place, earlier }),
         4 => (0..2_usize, report(), place(), 0..4_u64, any::<bool>())
             .prop_map(|(other, call, place, offset, with_own)| Call::ByOther { other, with_own, call, place, offset }),
         1 => (report(), place()).prop_map(|(call, place)| Call::ByDead { call, place }),

@@ -80,8 +80,14 @@ fn a_consumer_that_keeps_polling_gets_its_overdue_messages() {
                 bench.attempt(Poll("c", 10));
                 deliveries += bench.polled.iter().filter(|it| it.offset == 1).count();
             }
-            bench.check(&testbed::no_progress("whether t:0 [1] came again at least twice"), deliveries >= 2, true,
-                &format!("It is overdue after 30,000 ms, also with {semantics:?} and a max_unacked_messages of {max_unacked_messages} (1.9)."));
+            bench.check(
+                &testbed::no_progress("whether t:0 [1] came again at least twice"),
+                deliveries >= 2,
+                true,
+                &format!(
+                    "It is overdue after 30,000 ms, also with {semantics:?} and a max_unacked_messages of {max_unacked_messages} (1.9)."
+                )
+            );
         }
     }
 }
@@ -201,8 +207,12 @@ fn a_message_that_is_given_up_is_stored_whatever_its_size_and_id() {
         bench.run(Poll("c", 10));
         let is_back = bench.polled.iter().any(|it| it.offset == offset);
         let is_stored = bench.dead_letters().len() >= expected;
-        bench.check("whether the nacked message came again or was added to t.dlq", is_back || is_stored, true,
-            "A dead letter is stored even if it is too large, its id is taken or its topic was deleted (1.11).");
+        bench.check(
+            "whether the nacked message came again or was added to t.dlq",
+            is_back || is_stored,
+            true,
+            "A dead letter is stored even if it is too large, its id is taken or its topic was deleted (1.11)."
+        );
         bench.attempt(Delete("t.dlq"));
     }
 }

@@ -438,9 +438,14 @@ fn a_refused_call_renews_the_session_and_changes_nothing_else() {
         bench.pass(WEEKS - 50);
         for refused in [call, Leave("b"), Create("t", 2), Delete("x")] {
             let is_ok = bench.attempt(refused) == "Ok";
-            bench.check("whether the last call succeeded, generation and committed offset",
-                format!("{is_ok}, {}, {}", bench.generation(), bench.committed(0)), format!("false, {generation}, 0"),
-                &format!("A refused call renews the session, here of {WEEKS} ms, and changes nothing else (1.6, 1.15)."));
+            bench.check(
+                "whether the last call succeeded, generation and committed offset",
+                format!("{is_ok}, {}, {}", bench.generation(), bench.committed(0)),
+                format!("false, {generation}, 0"),
+                &format!(
+                    "A refused call renews the session, here of {WEEKS} ms, and changes nothing else (1.6, 1.15)."
+                )
+            );
         }
     }
     bench.expect(

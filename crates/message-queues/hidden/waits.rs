@@ -36,7 +36,10 @@ pub(super) async fn drive_until<T: Debug>(
 ) {
     tokio::select! {
         biased;
-        result = call => panic!("{} returned {result:?} without an answer of the broker, expected {expected} first", in_context(name)),
+        result = call => panic!(
+            "{} returned {result:?} without an answer of the broker, expected {expected} first",
+            in_context(name)
+        ),
         () = until(expected, holds) => {}
     }
 }

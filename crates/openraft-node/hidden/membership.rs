@@ -158,7 +158,12 @@ async fn an_invalid_change_is_refused() {
     let finished = async |cluster: &Cluster| {
         (cluster.node(leader).metrics().membership == [leader]).then_some(())
     };
-    cluster.until("a valid change after the refused ones is finished, although its call was dropped (1.8)", finished).await;
+    cluster
+        .until(
+            "a valid change after the refused ones is finished, although its call was dropped (1.8)",
+            finished
+        )
+        .await;
 }
 
 #[tokio::test(start_paused = true)]

@@ -262,12 +262,14 @@ impl Cluster {
             return Ok(());
         }
         let roles: Vec<String> = self
-            .world.nodes()
+            .world
+            .nodes()
             .map(|(id, node)| {
                 let (state, term) = (node.member.state(), node.member.current_term());
                 format!(
                     "server {id} is a {state:?} of term {term} with commit_index {} and {} applied commands",
-                    node.member.commit_index(), node.machine.len()
+                    node.member.commit_index(),
+                    node.machine.len()
                 )
             })
             .collect();

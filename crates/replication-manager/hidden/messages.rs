@@ -822,7 +822,8 @@ fn calls(topic: Topic) -> BoxedStrategy<Vec<Calls>> {
         Topic::Log | Topic::Answers => prop_oneof![1 => new_primary, 4 => append].boxed(),
         Topic::Votes | Topic::ForbiddenVotes => prop_oneof![
             1 => new_primary, 2 => append, 2 => beat, 1 => replica, 6 => ballot,
-            u32::from(topic == Topic::Votes) => vote, 2 => wait, 2 * u32::from(topic == Topic::Votes) => silence,
+            u32::from(topic == Topic::Votes) => vote, 2 => wait,
+            2 * u32::from(topic == Topic::Votes) => silence,
         ]
         .boxed(),
         Topic::Elections => prop_oneof![
@@ -837,7 +838,8 @@ fn calls(topic: Topic) -> BoxedStrategy<Vec<Calls>> {
         .boxed(),
         Topic::Primaries => prop_oneof![
             2 => new_primary, 1 => append, 3 => beat, 2 => replica, 1 => ballot, 2 => wait, 1 => cut,
-            3 => Just(Call::Promote), 1 => Just(Call::StartElection), 1 => Just(Call::Demote), 2 => Just(Call::Replicate),
+            3 => Just(Call::Promote), 1 => Just(Call::StartElection), 1 => Just(Call::Demote),
+            2 => Just(Call::Replicate),
         ]
         .boxed(),
         Topic::Heartbeats => {

@@ -299,7 +299,10 @@ fn expect_method(method: &str, expected: &str) -> Result<(), Reply> {
 
 impl Instance {
     fn entry(&self) -> Value {
-        let service = json!({"ID": self.id, "Service": self.name, "Tags": [], "Address": self.address, "Port": self.port});
+        let service = json!({
+            "ID": self.id, "Service": self.name, "Tags": [],
+            "Address": self.address, "Port": self.port
+        });
         entry(self.node_address, service, &self.checks)
     }
 }
@@ -308,7 +311,8 @@ impl Instance {
 fn registered_entry((id, body): (&String, &Value)) -> Value {
     let or = |field: &str, default: Value| body.get(field).cloned().unwrap_or(default);
     let service = json!({
-        "ID": id, "Service": body["name"], "Tags": or("tags", json!([])), "Address": or("address", json!("")), "Port": or("port", json!(0)),
+        "ID": id, "Service": body["name"], "Tags": or("tags", json!([])),
+        "Address": or("address", json!("")), "Port": or("port", json!(0)),
     });
     let own = body["check"]
         .is_object()

@@ -100,7 +100,10 @@ impl Store {
     }
 
     pub fn header(&self) -> Value {
-        json!({"cluster_id": "14841639068965178418", "member_id": "10276657743932975437", "revision": self.revision(), "raft_term": 2})
+        json!({
+            "cluster_id": "14841639068965178418", "member_id": "10276657743932975437",
+            "revision": self.revision(), "raft_term": 2
+        })
     }
 
     /// Later leases still get new ids.
