@@ -14,6 +14,9 @@ pub(crate) use node::Node;
 use operation::Operation;
 use wire::Wire;
 
+/// The replica that the player speaks for.
+const FAULTY: u64 = 0;
+
 impl Playable for Node {
     const NODES: &str = "0 1 2 3";
     const INTRODUCTION: &str = "You speak for replica 0, the faulty primary of view 0. It can sign only in its own name, and is sent \
@@ -55,15 +58,22 @@ impl Playable for Node {
     fn guarantees(world: &mut World<Self>, _: &[String]) {
         // For each place in the order of execution: the first replica to reach it, and what it executed.
         let mut order: Vec<(u64, String)> = Vec::new();
-        world.invariant("correct replicas execute the same requests in the same order", move |world| {
+        let guarantee = "correct replicas execute the same requests in the same order";
+        world.invariant(guarantee, move |world| {
             for (id, node) in world.nodes() {
-                let Node::Correct(replica) = node else { continue };
+                let Node::Correct(replica) = node else {
+                    continue;
+                };
                 for (place, entry) in replica.executed.iter().enumerate() {
                     match order.get(place) {
                         None => order.push((id - 1, entry.clone())),
                         Some((_, first)) if first == entry => {}
                         Some((other, first)) => {
-                            return Err(format!("replica {} executes {entry} where replica {other} has executed {first}", id - 1));
+                            return Err(format!(
+                                "replica {} executes {entry} where replica {other} has \
+                                 executed {first}",
+                                id - 1
+                            ));
                         }
                     }
                 }

@@ -3,10 +3,10 @@
 use byzantine_fault_tolerance::{PbftMessage, digest};
 use stories::node_named;
 
+use super::FAULTY;
 use super::node::Input;
 use super::operation::Operation;
 
-pub(super) const FAULTY: u64 = 0;
 const USAGE: &str = "replica 0 sends what you say, as in `do 0 pre-prepare v0 1:x to 1 2` or `do 0 view-change v1 to 1`";
 
 pub(super) fn parse(words: &[&str], names: &[String]) -> Result<Input, String> {
