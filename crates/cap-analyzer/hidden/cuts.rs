@@ -73,7 +73,7 @@ fn show(made: &Made<'_>, view: &mut View) {
 }
 
 #[test]
-fn partitions_agree_with_the_reference() {
+fn partitions_agree_with_the_reference_and_work_with_300_nodes() {
     compare("partitions", 300, partition_calls, show);
     compare(
         "ties",
