@@ -40,7 +40,11 @@ fn texts() -> BoxedStrategy<String> {
 fn what_is_refused_agrees_with_the_reference() {
     let calls = || vec(texts().prop_map(|json| Call::Read { clock: 0, json }), 1);
     agree_with_the_reference("hostile input", 400, calls, &[]);
+}
 
+#[test]
+fn a_node_that_is_named_twice_in_a_large_clock_is_refused() {
+    check_read(r#"{"n0":1,"n1":1}"#);
     let entries: String = (0..70).map(|number| format!("\"n{number}\":1,")).collect();
     for twice in [0, 68] {
         check_refused(

@@ -10,6 +10,10 @@ use crate::{TimestampedEvent, VectorClock};
 fn ticks_agree_with_the_reference() {
     let calls = || vec(prop_oneof![4 => tick(), 1 => clone()], 1..10);
     agree_with_the_reference("ticks", 120, calls, &[Shown::Counts, Shown::Nodes]);
+}
+
+#[test]
+fn a_clock_counts_thousands_of_nodes() {
     check_eq(
         "known_nodes().len() after a tick of each of 4,200 nodes",
         large_clock(testbed::MANY).known_nodes().len(),

@@ -1,7 +1,5 @@
 //! The four possible results of comparing two clocks.
 
-use std::cmp::Ordering;
-
 /// The causal order of `self` and `other` in [`VectorClock::compare`](crate::VectorClock::compare).
 ///
 /// ```
@@ -22,26 +20,4 @@ pub enum CausalOrder {
     Concurrent,
     /// Both know the same.
     Equal,
-}
-
-impl CausalOrder {
-    /// The order of two clocks of which one is, or is not, ahead of the other somewhere.
-    pub(crate) fn of(behind_somewhere: bool, ahead_somewhere: bool) -> CausalOrder {
-        match (behind_somewhere, ahead_somewhere) {
-            (false, false) => CausalOrder::Equal,
-            (true, false) => CausalOrder::Before,
-            (false, true) => CausalOrder::After,
-            (true, true) => CausalOrder::Concurrent,
-        }
-    }
-
-    /// The same in the terms of [`PartialOrd`], where `None` says "neither".
-    pub(crate) fn as_ordering(self) -> Option<Ordering> {
-        match self {
-            CausalOrder::Before => Some(Ordering::Less),
-            CausalOrder::After => Some(Ordering::Greater),
-            CausalOrder::Equal => Some(Ordering::Equal),
-            CausalOrder::Concurrent => None,
-        }
-    }
 }

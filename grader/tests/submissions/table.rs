@@ -31,7 +31,7 @@ pub const SAMPLES: &[Expected] = &[
     ),
     graded(
         "half-finished",
-        "32",
+        "34",
         &[
             ("ticks::ticks_agree_with_the_reference", Status::Passed),
             ("ticks::a_full_count_stays_full", Status::Panicked),
@@ -42,7 +42,7 @@ pub const SAMPLES: &[Expected] = &[
             ),
         ],
         &[
-            "NOT PASSED  32 of 100 points",
+            "NOT PASSED  34 of 100 points",
             "Your code reaches a `todo!()` at src/lib.rs:",
             "not yet implemented",
         ],

@@ -25,7 +25,7 @@ fn hand_in(class: &Path, student: &str, files: &Files) {
     }
 }
 
-/// A solution of `vector-clock` that shares no structure with the reference.
+/// A solution of `vector-clock` that is built differently from the reference.
 fn independent() -> Files {
     let path = checkout().join("grader/tests/submissions/correct-alternative/src/lib.rs");
     Files::from([(
