@@ -2,8 +2,9 @@
 
 use std::fmt::{self, Debug, Formatter};
 
-/// Round and proposer.
-pub(crate) type Number = (u64, u64);
+/// Round and proposer, for both sides of a comparison. It is shown as in the handout: `(3,1)`.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Number(pub(crate) u64, pub(crate) u64);
 
 #[derive(Clone)]
 pub(crate) enum AcceptorCall {
@@ -66,6 +67,12 @@ pub(crate) struct Accepted {
     pub(crate) by: u64,
 }
 
+impl Debug for Number {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        write!(f, "({},{})", self.0, self.1)
+    }
+}
+
 impl Debug for AcceptorCall {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
@@ -98,7 +105,8 @@ impl Debug for ProposerCall {
             }
             Self::Nack { to, from, above } => write!(
                 f,
-                "a Nack of acceptor {from} for the {} proposal, which names (its round + {above}, 2)",
+                "a Nack of acceptor {from} for the {} proposal, which names proposer 2 and \
+                 that proposal's round + {above}",
                 proposal(to)
             ),
             Self::Restart => f.write_str("restore(1, the round of the last prepare())"),
@@ -137,7 +145,7 @@ impl Debug for LogCall {
 
 impl Accepted {
     /// Several proposals have the same value.
-    pub(crate) fn value_of((round, proposer_id): Number) -> &'static str {
+    pub(crate) fn value_of(Number(round, proposer_id): Number) -> &'static str {
         if (round + proposer_id) % 2 == 0 {
             "x"
         } else {

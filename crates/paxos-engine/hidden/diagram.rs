@@ -2,11 +2,12 @@
 
 use testbed::Recording;
 
+use super::calls::Number;
 use super::explore::{ACCEPTORS, FRESH, Move, Reaction, text};
 use crate::{Phase1Message, ProposalNumber, Value};
 
 /// Ends a message whose picture has proposal numbers.
-pub(super) const KEY: &str = "A proposal number is written as round.proposer.";
+pub(super) const KEY: &str = "x(3,1) is the value x under the number with round 3 and proposer 1.";
 /// The lane of a learner, or of the caller that reads a log. The lane of a proposer is its id.
 pub(super) const READER: u64 = 10;
 
@@ -27,7 +28,12 @@ pub(super) fn recording() -> Recording {
 }
 
 pub(super) fn number(number: ProposalNumber) -> String {
-    format!("{}.{}", number.round, number.proposer_id)
+    format!("{:?}", Number(number.round, number.proposer_id))
+}
+
+/// A value under a number, as the lesson writes it: `x(3,1)`.
+fn proposal_text(proposal: ProposalNumber, value: &Value) -> String {
+    text(value) + &number(proposal)
 }
 
 pub(super) fn prepare_text(proposal: ProposalNumber) -> String {
@@ -35,7 +41,7 @@ pub(super) fn prepare_text(proposal: ProposalNumber) -> String {
 }
 
 pub(super) fn accept_text(proposal: ProposalNumber, value: &Value) -> String {
-    format!("Accept {} {}", number(proposal), text(value))
+    format!("Accept {}", proposal_text(proposal, value))
 }
 
 pub(super) fn answer_text(answer: &Phase1Message) -> String {
@@ -43,10 +49,9 @@ pub(super) fn answer_text(answer: &Phase1Message) -> String {
         Phase1Message::Prepare { proposal } => prepare_text(*proposal),
         Phase1Message::Promise { proposal, accepted } => match accepted {
             Some((of, value)) => format!(
-                "Promise {} with {} {}",
+                "Promise {}, reports {}",
                 number(*proposal),
-                number(*of),
-                text(value)
+                proposal_text(*of, value)
             ),
             None => format!("Promise {}", number(*proposal)),
         },
@@ -54,7 +59,11 @@ pub(super) fn answer_text(answer: &Phase1Message) -> String {
             proposal,
             highest_seen,
         } => {
-            format!("Nack {} with {}", number(*proposal), number(*highest_seen))
+            format!(
+                "Nack {}, has promised {}",
+                number(*proposal),
+                number(*highest_seen)
+            )
         }
     }
 }
@@ -204,10 +213,9 @@ pub(super) fn of_moves(moves: &[Move]) -> Recording {
                         );
                         run.receive(lane, *proposer, message);
                         let promised = promised.map_or("none".to_owned(), number);
-                        let accepted =
-                            accepted.as_ref().map_or("none".to_owned(), |(of, value)| {
-                                format!("{} {}", number(*of), text(value))
-                            });
+                        let accepted = accepted
+                            .as_ref()
+                            .map_or("none".to_owned(), |(of, value)| proposal_text(*of, value));
                         run.set_state(lane, format!("promise {promised}, value {accepted}"));
                     }
                 }

@@ -109,7 +109,7 @@ impl<const N: usize> Paxos<N> {
     /// Each proposer has `wishes` of its own. With `is_symmetric`, states that differ only in which acceptor is which
     /// are one.
     pub(super) fn new(wishes: [Vec<Value>; N], is_symmetric: bool) -> (Self, State<N>) {
-        // The numbers (1, N - 1), (2, 0), (2, 1) and so on: some differ in their rounds, some in who proposes.
+        // The numbers (1,N-1), (2,0), (2,1) and so on: some differ in their rounds, some in who proposes.
         let proposers = std::array::from_fn(|at| {
             let mut proposer = Proposer::restore(Self::id(at), at.min(1) as u64);
             match proposer.prepare() {

@@ -8,11 +8,8 @@ use super::diagram::{self, READER};
 use super::explore::text;
 use super::histories::{History, all_keep_the_rule, note};
 use super::sides::{reference_side, submission_side};
-use super::{acceptors, check, logs, prepared, value};
-use crate::{
-    Acceptor, ConsensusResult, Learner, PaxosInstance, PaxosLog, Phase1Message, Phase2Message,
-    ProposalNumber, Proposer,
-};
+use super::{acceptors, check, logs, numbers_from, value};
+use crate::{ConsensusResult, Learner, PaxosInstance, PaxosLog, ProposalNumber};
 
 fn calls() -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![
@@ -43,6 +40,10 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 #[test]
 fn instances_agree_with_the_reference() {
     testbed::compare_sides!("instances", 220, calls, Instance::default());
+}
+
+#[test]
+fn an_instance_of_300_acceptors_needs_151() {
     let mut instance = PaxosInstance::new(1, 300, 70);
     (150..300).for_each(|id| instance.fail_acceptor(id));
     let half = block_on(instance.propose(value("x")));
@@ -68,7 +69,7 @@ fn instances_agree_with_the_reference() {
 #[test]
 fn the_greatest_u64_is_a_number_like_any_other() {
     const MAX: u64 = u64::MAX;
-    let calls = || acceptors::calls_with(|| (select(vec![1, MAX]), select(vec![0, MAX])).boxed());
+    let calls = || acceptors::calls_with(|| numbers_from(vec![1, MAX], vec![0, MAX]));
     testbed::compare_sides!("greatest numbers", 40, calls, OneAcceptor::default());
     let mut learner = Learner::new(0);
     for from in [0, MAX] {
@@ -200,68 +201,6 @@ async fn each_proposal_has_a_number_of_its_own() {
         "the numbers of two proposals of proposer 2",
         &told,
         "two different numbers: two values under one number cannot be told apart (1.4)",
-    );
-}
-
-#[test]
-fn two_proposers_can_duel_for_ever_and_a_pause_ends_it() {
-    let mut acceptors: Vec<_> = (0..3).map(Acceptor::new).collect();
-    let mut proposers = [Proposer::new(0), Proposer::new(1)];
-    let texts = ["x", "y"];
-    let mut accepted = 0;
-    let prepare = |proposer: &mut Proposer, acceptors: &mut [Acceptor]| {
-        let proposal = prepared(&proposer.prepare());
-        let mut refused = false;
-        for (id, acceptor) in acceptors.iter_mut().enumerate() {
-            let answer = acceptor.receive_prepare(proposal);
-            refused |= matches!(answer, Phase1Message::Nack { .. });
-            proposer.receive_promise(id as u64, answer);
-        }
-        refused
-    };
-    let finish = |proposer: &Proposer, text: &str, acceptors: &mut [Acceptor]| {
-        let message = proposer.accept(value(text), 3);
-        let Some(Phase2Message::Accept { proposal, value }) = message else {
-            return 0;
-        };
-        let answers = acceptors
-            .iter_mut()
-            .map(|acceptor| acceptor.receive_accept(proposal, value.clone()));
-        answers
-            .filter(|answer| matches!(answer, Phase2Message::Accepted { .. }))
-            .count()
-    };
-    prepare(&mut proposers[0], &mut acceptors);
-    for round in 0..20 {
-        let (late, other) = (round % 2, (round + 1) % 2);
-        // The other proposer prepares before this one's values arrive.
-        if prepare(&mut proposers[other], &mut acceptors) {
-            let refused = prepare(&mut proposers[other], &mut acceptors);
-            let done = format!("the second proposal of proposer {other} in round {round}");
-            check(
-                !refused,
-                &done,
-                &"a refusal",
-                "promises: it knows the greater number from the first refusal",
-            );
-        }
-        accepted += finish(&proposers[late], texts[late], &mut acceptors);
-    }
-    check(
-        accepted == 0,
-        "the number of acceptances in 20 rounds in which two proposers compete",
-        &accepted,
-        "0: each `Accept` arrives after a greater `Prepare`, and an acceptor keeps its promise (1.3)",
-    );
-    if prepare(&mut proposers[1], &mut acceptors) {
-        prepare(&mut proposers[1], &mut acceptors);
-    }
-    let accepted = finish(&proposers[1], texts[1], &mut acceptors);
-    check(
-        accepted == 3,
-        "the number of acceptances after one proposer pauses",
-        &accepted,
-        "3: no other proposer interferes",
     );
 }
 

@@ -2,18 +2,18 @@
 
 use testbed::strategy::{BoxedStrategy, Strategy, select, vec};
 
-use super::calls::Accepted;
+use super::calls::{Accepted, Number};
 use super::sides::{reference_side, submission_side};
 use super::{check, value};
 use crate::{Learner, ProposalNumber};
 
 fn calls() -> BoxedStrategy<Vec<Accepted>> {
     let of = select(vec![
-        (1, 1),
-        (1, 2),
-        (2, 1),
-        (1, (1 << 32) + 1),
-        ((1 << 32) + 1, 1),
+        Number(1, 1),
+        Number(1, 2),
+        Number(2, 1),
+        Number(1, (1 << 32) + 1),
+        Number((1 << 32) + 1, 1),
     ]);
     vec(
         (of, 0..5_u64).prop_map(|(of, by)| Accepted { of, by }),
@@ -24,6 +24,10 @@ fn calls() -> BoxedStrategy<Vec<Accepted>> {
 #[test]
 fn learners_agree_with_the_reference() {
     testbed::compare_sides!("learners", 260, calls, Learners::default());
+}
+
+#[test]
+fn a_late_majority_counts_after_thousands_of_other_proposals() {
     let mut learner = Learner::new(0);
     let number = |round| ProposalNumber {
         round,

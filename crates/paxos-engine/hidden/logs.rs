@@ -35,6 +35,10 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 #[test]
 fn logs_agree_with_the_reference() {
     testbed::compare_sides!("logs", 300, calls, Log::default());
+}
+
+#[test]
+fn a_log_of_300_acceptors_needs_151() {
     let mut log = led(300);
     (150..299).for_each(|id| log.fail_acceptor(id));
     let first = log.append(value("x"));
@@ -253,8 +257,8 @@ fn act(log: &mut PaxosLog, leader: &mut u64, total: u64, n: usize, history: &mut
     history.record(|_| before = slots(log));
     let leads = history.random.below(2) == 0;
     let mut up = history.some_of(total);
-    if leads && up.len() as u64 <= total / 2 {
-        // A leader needs a majority, so most calls get one.
+    if leads && up.len() as u64 <= total / 2 && history.random.below(5) > 0 {
+        // A leader needs a majority, so most calls get one. The others show what a failed `lead` leaves behind.
         up = (0..total).filter(|id| !up.contains(id)).collect();
     }
     (0..total).for_each(|id| log.fail_acceptor(id));

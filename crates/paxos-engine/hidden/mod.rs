@@ -66,5 +66,9 @@ pub(crate) fn prepared(message: &Phase1Message) -> ProposalNumber {
 /// Proposal numbers, of which many share the round or the proposer.
 pub(crate) fn numbers() -> BoxedStrategy<Number> {
     let rounds = vec![1, 2, 2, 3, 3, 4, 70, 0, (1 << 32) + 1];
-    (select(rounds), select(vec![0, 1, 2, 1 << 32])).boxed()
+    numbers_from(rounds, vec![0, 1, 2, 1 << 32])
+}
+
+pub(crate) fn numbers_from(rounds: Vec<u64>, proposers: Vec<u64>) -> BoxedStrategy<Number> {
+    (select(rounds), select(proposers)).prop_map(|(round, proposer)| Number(round, proposer))
 }

@@ -10,12 +10,12 @@ use api::{
     ProposalNumber, Proposer, Value,
 };
 
-fn number((round, proposer_id): Number) -> ProposalNumber {
+fn number(Number(round, proposer_id): Number) -> ProposalNumber {
     ProposalNumber { round, proposer_id }
 }
 
 fn pair(number: ProposalNumber) -> Number {
-    (number.round, number.proposer_id)
+    Number(number.round, number.proposer_id)
 }
 
 fn value(text: &str) -> Value {
@@ -29,8 +29,8 @@ fn text(value: &Value) -> String {
 /// The value that was proposed under a number.
 fn value_of(number: Number) -> Value {
     match number {
-        (_, 0) => value(""),
-        (_, 2) => Value([format!("the value of {number:?}").as_bytes(), b"\xff\0"].concat()),
+        Number(_, 0) => value(""),
+        Number(_, 2) => Value([format!("the value of {number:?}").as_bytes(), b"\xff\0"].concat()),
         _ => value(&format!("the value of {number:?}")),
     }
 }
@@ -211,12 +211,12 @@ impl OneProposer {
                 let Some((index, proposal, least)) = self.proposal(to) else {
                     return;
                 };
-                let reports = reports.filter(|&(round, id)| round > 0 && (round, id) < (least, 1));
+                let reports = reports.filter(|&of| of.0 > 0 && of < Number(least, 1));
                 let reports = *self.reports.entry((index, from)).or_insert(reports);
                 // Rounds may begin at 0, and a reported number is smaller than the proposal's.
                 let lower = least.saturating_sub(proposal.round);
-                let accepted =
-                    reports.map(|of| (number((of.0.saturating_sub(lower), of.1)), value_of(of)));
+                let lowered = |Number(round, id)| Number(round.saturating_sub(lower), id);
+                let accepted = reports.map(|of| (number(lowered(of)), value_of(of)));
                 let answer = Phase1Message::Promise { proposal, accepted };
                 self.proposer.receive_promise(from, answer);
             }
@@ -224,7 +224,7 @@ impl OneProposer {
                 let Some((_, proposal, least)) = self.proposal(to) else {
                     return;
                 };
-                let highest_seen = number((proposal.round + above, 2));
+                let highest_seen = number(Number(proposal.round + above, 2));
                 let answer = Phase1Message::Nack {
                     proposal,
                     highest_seen,

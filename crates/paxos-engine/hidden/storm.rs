@@ -128,6 +128,11 @@ impl<'a> Storm<'a> {
                 .iter()
                 .for_each(|step| self.world.mark(*step));
         }
-        Err(format!("values chosen by the acceptors {:?}: got {} and {}, expected at most one (1.6). The other nodes propose. {KEY}", self.acceptors(), text(&first.1), text(&now.1)).into())
+        let (acceptors, first, now) = (self.acceptors(), text(&first.1), text(&now.1));
+        let message = format!(
+            "values chosen by the acceptors {acceptors:?}: got {first} and {now}, expected at most \
+             one (1.6). The other nodes propose. {KEY}"
+        );
+        Err(message.into())
     }
 }

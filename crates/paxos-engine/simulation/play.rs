@@ -79,7 +79,7 @@ impl Playable for Node {
     fn facts(&self) -> Vec<(&'static str, String)> {
         match self {
             Node::Proposer(node) => vec![
-                ("sends", list(node.sent.iter().map(value_text))),
+                ("sends", list(node.sent.iter().map(|it| value_text(&it.1)))),
                 ("learned", list(node.learned().iter().map(value_text))),
             ],
             Node::Acceptor(acceptor) => vec![

@@ -15,7 +15,7 @@ drop
 
 > Proposer p restarts, and now wants y. The copies of the old promises arrive.
 ? The old promises report no value. Can p tell that they are out of date?
-! No. They carry the number of its new proposal, so p has a majority and sends y.
+! No. They carry the number of its new proposal, so p has a majority and sends y, although x is chosen.
 crash p
 restart p
 do p propose y

@@ -1,12 +1,12 @@
 //! What the clients of Paxos rely on.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use paxos_engine::{ProposalNumber, Value};
 use testbed::{NodeId, World};
 
 use super::Node;
-use super::wire::value_text;
+use super::wire::{number_text, value_text};
 
 /// Every proposal that an acceptor has ever held.
 #[derive(Default)]
@@ -30,7 +30,43 @@ impl History {
     }
 }
 
+/// Records what the proposer `name` uses a number for, and fails if that number has stood for another value.
+fn record_use(
+    used: &mut BTreeMap<ProposalNumber, Value>,
+    name: &str,
+    (number, value): &(ProposalNumber, Value),
+) -> Result<(), String> {
+    let first = used.entry(*number).or_insert_with(|| value.clone());
+    if first == value {
+        return Ok(());
+    }
+    Err(format!(
+        "{name} uses {} for {}, but that number was used for {}",
+        number_text(*number),
+        value_text(value),
+        value_text(first)
+    ))
+}
+
 pub(super) fn add(world: &mut World<Node>, names: Vec<String>, acceptors: usize) {
+    // The phases are kept apart, because a proposer that prepares for one value may have to send another.
+    let (mut prepared, mut sent) = (BTreeMap::new(), BTreeMap::new());
+    let proposers = names.clone();
+    world.invariant("no number is used for two values", move |world| {
+        for (id, node) in world.nodes() {
+            if let Node::Proposer(node) = node {
+                let name = &proposers[id as usize - 1];
+                if let Some(proposal) = &node.wanted {
+                    record_use(&mut prepared, name, proposal)?;
+                }
+                if let Some(proposal) = &node.sent {
+                    record_use(&mut sent, name, proposal)?;
+                }
+            }
+        }
+        Ok(())
+    });
+
     let mut history = History::default();
     world.invariant("at most one value is chosen", move |world| {
         history.observe(world, acceptors);
