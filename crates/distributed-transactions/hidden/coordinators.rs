@@ -290,7 +290,7 @@ fn calls(crashes: bool) -> BoxedStrategy<Vec<Call>> {
 }
 
 #[test]
-fn coordinators_agree_with_the_reference() {
+fn coordinators_agree_with_the_reference_and_handle_extreme_sizes_and_timeouts() {
     testbed::compare(
         "coordinators",
         150,

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
@@ -246,7 +246,7 @@ pub(super) struct World {
 
 impl World {
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        testbed::lock(&self.state)
     }
 
     pub(super) fn act(&self, saga: &'static str, step: usize) -> Result<(), SagaError> {
