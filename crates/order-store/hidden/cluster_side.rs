@@ -31,7 +31,10 @@ pub(crate) fn start(
         let disk = Arc::new(machine.disk().clone());
         let opened = ResilientOrderSystem::open(config, disk, machine.peers());
         let system = opened.unwrap_or_else(|error| {
-            panic!("opening a node on its own disk: got the error {error}, expected it to continue with its data")
+            panic!(
+                "opening a node on its own disk: got the error {error}, \
+                 expected it to continue with its data"
+            )
         });
         let running = system.clone();
         Program {

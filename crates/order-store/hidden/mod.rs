@@ -4,6 +4,8 @@
 mod cluster;
 mod copies;
 mod failing_disk;
+mod log_calls;
+mod log_comparison;
 mod merging;
 mod prices;
 mod reading;

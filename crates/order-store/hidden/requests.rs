@@ -516,9 +516,9 @@ impl<N> Side<N> {
         let path = format!("/orders/{id}/status");
         let (status, answer) = self.ask(node, Method::PUT, &path, body).await;
         let name = format!("the status of PUT {order:?}/status {body} at node {node}");
-        view.text(name, status.clone(),
-            "200 if the order exists and two nodes can be reached, 4xx for an invalid request (1.6)",
-        );
+        let rule = "200 if the order exists and two nodes can be reached, \
+                    4xx for an invalid request (1.6)";
+        view.text(name, status.clone(), rule);
         if status == "200" {
             self.show_order(&id, &answer, view);
             let mut known = self.accepted.iter_mut();

@@ -1,10 +1,10 @@
-//! What nodes keep and send each other.
+//! The unit of replication: an order, or the prices of one symbol.
 
 use serde::{Deserialize, Serialize};
 
 use crate::{Order, PriceUpdate};
 
-/// Something that has copies.
+/// A replicated value. Two replicas of it can be merged in any order, and any number of times.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) enum Item {
     Order(Order),
@@ -12,11 +12,33 @@ pub(crate) enum Item {
     Prices(String, Vec<PriceUpdate>),
 }
 
-/// What copies of the same item have in common.
+/// Identifies an item. All orders sort before all prices, by their ids: `State` relies on that for its range queries.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum Key {
     Order(u64),
     Prices(String),
+}
+
+/// What one node answers when it is asked for an item.
+pub(crate) enum Lookup {
+    Found(Item),
+    /// The node is sure that it has no replica.
+    Absent,
+    /// The node did not answer, or its disk is not recovered yet. This counts towards no quorum.
+    Unknown,
+}
+
+impl Lookup {
+    pub(crate) fn is_known(&self) -> bool {
+        !matches!(self, Self::Unknown)
+    }
+
+    pub(crate) fn into_item(self) -> Option<Item> {
+        match self {
+            Self::Found(item) => Some(item),
+            Self::Absent | Self::Unknown => None,
+        }
+    }
 }
 
 impl Item {
@@ -27,7 +49,6 @@ impl Item {
         }
     }
 
-    /// Takes over what another copy knows.
     pub(crate) fn merge(&mut self, other: &Self) {
         match (self, other) {
             (Self::Order(order), Self::Order(other)) => order.merge(other),
@@ -40,7 +61,7 @@ impl Item {
     }
 }
 
-/// All copies in one.
+/// Merges replicas of one item; `None` if there are none.
 pub(crate) fn merged(copies: impl IntoIterator<Item = Item>) -> Option<Item> {
     copies.into_iter().reduce(|mut all, copy| {
         all.merge(&copy);

@@ -1,4 +1,4 @@
-//! The log of a node, which many requests share.
+//! The records in a node's write-ahead log. Requests that arrive together share one record and one sync (group commit).
 
 mod compaction;
 mod migration;
@@ -19,49 +19,52 @@ const BATCH: usize = 1000;
 
 #[derive(Serialize, Deserialize)]
 enum Record {
-    /// Stands first: the name of this disk.
+    /// The first record: a random id, by which other nodes notice that the disk was replaced.
     Disk(Uuid),
-    /// The others have given this disk what it should have; and the last id that the node had given then.
-    Whole(u64),
+    /// All other nodes have sent this disk what it should have. Holds the last id that the node had given by then.
+    #[serde(rename = "Whole")]
+    Recovered(u64),
     Items(Vec<Item>),
-    /// What all records before this one say. Only [`compaction`] writes it.
-    All(Vec<Record>),
+    /// Replaces all records before it. Only [`compaction`] writes it.
+    #[serde(rename = "All")]
+    Snapshot(Vec<Record>),
 }
 
 /// Items that are to be written.
-pub(crate) struct Write {
+pub(crate) struct WriteRequest {
     pub(crate) items: Vec<Item>,
-    /// The node that sent them.
+    /// The node that sent them, or `None` if they come from a client.
     pub(crate) from: Option<usize>,
     pub(crate) answer: oneshot::Sender<Result<(), OrderError>>,
 }
 
 pub(crate) struct Journal {
     log: WriteAheadLog,
-    writes: mpsc::UnboundedReceiver<Write>,
-    is_whole: bool,
+    writes: mpsc::UnboundedReceiver<WriteRequest>,
+    /// Whether the log has a `Record::Recovered`.
+    is_recovered: bool,
     disk: Uuid,
     /// The length of the log, in bytes, at which [`compaction`] is tried next.
     compact_at: u64,
 }
 
-/// What a disk holds.
-pub(crate) struct Found {
+/// The result of replaying the log at a start.
+pub(crate) struct LogContents {
     pub(crate) disk: Uuid,
-    /// Whether it has ever had all that it should have.
-    pub(crate) is_whole: bool,
-    /// The last id that the node is known to have given, if not by its items.
+    /// False for a new disk, and for one whose node stopped before all others had sent it their items.
+    pub(crate) is_recovered: bool,
+    /// The last id given at the time of the recovery. Later ids are found among `items`.
     pub(crate) last_id: u64,
     pub(crate) items: Vec<Item>,
 }
 
-impl Found {
-    fn take(&mut self, record: Record) {
+impl LogContents {
+    fn replay(&mut self, record: Record) {
         match record {
             Record::Disk(name) => self.disk = name,
-            Record::Whole(last_id) => (self.is_whole, self.last_id) = (true, last_id),
+            Record::Recovered(last_id) => (self.is_recovered, self.last_id) = (true, last_id),
             Record::Items(items) => self.items.extend(items),
-            Record::All(records) => records.into_iter().for_each(|record| self.take(record)),
+            Record::Snapshot(records) => records.into_iter().for_each(|record| self.replay(record)),
         }
     }
 }
@@ -69,50 +72,50 @@ impl Found {
 impl Journal {
     pub(crate) fn open(
         disk: Arc<dyn Disk>,
-        writes: mpsc::UnboundedReceiver<Write>,
-    ) -> io::Result<(Self, Found)> {
+        writes: mpsc::UnboundedReceiver<WriteRequest>,
+    ) -> io::Result<(Self, LogContents)> {
         let (records, _) = log::read(&*disk)?;
-        let mut found = Found {
+        let mut contents = LogContents {
             disk: Uuid::new_v4(),
-            is_whole: false,
+            is_recovered: false,
             last_id: 0,
             items: Vec::new(),
         };
         for record in &records {
-            found.take(migration::read_record(record)?);
+            contents.replay(migration::read_record(record)?);
         }
         let mut log = WriteAheadLog::new(disk)?;
         if records.is_empty() {
-            log.append_record(&serde_json::to_vec(&Record::Disk(found.disk))?)?;
+            log.append_record(&serde_json::to_vec(&Record::Disk(contents.disk))?)?;
         }
         let journal = Self {
             log,
             writes,
-            is_whole: found.is_whole,
-            disk: found.disk,
+            is_recovered: contents.is_recovered,
+            disk: contents.disk,
             compact_at: compaction::MIN_BYTES,
         };
-        Ok((journal, found))
+        Ok((journal, contents))
     }
 
     /// Waits for writes, and takes all that there are.
-    pub(crate) async fn next(&mut self) -> Vec<Write> {
+    pub(crate) async fn next(&mut self) -> Vec<WriteRequest> {
         let mut batch = Vec::new();
         self.writes.recv_many(&mut batch, BATCH).await;
         batch
     }
 
-    /// Notes, once, that this disk has what it should have.
-    pub(crate) fn note_whole(&mut self, last_id: u64) {
-        if !self.is_whole
-            && let Ok(record) = serde_json::to_vec(&Record::Whole(last_id))
+    /// Appends a `Record::Recovered`, unless the log has one.
+    pub(crate) fn record_recovery(&mut self, last_id: u64) {
+        if !self.is_recovered
+            && let Ok(record) = serde_json::to_vec(&Record::Recovered(last_id))
         {
             // Without room for it the next start waits for the others again.
-            self.is_whole = self.log.append_record(&record).is_ok();
+            self.is_recovered = self.log.append_record(&record).is_ok();
         }
     }
 
-    /// Returns once the items are safe.
+    /// Returns once the items are synced.
     pub(crate) fn write(&mut self, items: Vec<Item>) -> Result<(), OrderError> {
         let record = serde_json::to_vec(&Record::Items(items)).map_err(io::Error::from);
         let written = record.and_then(|record| self.log.append_record(&record));

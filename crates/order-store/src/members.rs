@@ -1,4 +1,4 @@
-//! What a node knows of the others.
+//! The failure detector, and the ring that places orders on the nodes that have not failed.
 
 use std::time::Duration;
 
@@ -12,21 +12,21 @@ use crate::{NodeStatus, OrderConfig};
 /// How many nodes keep an order.
 const HOMES: usize = 3;
 
-/// What a node says of itself whenever it takes something.
+/// The answer to a `SyncBatch`. It confirms that the items of the batch are synced, and describes the receiver.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub(crate) struct Receipt {
-    /// Another one after its disk was replaced.
+pub(crate) struct SyncAck {
+    /// The id of the receiver's disk, which changes when the disk is replaced.
     pub(crate) disk: Uuid,
     /// How many orders it keeps.
     pub(crate) orders: usize,
-    /// The highest id that it has seen of the node that asks.
+    /// The highest id that the receiver has seen among those that the sender gave; 0 if there is none.
     pub(crate) last_id: u64,
 }
 
 struct Contact {
-    heard: Instant,
+    last_heard: Instant,
     round_trip: Duration,
-    receipt: Option<Receipt>,
+    ack: Option<SyncAck>,
 }
 
 pub(crate) struct Members {
@@ -43,9 +43,9 @@ impl Members {
             ..ConsistentHashConfig::default()
         });
         let contacts = config.nodes.iter().map(|_| Contact {
-            heard: Instant::now(),
+            last_heard: Instant::now(),
             round_trip: Duration::ZERO,
-            receipt: None,
+            ack: None,
         });
         let mut members = Self {
             contacts: contacts.collect(),
@@ -65,7 +65,7 @@ impl Members {
         if node == self.config.node_id {
             return NodeStatus::Healthy;
         }
-        let silent = self.contacts[node].heard.elapsed();
+        let silent = self.contacts[node].last_heard.elapsed();
         if silent <= self.config.heartbeat_timeout {
             NodeStatus::Healthy
         } else if silent <= self.config.heartbeat_timeout * 10 {
@@ -105,7 +105,7 @@ impl Members {
         ids.filter_map(Result::ok).collect()
     }
 
-    /// The same nodes, those first that will answer first.
+    /// Sorts nodes for a read: healthy ones first, then this node, then its region, then by round-trip time.
     pub(crate) fn nearest_first(&self, mut nodes: Vec<usize>) -> Vec<usize> {
         let me = self.config.node_id;
         let region = |node: usize| &self.config.nodes[node].region;
@@ -120,25 +120,25 @@ impl Members {
         nodes
     }
 
-    /// A node has sent something.
-    pub(crate) fn heard(&mut self, node: usize) {
+    /// Any message from a node ends its silence.
+    pub(crate) fn record_contact(&mut self, node: usize) {
         if let Some(contact) = self.contacts.get_mut(node) {
-            contact.heard = Instant::now();
+            contact.last_heard = Instant::now();
         }
     }
 
-    /// A node has answered. Returns whether its disk was replaced since the last time.
-    pub(crate) fn answered(&mut self, node: usize, took: Duration, receipt: Receipt) -> bool {
-        self.heard(node);
+    /// Returns whether the node's disk was replaced since its previous acknowledgement.
+    pub(crate) fn record_ack(&mut self, node: usize, took: Duration, ack: SyncAck) -> bool {
+        self.record_contact(node);
         let contact = &mut self.contacts[node];
         contact.round_trip = took;
-        let disk = receipt.disk;
-        let before = contact.receipt.replace(receipt);
+        let disk = ack.disk;
+        let before = contact.ack.replace(ack);
         before.is_some_and(|before| before.disk != disk)
     }
 
-    /// What a node has said last.
-    pub(crate) fn receipt(&self, node: usize) -> Option<&Receipt> {
-        self.contacts[node].receipt.as_ref()
+    /// The latest acknowledgement from a node.
+    pub(crate) fn last_ack(&self, node: usize) -> Option<&SyncAck> {
+        self.contacts[node].ack.as_ref()
     }
 }

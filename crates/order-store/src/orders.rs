@@ -1,8 +1,8 @@
 //! Orders, of which each has three homes.
 
-use crate::item::{Item, Key, merged};
+use crate::item::{Item, Key};
 use crate::node::Node;
-use crate::pricing::since_1970;
+use crate::pricing::unix_time;
 use crate::{Order, OrderError, OrderStatus, QuorumCluster, ReplicaStatus};
 
 impl Node {
@@ -28,13 +28,13 @@ impl Node {
             price,
             quantity,
             status: OrderStatus::Pending,
-            created_at: since_1970().as_secs(),
+            created_at: unix_time().as_secs(),
         };
         self.write(order).await?;
         Ok(id)
     }
 
-    /// Returns the order as it is then.
+    /// Returns the order after the merge, which may have a later status than `status`.
     pub(crate) async fn update_order_status(
         &self,
         id: u64,
@@ -54,21 +54,17 @@ impl Node {
     async fn write(&self, order: Order) -> Result<(), OrderError> {
         let key = Key::Order(order.id);
         self.store(vec![Item::Order(order)], None).await?;
-        self.spread(&key, quorum()).await
+        self.await_write_quorum(&key, quorum()).await
     }
 
-    /// What the nearest home knows.
+    /// Reads one replica, which may be stale.
     pub(crate) async fn get_order(&self, id: u64) -> Result<Option<Order>, OrderError> {
         Ok(as_order(self.find(&Key::Order(id)).await?))
     }
 
-    /// What two homes know.
-    pub(crate) async fn get_agreed_order(&self, id: u64) -> Result<Option<Order>, OrderError> {
-        let key = Key::Order(id);
-        let homes = self.state().homes(&key);
-        let copies = homes.into_iter().map(|home| self.copy(home, &key));
-        let copies = quorum().read(copies.collect()).await?;
-        match merged(copies.into_iter().flatten()) {
+    /// Merges the replicas of two homes. If both lack the order, a sloppy quorum may have stored it elsewhere.
+    pub(crate) async fn get_order_by_quorum(&self, id: u64) -> Result<Option<Order>, OrderError> {
+        match self.read_quorum(&Key::Order(id), quorum()).await? {
             None => self.get_order(id).await,
             found => Ok(as_order(found)),
         }
@@ -85,10 +81,7 @@ impl Node {
             orders: if node == self.config.node_id {
                 state.orders()
             } else {
-                state
-                    .members
-                    .receipt(node)
-                    .map_or(0, |receipt| receipt.orders)
+                state.members.last_ack(node).map_or(0, |ack| ack.orders)
             },
         });
         status.collect()

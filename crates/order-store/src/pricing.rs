@@ -4,7 +4,7 @@ use std::time::{Duration, SystemTime};
 
 use vector_clock::VectorClock;
 
-use crate::item::{Item, Key, merged};
+use crate::item::{Item, Key};
 use crate::node::Node;
 use crate::{OrderError, PriceUpdate, QuorumCluster};
 
@@ -12,13 +12,11 @@ impl Node {
     /// What a majority knows of a symbol's price: several updates if they conflict.
     pub(crate) async fn prices(&self, symbol: &str) -> Result<Vec<PriceUpdate>, OrderError> {
         let key = Key::Prices(symbol.to_owned());
-        let nodes = 0..self.config.nodes.len();
-        let copies = nodes.map(|node| self.copy(node, &key)).collect();
-        let copies = self.majority().read(copies).await?;
-        Ok(updates(merged(copies.into_iter().flatten())))
+        let prices = self.read_quorum(&key, self.majority()).await?;
+        Ok(updates(prices))
     }
 
-    /// Sets a price, in place of all that this node can know.
+    /// Reads a majority first, so that the new update replaces every price that was confirmed before it.
     pub(crate) async fn set_price(
         &self,
         symbol: &str,
@@ -43,14 +41,14 @@ impl Node {
                 price,
                 version: known.iter().map(|update| update.version).max().unwrap_or(0) + 1,
                 writer,
-                written_at: since_1970().as_millis().try_into().unwrap_or(u64::MAX),
+                written_at: unix_time().as_millis().try_into().unwrap_or(u64::MAX),
                 seen,
             };
             let item = Item::Prices(symbol.to_owned(), vec![update.clone()]);
             self.store(vec![item], None).await?;
             update
         };
-        self.spread(&key, self.majority()).await?;
+        self.await_write_quorum(&key, self.majority()).await?;
         Ok(update)
     }
 
@@ -60,8 +58,8 @@ impl Node {
     }
 }
 
-/// By this node's clock.
-pub(crate) fn since_1970() -> Duration {
+/// The time since 1970, by this node's clock.
+pub(crate) fn unix_time() -> Duration {
     let since = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH);
     since.unwrap_or_default()
 }

@@ -35,7 +35,7 @@ impl QuorumCluster {
         nodes: Vec<F>,
     ) -> Result<usize, OrderError> {
         let nodes = nodes.into_iter().map(async |node| node.await.then_some(()));
-        let confirmed = first(self.write_quorum, nodes).await.len();
+        let confirmed = first_answers(self.write_quorum, nodes).await.len();
         if confirmed < self.write_quorum {
             return Err(OrderError::WriteQuorum(confirmed, self.write_quorum));
         }
@@ -47,7 +47,7 @@ impl QuorumCluster {
         &self,
         nodes: Vec<F>,
     ) -> Result<Vec<T>, OrderError> {
-        let answers = first(self.read_quorum, nodes).await;
+        let answers = first_answers(self.read_quorum, nodes).await;
         if answers.len() < self.read_quorum {
             return Err(OrderError::ReadQuorum(answers.len(), self.read_quorum));
         }
@@ -56,7 +56,7 @@ impl QuorumCluster {
 }
 
 // solution
-async fn first<T>(
+async fn first_answers<T>(
     enough: usize,
     nodes: impl IntoIterator<Item = impl Future<Output = Option<T>>>,
 ) -> Vec<T> {

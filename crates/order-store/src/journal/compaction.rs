@@ -15,10 +15,10 @@ impl Journal {
         }
         let (items, last_id) = contents();
         let mut all = vec![Record::Disk(self.disk), Record::Items(items)];
-        if self.is_whole {
-            all.push(Record::Whole(last_id));
+        if self.is_recovered {
+            all.push(Record::Recovered(last_id));
         }
-        let all = serde_json::to_vec(&Record::All(all));
+        let all = serde_json::to_vec(&Record::Snapshot(all));
         let disk = serde_json::to_vec(&Record::Disk(self.disk));
         let (Ok(all), Ok(disk)) = (all, disk) else {
             return;
