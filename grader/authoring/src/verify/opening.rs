@@ -34,7 +34,7 @@ pub(super) fn open(
         }
     };
     options.grading.report_step(name, "preparing");
-    let prepared = match Prepared::of(course, &exercise) {
+    let mut prepared = match Prepared::of(course, &exercise) {
         Ok(prepared) => prepared,
         Err(PreparedFault::Compile(fault)) => {
             report.fault = Some(fault.to_string());
@@ -45,6 +45,9 @@ pub(super) fn open(
             return None;
         }
     };
+    if options.grading.jobs == 1 {
+        prepared.kit.recipe = prepared.kit.recipe.on_one_processor();
+    }
     let mut places = course.outline().exercises.iter();
     let is_core = places.any(|place| place.package == name && place.core);
     ExerciseUnderTest::open(prepared, is_core, options, report)

@@ -78,7 +78,8 @@ impl Recipe {
     }
 
     /// The same call for a compiler that has one processor: dividing its work would cost 4% more.
-    pub(crate) fn on_one_processor(mut self) -> Self {
+    #[must_use]
+    pub fn on_one_processor(mut self) -> Self {
         self.arguments.push("-Ccodegen-units=1".to_owned());
         self
     }
