@@ -1,6 +1,7 @@
-"""Runs rustc on generated code, against libraries that cargo has already checked."""
+"""Runs rustc on generated code, against libraries that cargo has already built."""
 
 import json
+import os
 import re
 import subprocess
 from collections.abc import Iterable, Iterator
@@ -20,17 +21,26 @@ class Library(NamedTuple):
     file: Path
 
 
-def checked_libraries(messages: Path) -> list[Library]:
-    """Reads cargo's JSON messages. What only macros and build scripts use is fully built, and is left out."""
+def libraries_in(messages: Path) -> list[Library]:
+    """Reads cargo's JSON messages."""
     return [
-        Library(
-            message["target"]["name"],
-            re.sub(r"(@(0\.)*\d+)[^@/]*$", r"\1", message["package_id"]),
-            Path(message["filenames"][0]),
-        )
+        Library(message["target"]["name"], re.sub(r"(@(0\.)*\d+)[^@/]*$", r"\1", message["package_id"]), Path(file))
         for message in map(json.loads, messages.read_text().splitlines())
-        if message["reason"] == "compiler-artifact" and [Path(it).suffix for it in message["filenames"]] == [".rmeta"]
+        if message["reason"] == "compiler-artifact"
+        for file in message["filenames"]
+        if file.endswith(".rmeta")
     ]
+
+
+def used_by_workspace(libraries: list[Library]) -> list[Library]:
+    """Leaves out what only macros and build scripts use: it may be a second build of a library, with types of its own."""
+    loaded = set()
+    for library in libraries:
+        if library.package.startswith("path+"):
+            command = ["rustc", "-Zls=root", str(library.file)]
+            listed = subprocess.check_output(command, env=os.environ | {"RUSTC_BOOTSTRAP": "1"}, text=True)
+            loaded.update(re.findall(r"^(?:name|\d+) (\S+)", listed, re.MULTILINE))
+    return [library for library in libraries if library.file.stem.removeprefix("lib") in loaded]
 
 
 class Compiler:

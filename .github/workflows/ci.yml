@@ -30,7 +30,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          # `.ci/released` reads the last release from the history.
+          # `.ci/released` reads a release from the history if its program is not committed yet.
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/prepare
