@@ -5,7 +5,7 @@ use testbed::strategy::{Just, prop_oneof};
 use super::reference::hash_vnode;
 use super::rings::{
     Call, Shown, add, add_hosts, agree_at_size, agree_with_the_reference, collisions, lookup,
-    lookup_position, on_a_ring, remove,
+    on_a_ring, remove,
 };
 
 #[test]
@@ -45,13 +45,4 @@ fn known_keys_belong_to_the_nodes_that_other_clients_find() {
         keys.map(|key| Call::Lookup { key }).to_vec(),
         &[Shown::Primary],
     );
-}
-
-#[test]
-fn a_hash_at_a_position_belongs_to_the_node_that_stands_there() {
-    let calls = || {
-        let call = prop_oneof![add(vec![1]), lookup_position()];
-        on_a_ring(1..9_usize, Just(1), call)
-    };
-    agree_with_the_reference("positions", 45, calls, &[Shown::Primary]);
 }

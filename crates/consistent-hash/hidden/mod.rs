@@ -114,12 +114,6 @@ fn ring(virtual_nodes: usize, replication_factor: usize, ids: &[&str]) -> Consis
     ring
 }
 
-/// The id of a hash's primary.
-fn primary(ring: &ConsistentHashRing, hash: u64) -> String {
-    let found = ring.lookup_hash(hash);
-    found.map_or_else(|| "no node".to_string(), |found| found.primary.id)
-}
-
 /// `key_0`, `key_1`, …
 fn keys(count: usize) -> Vec<String> {
     (0..count).map(|n| format!("key_{n}")).collect()

@@ -122,10 +122,16 @@ pub(super) fn on_a_ring(
 pub(super) fn collisions() -> BoxedStrategy<Vec<Call>> {
     let id = || select(vec![COLLIDING[0], COLLIDING[1], "other"]).prop_map(str::to_owned);
     let shared = hash_vnode(COLLIDING[0], 0);
+    let add = (id(), 0..3_u32, 1..3_u16).prop_map(|(id, weight, address)| Call::Add {
+        id,
+        weight,
+        address,
+    });
+    let hash = select(vec![shared - 1, shared, shared + 1, 0]);
     let call = prop_oneof![
-            3 => (id(), 0..3_u32, 1..3_u16).prop_map(|(id, weight, address)| Call::Add { id, weight, address }),
-            1 => id().prop_map(|id| Call::Remove { id }),
-            3 => select(vec![shared - 1, shared, shared + 1, 0]).prop_map(|hash| Call::LookupHash { hash }),
+        3 => add,
+        1 => id().prop_map(|id| Call::Remove { id }),
+        3 => hash.prop_map(|hash| Call::LookupHash { hash }),
     ];
     on_a_ring(1..3_usize, 1..4_usize, call)
 }
@@ -190,8 +196,9 @@ pub(super) fn remove() -> BoxedStrategy<Call> {
 
 /// A lookup of a key, or of a hash that may be beside the position of a virtual node.
 pub(super) fn lookup() -> BoxedStrategy<Call> {
+    let beside = (select(&IDS[..]), 0..8_usize, select(vec![u64::MAX, 1, 0]));
     let hash = prop_oneof![
-        4 => beside(vec![u64::MAX, 1, 0]),
+        4 => beside.prop_map(|(id, index, by)| hash_vnode(id, index).wrapping_add(by)),
         1 => select(vec![0, u64::MAX]),
         2 => any::<u64>(),
     ];
@@ -201,15 +208,4 @@ pub(super) fn lookup() -> BoxedStrategy<Call> {
         4 => hash.prop_map(|hash| Call::LookupHash { hash }),
         2 => edge::or(select(keys), vec!["user:1".to_owned()]).prop_map(|key| Call::Lookup { key }),
     ]
-}
-
-/// A lookup of the position of a virtual node.
-pub(super) fn lookup_position() -> BoxedStrategy<Call> {
-    beside(vec![0]).prop_map(|hash| Call::LookupHash { hash })
-}
-
-/// The position of a virtual node, plus one of these numbers.
-fn beside(by: Vec<u64>) -> BoxedStrategy<u64> {
-    let position = (select(&IDS[..]), 0..8_usize, select(by));
-    position.prop_map(|(id, index, by)| hash_vnode(id, index).wrapping_add(by))
 }

@@ -14,13 +14,9 @@ fn forecasts_agree_with_the_reference() {
     };
     agree_with_the_reference("simulation", 50, calls, &[Shown::Forecast]);
     agree_with_the_reference("simulated collisions", 30, collisions, &[Shown::Forecast]);
-    agree_at_size(
-        3,
-        3,
-        2,
-        vec![Call::Sample {
-            count: testbed::MANY,
-        }],
-        &[Shown::Forecast],
-    );
+    // The node of weight 300 takes over the only key.
+    for (weight, count) in [(3, testbed::MANY), (300, 1)] {
+        let sample = vec![Call::Sample { count }];
+        agree_at_size(weight, 3, 2, sample, &[Shown::Forecast]);
+    }
 }

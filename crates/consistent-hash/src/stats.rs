@@ -14,23 +14,17 @@ pub struct DistributionStats {
 }
 
 impl DistributionStats {
-    /// The statistics of these counts.
-    pub(crate) fn of(keys_per_node: HashMap<String, usize>) -> Self {
+    pub(crate) fn from_counts(keys_per_node: HashMap<String, usize>) -> Self {
         let counts = || keys_per_node.values().map(|&count| count as f64);
-        let mean = mean(counts());
-        let deviation = self::mean(counts().map(|count| (count - mean).powi(2))).sqrt();
+        // Without members both sums are 0, and the results should be 0 too.
+        let members = keys_per_node.len().max(1) as f64;
+        let mean = counts().sum::<f64>() / members;
+        let squares: f64 = counts().map(|count| (count - mean).powi(2)).sum();
+        let deviation = (squares / members).sqrt();
         Self {
             standard_deviation: deviation,
             coefficient_of_variation: if mean == 0.0 { 0.0 } else { deviation / mean },
             keys_per_node,
         }
-    }
-}
-
-/// The mean of some figures; 0.0 of none.
-fn mean(figures: impl ExactSizeIterator<Item = f64>) -> f64 {
-    match figures.len() {
-        0 => 0.0,
-        count => figures.sum::<f64>() / count as f64,
     }
 }
