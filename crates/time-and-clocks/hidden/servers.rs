@@ -135,16 +135,6 @@ fn the_client_agrees_with_the_reference() {
         move || prop_oneof![6 => sync(reply()), 3 => pass(), 1 => machine(), 1 => intersect()];
     let calls = move || calls(machine(), call());
     testbed::compare_sides!("servers", 250, calls, Machine::new(1, 0.0));
-    let errors = first_bounds(&[Reply::Slow {
-        there: 100.0,
-        back: 0.0,
-    }]);
-    check(
-        errors.is_some(),
-        "bounds() after a reply that took 100 s",
-        &errors,
-        "some: the reply counts (1.4)",
-    );
 }
 
 /// Compares only whether the true time is within the bounds.
@@ -265,7 +255,18 @@ fn a_client_finds_the_true_time_among_liars() {
 }
 
 #[test]
-fn what_nobody_asked_for_is_no_answer() {
+fn a_slow_reply_counts_but_one_to_another_request_does_not() {
+    let errors = first_bounds(&[Reply::Slow {
+        there: 100.0,
+        back: 0.0,
+    }]);
+    check(
+        errors.is_some(),
+        "bounds() after a reply that took 100 s",
+        &errors,
+        "some: the reply counts (1.4)",
+    );
+
     let world = World::new(7.0);
     let names = ["0", "1", "2"].map(str::to_owned).to_vec();
     let mut client = NTPClient::new(names, world.clone(), world.clone());

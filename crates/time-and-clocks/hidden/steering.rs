@@ -58,7 +58,7 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 }
 
 #[test]
-fn a_steered_clock_agrees_with_the_reference() {
+fn a_steered_clock_agrees_with_the_reference_and_keeps_fractions_of_a_millisecond() {
     testbed::compare_sides!("steering", 300, calls, Machine::new(0.0));
 
     let world = World::new(0.0);
@@ -74,7 +74,10 @@ fn a_steered_clock_agrees_with_the_reference() {
         &error,
         "-0.009: it compensates (1.5)",
     );
+}
 
+#[test]
+fn the_default_clocks_follow_those_of_the_machine() {
     let source = SystemSource::default();
     let start = source.monotonic();
     std::thread::sleep(Duration::from_millis(5));

@@ -1,0 +1,117 @@
+//! How stories and the prompt steer servers that measure the time and share a customer's address.
+
+mod address;
+mod machine;
+mod reading;
+mod server;
+
+use stories::Playable;
+use testbed::{Boot, Cluster, World};
+
+use address::Write;
+use machine::TIME_SERVERS;
+use server::Input;
+pub(crate) use server::Server;
+
+/// A day, in milliseconds.
+const MAX_SKEW: i64 = 86_400_000;
+
+impl Playable for Server {
+    const NODES: &str = "Lima Oslo Pune";
+    const INTRODUCTION: &str = "Each node is a server whose clock gains 10 ppm. It stamps writes of an address with your \
+        `HybridClock`, which allows 500 ms ahead, and the greatest timestamp wins. Your `NTPClient` asks the time servers A \
+        and B, which are right, and C, which is 5 s ahead; they reply at once. Times are in milliseconds, as of the node's \
+        last event. A crash loses nothing. Try `do Lima write Elm` and `settle`, or `do Lima sync`.";
+    const LEGEND: &str = "Times are in milliseconds, as of the node's last event. The true time starts at 1000, and each `wall` \
+        clock gains 10 ppm. `skew 300` sets it 300 ahead of the true time, and starts a new `NTPClient`. `write` stamps an \
+        address with a `HybridClock` whose `max_ahead` is 500; `stamp` is its last timestamp, and the greatest one wins. \
+        `sync` asks the time servers A and B, which are right, and C, which is 5000 ahead. They reply without delay, or \
+        only those that are named do. `sync` and `read` show the client's `bounds` beside the `true` time.";
+    const KINDS: &[&str] = &["write"];
+    const INPUTS: &[(&str, &str)] = &[
+        ("write WORD", "a customer replaces her address"),
+        ("skew MS", "set the wall clock ahead; behind if negative"),
+        (
+            "sync [A] [B] [C]",
+            "ask the time servers; these reply, or all",
+        ),
+        ("read", "read the bounds of the time"),
+    ];
+
+    fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
+        let names = names.to_vec();
+        Ok(Cluster::new(
+            names.len() as u64,
+            move |boot: Boot<Option<Self>>| {
+                boot.durable
+                    .unwrap_or_else(|| Self::new(&names[boot.id as usize - 1]))
+            },
+        ))
+    }
+
+    fn guarantees(world: &mut World<Self>, _: &[String]) {
+        world.invariant("the true time lies within the bounds", |world| {
+            let mut servers = world.nodes().map(|(_, it)| it);
+            servers.try_for_each(|it| it.reading.iter().try_for_each(|read| read.check(&it.name)))
+        });
+        world.invariant("a write replaces the address that it knew of", |world| {
+            addresses(world).try_for_each(address::Address::check_order)
+        });
+        world.invariant(
+            "a message moves a clock at most 500 ms ahead of its wall clock",
+            |world| addresses(world).try_for_each(address::Address::check_lead),
+        );
+    }
+
+    fn kind(_: &Write) -> &'static str {
+        "write"
+    }
+
+    fn input(&self, words: &[&str], _: &[String]) -> Result<Input, String> {
+        match *words {
+            ["write", word] => Ok(Input::Write(word.to_owned())),
+            ["skew", ms] => match ms.parse() {
+                Ok(ms) if (-MAX_SKEW..=MAX_SKEW).contains(&ms) => Ok(Input::Skew(ms)),
+                _ => Err(format!(
+                    "expected milliseconds from -{MAX_SKEW} to {MAX_SKEW}, found `{ms}`"
+                )),
+            },
+            ["sync"] => Ok(Input::Sync(TIME_SERVERS.map(str::to_owned).into())),
+            ["sync", ref replying @ ..] => {
+                if let Some(name) = replying.iter().find(|it| !TIME_SERVERS.contains(it)) {
+                    return Err(format!("expected A, B or C, found `{name}`"));
+                }
+                // Otherwise C might not be a minority of the servers that have ever replied.
+                self.require_client()?;
+                let replying = replying.iter().map(|&name| name.to_owned());
+                Ok(Input::Sync(replying.collect()))
+            }
+            ["read"] => self.require_client().map(|()| Input::Read),
+            _ => Err("expected `write WORD`, `skew MS`, `sync` or `read`".to_owned()),
+        }
+    }
+
+    fn sample_inputs(unique: usize, _: &[String]) -> Vec<String> {
+        let fixed = ["skew 300", "skew 3600000", "sync", "sync C", "read"].map(str::to_owned);
+        let write = format!("write Elm{unique}");
+        [write].into_iter().chain(fixed).collect()
+    }
+
+    fn facts(&self) -> Vec<(&'static str, String)> {
+        let mut facts = vec![("wall", self.machine.wall_ms().to_string())];
+        facts.extend(self.reading.iter().flat_map(reading::Reading::facts));
+        match &self.address {
+            Some(address) => facts.extend(address.facts()),
+            // Servers that have not seen a write yet share the table's heading with those that have.
+            None if self.reading.is_none() => {
+                facts.extend(["stamp", "address"].map(|name| (name, "-".to_owned())));
+            }
+            None => {}
+        }
+        facts
+    }
+}
+
+fn addresses(world: &World<Server>) -> impl Iterator<Item = &address::Address> {
+    world.nodes().filter_map(|(_, it)| it.address.as_ref())
+}

@@ -1,0 +1,21 @@
+title: One wrong clock takes all the others along
+sections: 1.6
+mistake: A hybrid clock accepts every timestamp.
+rule: A message from more than 500 ms ahead of the wall clock is refused.
+nodes Lima Oslo Pune
+
+> Pune's clock is an hour ahead. It sends one write, which is lost on its way to Oslo.
+do Pune skew 3600000
+do Pune write Elm
+drop Pune Oslo
+
+> The write reaches Lima, and Pune is switched off. A second later, Lima sends Oslo a write of its own.
+? Pune is gone, and Oslo has never heard from it. Which wall time does Oslo's timestamp have?
+! Pune's, an hour ahead. Lima's clock cannot go back, and its message passes the wrong time on to Oslo.
+settle
+crash Pune
+wait 1s
+do Lima write Oak
+settle
+expect Lima stamp = (2000, 0)
+expect Oslo stamp = (2000, 1)
