@@ -219,9 +219,14 @@ fn spans_record_what_those_of_the_reference_do() {
     drop(span);
     tracer.flush();
     let sizes = backend.spans().pop().map(|span| {
- let is_whole = matches!(span.attributes.get("a0"), Some(AttributeValue::String(text)) if *text == long);
- (span.links.len(), span.events.len(), span.attributes.len(), is_whole && span.name == long)
-});
+        let is_whole = matches!(span.attributes.get("a0"), Some(AttributeValue::String(text)) if *text == long);
+        (
+            span.links.len(),
+            span.events.len(),
+            span.attributes.len(),
+            is_whole && span.name == long
+        )
+    });
     check_eq(
         "links, events and attributes of a large span, and whether its long name and value are whole",
         sizes,
