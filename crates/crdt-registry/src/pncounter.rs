@@ -91,7 +91,7 @@ impl PNCounter {
     /// assert_eq!(counter.value(), 1);
     /// ```
     pub fn value(&self) -> i64 {
-        let exact = self.positive.total() - self.negative.total();
+        let exact = self.positive.exact_sum() - self.negative.exact_sum();
         exact.clamp(i64::MIN.into(), i64::MAX.into()) as i64
     }
 }

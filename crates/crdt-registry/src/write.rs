@@ -1,38 +1,20 @@
-//! What last-writer-wins types are made of.
+//! The last-writer-wins rule, which the register and the map share.
 
-use crate::{ReplicaId, Timestamp};
+use crate::Timestamp;
 
-/// The last write that is known: a value, or that there is none, and when that was decided.
+/// The last known write to a register, or to one key of a map.
 #[derive(Debug, Clone)]
 pub(crate) struct Write<T> {
+    /// `None` is a tombstone in a map, and means "never written" in a register.
     pub(crate) value: Option<T>,
     pub(crate) timestamp: Timestamp,
 }
 
 impl<T: Clone> Write<T> {
-    /// Before the first write.
-    pub(crate) fn blank(replica: ReplicaId) -> Self {
-        Self {
-            value: None,
-            timestamp: Timestamp::new(replica),
+    /// Keeps the later of the two writes. Equal timestamps belong to the same write.
+    pub(crate) fn merge(&mut self, other: &Self) {
+        if other.timestamp > self.timestamp {
+            *self = other.clone();
         }
-    }
-
-    /// A later write of this replica's own.
-    pub(crate) fn overwrite(&mut self, value: Option<T>, time: u64, replica: &ReplicaId) {
-        self.value = value;
-        self.timestamp.time = time;
-        self.timestamp.replica.clone_from(replica);
-    }
-
-    /// Takes over `other` if it is later, and says whether it was. With equal timestamps they are
-    /// the same write.
-    pub(crate) fn merge(&mut self, other: &Self) -> bool {
-        let later = other.timestamp > self.timestamp;
-        if later {
-            self.value.clone_from(&other.value);
-            self.timestamp.clone_from(&other.timestamp);
-        }
-        later
     }
 }
