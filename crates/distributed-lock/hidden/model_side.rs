@@ -233,7 +233,8 @@ impl Desk {
         view.text(
             "the result",
             shown,
-            "a lock that is not held is granted, for at most max_lease_duration; else nothing changes (1.3, 1.6)",
+            "a lock that is not held is granted, for at most max_lease_duration; else nothing \
+             changes (1.3, 1.6)",
         );
     }
 
@@ -301,7 +302,8 @@ impl Desk {
         view.equal(
             "whether the result is Ok",
             is_ok,
-            "the holder can release with the token of its valid grant, and repeat the last release of a lock (1.7)",
+            "the holder can release with the token of its valid grant, and repeat the last \
+             release of a lock (1.7)",
         );
         if is_ok && let Some(held) = self.grant(lock, grant) {
             held.is_released = true;

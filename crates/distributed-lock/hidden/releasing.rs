@@ -70,6 +70,9 @@ fn the_last_release_may_be_repeated() {
         );
         desk.pass(10_000);
     }
+    desk.clean_up();
+    let done = "alice releases again after two later leases have expired and a clean-up has run";
+    check(done, desk.release("door", "alice", token), "ok", rule);
     let token = desk.acquire("gate", "alice", 10_000);
     desk.pass(9_000);
     desk.release("gate", "alice", token);

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::inner::Inner;
+use crate::shared::Shared;
 use crate::{ClientId, FencingToken, LockHandle, LockId};
 
 /// A lock that is renewed while this lives, and released when it is dropped.
@@ -32,7 +32,7 @@ use crate::{ClientId, FencingToken, LockHandle, LockId};
 #[must_use = "the lock is released when its guard is dropped"]
 // solution
 pub struct LockGuard {
-    inner: Arc<Inner>,
+    shared: Arc<Shared>,
     lock_id: LockId,
     client_id: ClientId,
     token: FencingToken,
@@ -44,13 +44,13 @@ pub struct LockGuard {
 
 impl LockGuard {
     pub(crate) fn new(
-        inner: &Arc<Inner>,
+        shared: &Arc<Shared>,
         lock_id: LockId,
         client_id: ClientId,
         token: FencingToken,
     ) -> Self {
         Self {
-            inner: Arc::clone(inner),
+            shared: Arc::clone(shared),
             lock_id,
             client_id,
             token,
@@ -106,9 +106,11 @@ impl LockGuard {
     /// # Ok::<(), distributed_lock::LockError>(())
     /// ```
     pub fn time_remaining(&self) -> Duration {
-        let (state, now) = self.inner.lock();
-        let lease = state.table.valid_lease(&self.lock_id, self.token, now);
-        lease.map_or(Duration::ZERO, |lease| lease.remaining(now))
+        let (state, now) = self.shared.lock_state();
+        match state.table.held_lock(&self.lock_id, now) {
+            Some(lock) if lock.token == self.token => lock.expires_at - now,
+            _ => Duration::ZERO,
+        }
     }
 
     /// The handle to send to the protected resource; `None` once the lock is lost.
@@ -130,20 +132,20 @@ impl LockGuard {
     /// # Ok::<(), distributed_lock::LockError>(())
     /// ```
     pub fn handle(&self) -> Option<LockHandle> {
-        let (state, now) = self.inner.lock();
-        let lease = state.table.valid_lease(&self.lock_id, self.token, now)?;
-        Some(LockHandle {
+        let (state, now) = self.shared.lock_state();
+        let lock = state.table.held_lock(&self.lock_id, now)?;
+        (lock.token == self.token).then(|| LockHandle {
             lock_id: self.lock_id.clone(),
             fencing_token: self.token,
-            expires_at: lease.expires_at,
+            expires_at: lock.expires_at,
         })
     }
 }
 
 impl Drop for LockGuard {
     fn drop(&mut self) {
-        let (mut state, now) = self.inner.lock();
-        // Refused if the lock is lost, and then there is nothing to give back.
+        let (mut state, now) = self.shared.lock_state();
+        // If the lock is lost, the table refuses the release, and the next holder keeps its lease.
         let _ = state
             .table
             .release(&self.lock_id, &self.client_id, self.token, now);

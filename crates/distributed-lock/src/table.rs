@@ -1,70 +1,69 @@
-//! All the locks, and the rules. Time comes in as an argument: nothing here reads a clock.
+//! All locks of a service, and the rules for them. Nothing here reads a clock: the time is an
+//! argument.
 
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
-use crate::agenda::Agenda;
-use crate::record::{Details, Lease};
+use crate::deadlines::Deadlines;
+use crate::lock::Lock;
 use crate::{
     AcquireResult, ClientId, FencingToken, LockError, LockId, LockInfo, LockServiceConfig,
     LockServiceEvent,
 };
 
-/// In nanoseconds.
-const SECOND: u128 = 1_000_000_000;
+/// With a greater margin, a guard would renew its lease almost without a pause.
+const MAX_RENEWAL_MARGIN: f64 = 0.9;
 
-/// With more than this part of it left, renewals would hardly pause.
-const MARGIN_MAX: f64 = 0.9;
-
-/// The locks of a service.
-///
-/// A lock has a slot, found by its name, and keeps it while it is remembered. What happens later is
-/// in agendas of slots, so that the cost of a look is that of what is due.
 pub(crate) struct Table {
     default_lease: Duration,
     max_lease: Duration,
     cleanup_interval: Duration,
-    margin: f64,
-    slots: HashMap<LockId, u32>,
-    leases: Vec<Lease>,
-    details: Vec<Details>,
-    /// Slots whose locks are forgotten.
-    vacant: Vec<u32>,
-    /// The token of the last grant of all; never set back.
+    renewal_margin: f64,
+
+    /// The locks that are held, and those that have ended and are still remembered.
+    locks: HashMap<LockId, Lock>,
+    /// The token of the last grant of any lock. It only grows, even when locks are forgotten.
     last_token: u64,
-    expiries: Agenda,
-    warnings: Agenda,
-    renewals: Agenda,
+
+    /// The end of each lease that is neither released nor recorded as expired.
+    expiries: Deadlines,
+    /// When to forget each of the other locks: `max_lease` after its release or expiry.
+    removals: Deadlines,
+    /// When each lease reaches the renewal margin, unless it was released or a tick has seen that.
+    warnings: Deadlines,
+    /// When the lease of each guard reaches the renewal margin. The entry of an expired lease stays
+    /// until the next alarm.
+    renewals: Deadlines,
+
     cleaned_at: Instant,
-    /// Expiries that no tick has reported yet.
+    /// The expiries that the next tick reports.
     unreported: Vec<LockServiceEvent>,
 }
 
-/// What a client asks a lock for.
+/// A client's request for a lock.
 pub(crate) struct Request {
     pub(crate) lock_id: LockId,
     pub(crate) client_id: ClientId,
-    /// The default if none.
+    /// `None` asks for the default length.
     pub(crate) lease: Option<Duration>,
-    pub(crate) renews_itself: bool,
+    pub(crate) has_guard: bool,
     pub(crate) metadata: HashMap<String, String>,
 }
 
+// Granting, releasing and renewing.
 impl Table {
     pub(crate) fn new(config: &LockServiceConfig, now: Instant) -> Self {
         Self {
             default_lease: Duration::from_millis(config.default_lease_duration),
             max_lease: Duration::from_millis(config.max_lease_duration),
             cleanup_interval: Duration::from_millis(config.cleanup_interval),
-            margin: config.renewal_margin.clamp(0.0, MARGIN_MAX),
-            slots: HashMap::new(),
-            leases: Vec::new(),
-            details: Vec::new(),
-            vacant: Vec::new(),
+            renewal_margin: config.renewal_margin.clamp(0.0, MAX_RENEWAL_MARGIN),
+            locks: HashMap::new(),
             last_token: 0,
-            expiries: Agenda::default(),
-            warnings: Agenda::default(),
-            renewals: Agenda::default(),
+            expiries: Deadlines::default(),
+            removals: Deadlines::default(),
+            warnings: Deadlines::default(),
+            renewals: Deadlines::default(),
             cleaned_at: now,
             unreported: Vec::new(),
         }
@@ -75,18 +74,42 @@ impl Table {
         request: Request,
         now: Instant,
     ) -> Result<AcquireResult, LockError> {
-        let length = self.length(request.lease)?;
-        let slot = self.slots.get(&request.lock_id).copied();
-        if let Some(slot) = slot {
-            let lease = &self.leases[slot as usize];
-            if lease.is_valid(now) {
-                return Ok(AcquireResult::AlreadyHeld {
-                    holder: lease.holder.clone(),
-                    expires_at: lease.expires_at,
-                });
-            }
+        let lock_id = &request.lock_id;
+        let length = self.lease_length(request.lease)?;
+        let previous = self.locks.get(lock_id);
+        if let Some(lock) = previous.filter(|lock| lock.is_held(now)) {
+            return Ok(AcquireResult::AlreadyHeld {
+                holder: lock.holder.clone(),
+                expires_at: lock.expires_at,
+            });
         }
-        Ok(self.grant(slot, request, length, now))
+
+        self.last_token += 1;
+        let fencing_token = FencingToken(self.last_token);
+        let expires_at = now + length;
+        let lock = Lock {
+            holder: request.client_id,
+            token: fencing_token,
+            acquired_at: now,
+            expires_at,
+            is_released: false,
+            renews_by: request.has_guard.then_some(length),
+            metadata: request.metadata,
+            last_release: previous.and_then(|lock| lock.last_release.clone()),
+        };
+
+        // If the previous lease has expired since the last clean-up, this is the last chance to
+        // record that.
+        if self.expiries.cancel(lock_id) {
+            self.record_expiry(lock_id);
+        }
+        self.removals.cancel(lock_id);
+        self.locks.insert(lock_id.clone(), lock);
+        self.set_deadlines(lock_id, now);
+        Ok(AcquireResult::Acquired {
+            fencing_token,
+            expires_at,
+        })
     }
 
     pub(crate) fn release(
@@ -96,13 +119,13 @@ impl Table {
         token: FencingToken,
         now: Instant,
     ) -> Result<(), LockError> {
-        let slot = self.find(lock_id)?;
-        let lease = &mut self.leases[slot as usize];
-        match lease.check(client_id, token, now) {
-            Ok(()) => lease.end(now),
-            Err(_) if self.was_released(slot, client_id, token) => {}
-            Err(refusal) => return Err(refusal),
+        let lock = self.find(lock_id)?;
+        // A repeat of the last release succeeds, and leaves the next holder alone.
+        if lock.last_release == Some((client_id.clone(), token)) {
+            return Ok(());
         }
+        lock.check_holder(client_id, token, now)?;
+        self.release_lease(lock_id, now);
         Ok(())
     }
 
@@ -114,122 +137,28 @@ impl Table {
         extension: Option<Duration>,
         now: Instant,
     ) -> Result<Instant, LockError> {
-        let length = self.length(extension)?;
-        let slot = self.find(lock_id)?;
-        let lease = &self.leases[slot as usize];
-        lease.check(client_id, token, now)?;
-        Ok(self.extend(slot, length, now))
+        let length = self.lease_length(extension)?;
+        self.find(lock_id)?.check_holder(client_id, token, now)?;
+        Ok(self.extend_lease(lock_id, length, now))
     }
 
-    pub(crate) fn is_valid(
-        &self,
-        lock_id: &LockId,
-        token: FencingToken,
-        now: Instant,
-    ) -> Result<bool, LockError> {
-        let slot = self.find(lock_id)?;
-        let lease = &self.leases[slot as usize];
-        Ok(lease.token == token && lease.is_valid(now))
-    }
-
-    pub(crate) fn info(&self, lock_id: &LockId, now: Instant) -> Option<LockInfo> {
-        let slot = *self.slots.get(lock_id)?;
-        let lease = &self.leases[slot as usize];
-        let valid = lease.is_valid(now);
-        valid.then(|| self.details[slot as usize].info(lease))
-    }
-
-    /// The locks that are held by `client_id`, or by anybody, in the order of their names.
-    pub(crate) fn list(&self, client_id: Option<&ClientId>, now: Instant) -> Vec<LockInfo> {
-        let slots = self.slots.values().map(|&slot| slot as usize);
-        let held = slots.filter(|&slot| {
-            let lease = &self.leases[slot];
-            client_id.is_none_or(|client| lease.holder == *client) && lease.is_valid(now)
-        });
-        let info = |slot: usize| self.details[slot].info(&self.leases[slot]);
-        let mut infos: Vec<LockInfo> = held.map(info).collect();
-        infos.sort_unstable_by(|one, another| one.lock_id.cmp(&another.lock_id));
-        infos
-    }
-
-    /// Releases all that `client_id` holds.
+    /// Releases all locks that the client holds, and returns their ids.
     pub(crate) fn end_session(&mut self, client_id: &ClientId, now: Instant) -> Vec<LockId> {
-        let mut released = Vec::new();
-        for (lock_id, &slot) in &self.slots {
-            let lease = &mut self.leases[slot as usize];
-            if lease.holder == *client_id && lease.is_valid(now) {
-                lease.end(now);
-                released.push(lock_id.clone());
-            }
+        let held: Vec<LockId> = self
+            .locks
+            .iter()
+            .filter(|(_, lock)| lock.holder == *client_id && lock.is_held(now))
+            .map(|(lock_id, _)| lock_id.clone())
+            .collect();
+        for lock_id in &held {
+            self.release_lease(lock_id, now);
         }
-        released
+        held
     }
 
-    /// Looks at all leases that have run out since the last time, and forgets locks whose time to
-    /// be remembered is over.
-    pub(crate) fn clean_up(&mut self, now: Instant) -> Vec<LockId> {
-        self.cleaned_at = now;
-        let mut cleaned = Vec::new();
-        while let Some(slot) = self.expiries.take_due(now) {
-            let lease = &self.leases[slot as usize];
-            if lease.is_valid(now) {
-                self.expiries.plan(slot, lease.expires_at);
-                continue;
-            }
-            if self.sweep(slot, now) {
-                cleaned.push(self.details[slot as usize].lock_id.clone());
-            }
-            self.forget_or_plan(slot, now);
-        }
-        cleaned
-    }
-
-    pub(crate) fn tick(&mut self, now: Instant) -> Vec<LockServiceEvent> {
-        if now.saturating_duration_since(self.cleaned_at) >= self.cleanup_interval {
-            self.clean_up(now);
-        }
-        let mut events = std::mem::take(&mut self.unreported);
-        events.extend(self.warn(now));
-        events
-    }
-
-    /// Renews those of the leases that renew themselves whose time has come, if they still live: a
-    /// lease that has run out in the meantime may be somebody else's already.
-    pub(crate) fn renew_due(&mut self, now: Instant) {
-        while let Some(slot) = self.renewals.take_due(now) {
-            let lease = &self.leases[slot as usize];
-            let renews_by = self.details[slot as usize].renews_by;
-            let Some(length) = renews_by.filter(|_| lease.is_valid(now)) else {
-                continue;
-            };
-            if now >= lease.margin_at {
-                self.extend(slot, length, now);
-            }
-            let at = self.leases[slot as usize].margin_at;
-            self.renewals.plan(slot, at);
-        }
-    }
-
-    /// When to look for renewals next.
-    pub(crate) fn next_renewal(&self) -> Option<Instant> {
-        self.renewals.next()
-    }
-
-    /// The lease of `token`, if it is valid.
-    pub(crate) fn valid_lease(
-        &self,
-        lock_id: &LockId,
-        token: FencingToken,
-        now: Instant,
-    ) -> Option<&Lease> {
-        let slot = *self.slots.get(lock_id)?;
-        let lease = &self.leases[slot as usize];
-        (lease.token == token && lease.is_valid(now)).then_some(lease)
-    }
-
-    /// The length of a lease or renewal, if it is allowed.
-    fn length(&self, asked: Option<Duration>) -> Result<Duration, LockError> {
-        let length = asked.unwrap_or(self.default_lease);
+    /// The length of a lease or renewal: as requested, or the default.
+    fn lease_length(&self, requested: Option<Duration>) -> Result<Duration, LockError> {
+        let length = requested.unwrap_or(self.default_lease);
         if length > self.max_lease {
             let milliseconds = length.as_nanos().div_ceil(1_000_000);
             return Err(LockError::LeaseTooLong {
@@ -240,176 +169,133 @@ impl Table {
         Ok(length)
     }
 
-    /// The slot of a lock that is held or remembered.
-    fn find(&self, lock_id: &LockId) -> Result<u32, LockError> {
-        let slot = self.slots.get(lock_id).copied();
-        slot.ok_or_else(|| LockError::NotFound(lock_id.clone()))
+    fn release_lease(&mut self, lock_id: &LockId, now: Instant) {
+        let lock = self.locks.get_mut(lock_id).expect("the lock is held");
+        lock.is_released = true;
+        lock.last_release = Some((lock.holder.clone(), lock.token));
+        self.expiries.cancel(lock_id);
+        self.warnings.cancel(lock_id);
+        self.renewals.cancel(lock_id);
+        self.removals.set(lock_id, now + self.max_lease);
     }
 
-    /// Gives the lock, which nobody holds, to who asks.
-    fn grant(
-        &mut self,
-        slot: Option<u32>,
-        request: Request,
-        length: Duration,
-        now: Instant,
-    ) -> AcquireResult {
-        self.last_token += 1;
-        let fencing_token = FencingToken(self.last_token);
-        let expires_at = now + length;
-        let lease = Lease {
-            holder: request.client_id,
-            token: fencing_token,
-            expires_at,
-            margin_at: self.margin_at(now, expires_at),
-            released: false,
-            warned: false,
-            swept: false,
-        };
-        let details = Details {
-            lock_id: request.lock_id,
-            released_before: None,
-            acquired_at: now,
-            renews_by: request.renews_itself.then_some(length),
-            metadata: request.metadata,
-        };
-        let slot = match slot {
-            Some(slot) => self.regrant(slot, lease, details, now),
-            None => self.settle(lease, details),
-        };
-        self.plan(slot);
-        AcquireResult::Acquired {
-            fencing_token,
-            expires_at,
-        }
-    }
-
-    /// A new lease in the slot of an old one.
-    fn regrant(&mut self, slot: u32, lease: Lease, details: Details, now: Instant) -> u32 {
-        self.sweep(slot, now);
-        let old = std::mem::replace(&mut self.leases[slot as usize], lease);
-        let before = std::mem::replace(&mut self.details[slot as usize], details);
-        self.details[slot as usize].released_before = match old.released {
-            true => Some((old.holder, old.token)),
-            false => before.released_before,
-        };
-        slot
-    }
-
-    /// A slot for a lock that is not known.
-    fn settle(&mut self, lease: Lease, details: Details) -> u32 {
-        let lock_id = details.lock_id.clone();
-        let slot = match self.vacant.pop() {
-            Some(slot) => {
-                self.leases[slot as usize] = lease;
-                self.details[slot as usize] = details;
-                slot
-            }
-            None => {
-                self.leases.push(lease);
-                self.details.push(details);
-                u32::try_from(self.leases.len() - 1).expect("fewer than 2^32 locks")
-            }
-        };
-        self.slots.insert(lock_id, slot);
-        slot
-    }
-
-    /// Whether the last release of the lock was that of `token` by `client`, so that another one is
-    /// the same message again.
-    fn was_released(&self, slot: u32, client: &ClientId, token: FencingToken) -> bool {
-        let lease = &self.leases[slot as usize];
-        if lease.released {
-            return lease.holder == *client && lease.token == token;
-        }
-        let before = self.details[slot as usize].released_before.as_ref();
-        before.is_some_and(|(holder, released)| holder == client && *released == token)
-    }
-
-    /// Puts the end of the lease forward, never back: what was promised stays promised.
-    ///
-    /// What is planned for it is no later than before, so it need not be planned anew; only a
-    /// warning that was given is not planned any more.
-    fn extend(&mut self, slot: u32, length: Duration, now: Instant) -> Instant {
-        let lease = &self.leases[slot as usize];
-        let expires_at = lease.expires_at.max(now + length);
-        let margin_at = self.margin_at(now, expires_at);
-        let lease = &mut self.leases[slot as usize];
-        lease.expires_at = expires_at;
-        lease.margin_at = margin_at;
-        if std::mem::replace(&mut lease.warned, false) {
-            self.warnings.plan(slot, margin_at);
-        }
+    /// Returns the new end of the lease. It is never earlier than the old end, on which another
+    /// thread of the holder may rely.
+    fn extend_lease(&mut self, lock_id: &LockId, length: Duration, now: Instant) -> Instant {
+        let lock = self.locks.get_mut(lock_id).expect("the lock is held");
+        let expires_at = lock.expires_at.max(now + length);
+        lock.expires_at = expires_at;
+        self.set_deadlines(lock_id, now);
         expires_at
     }
 
-    /// Has a new lease looked at when there is something to see.
-    fn plan(&mut self, slot: u32) {
-        let lease = &self.leases[slot as usize];
-        self.expiries.plan(slot, lease.expires_at);
-        self.warnings.plan(slot, lease.margin_at);
-        if self.details[slot as usize].renews_by.is_some() {
-            self.renewals.plan(slot, lease.margin_at);
+    /// Sets the deadlines of a lease that is granted or renewed at `now`. A renewal moves none of
+    /// them to an earlier time, so it needs no new alarm.
+    fn set_deadlines(&mut self, lock_id: &LockId, now: Instant) {
+        let lock = &self.locks[lock_id];
+        // The margin is rounded down, so that even the shortest lease is not due for renewal at
+        // once. Otherwise its alarms would follow each other forever at one instant.
+        let nanoseconds = (lock.expires_at - now).as_nanos() as f64 * self.renewal_margin;
+        let margin_at = lock.expires_at - Duration::from_nanos(nanoseconds as u64);
+        self.expiries.set(lock_id, lock.expires_at);
+        self.warnings.set(lock_id, margin_at);
+        if lock.renews_by.is_some() {
+            self.renewals.set(lock_id, margin_at);
         }
     }
+}
 
-    /// When no more than the margin is left of a lease from `from` to `until`.
-    fn margin_at(&self, from: Instant, until: Instant) -> Instant {
-        let length = until.saturating_duration_since(from);
-        // Rounded down, it is less than the length of even the shortest lease: no renewal is due
-        // at once, or the alarm of a guard would ring for ever at one instant.
-        let left = (length.as_nanos() as f64 * self.margin) as u128;
-        until - Duration::new((left / SECOND) as u64, (left % SECOND) as u32)
+// Queries. Each compares the lease with `now`, so no answer waits for a clean-up.
+impl Table {
+    pub(crate) fn is_valid(
+        &self,
+        lock_id: &LockId,
+        token: FencingToken,
+        now: Instant,
+    ) -> Result<bool, LockError> {
+        let lock = self.find(lock_id)?;
+        Ok(lock.token == token && lock.is_held(now))
     }
 
-    /// Notes that a lease has run out, once. Whether it was news.
-    fn sweep(&mut self, slot: u32, now: Instant) -> bool {
-        let lease = &mut self.leases[slot as usize];
-        let news = lease.has_expired(now) && !lease.swept;
-        if news {
-            lease.swept = true;
-            self.unreported.push(LockServiceEvent::LockExpired {
-                lock_id: self.details[slot as usize].lock_id.clone(),
-                holder: lease.holder.clone(),
-            });
-        }
-        news
+    /// The lock, if it is held.
+    pub(crate) fn held_lock(&self, lock_id: &LockId, now: Instant) -> Option<&Lock> {
+        self.locks.get(lock_id).filter(|lock| lock.is_held(now))
     }
 
-    /// After the last look at a lease that has ended.
-    fn forget_or_plan(&mut self, slot: u32, now: Instant) {
-        let forgotten_at = self.leases[slot as usize].expires_at + self.max_lease;
-        if now < forgotten_at {
-            self.expiries.plan(slot, forgotten_at);
-            return;
-        }
-        let lock_id = &mut self.details[slot as usize].lock_id;
-        // Unless the slot is vacant already: then the name is not its lock's.
-        if self.slots.get(lock_id) == Some(&slot) {
-            self.slots.remove(&std::mem::take(lock_id));
-            self.vacant.push(slot);
-        }
+    /// The locks that `client_id` holds, or all held locks, in the order of their ids.
+    pub(crate) fn list(&self, client_id: Option<&ClientId>, now: Instant) -> Vec<LockInfo> {
+        let mut infos: Vec<LockInfo> = self
+            .locks
+            .iter()
+            .filter(|(_, lock)| lock.is_held(now))
+            .filter(|(_, lock)| client_id.is_none_or(|client_id| lock.holder == *client_id))
+            .map(|(lock_id, lock)| lock.info(lock_id))
+            .collect();
+        infos.sort_by(|left, right| left.lock_id.cmp(&right.lock_id));
+        infos
     }
 
-    /// Warns of each lease that has come down to its margin, once between two renewals.
-    fn warn(&mut self, now: Instant) -> Vec<LockServiceEvent> {
-        let mut warnings = Vec::new();
-        while let Some(slot) = self.warnings.take_due(now) {
-            let lease = &mut self.leases[slot as usize];
-            if lease.warned || !lease.is_valid(now) {
-                continue;
+    /// The lock, if it is held or remembered.
+    fn find(&self, lock_id: &LockId) -> Result<&Lock, LockError> {
+        let lock = self.locks.get(lock_id);
+        lock.ok_or_else(|| LockError::NotFound(lock_id.clone()))
+    }
+}
+
+// What happens when deadlines are due.
+impl Table {
+    /// Records the leases that have expired, and returns their locks. Also forgets the locks that
+    /// ended long ago.
+    pub(crate) fn clean_up(&mut self, now: Instant) -> Vec<LockId> {
+        self.cleaned_at = now;
+        let expired = self.expiries.take_due(now);
+        for lock_id in &expired {
+            self.record_expiry(lock_id);
+            let expired_at = self.locks[lock_id].expires_at;
+            self.removals.set(lock_id, expired_at + self.max_lease);
+        }
+        for lock_id in self.removals.take_due(now) {
+            self.locks.remove(&lock_id);
+        }
+        expired
+    }
+
+    pub(crate) fn tick(&mut self, now: Instant) -> Vec<LockServiceEvent> {
+        if now - self.cleaned_at >= self.cleanup_interval {
+            self.clean_up(now);
+        }
+        let mut events = std::mem::take(&mut self.unreported);
+        for lock_id in self.warnings.take_due(now) {
+            if let Some(lock) = self.held_lock(&lock_id, now) {
+                events.push(LockServiceEvent::LockExpiringSoon {
+                    lock_id,
+                    holder: lock.holder.clone(),
+                    remaining: lock.expires_at - now,
+                });
             }
-            if now < lease.margin_at {
-                self.warnings.plan(slot, lease.margin_at);
-                continue;
-            }
-            lease.warned = true;
-            warnings.push(LockServiceEvent::LockExpiringSoon {
-                lock_id: self.details[slot as usize].lock_id.clone(),
-                holder: lease.holder.clone(),
-                remaining: lease.remaining(now),
-            });
         }
-        warnings
+        events
+    }
+
+    pub(crate) fn next_renewal(&self) -> Option<Instant> {
+        self.renewals.earliest()
+    }
+
+    /// Renews the leases of guards that have reached the renewal margin.
+    pub(crate) fn renew_due(&mut self, now: Instant) {
+        for lock_id in self.renewals.take_due(now) {
+            // The alarm may run late: the lease may have expired, and the lock may have a new holder.
+            let lock = self.held_lock(&lock_id, now);
+            if let Some(length) = lock.and_then(|lock| lock.renews_by) {
+                self.extend_lease(&lock_id, length, now);
+            }
+        }
+    }
+
+    fn record_expiry(&mut self, lock_id: &LockId) {
+        self.unreported.push(LockServiceEvent::LockExpired {
+            lock_id: lock_id.clone(),
+            holder: self.locks[lock_id].holder.clone(),
+        });
     }
 }
