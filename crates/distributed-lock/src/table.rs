@@ -103,6 +103,7 @@ impl Table {
         if self.expiries.cancel(lock_id) {
             self.record_expiry(lock_id);
         }
+        // The entry of a free lock was due to be forgotten.
         self.removals.cancel(lock_id);
         self.locks.insert(lock_id.clone(), lock);
         self.set_deadlines(lock_id, now);
