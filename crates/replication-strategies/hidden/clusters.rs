@@ -130,7 +130,8 @@ pub(crate) fn calls(
         14 => answering,
         1 => Just(Call::AddFirstNodeAgain),
         6 => (client(), key()).prop_map(|(client, key)| Call::Get { client, key }),
-        6 => (client(), key(), times(), value()).prop_map(|(client, key, at, value)| Call::Put { client, key, at, value }),
+        6 => (client(), key(), times(), value())
+            .prop_map(|(client, key, at, value)| Call::Put { client, key, at, value }),
         3 => (client(), key()).prop_map(|(client, key)| Call::Delete { client, key }),
         2 => (key(), value()).prop_map(|(key, value)| Call::Write(key, value)),
         2 => key().prop_map(Call::Read),

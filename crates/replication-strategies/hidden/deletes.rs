@@ -30,7 +30,7 @@ fn shapes() -> Vec<Shape> {
 }
 
 #[test]
-fn purges_agree_with_the_reference() {
+fn purges_agree_with_the_reference_and_forget_any_number_of_keys() {
     let cluster = LeaderlessCluster::new(1, 1, 1);
     cluster.add_node("a");
     cluster.add_node("b");

@@ -24,7 +24,7 @@ fn shapes() -> Vec<Shape> {
 }
 
 #[test]
-fn clusters_with_stand_ins_agree_with_the_reference() {
+fn stand_ins_agree_with_the_reference_and_deliver_any_number_of_hints() {
     let cluster = cluster();
     cluster.set_available("c", false);
     for key in keys(1_100) {

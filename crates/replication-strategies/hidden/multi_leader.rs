@@ -67,7 +67,7 @@ fn calls(are_merged: &[bool]) -> BoxedStrategy<Vec<Call>> {
 }
 
 #[test]
-fn leaders_agree_with_the_reference() {
+fn leaders_agree_with_the_reference_and_exchange_any_number_of_keys() {
     testbed::compare_sides!(
         "multi_leader",
         150,
