@@ -162,7 +162,7 @@ async fn a_request_without_a_key_is_executed_once_if_its_leader_dies() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_request_that_is_refused_with_503_can_be_sent_as_a_new_one() {
+async fn a_forwarded_request_that_may_still_commit_gets_no_503() {
     // No node can be elected before the request times out.
     let (answer, names) = create_while_leader_dies(|cluster, followers| {
         cluster.machines.part(&followers[..1], &followers[1..]);

@@ -224,7 +224,7 @@ async fn a_follower_that_has_the_snapshot_votes_and_leads_like_any_other() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_was_overwritten_does_not_come_back() {
+async fn overwritten_entries_do_not_come_back_after_a_restart() {
     let mut cluster = TestCluster::new(3).await;
     let old = cluster.leader().await;
     let others = cluster.others(old);

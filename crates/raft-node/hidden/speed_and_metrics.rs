@@ -8,7 +8,7 @@ use super::cluster::{TestCluster, concurrently, id_of};
 use crate::RaftMetrics;
 
 #[tokio::test(start_paused = true)]
-async fn a_hundred_waiting_clients_share_a_few_commits() {
+async fn a_hundred_writes_share_a_few_commits_and_a_hundred_reads_are_answered() {
     let cluster = TestCluster::new(3).await;
     let leader = cluster.leader().await;
     sleep(Duration::from_millis(200)).await;
@@ -42,7 +42,7 @@ async fn a_hundred_waiting_clients_share_a_few_commits() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn nobody_waits_for_the_next_heartbeat() {
+async fn writes_wait_for_no_heartbeat_and_an_idle_leader_still_sends_heartbeats() {
     // With rare heartbeats, a wait for one differs from a short wait for more requests.
     let cluster = TestCluster::with(3, 1, |_, config| {
         config.heartbeat_interval_ms = 400;
@@ -166,7 +166,7 @@ async fn the_metrics_say_how_the_cluster_is_doing() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn prometheus_can_read_them() {
+async fn the_prometheus_route_has_the_same_metrics_as_the_json_route() {
     let cluster = TestCluster::new(3).await;
     let leader = cluster.leader().await;
     drop(

@@ -1,8 +1,7 @@
-//! The loop around the Raft core.
+//! The event loop around the Raft member.
 //!
-//! Everything that happens goes through one inbox. Each turn takes all that has come, lets the state machine
-//! decide, stores what has changed in one commit, and only then sends messages, applies entries and
-//! answers clients: no message reveals what a crash could still undo.
+//! Each turn takes all waiting inputs, lets the member decide, stores what has changed in one commit, and only then sends
+//! messages, applies entries and answers clients. So no message reveals what a crash could still undo.
 
 mod clients;
 mod gauges;
@@ -17,7 +16,7 @@ use node_kit::{Store, StoreError};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Duration, Instant, sleep, sleep_until};
 
-use clients::{Reads, Waiting};
+use clients::{PendingReads, PendingWrites};
 use gauges::Gauges;
 use links::Links;
 use snapshots::Snapshots;
@@ -25,20 +24,19 @@ use snapshots::Snapshots;
 use crate::RaftConfig;
 use crate::catalogue::Catalogue;
 use crate::journal::Journal;
-use crate::shared::{Draft, Input, Shared, Written};
-
 use crate::restartable_raft::{
-    AppendRequest, AppendResponse, Command, Effect, Id, Index, RaftSettings, RestartableRaft,
-    Saved, Term, VoteResponse,
+    AppendRequest, AppendResponse, Command, Effect, Entry, Id, Index, RaftSettings,
+    RestartableRaft, Saved, Term, VoteResponse,
 };
+use crate::shared::{Draft, Input, Shared, WriteResult};
 
-/// What waits for the disk.
+/// The output of one turn, which is held back until the commit of that turn has succeeded.
 #[derive(Default)]
-struct Held {
+struct Outbox {
     effects: Vec<Effect<Catalogue>>,
     votes: Vec<(oneshot::Sender<VoteResponse>, VoteResponse)>,
     appends: Vec<(oneshot::Sender<AppendResponse>, AppendResponse)>,
-    /// Whether others should hear from this leader now.
+    /// Whether a leader should send AppendEntries at the end of this turn. All inputs of the turn share one round.
     replicate: bool,
 }
 
@@ -47,21 +45,26 @@ pub(crate) struct Driver {
     store: Arc<dyn Store>,
     inbox: mpsc::UnboundedReceiver<Input>,
     journal: Journal,
+    /// Between two turns, the store holds this member's term, vote and log.
     raft: RestartableRaft<Catalogue>,
-    election_at: Instant,
-    heartbeat_at: Instant,
-    /// When a leader was last heard; `None` since this node has started or lost its disk.
+    /// Counts only while this node does not lead.
+    election_deadline: Instant,
+    /// Counts only while this node leads.
+    heartbeat_deadline: Instant,
+    /// When a leader was last heard; `None` if none was since the member started.
     leader_heard_at: Option<Instant>,
     /// The nodes that would vote for this one in the next term.
     pre_votes: BTreeSet<Id>,
-    /// The term in which this node last led, and the entry that it began with.
+    /// The term in which this node last led, and the index of its no-op entry in that term. A leader knows what is
+    /// committed only once that entry is (§8).
     leadership_start: (Term, Index),
     snapshots: Snapshots,
-    /// The last entry that was stored when the node started.
-    found: Index,
+    /// An upper bound on what this node may have shown before it restarted. It refuses eventual reads until it has applied
+    /// the log up to here.
+    last_index_at_start: Index,
     links: Links,
-    waiting: Waiting,
-    reads: Reads,
+    writes: PendingWrites,
+    reads: PendingReads,
     gauges: Gauges,
 }
 
@@ -72,19 +75,19 @@ impl Driver {
         inbox: mpsc::UnboundedReceiver<Input>,
     ) -> Result<Self, StoreError> {
         let (journal, saved) = Journal::open(&*store)?;
-        let found = saved.entries.last().map_or(0, |entry| entry.index);
+        let last_index_at_start = saved.entries.last().map_or(0, |entry| entry.index);
         let snapshot = saved.entries.first().filter(|entry| entry.is_snapshot());
         shared.view(|view| {
             snapshot
                 .into_iter()
                 .for_each(|entry| view.catalogue.apply(entry));
-            view.is_behind = found > view.catalogue.applied();
+            view.is_behind = last_index_at_start > view.catalogue.last_applied();
         });
         let raft = RestartableRaft::new(raft_settings(&shared.config), saved);
         let now = Instant::now();
         Ok(Self {
-            election_at: now + raft.first_timeout(),
-            heartbeat_at: now,
+            election_deadline: now + raft.first_timeout(),
+            heartbeat_deadline: now,
             leader_heard_at: None,
             pre_votes: BTreeSet::new(),
             links: Links::new(&shared),
@@ -95,162 +98,174 @@ impl Driver {
             raft,
             leadership_start: (0, 0),
             snapshots: Snapshots::default(),
-            found,
-            waiting: Waiting::default(),
-            reads: Reads::default(),
+            last_index_at_start,
+            writes: PendingWrites::default(),
+            reads: PendingReads::default(),
             gauges: Gauges::new(),
         })
     }
 
     pub(crate) async fn run(&mut self) {
-        self.election_at = Instant::now() + self.raft.first_timeout();
-        self.report();
+        self.election_deadline = Instant::now() + self.raft.first_timeout();
+        self.publish_status();
         loop {
             let timer = if self.raft.leads() {
-                self.heartbeat_at
+                self.heartbeat_deadline
             } else {
-                self.election_at
+                self.election_deadline
             };
             let first = tokio::select! {
                 biased;
                 input = self.inbox.recv() => input,
                 () = sleep_until(timer) => None,
             };
-            // Whatever comes at the same moment shares one commit.
+            // Group commit: handlers that are ready get to add their inputs to this turn.
             tokio::task::yield_now().await;
-            let mut held = Held::default();
+            let mut outbox = Outbox::default();
             first
                 .into_iter()
-                .for_each(|input| self.take(input, &mut held));
+                .for_each(|input| self.handle_input(input, &mut outbox));
             while let Ok(input) = self.inbox.try_recv() {
-                self.take(input, &mut held);
+                self.handle_input(input, &mut outbox);
             }
-            self.check_timers(&mut held);
-            if held.replicate && self.raft.leads() {
-                held.effects.extend(self.raft.on_heartbeat_timeout());
+            self.check_timers(&mut outbox);
+            if outbox.replicate && self.raft.leads() {
+                outbox.effects.extend(self.raft.on_heartbeat_timeout());
             }
             match self.journal.save(&*self.store, &mut self.raft) {
                 Ok(()) => {
-                    self.release(held);
-                    if self.raft.leads() && !self.links.is_followed() {
+                    self.flush(outbox);
+                    if self.raft.leads() && !self.links.has_quorum() {
                         self.step_down();
                     }
                     if self.shorten_log().is_err() {
-                        self.start_over().await;
+                        self.recover_from_store().await;
                     }
                     self.take_snapshot();
                 }
-                Err(_) => self.start_over().await,
+                Err(_) => self.recover_from_store().await,
             }
-            self.report();
+            self.publish_status();
         }
     }
 
-    fn take(&mut self, input: Input, held: &mut Held) {
+    fn handle_input(&mut self, input: Input, outbox: &mut Outbox) {
         match input {
             Input::PreVote(request, answer) => {
-                self.links.heard(request.candidate);
-                held.votes.push((answer, self.pre_vote(&request)));
+                self.links.note_contact(request.candidate);
+                outbox.votes.push((answer, self.pre_vote(&request)));
             }
-            Input::PreVoteAnswer(from, term, response) => {
-                self.links.heard(from);
-                self.count_pre_vote(from, term, response, held);
+            Input::PreVoteResponse(from, term, response) => {
+                self.links.note_contact(from);
+                self.count_pre_vote(from, term, response, outbox);
             }
             Input::Vote(request, answer) => {
                 let (response, effects) = self.raft.on_vote_request(request);
-                held.effects.extend(effects);
-                held.votes.push((answer, response));
+                outbox.effects.extend(effects);
+                outbox.votes.push((answer, response));
             }
             Input::Append(request, answer) => {
-                self.links.heard(request.leader);
+                self.links.note_contact(request.leader);
                 if request.term >= self.raft.term() {
                     self.leader_heard_at = Some(Instant::now());
                     self.pre_votes.clear();
                 }
                 // A snapshot is stored first, on a thread of its own.
                 if let Some((request, answer)) = self.store_snapshot(request, answer) {
-                    self.append(request, answer, held);
+                    self.append_entries(request, answer, outbox);
                 }
             }
-            Input::SnapshotStored(stored) => self.snapshot_stored(stored, held),
-            Input::VoteAnswer(from, response) => {
-                self.links.heard(from);
-                held.effects
+            Input::SnapshotStored(stored) => self.snapshot_stored(stored, outbox),
+            Input::VoteResponse(from, response) => {
+                self.links.note_contact(from);
+                outbox
+                    .effects
                     .extend(self.raft.on_vote_response(from, response));
             }
-            Input::AppendAnswer(from, call, response) => {
-                let response = self.links.answered(from, call, response, self.raft.term());
+            Input::AppendResponse(from, call, response) => {
+                let response = self
+                    .links
+                    .note_response(from, call, response, self.raft.term());
                 let Some(response) = response else { return };
-                held.effects
+                outbox
+                    .effects
                     .extend(self.raft.on_append_response(from, response));
-                held.replicate |= self.raft.confirmed_by(from) < self.raft.last_index();
+                outbox.replicate |= self.raft.confirmed_by(from) < self.raft.last_index();
             }
-            Input::Write(draft, answer) => self.write(draft, answer, held),
+            Input::Write(draft, answer) => self.propose_write(draft, answer, outbox),
+            // ReadIndex (thesis, 6.4). At a follower, dropping `answer` makes the handler forward the read.
             Input::Read(answer) => {
                 if self.raft.leads() {
-                    let index = self.raft.commit_index().max(self.leadership_start.1);
-                    self.reads.add(index, self.links.next_call(), answer);
+                    let read_index = self.raft.commit_index().max(self.leadership_start.1);
+                    self.reads.add(read_index, self.links.next_call(), answer);
                     self.links.force_heartbeat();
-                    held.replicate = true;
+                    outbox.replicate = true;
                 }
             }
         }
-        self.start_leadership(held);
+        self.start_leadership(outbox);
     }
 
-    fn append(
+    fn append_entries(
         &mut self,
         request: AppendRequest<Catalogue>,
         answer: oneshot::Sender<AppendResponse>,
-        held: &mut Held,
+        outbox: &mut Outbox,
     ) {
         let (response, effects) = self.raft.on_append_request(request);
-        held.effects.extend(effects);
-        held.appends.push((answer, response));
+        outbox.effects.extend(effects);
+        outbox.appends.push((answer, response));
     }
 
-    fn write(&mut self, draft: Draft, answer: oneshot::Sender<Written>, held: &mut Held) {
+    /// Looking the key up here only saves an entry: a retry whose first copy is not applied yet gets past it, and
+    /// [`Catalogue::apply`] catches that one.
+    fn propose_write(
+        &mut self,
+        draft: Draft,
+        answer: oneshot::Sender<WriteResult>,
+        outbox: &mut Outbox,
+    ) {
         let request = (draft.event_id, draft.fingerprint());
         let done = self
             .shared
             .view(|view| view.catalogue.answer_to(request.0, request.1));
         // Sending fails only if the client is gone.
-        if let Some(written) = done {
-            let _ = answer.send(written.into());
-        } else if !self.raft.leads() || !self.links.reach_majority() {
-            let _ = answer.send(Written::NotDone);
+        if let Some(result) = done {
+            let _ = answer.send(result.into());
+        } else if !self.raft.leads() || !self.links.has_heard_majority() {
+            let _ = answer.send(WriteResult::NotDone);
         } else {
             let sequence_number = self.raft.last_index() + 1;
             let event = draft.into_event(sequence_number, self.raft.term(), &self.shared.config);
             if let Some(index) = self.raft.propose(Command::Event(event)) {
-                self.waiting.add(index, request, answer);
-                held.replicate = true;
+                self.writes.add(index, request, answer);
+                outbox.replicate = true;
             }
         }
     }
 
-    /// A new leader adds an empty entry: only together with one of its own term are older ones committed.
-    fn start_leadership(&mut self, held: &mut Held) {
+    /// A new leader appends a no-op, because older entries are committed only together with one of its own term (§5.4.2).
+    fn start_leadership(&mut self, outbox: &mut Outbox) {
         let term = self.raft.term();
         if self.raft.leads() && self.leadership_start.0 != term {
             let index = self.raft.propose(Command::Empty).unwrap_or(0);
             self.leadership_start = (term, index);
             self.links.start_leadership();
-            held.replicate = true;
+            outbox.replicate = true;
         }
     }
 
-    fn check_timers(&mut self, held: &mut Held) {
+    fn check_timers(&mut self, outbox: &mut Outbox) {
         let now = Instant::now();
         if self.raft.leads() {
-            held.replicate |= now >= self.heartbeat_at;
-        } else if now >= self.election_at {
+            outbox.replicate |= now >= self.heartbeat_deadline;
+        } else if now >= self.election_deadline {
             self.start_pre_vote(now);
         }
     }
 
-    /// No majority follows this leader: the others may hear it and still need another one, if their
-    /// answers are lost. Everything is stored, so the node goes on as a follower with the same log.
+    /// Check-quorum has failed. The followers may still get the heartbeats, and would then never elect a leader that can
+    /// commit. Everything is stored, so the node continues as a follower with the same term, vote and log.
     fn step_down(&mut self) {
         let saved = Saved {
             term: self.raft.term(),
@@ -260,66 +275,66 @@ impl Driver {
         self.restart_raft(saved);
     }
 
-    /// Replaces the state machine. Clients that wait for it ask the next leader.
+    /// Replaces the member by a follower. The handlers of waiting clients try again at the next leader.
     fn restart_raft(&mut self, saved: Saved<Catalogue>) {
-        self.waiting = Waiting::default();
-        self.reads.give_up();
+        self.writes = PendingWrites::default();
+        self.reads.abort_all();
         self.pre_votes.clear();
         self.leader_heard_at = None;
         self.raft = RestartableRaft::new(raft_settings(&self.shared.config), saved);
-        self.election_at = Instant::now() + self.raft.first_timeout();
+        self.election_deadline = Instant::now() + self.raft.first_timeout();
     }
 
-    /// What was held is safe now: does it.
-    fn release(&mut self, held: Held) {
+    /// Sends, applies and answers. The caller has stored all that `outbox` depends on.
+    fn flush(&mut self, outbox: Outbox) {
         let now = Instant::now();
-        for effect in held.effects {
+        for effect in outbox.effects {
             match effect {
-                Effect::Vote { to, request } => self.links.ask_for_vote(to, request),
-                Effect::Append { to, request } => self.links.append(to, request),
+                Effect::Vote { to, request } => self.links.request_vote(to, request),
+                Effect::Append { to, request } => self.links.send_append_entries(to, request),
                 Effect::Apply(entries) => self.apply(&entries),
-                Effect::ElectionTimer(after) => self.election_at = now + after,
-                Effect::HeartbeatTimer(after) => self.heartbeat_at = now + after,
+                Effect::ElectionTimer(after) => self.election_deadline = now + after,
+                Effect::HeartbeatTimer(after) => self.heartbeat_deadline = now + after,
             }
         }
-        for (answer, response) in held.votes {
+        for (answer, response) in outbox.votes {
             let _ = answer.send(response);
         }
-        for (answer, response) in held.appends {
+        for (answer, response) in outbox.appends {
             let _ = answer.send(response);
         }
-        let applied = self.shared.view(|view| view.catalogue.applied());
+        let last_applied = self.shared.view(|view| view.catalogue.last_applied());
         if self.raft.leads() {
-            self.reads.answer(applied, &self.links);
+            self.reads.answer(last_applied, &self.links);
         } else {
-            self.reads.give_up();
+            self.reads.abort_all();
         }
     }
 
-    fn apply(&mut self, entries: &[crate::restartable_raft::Entry<Catalogue>]) {
+    fn apply(&mut self, entries: &[Entry<Catalogue>]) {
         let Self {
             shared,
-            waiting,
+            writes,
             gauges,
             ..
         } = self;
         shared.view(|view| {
             for entry in entries {
                 view.catalogue.apply(entry);
-                if let Some(took) = waiting.answer(entry, &view.catalogue) {
+                if let Some(took) = writes.answer(entry, &view.catalogue) {
                     gauges.committed(took);
                 }
             }
         });
         gauges.applied(entries.len());
         // Followers hear of the commit at once, not at the next heartbeat.
-        self.heartbeat_at = self.heartbeat_at.min(Instant::now());
+        self.heartbeat_deadline = self.heartbeat_deadline.min(Instant::now());
     }
 
-    /// The disk has failed. What is in memory was never promised to anybody: goes on from what is safe.
-    async fn start_over(&mut self) {
-        self.waiting = Waiting::default();
-        self.reads.give_up();
+    /// A commit has failed, so the member may be ahead of the disk. Restarts it from the store, as soon as that can be read.
+    async fn recover_from_store(&mut self) {
+        self.writes = PendingWrites::default();
+        self.reads.abort_all();
         loop {
             if let Ok(saved) = self.journal.reopen(&*self.store) {
                 self.restart_raft(saved);
@@ -338,17 +353,17 @@ impl Driver {
         }
     }
 
-    fn report(&mut self) {
-        self.shared.follow(self.raft.leader());
+    fn publish_status(&mut self) {
+        self.shared.set_leader(self.raft.leader());
         let metrics = self.gauges.read(&self.raft, &self.links);
         // What a leader has removed from the log was never committed, and so never shown.
-        self.found = self.found.min(self.raft.last_index());
+        self.last_index_at_start = self.last_index_at_start.min(self.raft.last_index());
         self.shared.view(|view| {
-            let last_applied_index = view.catalogue.applied();
-            view.is_behind &= last_applied_index < self.found;
+            let last_applied_index = view.catalogue.last_applied();
+            view.is_behind &= last_applied_index < self.last_index_at_start;
             view.metrics = crate::RaftMetrics {
                 last_applied_index,
-                // A state machine that was restarted learns anew what is committed.
+                // A member that was restarted has to learn again what is committed.
                 commit_index: metrics.commit_index.max(last_applied_index),
                 ..metrics
             };

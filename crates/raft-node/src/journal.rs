@@ -1,4 +1,6 @@
-//! What a node keeps in its store: the term, the vote, the log, and the snapshot with which the log begins.
+//! The persistent state of Figure 2 (`currentTerm`, `votedFor` and `log`), and the snapshot with which the log begins.
+//!
+//! After every commit, the stored entries are contiguous, and begin at index 1 or directly after the current snapshot.
 
 mod migration;
 mod parts;
@@ -14,50 +16,51 @@ use crate::restartable_raft::{Entry, Id, RestartableRaft, Saved, Term};
 
 const STATE: &str = "state";
 const LOG: &str = "log";
-const PROMISE: &[u8] = b"term and vote";
+const TERM_AND_VOTE: &[u8] = b"term and vote";
 
-/// What is stored, but for the log.
+/// Knows enough of the store's content to write only what has changed.
 #[derive(Debug, Default)]
 pub(crate) struct Journal {
-    promise: (Term, Option<Id>),
-    /// The number of the next snapshot.
+    /// As last committed. The two are stored as one value, so a vote is never found with another term.
+    term_and_vote: (Term, Option<Id>),
+    /// Greater than the number of every snapshot that has parts in the store.
     next_snapshot: u64,
-    /// The number of the snapshot that counts.
+    /// The number of the snapshot with which the stored log begins.
     current: u64,
     /// A leader's snapshot whose parts are stored, but which is not in the log yet.
     prepared: Option<StoredSnapshot>,
 }
 
 impl Journal {
-    /// What the store holds.
+    /// Loads the persistent state. A store that cannot be read is an error, and never an empty store.
     pub(crate) fn open(store: &dyn Store) -> Result<(Self, Saved<Catalogue>), StoreError> {
-        let promise = store.get(STATE, PROMISE)?;
-        let promise: (Term, Option<Id>) = match promise {
-            Some(bytes) => read(&bytes, "the term")?,
+        let term_and_vote = store.get(STATE, TERM_AND_VOTE)?;
+        let term_and_vote: (Term, Option<Id>) = match term_and_vote {
+            Some(bytes) => decode(&bytes, "the term")?,
             None => (0, None),
         };
         let (snapshot, current, next_snapshot) = Self::snapshot(store)?;
         let log = store.range(LOG, bounds::<&[u8]>(..))?;
         let stored = snapshot.iter().chain(log.iter().map(|(_, bytes)| bytes));
         let entries: Vec<Entry<Catalogue>> = stored
-            .map(|bytes| read(bytes, "an entry of the log"))
+            .map(|bytes| decode(bytes, "an entry of the log"))
             .collect::<Result<_, _>>()?;
-        let whole = entries
+        let is_contiguous = entries
             .windows(2)
             .all(|pair| pair[0].index + 1 == pair[1].index);
         let first = entries.first();
-        if !whole || first.is_some_and(|first| first.index != 1 && !first.is_snapshot()) {
+        if !is_contiguous || first.is_some_and(|first| first.index != 1 && !first.is_snapshot()) {
             return Err(StoreError::Damaged(
                 "entries of the log are missing".to_owned(),
             ));
         }
         let saved = Saved {
-            term: promise.0,
-            vote: promise.1,
+            term: term_and_vote.0,
+            vote: term_and_vote.1,
             entries,
         };
         let journal = Self {
-            promise,
+            term_and_vote,
             next_snapshot,
             current,
             prepared: None,
@@ -84,9 +87,9 @@ impl Journal {
         raft: &mut RestartableRaft<Catalogue>,
     ) -> Result<(), StoreError> {
         let mut writes = Writes::new();
-        let promise = (raft.term(), raft.vote());
-        if promise != self.promise {
-            writes.put(STATE, PROMISE, written(&promise));
+        let term_and_vote = (raft.term(), raft.vote());
+        if term_and_vote != self.term_and_vote {
+            writes.put(STATE, TERM_AND_VOTE, encode(&term_and_vote));
         }
         if let Some(from) = raft.take_unsaved() {
             writes.remove_range(LOG, ..raft.first_index().to_be_bytes());
@@ -95,21 +98,21 @@ impl Journal {
                 if entry.is_snapshot() {
                     self.save_snapshot(store, entry, &mut writes)?;
                 } else {
-                    writes.put(LOG, entry.index.to_be_bytes(), written(&entry));
+                    writes.put(LOG, entry.index.to_be_bytes(), encode(&entry));
                 }
             }
         }
         store.commit(writes)?;
-        self.promise = promise;
+        self.term_and_vote = term_and_vote;
         Ok(())
     }
 }
 
-fn written(value: &impl Serialize) -> Vec<u8> {
+fn encode(value: &impl Serialize) -> Vec<u8> {
     serde_json::to_vec(value).expect("it has string keys only")
 }
 
-fn read<T: DeserializeOwned>(bytes: &[u8], what: &str) -> Result<T, StoreError> {
+fn decode<T: DeserializeOwned>(bytes: &[u8], what: &str) -> Result<T, StoreError> {
     serde_json::from_slice(bytes)
         .map_err(|error| StoreError::Damaged(format!("{what} cannot be read: {error}")))
 }

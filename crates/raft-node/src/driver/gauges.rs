@@ -1,4 +1,4 @@
-//! What the metrics are made of.
+//! The measurements behind [`RaftMetrics`].
 
 use tokio::time::{Duration, Instant};
 
@@ -61,7 +61,7 @@ impl Gauges {
             self.throughput = self.window.1 as f64 / open.as_secs_f64();
             self.window = (Instant::now(), 0);
         }
-        let lag = if raft.leads() && !links.all_confirm(raft) {
+        let lag = if raft.leads() && !links.all_caught_up(raft) {
             self.complete_at.elapsed()
         } else {
             self.complete_at = Instant::now();

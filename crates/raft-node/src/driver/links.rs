@@ -1,4 +1,4 @@
-//! What goes to other nodes, and what is known of them.
+//! Calls to the other nodes, and what their responses prove. `nextIndex` and `matchIndex` are not here, but in the member.
 
 mod backoff;
 
@@ -20,20 +20,20 @@ use crate::restartable_raft::{
 use crate::shared::{Input, Shared};
 use crate::wire::{APPEND, PRE_VOTE, To, VOTE};
 
-/// The other nodes.
 pub(super) struct Links {
     shared: Arc<Shared>,
     links: BTreeMap<Id, Link>,
-    /// Numbers the calls of all links.
+    /// The number of the next AppendEntries, to any node. It only grows, so numbers give the order of sending.
     next_call: u64,
+    /// Dropping it cancels the calls that are still open.
     calls: JoinSet<()>,
 }
 
-/// One of them.
+/// What this node knows of one other node.
 struct Link {
     address: String,
-    /// The call that carries entries and is not answered yet.
-    busy: Option<u64>,
+    /// The unanswered call that carries entries. While there is one, this follower gets only heartbeats.
+    in_flight: Option<u64>,
     /// Until then a later answer does not mean that a snapshot is lost: it may still be on its way.
     snapshot_until: Option<Instant>,
     /// How often a snapshot was sent without an answer.
@@ -41,27 +41,29 @@ struct Link {
     /// A linearizable read needs this follower's next reply.
     heartbeat_due: bool,
     sent_at: Option<Instant>,
+    /// Any sign of life, in any term.
     heard_at: Option<Instant>,
-    /// The last call that it has answered in this term.
-    answered: Option<u64>,
+    /// The highest call that it has answered in this term. So it was still in this term after that call was sent.
+    acked_call: Option<u64>,
     /// When it last answered this node as its leader, or when this node became the leader.
-    followed_at: Option<Instant>,
-    told_commit: Index,
+    acked_at: Option<Instant>,
+    /// The `leaderCommit` of the last call.
+    sent_commit: Index,
 }
 
 impl Links {
     pub(super) fn new(shared: &Arc<Shared>) -> Self {
         let link = |address: &String| Link {
             address: address.clone(),
-            busy: None,
+            in_flight: None,
             snapshot_until: None,
             snapshots_sent: 0,
             heartbeat_due: false,
             sent_at: None,
             heard_at: None,
-            answered: None,
-            followed_at: None,
-            told_commit: 0,
+            acked_call: None,
+            acked_at: None,
+            sent_commit: 0,
         };
         let nodes = (1..).zip(&shared.config.cluster_nodes);
         let others = nodes.filter(|(id, _)| *id != Id::from(shared.config.node_id));
@@ -77,33 +79,33 @@ impl Links {
         self.next_call
     }
 
-    /// A new term of this leader: what it heard before does not count.
+    /// Forgets the responses of earlier terms, which prove nothing about the new one.
     pub(super) fn start_leadership(&mut self) {
         for link in self.links.values_mut() {
-            link.busy = None;
+            link.in_flight = None;
             link.snapshot_until = None;
             link.snapshots_sent = 0;
-            link.answered = None;
-            link.followed_at = Some(Instant::now());
-            link.told_commit = 0;
+            link.acked_call = None;
+            link.acked_at = Some(Instant::now());
+            link.sent_commit = 0;
         }
     }
 
-    /// The next heartbeat goes to all at once.
+    /// Lets the next round go to every follower, even if there is no news for it.
     pub(super) fn force_heartbeat(&mut self) {
         self.links
             .values_mut()
             .for_each(|link| link.heartbeat_due = true);
     }
 
-    pub(super) fn heard(&mut self, from: Id) {
+    pub(super) fn note_contact(&mut self, from: Id) {
         if let Some(link) = self.links.get_mut(&from) {
             link.heard_at = Some(Instant::now());
         }
     }
 
-    /// Takes note of an answer, and passes it on if there is one.
-    pub(super) fn answered(
+    /// Records the outcome of an AppendEntries, and returns the response. `None` is a call that has failed or timed out.
+    pub(super) fn note_response(
         &mut self,
         from: Id,
         call: u64,
@@ -115,36 +117,37 @@ impl Links {
             // The backoff is for slow transfers. A node that was unreachable must not wait for it.
             link.snapshots_sent = 0;
         }
-        // Nodes answer in order: whoever has answered a later call will not answer an earlier one. Only a
-        // snapshot is overtaken.
+        // A response to a later call means that the earlier one is probably lost, so its entries may be sent again.
+        // Only a snapshot is slow enough to be overtaken.
         let is_overtaken = link
             .snapshot_until
             .is_some_and(|until| Instant::now() < until);
-        if link.busy.is_some_and(|busy| busy <= call) && !(is_overtaken && link.busy != Some(call))
+        if link.in_flight.is_some_and(|in_flight| in_flight <= call)
+            && !(is_overtaken && link.in_flight != Some(call))
         {
-            link.busy = None;
+            link.in_flight = None;
         }
         let response = response?;
-        self.heard(from);
+        self.note_contact(from);
         if response.term == term
             && let Some(link) = self.links.get_mut(&from)
         {
-            link.answered = link.answered.max(Some(call));
-            link.followed_at = Some(Instant::now());
+            link.acked_call = link.acked_call.max(Some(call));
+            link.acked_at = Some(Instant::now());
         }
         Some(response)
     }
 
     /// Whether a majority, this node included, has lately been heard.
-    pub(super) fn reach_majority(&self) -> bool {
-        let lately = self.majority_timeout();
-        self.is_majority(|link| link.heard_within(lately))
+    pub(super) fn has_heard_majority(&self) -> bool {
+        let window = self.majority_timeout();
+        self.is_majority(|link| link.heard_within(window))
     }
 
-    /// Whether a majority, this node included, has lately followed this leader.
-    pub(super) fn is_followed(&self) -> bool {
-        let lately = self.majority_timeout();
-        self.is_majority(|link| link.followed_at.is_some_and(|at| at.elapsed() <= lately))
+    /// Check-quorum: whether a majority, this node included, has lately answered this leader in its term.
+    pub(super) fn has_quorum(&self) -> bool {
+        let window = self.majority_timeout();
+        self.is_majority(|link| link.acked_at.is_some_and(|at| at.elapsed() <= window))
     }
 
     /// A majority that has been silent for longer has another leader, or needs one.
@@ -158,9 +161,9 @@ impl Links {
         (1 + others) * 2 > self.nodes()
     }
 
-    /// Whether a majority has answered `call` or a later one, and so knew no other leader then.
-    pub(super) fn has_led_since(&self, call: u64) -> bool {
-        self.is_majority(|link| link.answered.is_some_and(|answered| answered >= call))
+    /// Whether a majority has answered `call` or a later one in this term. If so, no later leader was elected before `call`.
+    pub(super) fn is_confirmed_since(&self, call: u64) -> bool {
+        self.is_majority(|link| link.acked_call.is_some_and(|acked_call| acked_call >= call))
     }
 
     pub(super) fn nodes(&self) -> usize {
@@ -177,7 +180,7 @@ impl Links {
     }
 
     /// Whether all healthy followers have all entries.
-    pub(super) fn all_confirm(&self, raft: &RestartableRaft<Catalogue>) -> bool {
+    pub(super) fn all_caught_up(&self, raft: &RestartableRaft<Catalogue>) -> bool {
         let healthy = self.links.iter().filter(|(_, link)| self.is_healthy(link));
         healthy
             .into_iter()
@@ -185,8 +188,8 @@ impl Links {
     }
 
     fn is_healthy(&self, link: &Link) -> bool {
-        let lately = self.shared.config.node_reconnect_timeout_ms;
-        link.heard_within(Duration::from_millis(lately))
+        let window = self.shared.config.node_reconnect_timeout_ms;
+        link.heard_within(Duration::from_millis(window))
     }
 
     fn is_majority(&self, counts: impl Fn(&Link) -> bool) -> bool {
@@ -195,23 +198,23 @@ impl Links {
     }
 
     /// Asks all others whether they would vote for this node.
-    pub(super) fn ask_for_pre_votes(&mut self, request: &VoteRequest) {
+    pub(super) fn request_pre_votes(&mut self, request: &VoteRequest) {
         let others: Vec<Id> = self.links.keys().copied().collect();
         for to in others {
             let term = request.term;
-            self.ask_as_candidate(to, PRE_VOTE, request.clone(), move |response| {
-                Input::PreVoteAnswer(to, term, response)
+            self.send_vote_request(to, PRE_VOTE, request.clone(), move |response| {
+                Input::PreVoteResponse(to, term, response)
             });
         }
     }
 
-    pub(super) fn ask_for_vote(&mut self, to: Id, request: VoteRequest) {
-        self.ask_as_candidate(to, VOTE, request, move |response| {
-            Input::VoteAnswer(to, response)
+    pub(super) fn request_vote(&mut self, to: Id, request: VoteRequest) {
+        self.send_vote_request(to, VOTE, request, move |response| {
+            Input::VoteResponse(to, response)
         });
     }
 
-    fn ask_as_candidate(
+    fn send_vote_request(
         &mut self,
         to: Id,
         path: &'static str,
@@ -223,7 +226,7 @@ impl Links {
         };
         let limit = Duration::from_millis(self.shared.config.election_timeout_ms);
         let address = link.address.clone();
-        let call = ask(
+        let call = call_peer(
             self.shared.clone(),
             address,
             path,
@@ -231,26 +234,26 @@ impl Links {
             false,
         );
         let shared = self.shared.clone();
-        self.start(async move {
+        self.spawn_call(async move {
             if let Ok(Some(response)) = timeout(limit, call).await {
-                shared.tell(input(response));
+                shared.send_input(input(response));
             }
         });
     }
 
     /// Sends entries if the last ones were answered, and a heartbeat if it is time for one.
-    pub(super) fn append(&mut self, to: Id, mut request: AppendRequest<Catalogue>) {
+    pub(super) fn send_append_entries(&mut self, to: Id, mut request: AppendRequest<Catalogue>) {
         let Some(link) = self.links.get_mut(&to) else {
             return;
         };
         let config = &self.shared.config;
         let interval = Duration::from_millis(config.heartbeat_interval_ms);
-        if link.busy.is_some() {
+        if link.in_flight.is_some() {
             request.entries.clear();
         }
         let now = Instant::now();
         let due = link.sent_at.is_none_or(|sent| now - sent >= interval);
-        let news = !request.entries.is_empty() || request.commit > link.told_commit;
+        let news = !request.entries.is_empty() || request.commit > link.sent_commit;
         if !(due || news || link.heartbeat_due) {
             return;
         }
@@ -258,14 +261,14 @@ impl Links {
         self.next_call += 1;
         link.heartbeat_due = false;
         link.sent_at = Some(now);
-        link.told_commit = request.commit;
+        link.sent_commit = request.commit;
         let snapshot = request.entries.first().map(|entry| &*entry.command);
         let snapshot = match snapshot {
             Some(Command::Snapshot(state)) => Some(state.size()),
             _ => None,
         };
         if !request.entries.is_empty() {
-            link.busy = Some(call);
+            link.in_flight = Some(call);
             link.snapshot_until =
                 snapshot.map(|size| now + backoff::snapshot_time(size, link.snapshots_sent));
             link.snapshots_sent = snapshot.map_or(0, |_| link.snapshots_sent + 1);
@@ -275,7 +278,7 @@ impl Links {
         } else {
             config.request_timeout_ms
         };
-        let asked = ask(
+        let rpc = call_peer(
             self.shared.clone(),
             link.address.clone(),
             APPEND,
@@ -286,13 +289,13 @@ impl Links {
             snapshot.is_some(),
         );
         let shared = self.shared.clone();
-        self.start(async move {
-            let response = timeout(Duration::from_millis(limit), asked).await;
-            shared.tell(Input::AppendAnswer(to, call, response.ok().flatten()));
+        self.spawn_call(async move {
+            let response = timeout(Duration::from_millis(limit), rpc).await;
+            shared.send_input(Input::AppendResponse(to, call, response.ok().flatten()));
         });
     }
 
-    fn start(&mut self, call: impl Future<Output = ()> + Send + 'static) {
+    fn spawn_call(&mut self, call: impl Future<Output = ()> + Send + 'static) {
         while self.calls.try_join_next().is_some() {}
         self.calls.spawn(call);
     }
@@ -304,15 +307,15 @@ impl Link {
     }
 }
 
-/// Asks a node; `None` if it gives no answer that makes sense.
-async fn ask<Q: Serialize + Send + 'static, A: DeserializeOwned>(
+/// `None` if the call fails or the response cannot be parsed.
+async fn call_peer<Q: Serialize + Send + 'static, A: DeserializeOwned>(
     shared: Arc<Shared>,
     address: String,
     path: &str,
-    question: To<Q>,
+    message: To<Q>,
     is_large: bool,
 ) -> Option<A> {
-    let write = move || serde_json::to_vec(&question);
+    let write = move || serde_json::to_vec(&message);
     let body = if is_large {
         // The loop would wait for it otherwise.
         spawn_blocking(write).await.ok()?

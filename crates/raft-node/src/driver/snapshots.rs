@@ -7,7 +7,7 @@ use node_kit::StoreError;
 use tokio::sync::oneshot;
 use tokio::task::spawn_blocking;
 
-use super::{Driver, Held};
+use super::{Driver, Outbox};
 use crate::catalogue::Catalogue;
 use crate::journal::StoredSnapshot;
 use crate::restartable_raft::{AppendRequest, AppendResponse, Entry, Index, Term};
@@ -98,14 +98,14 @@ impl Driver {
         let (store, shared) = (self.store.clone(), self.shared.clone());
         spawn_blocking(move || {
             let stored = StoredSnapshot::write(&*store, number, entry());
-            shared.tell(Input::SnapshotStored(stored));
+            shared.send_input(Input::SnapshotStored(stored));
         });
     }
 
     pub(super) fn snapshot_stored(
         &mut self,
         stored: Result<StoredSnapshot, StoreError>,
-        held: &mut Held,
+        outbox: &mut Outbox,
     ) {
         let Some(Writing {
             covered, requests, ..
@@ -120,7 +120,7 @@ impl Driver {
             Ok(snapshot) => {
                 self.journal.prepare(snapshot);
                 for (request, answer) in requests {
-                    self.append(request, answer, held);
+                    self.append_entries(request, answer, outbox);
                 }
             }
             Err(_) => {

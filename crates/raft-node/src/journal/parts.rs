@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use node_kit::{Store, StoreError, Writes, bounds};
 
-use super::{Journal, LOG, migration, read, written};
+use super::{Journal, LOG, decode, encode, migration};
 use crate::catalogue::Catalogue;
 use crate::restartable_raft::Entry;
 
@@ -37,7 +37,7 @@ impl StoredSnapshot {
         number: u64,
         entry: Entry<Catalogue>,
     ) -> Result<Self, StoreError> {
-        let bytes = written(&entry);
+        let bytes = encode(&entry);
         let mut parts = 0;
         for part in bytes.chunks(PART_BYTES) {
             let mut writes = Writes::new();
@@ -75,7 +75,7 @@ impl Journal {
         let Some(current) = store.get(SNAPSHOT, CURRENT)? else {
             return Ok((migration::read_snapshot(store)?, 0, last + 1));
         };
-        let (current, count): (u64, usize) = read(&current, "the number of the snapshot")?;
+        let (current, count): (u64, usize) = decode(&current, "the number of the snapshot")?;
         let parts = parts.into_iter().filter(|(key, _)| number(key) == current);
         let parts: Vec<_> = parts.map(|(_, part)| part).collect();
         if parts.len() != count {
@@ -105,15 +105,15 @@ impl Journal {
     ) -> Result<(), StoreError> {
         let mut writes = Writes::new();
         writes.remove_range(LOG, ..=snapshot.entry.index.to_be_bytes());
-        self.count(snapshot, &mut writes);
+        self.make_current(snapshot, &mut writes);
         store.commit(writes)
     }
 
     /// Lets a snapshot count, and removes all earlier ones.
-    fn count(&mut self, snapshot: &StoredSnapshot, writes: &mut Writes) {
+    fn make_current(&mut self, snapshot: &StoredSnapshot, writes: &mut Writes) {
         self.current = snapshot.number;
         let current = (snapshot.number, snapshot.parts);
-        writes.put(SNAPSHOT, CURRENT, written(&current));
+        writes.put(SNAPSHOT, CURRENT, encode(&current));
         migration::remove_snapshot(writes);
         writes.remove_range(PARTS, ..part_key(snapshot.number, 0));
     }
@@ -131,7 +131,7 @@ impl Journal {
             Some(prepared) if prepared.number > self.current => prepared,
             _ => StoredSnapshot::write(store, self.number_snapshot(), entry)?,
         };
-        self.count(&snapshot, writes);
+        self.make_current(&snapshot, writes);
         Ok(())
     }
 }

@@ -1,4 +1,4 @@
-//! Requests that another node must answer.
+//! Takes a write or a strong read to the leader, and tells a request that certainly failed (503) from one in doubt (504).
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -15,7 +15,7 @@ use uuid::Uuid;
 use super::reply;
 use crate::catalogue::Outcome;
 use crate::restartable_raft::Id;
-use crate::shared::{Draft, Input, Shared, View, Written};
+use crate::shared::{Draft, Input, Shared, View, WriteResult};
 
 const KEY: &str = "idempotency-key";
 /// Marks what a node has passed on: it is not passed on again.
@@ -65,7 +65,7 @@ fn read_key(value: &HeaderValue) -> Option<Uuid> {
 }
 
 /// What only a leader can answer.
-pub(super) enum Question {
+pub(super) enum Operation {
     Write(Draft),
     Read,
 }
@@ -78,8 +78,8 @@ pub(super) enum Answer<T> {
     Ready(Response),
 }
 
-/// What came of asking one node.
-enum Tried<T> {
+/// The outcome of trying an operation at one node.
+enum Attempt<T> {
     Answered(Answer<T>),
     /// Nothing was done there.
     NotDone,
@@ -87,80 +87,80 @@ enum Tried<T> {
     Unknown,
 }
 
-impl Question {
-    fn changes_something(&self) -> bool {
+impl Operation {
+    fn is_write(&self) -> bool {
         matches!(self, Self::Write(_))
     }
 
-    /// Asks this node: `show` makes an answer of the state and of what came of a write.
-    async fn ask<T>(
+    /// Hands the operation to this node's driver. `show` makes the answer from the state and the outcome of a write.
+    async fn try_locally<T>(
         &self,
         shared: &Shared,
         show: impl Fn(&View, Option<Outcome>) -> T,
-    ) -> Tried<T> {
+    ) -> Attempt<T> {
         let outcome = match self {
             Self::Write(draft) => {
                 let (answer, answered) = oneshot::channel();
-                shared.tell(Input::Write(draft.clone(), answer));
+                shared.send_input(Input::Write(draft.clone(), answer));
                 match answered.await {
-                    Ok(Written::Done(outcome)) => Some(outcome),
-                    Ok(Written::KeyReused) => {
-                        return Tried::Answered(Answer::Ready(reply::key_reused()));
+                    Ok(WriteResult::Done(outcome)) => Some(outcome),
+                    Ok(WriteResult::KeyReused) => {
+                        return Attempt::Answered(Answer::Ready(reply::key_reused()));
                     }
-                    Ok(Written::NotDone) => return Tried::NotDone,
-                    Err(_) => return Tried::Unknown,
+                    Ok(WriteResult::NotDone) => return Attempt::NotDone,
+                    Err(_) => return Attempt::Unknown,
                 }
             }
             Self::Read => {
                 let (answer, answered) = oneshot::channel();
-                shared.tell(Input::Read(answer));
+                shared.send_input(Input::Read(answer));
                 if answered.await.is_err() {
-                    return Tried::NotDone;
+                    return Attempt::NotDone;
                 }
                 None
             }
         };
-        Tried::Answered(Answer::Shown(shared.view(|view| show(view, outcome))))
+        Attempt::Answered(Answer::Shown(shared.view(|view| show(view, outcome))))
     }
 }
 
 impl Call {
-    /// Has the leader answer, here or elsewhere, and the next one if that one dies. Under one key this
-    /// does no harm: the request is done once.
+    /// Tries this node, then the leader, and again after each failure or change of leader. All attempts have the same key,
+    /// so the request is executed once.
     pub(super) async fn answer<T>(
         self,
         shared: &Shared,
-        question: Question,
+        operation: Operation,
         show: impl Fn(&View, Option<Outcome>) -> T,
     ) -> Answer<T> {
         let in_doubt = AtomicBool::new(false);
         let pause = Duration::from_millis(shared.config.heartbeat_interval_ms);
-        let asked = async {
+        let attempts = async {
             let mut leader = shared.leader();
             loop {
                 let known = *leader.borrow_and_update();
-                // Time may be up at any moment from here on.
-                let before = in_doubt.swap(question.changes_something(), Ordering::Relaxed);
-                let mut tried = question.ask(shared, &show).await;
-                if matches!(tried, Tried::NotDone) && !self.forwarded {
-                    tried = tokio::select! {
+                // The timeout may cancel this attempt at any point, and a write is then in doubt.
+                let before = in_doubt.swap(operation.is_write(), Ordering::Relaxed);
+                let mut attempt = operation.try_locally(shared, &show).await;
+                if matches!(attempt, Attempt::NotDone) && !self.forwarded {
+                    attempt = tokio::select! {
                         biased;
-                        tried = self.forward(shared, known) => tried,
-                        _ = leader.changed() => Tried::Unknown,
+                        attempt = self.forward(shared, known) => attempt,
+                        _ = leader.changed() => Attempt::Unknown,
                     };
                 }
-                match tried {
-                    Tried::Answered(answer) => return answer,
+                match attempt {
+                    Attempt::Answered(answer) => return answer,
                     // The node that has forwarded it looks for another leader.
-                    Tried::NotDone if self.forwarded => return Answer::Ready(reply::not_done()),
-                    Tried::NotDone => in_doubt.store(before, Ordering::Relaxed),
-                    Tried::Unknown => {}
+                    Attempt::NotDone if self.forwarded => return Answer::Ready(reply::not_done()),
+                    Attempt::NotDone => in_doubt.store(before, Ordering::Relaxed),
+                    Attempt::Unknown => {}
                 }
                 let _ = timeout(pause, leader.changed()).await;
             }
         };
         let limit = Duration::from_millis(shared.config.request_timeout_ms);
-        match timeout(limit, asked).await {
+        match timeout(limit, attempts).await {
             Ok(answer) => answer,
             Err(_) if in_doubt.into_inner() => Answer::Ready(reply::unknown()),
             Err(_) => Answer::Ready(reply::not_done()),
@@ -168,12 +168,12 @@ impl Call {
     }
 
     /// Passes the request on to the leader.
-    async fn forward<T>(&self, shared: &Shared, leader: Option<Id>) -> Tried<T> {
+    async fn forward<T>(&self, shared: &Shared, leader: Option<Id>) -> Attempt<T> {
         let own = Id::from(shared.config.node_id);
         let place = leader.filter(|&id| id != own);
         let place = place.and_then(|id| usize::try_from(id).ok()?.checked_sub(1));
         let Some(address) = place.and_then(|place| shared.config.cluster_nodes.get(place)) else {
-            return Tried::NotDone;
+            return Attempt::NotDone;
         };
         let request = Request::builder()
             .method(self.method.clone())
@@ -183,11 +183,11 @@ impl Call {
             .body(self.body.clone())
             .expect("its parts were a request before");
         match shared.peers.call(address, request).await {
-            Ok(answer) if answer.status() == StatusCode::SERVICE_UNAVAILABLE => Tried::NotDone,
-            Ok(answer) if answer.status() == StatusCode::GATEWAY_TIMEOUT => Tried::Unknown,
-            Ok(answer) => Tried::Answered(Answer::Ready(answer.map(Body::from))),
-            Err(PeerError::NotSent { .. }) => Tried::NotDone,
-            Err(PeerError::Unknown { .. }) => Tried::Unknown,
+            Ok(answer) if answer.status() == StatusCode::SERVICE_UNAVAILABLE => Attempt::NotDone,
+            Ok(answer) if answer.status() == StatusCode::GATEWAY_TIMEOUT => Attempt::Unknown,
+            Ok(answer) => Attempt::Answered(Answer::Ready(answer.map(Body::from))),
+            Err(PeerError::NotSent { .. }) => Attempt::NotDone,
+            Err(PeerError::Unknown { .. }) => Attempt::Unknown,
         }
     }
 }

@@ -45,7 +45,7 @@ async fn decide<M, T: Serialize>(
         return Err(StatusCode::MISDIRECTED_REQUEST);
     }
     let (answer, answered) = oneshot::channel();
-    shared.tell(input(request.message, answer));
+    shared.send_input(input(request.message, answer));
     let response = answered.await;
     response
         .map(Json)

@@ -11,13 +11,13 @@ use serde::de::DeserializeOwned;
 use serde_json::json;
 use uuid::Uuid;
 
-use super::forward::{Answer, Call, Question};
+use super::forward::{Answer, Call, Operation};
 use super::reply;
 use crate::ReadConsistency;
 use crate::catalogue::Outcome;
 use crate::shared::{Draft, Shared, View};
 
-const LEAST_PRICE: f64 = 0.01;
+const MIN_PRICE: f64 = 0.01;
 
 #[derive(Deserialize)]
 struct New {
@@ -36,7 +36,7 @@ struct Stock {
 }
 
 #[derive(Deserialize)]
-pub(super) struct Wanted {
+pub(super) struct ReadQuery {
     consistency: Option<Consistency>,
 }
 
@@ -48,12 +48,12 @@ enum Consistency {
 }
 
 pub(super) async fn create(State(shared): State<Arc<Shared>>, call: Call) -> Response {
-    let New { name, price } = match read(&call) {
+    let New { name, price } = match parse_body(&call) {
         Ok(new) => new,
-        Err(why) => return reply::wrong(&why),
+        Err(why) => return reply::bad_request(&why),
     };
     if name.trim().is_empty() {
-        return reply::wrong("a product needs a name");
+        return reply::bad_request("a product needs a name");
     }
     if let Some(refusal) = refuse_price(price) {
         return refusal;
@@ -67,8 +67,8 @@ pub(super) async fn set_price(
     Path(id): Path<Uuid>,
     call: Call,
 ) -> Response {
-    match read(&call) {
-        Err(why) => reply::wrong(&why),
+    match parse_body(&call) {
+        Err(why) => reply::bad_request(&why),
         Ok(Price { price }) => match refuse_price(price) {
             Some(refusal) => refusal,
             None => write(&shared, call, "PriceUpdated", id, json!({ "price": price })).await,
@@ -81,8 +81,8 @@ pub(super) async fn set_stock(
     Path(id): Path<Uuid>,
     call: Call,
 ) -> Response {
-    match read(&call) {
-        Err(why) => reply::wrong(&why),
+    match parse_body(&call) {
+        Err(why) => reply::bad_request(&why),
         Ok(Stock { stock }) => {
             write(&shared, call, "StockChanged", id, json!({ "stock": stock })).await
         }
@@ -91,35 +91,35 @@ pub(super) async fn set_stock(
 
 pub(super) async fn list(
     State(shared): State<Arc<Shared>>,
-    Query(wanted): Query<Wanted>,
+    Query(query): Query<ReadQuery>,
     call: Call,
 ) -> Response {
-    match look(&shared, wanted, call, |view| view.catalogue.products()).await {
+    match read(&shared, query, call, |view| view.catalogue.products()).await {
         Answer::Shown(products) => reply::list(products).await,
         Answer::Ready(response) => response,
     }
 }
 
-pub(super) async fn one(
+pub(super) async fn get(
     State(shared): State<Arc<Shared>>,
     Path(id): Path<Uuid>,
-    Query(wanted): Query<Wanted>,
+    Query(query): Query<ReadQuery>,
     call: Call,
 ) -> Response {
-    match look(&shared, wanted, call, |view| view.catalogue.product(id)).await {
+    match read(&shared, query, call, |view| view.catalogue.product(id)).await {
         Answer::Shown(Some(product)) => Json(product).into_response(),
         Answer::Shown(None) => no_such_product(),
         Answer::Ready(response) => response,
     }
 }
 
-fn read<T: DeserializeOwned>(call: &Call) -> Result<T, String> {
+fn parse_body<T: DeserializeOwned>(call: &Call) -> Result<T, String> {
     serde_json::from_slice(&call.body).map_err(|error| format!("the body is wrong: {error}"))
 }
 
 fn refuse_price(price: f64) -> Option<Response> {
-    let why = format!("a price is at least {LEAST_PRICE}");
-    (price < LEAST_PRICE).then(|| reply::wrong(&why))
+    let why = format!("a price is at least {MIN_PRICE}");
+    (price < MIN_PRICE).then(|| reply::bad_request(&why))
 }
 
 fn no_such_product() -> Response {
@@ -140,7 +140,7 @@ async fn write(
         event_data,
     };
     let show = |_: &View, outcome: Option<Outcome>| outcome.flatten();
-    match call.answer(shared, Question::Write(draft), show).await {
+    match call.answer(shared, Operation::Write(draft), show).await {
         Answer::Shown(Some(product)) if event_type == "ProductCreated" => {
             (StatusCode::CREATED, Json(product)).into_response()
         }
@@ -150,13 +150,13 @@ async fn write(
     }
 }
 
-async fn look<T>(
+async fn read<T>(
     shared: &Shared,
-    wanted: Wanted,
+    query: ReadQuery,
     mut call: Call,
     show: impl Fn(&View) -> T,
 ) -> Answer<T> {
-    let consistency = match wanted.consistency {
+    let consistency = match query.consistency {
         Some(Consistency::Strong) => ReadConsistency::Strong,
         Some(Consistency::Eventually) => ReadConsistency::Eventually,
         None => shared.config.read_consistency,
@@ -172,6 +172,6 @@ async fn look<T>(
     }
     // The leader's `read_consistency` may differ from this node's.
     call.uri.push_str("?consistency=strong");
-    call.answer(shared, Question::Read, |view, _| show(view))
+    call.answer(shared, Operation::Read, |view, _| show(view))
         .await
 }

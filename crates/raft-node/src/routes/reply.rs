@@ -31,7 +31,7 @@ pub(super) async fn list<T: Serialize + Send + 'static>(items: Vec<T>) -> Respon
 }
 
 /// The request makes no sense, and changes nothing.
-pub(super) fn wrong(why: &str) -> Response {
+pub(super) fn bad_request(why: &str) -> Response {
     error(StatusCode::BAD_REQUEST, why)
 }
 
@@ -42,13 +42,13 @@ pub(super) fn key_reused() -> Response {
     error(StatusCode::UNPROCESSABLE_ENTITY, why)
 }
 
-/// Certainly not done.
+/// 503: the request has certainly changed nothing.
 pub(super) fn not_done() -> Response {
     let why = "no leader has a majority at the moment; nothing was changed: try again";
     error(StatusCode::SERVICE_UNAVAILABLE, why)
 }
 
-/// It may still happen.
+/// 504: the change may still happen.
 pub(super) fn unknown() -> Response {
     let why = "there was no answer in time; the change may still happen: repeat it with the same \
                Idempotency-Key";
