@@ -1,0 +1,116 @@
+//! Three servers of the tea shop, as stories and the prompt steer them.
+
+mod disk;
+mod history;
+mod message;
+mod node;
+mod products;
+mod server;
+
+use std::rc::Rc;
+
+use stories::Playable;
+use testbed::{Cluster, World};
+
+use history::GUARANTEES;
+use message::{Body, Message};
+pub(crate) use node::Node;
+use node::{Game, Input};
+use products::PRODUCTS;
+
+impl Playable for Node {
+    const NODES: &str = "1 2 3";
+    const INTRODUCTION: &str = "Each node is a `RaftNode` with a disk in memory. `disk` has the products in its stored \
+        log, `lists` those that it has applied, and `answer` what its latest client got. A node's clock moves only while the \
+        node acts, so `wait` does nothing: `timeout 1` runs node 1 until its next heartbeat, election or answer. \
+        Try `elect 1 2`, `do 1 create tea`, and then `settle`.";
+    const LEGEND: &str = "Each node is a `RaftNode`. `disk` has the products in its stored log, `lists` those that it has \
+        applied (`?` if it refuses to say), and `answer` what its latest client got. `read` is a strong read of all products. \
+        Requests to create the same product have the same idempotency key. After `fill-disk`, every commit to the store fails \
+        until `free-disk` or a restart. The next timer is the node's heartbeat, its election, or a request's timeout.";
+    const KINDS: &[&str] = &["request", "response"];
+    const TIMERS: &[&str] = &["next"];
+    const INPUTS: &[(&str, &str)] = &[
+        (
+            "create PRODUCT",
+            "tea, coffee or cocoa; a second time is a retry",
+        ),
+        ("read", "a client asks for a strong read of the list"),
+        ("fill-disk", "every commit to the store fails"),
+        ("free-disk", "the disk has room again, as after a restart"),
+    ];
+    const SHORTHANDS: &[(&str, &str, &str)] = &[
+        (
+            "elect NODE VOTER",
+            "hold elections until NODE leads, and stop there",
+            // The voter times out first: it may refuse a PreVote while it has heard a leader lately.
+            "timeout $2; drop $2 *; \
+             until $1 leads = yes: timeout $1; deliver $1 $2; deliver $2 $1; deliver $1 $2; deliver $2 $1",
+        ),
+        (
+            "sync LEADER FOLLOWER…",
+            "send a heartbeat, and let these nodes talk",
+            "timeout $1; settle $*",
+        ),
+        (
+            "serve NODE OTHER…",
+            "let these talk until NODE answers its client",
+            "until $1 answer != waiting: settle $*; timeout $1",
+        ),
+    ];
+
+    fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
+        if !["1 2 3", "1 2 3 4 5"].contains(&names.join(" ").as_str()) {
+            return Err("expected the nodes 1 2 3, or 1 2 3 4 5".to_owned());
+        }
+        let game = Rc::new(Game::default());
+        Ok(Cluster::new(names.len() as u64, move |boot| {
+            Self::boot(boot, Rc::clone(&game))
+        }))
+    }
+
+    fn guarantees(world: &mut World<Self>, _: &[String]) {
+        for name in GUARANTEES {
+            world.invariant(name, move |world| {
+                let mut nodes = world.nodes();
+                nodes.try_for_each(|(_, node)| node.game.history.borrow().check(name))
+            });
+        }
+    }
+
+    fn kind(message: &Message) -> &'static str {
+        match message.body {
+            Body::Request(_) => "request",
+            Body::Response(_) => "response",
+        }
+    }
+
+    fn input(&self, words: &[&str], _: &[String]) -> Result<Input, String> {
+        match *words {
+            ["create", ..] => match PRODUCTS.into_iter().find(|name| words[1..] == [*name]) {
+                Some(product) => Ok(Input::Create(product)),
+                None => Err(format!("expected one of: {}", PRODUCTS.join(", "))),
+            },
+            ["read"] => Ok(Input::Read),
+            ["fill-disk"] if self.is_disk_full => Err("the disk is full already".to_owned()),
+            ["free-disk"] if !self.is_disk_full => Err("the disk is not full".to_owned()),
+            ["fill-disk" | "free-disk"] => Ok(Input::SetDiskFull(!self.is_disk_full)),
+            _ => Err(format!("expected nothing after `{}`", words[0])),
+        }
+    }
+
+    fn sample_inputs(_: usize, _: &[String]) -> Vec<String> {
+        let inputs = [
+            "create tea",
+            "create coffee",
+            "read",
+            "fill-disk",
+            "free-disk",
+        ];
+        inputs.map(str::to_owned).to_vec()
+    }
+
+    fn facts(&self) -> Vec<(&'static str, String)> {
+        self.facts.clone()
+    }
+}

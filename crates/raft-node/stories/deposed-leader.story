@@ -1,0 +1,33 @@
+title: A leader that has been replaced
+sections: 1.5
+mistake: A leader answers a strong read from its own memory.
+rule: A leader answers a strong read only after a majority has replied to a later message.
+nodes 1 2 3
+
+> Node 1 leads, and all nodes have tea.
+elect 1 2
+sync 1 2 3
+do 1 create tea
+serve 1 2 3
+given 1 answer = 201 tea
+until 3 lists = tea: sync 1 2 3
+until 2 lists = tea: sync 1 2 3
+
+> Node 1 is cut off. The others elect node 2, which creates coffee.
+drop
+elect 2 3
+sync 2 3
+do 2 create coffee
+serve 2 3
+given 2 answer = 201 coffee
+drop
+
+> A client asks node 1 for a strong read.
+? Node 1 has applied every entry in its log. What does the client get?
+! A list without coffee. Nothing has told node 1 that there is a term 2.
+do 1 read
+expect 1 answer != [tea]
+
+> The partition heals, and node 1 hears from the new leader.
+sync 2 1 3
+serve 1 2 3
