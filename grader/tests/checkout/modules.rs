@@ -1,4 +1,5 @@
-//! The hidden tests and the crates that are no exercises keep the rule for modules too; `verify` checks the references.
+//! Hidden tests, public tests, simulations and the crates that are no exercises keep the rule for modules too;
+//! `verify` checks the references.
 
 use std::path::Path;
 
@@ -74,7 +75,7 @@ fn no_modules_of_what_grades_a_class_depend_on_each_other_in_a_circle() {
     check("xtask/splitbrain", "src/main.rs");
 }
 
-/// A file of the hidden tests in `folder`, followed by the code that it includes.
+/// A file in `folder`, followed by the code that it includes.
 fn with_included(folder: &Path, file: &str) -> String {
     let text = std::fs::read_to_string(folder.join(file)).unwrap();
     let arguments_of = |call| {
@@ -95,38 +96,58 @@ fn with_included(folder: &Path, file: &str) -> String {
     text + &included
 }
 
-/// The circles in the hidden tests in `folder`, which are mounted as the module `hidden` of an empty crate.
-fn circles_in_hidden_tests(folder: &Path) -> Vec<String> {
-    let mut files = Files::from([("src/lib.rs".to_owned(), "mod hidden;".to_owned())]);
-    for entry in std::fs::read_dir(folder).unwrap() {
-        let name = entry.unwrap().file_name().into_string().unwrap();
-        if name.ends_with(".rs") {
-            files.insert(format!("src/hidden/{name}"), with_included(folder, &name));
+/// The circles in an exercise's `folder`, which is mounted as a module of an empty crate. A simulation has a `main.rs`
+/// as its root, which declares modules of the folder directly, and may mount the folder too.
+fn circles_in(folder: &Path) -> Vec<String> {
+    let name = folder.file_name().unwrap().to_str().unwrap();
+    let mut files = Files::from([("src/main.rs".to_owned(), format!("mod {name};"))]);
+    let is_program = folder.join("main.rs").exists();
+    for entry in walkdir::WalkDir::new(folder) {
+        let path = entry.unwrap().into_path();
+        if path.extension().is_some_and(|end| end == "rs") {
+            let file = path.strip_prefix(folder).unwrap().to_str().unwrap();
+            let (text, file) = (with_included(folder, file), file.replace('\\', "/"));
+            if is_program {
+                files.insert(format!("src/{file}"), text.clone());
+            }
+            files.insert(format!("src/{name}/{file}"), text);
         }
     }
-    let circles = modules::circles(&SourceTree::parse(&files).unwrap(), "src/lib.rs");
+    let circles = modules::circles(&SourceTree::parse(&files).unwrap(), "src/main.rs");
     let describe = |circle| format!("in {}, {circle}", folder.display());
     circles.iter().map(describe).collect()
 }
 
 #[test]
-fn no_modules_of_hidden_tests_depend_on_each_other_in_a_circle() {
+fn no_modules_of_tests_or_simulations_depend_on_each_other_in_a_circle() {
     let course = grader::course::Course::find(root()).unwrap();
     let exercises = course.written();
     assert!(!exercises.is_empty());
-    let folders = exercises
+    let circles: Vec<String> = exercises
         .iter()
-        .map(|name| course.exercise(name).unwrap().folder);
-    let circles: Vec<String> = folders
-        .flat_map(|folder| circles_in_hidden_tests(&folder.join("hidden")))
+        .map(|name| course.exercise(name).unwrap().folder)
+        .flat_map(|folder| ["hidden", "public", "simulation"].map(|name| folder.join(name)))
+        .filter(|folder| !folder.ends_with("simulation") || folder.exists())
+        .flat_map(|folder| circles_in(&folder))
         .collect();
     assert!(circles.is_empty(), "{}", circles.join("\n\n"));
 }
 
+/// The number of circles in a folder with this `name` and these `files`.
+fn count_circles(name: &str, files: &[(&str, &str)]) -> usize {
+    let exercise = tempfile::tempdir().unwrap();
+    let folder = exercise.path().join(name);
+    for (file, text) in files {
+        let path = folder.join(file);
+        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+        std::fs::write(path, text).unwrap();
+    }
+    circles_in(&folder).len()
+}
+
 #[test]
 fn a_circle_through_a_side_file_is_found() {
-    let folder = tempfile::tempdir().unwrap();
-    for (file, text) in [
+    let files = [
         ("mod.rs", "mod clocks; mod facts;"),
         ("facts.rs", "use super::clocks::Call;"),
         (
@@ -134,10 +155,22 @@ fn a_circle_through_a_side_file_is_found() {
             "pub struct Call; testbed::sides!(\"side.rs\");",
         ),
         ("side.rs", "use super::super::facts;"),
-    ] {
-        std::fs::write(folder.path().join(file), text).unwrap();
-    }
-    assert_eq!(circles_in_hidden_tests(folder.path()).len(), 1);
+    ];
+    assert_eq!(count_circles("hidden", &files), 1);
+}
+
+#[test]
+fn circles_in_both_parts_of_a_simulation_are_found() {
+    let files = [
+        ("main.rs", "mod play; #[path = \"mod.rs\"] mod simulation;"),
+        ("play.rs", "mod faulty; mod node;"),
+        ("play/faulty.rs", "use super::node;"),
+        ("play/node.rs", "use super::faulty;"),
+        ("mod.rs", "mod storm; mod wire;"),
+        ("storm.rs", "use super::wire;"),
+        ("wire.rs", "use super::storm;"),
+    ];
+    assert_eq!(count_circles("simulation", &files), 2);
 }
 
 #[test]
