@@ -17,7 +17,7 @@ impl CapSimulator {
     }
 
     /// How many nodes must answer so that one of them has the newest write.
-    fn to_meet_writes(&self) -> u32 {
+    fn overlapping_quorum(&self) -> u32 {
         match self.classification {
             // One node would be enough, but a CA system serves nothing during a partition.
             CapClassification::CA => self.quorum.n,
@@ -78,7 +78,7 @@ impl CapSimulator {
         value: Vec<u8>,
     ) -> Result<WriteResult, CapError> {
         // A client that cannot reach enough nodes must find out before any node has stored the record.
-        let needed = self.to_meet_writes().max(self.stored_by());
+        let needed = self.overlapping_quorum().max(self.stored_by());
         let (answers, asked) = self.ask_quorum(key, needed, None)?;
         let known = newest(&answers).map(|record| record.version);
         let record = self.next(session, key, value, known);
@@ -96,7 +96,7 @@ impl CapSimulator {
         key: &str,
         floor: Option<Version>,
     ) -> Result<(Option<Record>, Duration), CapError> {
-        let needed = self.to_meet_writes().max(self.quorum.r);
+        let needed = self.overlapping_quorum().max(self.quorum.r);
         let (answers, asked) = self.ask_quorum(key, needed, floor)?;
         let Some(newest) = newest(&answers).cloned() else {
             return Ok((None, asked));

@@ -54,7 +54,7 @@ impl CapSimulator {
     }
 
     /// Has all replicas take the newest record of a key.
-    pub(crate) fn spread(&mut self, key: &str) {
+    pub(crate) fn repair_replicas(&mut self, key: &str) {
         let answers = self
             .network
             .nodes()
