@@ -5,7 +5,7 @@ use std::time::Duration;
 use crate::words::{Vocabulary, first_word, position};
 
 /// Usage and help.
-pub(crate) const COMMANDS: &[(&str, &str)] = &[
+const COMMANDS: &[(&str, &str)] = &[
     ("do NODE INPUT", "give a node one of the inputs below"),
     (
         "timeout NODE [TIMER]",
@@ -25,6 +25,8 @@ pub(crate) const COMMANDS: &[(&str, &str)] = &[
         "release NAME",
         "deliver them; a second time duplicates them",
     ),
+    ("cut NODE NODE", "lose all messages between these two"),
+    ("heal NODE NODE", "let them through again"),
     ("crash NODE", "stop a node; only its disk survives"),
     ("restart NODE", "start it again"),
     (
@@ -54,12 +56,21 @@ pub(crate) enum Command {
     Drop(Selection),
     Keep(Selection, String),
     Release(String),
+    Cut(Link),
+    Heal(Link),
     Crash(usize),
     Restart(usize),
     Wait(Duration),
     Until(Condition, Vec<Command>),
     Expect(Condition),
     Given(Condition),
+}
+
+/// Both directions between two nodes. The lower index comes first.
+pub(crate) type Link = (usize, usize);
+
+pub(crate) fn link(one: usize, other: usize) -> Link {
+    (one.min(other), one.max(other))
 }
 
 /// A filter on the messages in flight. An empty list allows all.
@@ -86,6 +97,17 @@ pub(crate) fn names(vocabulary: &Vocabulary) -> Vec<&'static str> {
         .chain(shorthands)
         .map(first_word)
         .collect()
+}
+
+/// Usage and help of the moves that these nodes allow.
+pub(crate) fn moves(vocabulary: &Vocabulary) -> Vec<(&'static str, &'static str)> {
+    let is_allowed = |usage| vocabulary.no_restart.is_none() || first_word(usage) != "restart";
+    let common = COMMANDS
+        .iter()
+        .copied()
+        .filter(|(usage, _)| is_allowed(usage));
+    let shorthands = vocabulary.shorthands.iter().map(|it| (it.0, it.1));
+    common.chain(shorthands).collect()
 }
 
 pub(crate) struct Parser<'a> {
@@ -119,10 +141,11 @@ impl Parser<'_> {
 
     fn expand(&self, name: &str, arguments: &[&str]) -> Result<Vec<Command>, String> {
         let index = position("command", name, &names(self.vocabulary))?;
-        if let Some((usage, _)) = COMMANDS.get(index) {
-            return Ok(vec![self.command(name, arguments, usage)?]);
-        }
-        let (usage, _, meaning) = self.vocabulary.shorthands[index - COMMANDS.len()];
+        // An exercise's own shorthand keeps its meaning when a common command of that name is added.
+        let mut shorthands = self.vocabulary.shorthands.iter();
+        let Some((usage, _, meaning)) = shorthands.find(|it| first_word(it.0) == name) else {
+            return Ok(vec![self.command(name, arguments, COMMANDS[index].0)?]);
+        };
         let mut text = meaning.replace("$*", &arguments.join(" "));
         for (number, argument) in (1..).zip(arguments) {
             text = text.replace(&format!("${number}"), argument);
@@ -163,6 +186,11 @@ impl Parser<'_> {
                     ..selection
                 })
             }
+            ("cut" | "heal", [one, other]) if one == other => {
+                return Err("expected two different nodes".to_owned());
+            }
+            ("cut", [one, other]) => Command::Cut(link(self.node(one)?, self.node(other)?)),
+            ("heal", [one, other]) => Command::Heal(link(self.node(one)?, self.node(other)?)),
             ("crash", [node]) => Command::Crash(self.node(node)?),
             ("restart", [node]) => match self.vocabulary.no_restart {
                 Some(reason) => return Err(reason.to_owned()),

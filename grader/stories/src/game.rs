@@ -1,15 +1,16 @@
 //! Carries out commands on a world, and notes what happens.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use spacetime::story::{Event, Finding, Frame, Node};
 use testbed::Check;
 
-use crate::command::{Command, Condition, Parser, Selection};
+use crate::command::{Command, Condition, Link, Parser, Selection, link};
 use crate::guard::{catch_panic, forget_panics};
 use crate::steered::{Message, Protocol, Steered};
+use crate::timeline::Entry;
 use crate::tracer::Tracer;
-use crate::words::{Vocabulary, position};
+use crate::words::{self, Vocabulary, position};
 
 const MOST_NODES: usize = 9;
 /// Of one `until`.
@@ -23,6 +24,28 @@ pub(crate) enum Start {
     Nodes(Vec<String>),
     /// The step before the graded simulation with this seed fails.
     BeforeFailure(u64),
+}
+
+impl Start {
+    /// The first line of a saved game.
+    pub(crate) fn line(&self) -> String {
+        match self {
+            Self::Nodes(names) => format!("nodes {}", names.join(" ")),
+            Self::BeforeFailure(seed) => format!("seed {seed:#018x}"),
+        }
+    }
+
+    pub(crate) fn parse(line: &str) -> Result<Self, String> {
+        let keyword = words::first_word(line);
+        let rest = line.trim()[keyword.len()..].trim();
+        match keyword {
+            "nodes" => Ok(Self::Nodes(words::split(rest))),
+            "seed" => words::seed(rest).map(Self::BeforeFailure),
+            _ => Err(format!(
+                "expected `nodes NAME…` or `seed SEED`, found `{line}`"
+            )),
+        }
+    }
 }
 
 /// Why a line was not carried out to its end.
@@ -50,6 +73,10 @@ pub(crate) struct Game {
     pub(crate) names: Vec<String>,
     pub(crate) in_flight: Vec<Message>,
     pub(crate) kept: BTreeMap<String, Vec<Message>>,
+    /// The names in `kept` whose messages have all been delivered.
+    pub(crate) released: BTreeSet<String>,
+    pub(crate) cut_links: BTreeSet<Link>,
+    pub(crate) timeline: Vec<Entry>,
     /// The nodes now, and the events and findings since the last [`Game::take_frame`].
     pub(crate) frame: Frame,
     /// Why commands of the last line had no effect.
@@ -101,6 +128,9 @@ impl Game {
             names,
             in_flight: Vec::new(),
             kept: BTreeMap::new(),
+            released: BTreeSet::new(),
+            cut_links: BTreeSet::new(),
+            timeline: Vec::new(),
             frame,
             notes: Vec::new(),
             tracer: None,
@@ -143,6 +173,10 @@ impl Game {
         self.world.timers(node)
     }
 
+    pub(crate) fn accepts(&self, node: usize, input: &str) -> bool {
+        catch_panic(|| self.world.accepts(node, input, &self.names)).unwrap_or(false)
+    }
+
     fn run(&mut self, command: &Command) -> Result<(), Stop> {
         match command {
             Command::Input(node, text) => {
@@ -169,15 +203,23 @@ impl Game {
                 .into_iter()
                 .for_each(|it| self.deliver(it)),
             Command::Settle(selection) => self.settle(selection)?,
-            Command::Drop(selection) => {
-                let lost = self.take(selection).into_iter();
-                self.frame
-                    .events
-                    .extend(lost.map(|it| Event::Lost(it.from, it.to, it.text)));
+            Command::Drop(selection) => self
+                .take(selection)
+                .into_iter()
+                .for_each(|it| self.lose(it)),
+            Command::Cut(link) => {
+                self.cut_links.insert(*link);
+                self.lose_messages_on_cut_links();
+            }
+            Command::Heal(link) => {
+                if !self.cut_links.remove(link) {
+                    self.notes.push("That link is not cut.".to_owned());
+                }
             }
             Command::Keep(selection, name) => {
                 let messages = self.take(selection);
                 self.kept.entry(name.clone()).or_default().extend(messages);
+                self.released.remove(name);
             }
             Command::Release(name) => {
                 position(
@@ -186,6 +228,7 @@ impl Game {
                     &Vec::from_iter(self.kept.keys()),
                 )
                 .map_err(Stop::Invalid)?;
+                self.released.insert(name.clone());
                 self.kept[name]
                     .clone()
                     .into_iter()
@@ -207,9 +250,7 @@ impl Game {
                 .push(format!("{} is up; crash it first.", self.names[*node])),
             Command::Wait(time) => {
                 self.world.wait(*time);
-                self.frame
-                    .events
-                    .push(Event::Waited(time.as_millis() as u64));
+                self.note(Event::Waited(time.as_millis() as u64), None);
                 if let Some(tracer) = &mut self.tracer {
                     tracer.note(&self.frame, None, &[]);
                 }
@@ -278,48 +319,79 @@ impl Game {
         taken
     }
 
+    fn note(&mut self, event: Event, sent_in: Option<usize>) {
+        self.timeline.push(Entry::new(event.clone(), sent_in));
+        self.frame.events.push(event);
+    }
+
+    fn lose(&mut self, message: Message) {
+        self.note(
+            Event::Lost(message.from, message.to, message.text),
+            message.sent_in,
+        );
+    }
+
+    fn lose_messages_on_cut_links(&mut self) {
+        let is_cut = |it: &mut Message| self.cut_links.contains(&link(it.from, it.to));
+        let lost = Vec::from_iter(self.in_flight.extract_if(.., is_cut));
+        lost.into_iter().for_each(|it| self.lose(it));
+    }
+
     fn deliver(&mut self, message: Message) {
+        if self.cut_links.contains(&link(message.from, message.to)) {
+            return self.lose(message);
+        }
         let event = if self.frame.nodes[message.to].is_down {
             Event::Lost
         } else {
             Event::Delivered
         };
-        self.frame
-            .events
-            .push(event(message.from, message.to, message.text));
+        self.note(
+            event(message.from, message.to, message.text),
+            message.sent_in,
+        );
         let step = self.world.deliver(message.number);
         self.after_step(step, Some(message.number));
     }
 
     fn after_local_step(&mut self, node: usize, text: &str, step: Check) {
-        self.frame.events.push(Event::Local(node, text.to_owned()));
+        self.note(Event::Local(node, text.to_owned()), None);
         self.after_step(step, None);
     }
 
     fn after_step(&mut self, step: Check, delivered: Option<usize>) {
         if let Err(broken) = step {
-            self.frame.findings.push(Finding::Broken(format!(
-                "{}. Here, {}.",
-                broken.rule(),
-                broken.message()
-            )));
+            let finding =
+                Finding::Broken(format!("{}. Here, {}.", broken.rule(), broken.message()));
+            if let Some(entry) = self.timeline.last_mut() {
+                entry.broken = Some(finding.to_string());
+            }
+            self.frame.findings.push(finding);
             self.world.continue_unchecked();
         }
-        let sent = self.world.take_messages();
+        let mut sent = self.world.take_messages();
+        for message in &mut sent {
+            message.sent_in = self.timeline.len().checked_sub(1);
+        }
         for (index, node) in self.frame.nodes.iter_mut().enumerate() {
             let facts = self.world.facts(index);
             node.is_down = facts.is_none();
-            if let Some(facts) = facts {
-                node.facts = facts
+            let Some(facts) = facts else { continue };
+            let facts = Vec::from_iter(
+                facts
                     .into_iter()
-                    .map(|(name, value)| (name.to_owned(), value))
-                    .collect();
+                    .map(|(name, value)| (name.to_owned(), value)),
+            );
+            if let Some(entry) = self.timeline.last_mut() {
+                entry.note_changes(index, node, &facts);
             }
+            node.facts = facts;
         }
         if let Some(tracer) = &mut self.tracer {
             tracer.note(&self.frame, delivered, &sent);
         }
         self.in_flight.extend(sent);
+        self.lose_messages_on_cut_links();
     }
 
     /// How the state differs from the condition; none if the condition holds.

@@ -29,7 +29,8 @@ pub(crate) fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, String> {
                     .replacen("panicked ", "", 1)
                     .replacen('\n', " ", 1);
                 FIRST_PANIC.set(FIRST_PANIC.take().or(Some(text)));
-                if rerun::is_shown() {
+                // In WebAssembly a panic aborts, and the page shows what it has printed.
+                if rerun::is_shown() || cfg!(target_family = "wasm") {
                     usual(info);
                 }
             }
@@ -53,7 +54,8 @@ pub(crate) fn forget_panics() {
 /// Ends the process if `work` takes longer than `limit`, since a thread in an endless loop cannot be stopped. `context`
 /// completes "It was running …".
 pub(crate) fn within<T>(limit: Duration, context: &str, work: impl FnOnce() -> T) -> T {
-    if rerun::is_shown() {
+    // WebAssembly has no threads. There, the page ends the worker.
+    if rerun::is_shown() || cfg!(target_family = "wasm") {
         return work();
     }
     let (done, has_ended) = mpsc::channel::<()>();

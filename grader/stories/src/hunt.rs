@@ -1,5 +1,6 @@
 //! `hunt`: the nodes have the mistake of one story. The player breaks a guarantee, and then names the missing rule.
 
+use serde::Serialize;
 use spacetime::story::{Narration, wrap};
 
 use crate::random;
@@ -29,8 +30,17 @@ pub(crate) struct Hunt {
     pub(crate) is_won: Option<bool>,
 }
 
+/// A hunt for the page, which keeps the score itself.
+#[derive(Serialize)]
+pub(crate) struct Sheet {
+    par: usize,
+    hints: Vec<String>,
+    rules: Vec<String>,
+    shortest: Vec<String>,
+}
+
 /// Writing several commands on one line saves nothing, and checks are free.
-fn count_moves(lines: &[String]) -> usize {
+pub(crate) fn count_moves(lines: &[String]) -> usize {
     let commands = lines.iter().flat_map(|line| line.split(';'));
     commands
         .filter(|it| !it.trim().is_empty() && !story::is_check(it))
@@ -67,6 +77,15 @@ impl Hunt {
             best: None,
             is_won: None,
         })
+    }
+
+    pub(crate) fn sheet(self) -> Sheet {
+        Sheet {
+            par: count_moves(&self.shortest),
+            hints: self.hints,
+            rules: self.rules,
+            shortest: self.shortest,
+        }
     }
 
     pub(crate) fn task(&self) -> String {

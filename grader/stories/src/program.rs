@@ -14,13 +14,12 @@ use crate::session::Session;
 use crate::steered::Protocol;
 use crate::story::{self, Story};
 use crate::why::{self, Narrator};
-use crate::{editor, random, run, variations, words};
+use crate::{editor, page, random, run, variations, words};
 
-const COMMANDS: [&str; 8] = [
-    "play", "hunt", "vary", "trace", "why", "test", "record", "random",
+const COMMANDS: [&str; 9] = [
+    "page", "play", "hunt", "vary", "trace", "why", "test", "record", "random",
 ];
-const USAGE: &str =
-    "expected `play [--seed SEED]`, `why [SECTION|STORY]`, `test [STORY]`, or a seed to replay";
+const USAGE: &str = "expected `play [--seed SEED] [--web]`, `why [SECTION|STORY]`, `test [STORY]`, or a seed to replay";
 
 /// The exit code: 0, or 1 if the code that is played has failed. An error exits with 2.
 type Outcome = Result<u8, Box<dyn Error>>;
@@ -29,6 +28,7 @@ type Outcome = Result<u8, Box<dyn Error>>;
 pub struct Program {
     protocol: Protocol,
     exercise: String,
+    package: PathBuf,
     stories: PathBuf,
 }
 
@@ -50,6 +50,7 @@ impl Program {
                 .unwrap_or_default()
                 .to_string_lossy()
                 .into_owned(),
+            package: package.to_owned(),
             stories: exercise.join(FOLDER),
         }
     }
@@ -98,6 +99,14 @@ impl Program {
         match arguments {
             ["play"] => self.play(None, console),
             ["play", "--seed", seed] => self.play(Some(words::seed(seed)?), console),
+            ["play", "--web"] => self.serve(None, console.out),
+            ["play", "--seed", seed, "--web"] => self.serve(Some(words::seed(seed)?), console.out),
+            ["page"] => {
+                Ok(
+                    page::respond(&self.protocol, &self.stories, console.input, console.out)
+                        .map(|()| 0)?,
+                )
+            }
             ["why"] => Ok(write!(
                 console.out,
                 "{}",
@@ -112,7 +121,7 @@ impl Program {
                 Ok(u8::from(!all_pass))
             }
             ["test", name] => {
-                let frames = run::run(&self.protocol, story_named(&self.stories()?, name)?)?;
+                let frames = run::run(&self.protocol, story::named(&self.stories()?, name)?)?;
                 testbed::rerun::end_of_runs();
                 let finding = main_finding(&frames);
                 let text = finding.map_or("The story passes.".to_owned(), ToString::to_string);
@@ -193,10 +202,15 @@ impl Program {
         Self::prompt(session, introduction, console)
     }
 
+    fn serve(&self, seed: Option<u64>, out: &mut dyn Write) -> Outcome {
+        page::server::serve(&self.exercise, &self.package, seed, out)?;
+        Ok(0)
+    }
+
     /// This program must have been built with the mutant of the story `name`.
     fn hunt(&self, name: &str, console: Console<'_>) -> Outcome {
         let stories = self.stories()?;
-        let story = story_named(&stories, name)?;
+        let story = story::named(&stories, name)?;
         let hunt = Hunt::new(&self.protocol, &self.exercise, story, &stories)?;
         writeln!(console.out, "{}", hunt.task())?;
         let mut session = Session::new(&self.protocol, &self.stories, story.start.clone(), &[])
@@ -285,9 +299,4 @@ impl Program {
         )?;
         Ok(1)
     }
-}
-
-fn story_named<'a>(stories: &'a [Story], name: &str) -> Result<&'a Story, String> {
-    let story = stories.iter().find(|it| it.narration.name == name);
-    story.ok_or_else(|| format!("there is no story `{name}`"))
 }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use testbed::{Broken, Check, Envelope, Event, NodeId, Replay, World};
 
-use crate::playable::Playable;
+use crate::playable::{Playable, Scenario};
 use crate::words::{Vocabulary, first_word};
 
 /// Stories have no chance in them, so any fixed seed serves for what the nodes draw.
@@ -19,6 +19,8 @@ pub(crate) struct Message {
     pub(crate) to: usize,
     pub(crate) kind: &'static str,
     pub(crate) text: String,
+    /// The index of the game's event that has sent it.
+    pub(crate) sent_in: Option<usize>,
 }
 
 pub(crate) trait Steered {
@@ -32,6 +34,7 @@ pub(crate) trait Steered {
     fn fire_timer(&mut self, node: usize, index: usize) -> Check;
     /// The outer error is a refused input.
     fn input(&mut self, node: usize, text: &str, names: &[String]) -> Result<Check, String>;
+    fn accepts(&self, node: usize, text: &str, names: &[String]) -> bool;
     fn crash(&mut self, node: usize);
     fn restart(&mut self, node: usize) -> Check;
     fn wait(&mut self, time: Duration);
@@ -84,7 +87,7 @@ impl Protocol {
                 }))
             },
             open_failure: |seed| {
-                let failure = P::scenarios()
+                let failure = scenarios::<P>()
                     .iter()
                     .find_map(|it| it.cluster.steer_before_failure(seed, &it.script))?;
                 // Nodes that are called `m1 m2 m3` keep such names in a cluster of another size.
@@ -105,7 +108,7 @@ impl Protocol {
             },
             replay: || {
                 let mut replay: Option<Replay> = None;
-                for it in P::scenarios() {
+                for it in scenarios::<P>() {
                     replay
                         .get_or_insert_default()
                         .add(it.name, it.cluster, it.script);
@@ -114,6 +117,15 @@ impl Protocol {
             },
             sample_inputs: P::sample_inputs,
         }
+    }
+}
+
+/// The book opens no graded simulations, so its build leaves their code out.
+fn scenarios<P: Playable>() -> Vec<Scenario<P>> {
+    if cfg!(target_family = "wasm") {
+        Vec::new()
+    } else {
+        P::scenarios()
     }
 }
 
@@ -141,6 +153,7 @@ impl<P: Playable> Steered for Typed<P> {
                 to: to as usize - 1,
                 kind: P::kind(&envelope.message),
                 text: format!("{:?}", envelope.message),
+                sent_in: None,
             });
             self.sent.push(envelope);
         }
@@ -171,6 +184,12 @@ impl<P: Playable> Steered for Typed<P> {
             .ok_or_else(|| format!("{} is down", names[node]))?;
         let input = process.input(&text.split(' ').collect::<Vec<_>>(), names)?;
         Ok(self.world.input(id(node), input))
+    }
+
+    fn accepts(&self, node: usize, text: &str, names: &[String]) -> bool {
+        let words = Vec::from_iter(text.split(' '));
+        let process = self.world.get(id(node));
+        process.is_some_and(|it| it.input(&words, names).is_ok())
     }
 
     fn crash(&mut self, node: usize) {

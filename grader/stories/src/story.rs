@@ -62,8 +62,7 @@ impl Story {
             "nodes" | "seed" if !self.moves.is_empty() => {
                 return Err(format!("`{keyword}` must come before the first scene"));
             }
-            "nodes" => self.start = Start::Nodes(words::split(rest)),
-            "seed" => self.start = Start::BeforeFailure(words::seed(rest)?),
+            "nodes" | "seed" => self.start = Start::parse(line)?,
             _ => {
                 if self
                     .moves
@@ -120,20 +119,22 @@ fn append(text: &mut String, more: &str) {
 
 /// The file of a story without narration.
 pub(crate) fn script(start: &Start, moves: &[String]) -> String {
-    let first = match start {
-        Start::Nodes(names) => format!("nodes {}\n", names.join(" ")),
-        Start::BeforeFailure(seed) => format!("seed {seed:#018x}\n"),
-    };
+    let first = start.line() + "\n";
     moves.iter().fold(first, |text, line| text + line + "\n")
 }
 
-/// The stories in `folder`, in the order of the handout; saved games come last.
+pub(crate) fn named<'a>(stories: &'a [Story], name: &str) -> Result<&'a Story, String> {
+    let story = stories.iter().find(|it| it.narration.name == name);
+    story.ok_or_else(|| format!("there is no story `{name}`"))
+}
+
+/// The stories in `folder`, in the order of [`parse_all`].
 pub(crate) fn read_all(folder: &Path, vocabulary: &Vocabulary) -> Result<Vec<Story>, String> {
     let unreadable = |path: &Path, error| format!("cannot read {}: {error}", path.display());
     let paths: Vec<PathBuf> = std::fs::read_dir(folder)
         .and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect())
         .map_err(|error| unreadable(folder, error))?;
-    let mut stories = Vec::new();
+    let mut texts = Vec::new();
     for path in paths
         .iter()
         .filter(|path| path.extension().is_some_and(|it| it == EXTENSION))
@@ -142,15 +143,27 @@ pub(crate) fn read_all(folder: &Path, vocabulary: &Vocabulary) -> Result<Vec<Sto
         // Editors and macOS leave such files beside the real ones.
         if !name.starts_with('.') {
             let text = std::fs::read_to_string(path).map_err(|error| unreadable(path, error))?;
-            stories.push(Story::parse(&name, &text, vocabulary)?);
+            texts.push((name.into_owned(), text));
         }
     }
-    if stories.is_empty() {
+    if texts.is_empty() {
         return Err(format!(
             "{} has no story; update the workspace to get them back",
             folder.display()
         ));
     }
+    parse_all(&texts, vocabulary)
+}
+
+/// The stories with these names and texts, in the order of the handout; saved games come last.
+pub(crate) fn parse_all(
+    texts: &[(String, String)],
+    vocabulary: &Vocabulary,
+) -> Result<Vec<Story>, String> {
+    let parsed = texts
+        .iter()
+        .map(|(name, text)| Story::parse(name, text, vocabulary));
+    let mut stories = parsed.collect::<Result<Vec<_>, _>>()?;
     stories.sort_by_cached_key(|Story { narration, .. }| {
         let numbers = narration
             .sections

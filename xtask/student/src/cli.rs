@@ -35,7 +35,9 @@ Usage: cargo xtask COMMAND [EXERCISE]
   hint [EXERCISE] [SECTION]         Show one more hint for the first failing test, or for a section
                                     of the handout (1.4) or a criterion of your report (merging)
   why [EXERCISE] [SECTION|STORY]    Show what goes wrong without a rule, and try it on your code
-  play [EXERCISE] [--seed SEED]     Be the network for your code; --seed takes over a failing run
+  play [EXERCISE] [--web] [--seed SEED]
+                                    Be the network for your code, with --web in the browser;
+                                    --seed takes over a failing run
   quiz [EXERCISE | CHAPTER]         Answer the questions of a handout or a chapter
   progress [--add REPORT.json]      Show how far you are; --add records a graded report
   {finishing}
@@ -72,7 +74,7 @@ pub enum Command {
     Reset,
     Replay(replay::Request),
     Next,
-    Play { seed: Option<String> },
+    Play { seed: Option<String>, web: bool },
     Why { story: Option<String> },
     Hunt { number: Option<String> },
     Grade,
@@ -107,13 +109,14 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
         Some(other) => return Err(other.unexpected()),
     };
     let (mut words, mut all, mut reports) = (Vec::new(), false, Vec::new());
-    let (mut seed, mut open, mut debugger) = (None, false, None);
+    let (mut seed, mut web, mut open, mut debugger) = (None, false, false, None);
     while let Some(argument) = parser.next()? {
         match (name.as_str(), argument) {
             (_, Arg::Short('h') | Arg::Long("help")) => return Ok(None),
             ("check" | "replay", Arg::Long("all")) => all = true,
             ("progress", Arg::Long("add")) => reports.extend(parser.values()?.map(PathBuf::from)),
             ("play", Arg::Long("seed")) => seed = Some(parser.value()?.string()?),
+            ("play", Arg::Long("web")) => web = true,
             ("replay", Arg::Long("debugger")) => debugger = Some(parser.value()?.parse()?),
             ("book", Arg::Long("open")) => open = true,
             (_, Arg::Value(word)) => words.push(word.string()?),
@@ -144,7 +147,7 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
             debugger,
         }),
         "next" => Command::Next,
-        "play" => Command::Play { seed },
+        "play" => Command::Play { seed, web },
         "why" => Command::Why { story: words.pop() },
         "hunt" => Command::Hunt { number: detail() },
         "grade" => Command::Grade,

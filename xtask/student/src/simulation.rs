@@ -47,12 +47,24 @@ pub fn fails(workspace: &Workspace, exercise: &Exercise, seed: &str) -> bool {
     })
 }
 
-pub fn play(workspace: &Workspace, exercise: &Exercise, seed: Option<&str>) -> Result<u8, Failure> {
+pub fn play(
+    workspace: &Workspace,
+    exercise: &Exercise,
+    seed: Option<&str>,
+    in_browser: bool,
+) -> Result<u8, Failure> {
     let package = require(workspace, exercise, "game", |it| {
         workspace.story_package(it)
     })?;
     let seed = seed.into_iter().flat_map(|seed| ["--seed", seed]);
-    run(workspace, package, ["play"].into_iter().chain(seed))
+    run(
+        workspace,
+        package,
+        ["play"]
+            .into_iter()
+            .chain(seed)
+            .chain(in_browser.then_some("--web")),
+    )
 }
 
 pub fn why(workspace: &Workspace, exercise: &Exercise, story: Option<&str>) -> Result<u8, Failure> {

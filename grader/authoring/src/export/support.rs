@@ -38,6 +38,12 @@ pub(super) fn packages(
 
 /// All files of such a package, by their path inside its folder.
 pub(super) fn files(folder: &Path, manifest: String) -> Result<Files, ExportFault> {
+    let mut files = files_below(folder)?;
+    files.insert("Cargo.toml".to_owned(), manifest);
+    Ok(files)
+}
+
+pub(super) fn files_below(folder: &Path) -> Result<Files, ExportFault> {
     let mut files = Files::new();
     let entries = walkdir::WalkDir::new(folder)
         .sort_by_file_name()
@@ -61,7 +67,6 @@ pub(super) fn files(folder: &Path, manifest: String) -> Result<Files, ExportFaul
             files.insert(below.to_string_lossy().replace('\\', "/"), read(path)?);
         }
     }
-    files.insert("Cargo.toml".to_owned(), manifest);
     Ok(files)
 }
 

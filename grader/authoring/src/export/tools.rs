@@ -21,6 +21,7 @@ const COMMANDS: [&str; 2] = ["student", "rules"];
 const SIMULATOR: [&str; 2] = ["testbed", "spacetime"];
 /// The package behind `play` and `why`, for the simulations that use it.
 const STORIES: &str = "stories";
+const PAGE: &str = "page";
 /// The packages that `tools/` may have in a workspace without a record.
 pub(super) const PACKAGES: [[&str; 2]; 2] = [COMMANDS, SIMULATOR];
 
@@ -93,7 +94,13 @@ pub(super) fn of(
             true => manifest::tool(&folder, root_manifest, &exported)?,
             false => manifest::simulator(&folder, root_manifest, &exported)?,
         };
-        Ok::<_, ExportFault>((name, member, sources(&folder)?))
+        let mut files = sources(&folder)?;
+        // `play --web` has these files built in.
+        if folder.join(PAGE).is_dir() {
+            let page = super::support::files_below(&folder.join(PAGE))?.into_iter();
+            files.extend(page.map(|(path, text)| (format!("{PAGE}/{path}"), text)));
+        }
+        Ok::<_, ExportFault>((name, member, files))
     })?;
     for (name, member, sources) in members {
         tools.used.extend(member.used);

@@ -5,17 +5,17 @@ use testbed::{Boot, Cluster, Effects, Network, NodeId, Process, World, ms};
 use crate::{Playable, Scenario, list};
 
 #[derive(Debug, Clone)]
-pub(super) enum Wire {
+pub(crate) enum Wire {
     Charge(String),
     Paid,
     Echo,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Retry(String);
+pub(crate) struct Retry(String);
 
 /// A correct bank remembers what it has charged. A graded one has a simulation.
-pub(super) struct Bank<const CORRECT: bool, const GRADED: bool = false> {
+pub(crate) struct Bank<const CORRECT: bool, const GRADED: bool = false> {
     charged: Vec<String>,
     receipts: u32,
     clock_ms: u128,

@@ -12,13 +12,14 @@ use crate::steered::Protocol;
 use crate::{Playable, Program, guard, words};
 use bank::Bank;
 
-type Correct = Bank<true>;
-type Wrong = Bank<false>;
+pub(crate) type Correct = Bank<true>;
+pub(crate) type Wrong = Bank<false>;
 
-const RETRY: &str = "title: Tea for two\nsections: 1.5\nmistake: The bank forgets.\nrule: The bank remembers.\n\n\
+pub(crate) const RETRY: &str = "title: Tea for two\nsections: 1.5\nmistake: The bank forgets.\nrule: The bank remembers.\n\n\
     > The receipt\n> is lost.\ndo shop pay tea\ndeliver; drop\n\n\
     > The shop retries.\n? What is charged?\n! Two teas.\nuntil shop receipts = 1: timeout shop; settle\n";
-const TWICE: &str = "Broken guarantee: an item is charged once. Here, tea is charged twice.";
+pub(crate) const TWICE: &str =
+    "Broken guarantee: an item is charged once. Here, tea is charged twice.";
 
 struct Exercise(tempfile::TempDir);
 

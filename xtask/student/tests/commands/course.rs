@@ -25,7 +25,7 @@ fn run(program: &str, folder: &Path, arguments: &[&str]) -> Answer {
 }
 
 #[test]
-#[ignore = "builds the commands, an exercise and its simulation from nothing; CI runs it"]
+#[ignore = "builds the commands, an exercise and its simulation from nothing, and needs Chromium; CI runs it"]
 fn a_learner_gets_from_start_to_the_solution() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path().join("my course");
@@ -56,24 +56,28 @@ fn a_learner_gets_from_start_to_the_solution() {
         .unwrap()
         .reference()
         .unwrap();
-    let patch = checkout().join("crates/raft-core/mutants/commit-counts-older-terms.patch");
     let solve = || {
         for (path, text) in reference.texts() {
             std::fs::create_dir_all(raft.join(&path).parent().unwrap()).unwrap();
             std::fs::write(raft.join(path), text).unwrap();
         }
     };
-    solve();
-    run(
-        "git",
-        &root,
-        &[
+    let solve_with = |mutant: &str| {
+        solve();
+        let patch = checkout().join(format!("crates/raft-core/mutants/{mutant}.patch"));
+        let arguments = [
             "apply",
             "--directory=crates/raft-core",
             patch.to_str().unwrap(),
-        ],
-    )
-    .expect(0, &[]);
+        ];
+        run("git", &root, &arguments).expect(0, &[]);
+    };
+    #[cfg(unix)]
+    {
+        solve_with("several-votes-per-term");
+        crate::web::shows_two_leaders_until_the_code_is_corrected(&root, solve);
+    }
+    solve_with("commit-counts-older-terms");
     xtask("check").expect(1, &["a story fails", "cargo xtask why raft-core old-entry"]);
     xtask("grade").expect(1, &["NOT PASSED", "cargo xtask why raft-core old-entry"]);
     xtask("replay old-entry").expect(1, &["node 1: timer Election runs out", "Broken guarantee"]);

@@ -12,4 +12,6 @@ mod stories;
 mod submit;
 mod two_computers;
 mod watch;
+#[cfg(unix)]
+mod web;
 mod workspace;

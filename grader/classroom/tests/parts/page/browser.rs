@@ -76,7 +76,11 @@ impl Browser {
 
     /// Opens a file and waits until it is loaded.
     pub fn open(&mut self, file: &Path) {
-        let url = format!("file://{}", file.display());
+        self.visit(&format!("file://{}", file.display()));
+    }
+
+    /// The same for an address, which must differ from the present one by more than its fragment.
+    pub fn visit(&mut self, url: &str) {
         self.call("Page.setLifecycleEventsEnabled", json!({ "enabled": true }));
         let navigation = self.call("Page.navigate", json!({ "url": url }));
         // The blank page before it may report its own load late.
@@ -219,7 +223,8 @@ impl Browser {
             .collect()
     }
 
-    fn call(&mut self, method: &str, params: Value) -> Value {
+    /// Any command of the protocol.
+    pub fn call(&mut self, method: &str, params: Value) -> Value {
         self.calls += 1;
         let mut command = json!({ "id": self.calls, "method": method, "params": params });
         if let Some(session) = &self.session {

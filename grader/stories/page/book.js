@@ -1,0 +1,46 @@
+// Starts a figure of the book. The book's own script loads this one when a reader first uses a figure.
+
+/** @import { Engine, Outline } from "./types.js" */
+import { openHunt } from "./hunt.js";
+import { Player } from "./player.js";
+import { wasmEngine } from "./wasm.js";
+
+/**
+ * What `authoring/src/book/live.rs` writes for an exercise. A mistake is a number in a module; `modules[0]` has the reference.
+ * @typedef {object} Cluster
+ * @property {[name: string, text: string][]} stories
+ * @property {Record<string, [module: number, mutant: number]>} mistakes By the name of the story.
+ * @property {string[]} hunts The name of each hunt's story.
+ * @property {string[]} modules
+ */
+
+/** @type {WeakMap<Cluster, ReturnType<typeof wasmEngine>[]>} */
+const enginesOfCluster = new WeakMap();
+
+/**
+ * @param {HTMLElement} figure
+ * @param {Cluster} cluster
+ * @param {string} id The name of a story, or `hunt-NUMBER`.
+ */
+async function startFigure(figure, cluster, id) {
+  const engines = enginesOfCluster.get(cluster) ?? cluster.modules.map(wasmEngine);
+  enginesOfCluster.set(cluster, engines);
+  const isHunt = figure.classList.contains("hunt");
+  const story = isHunt ? cluster.hunts[Number(id.slice("hunt-".length)) - 1] : id;
+  const [module, mutant] = cluster.mistakes[story];
+  /** @type {Engine} */
+  const engine = (request, isWithoutRule) =>
+    isWithoutRule ? engines[module](request, mutant) : engines[0](request, 0);
+  /** @type {Outline} */
+  const outline = await engine({ ask: "outline", stories: cluster.stories });
+  const plot = outline.plots.find((it) => it.narration.name === story);
+  if (!plot) throw new Error(`there is no story \`${story}\``);
+  if (isHunt) {
+    const sheet = await engine({ ask: "hunt", story, stories: cluster.stories }, true);
+    await openHunt(figure, { id, engine, outline, plot, sheet });
+  } else {
+    await Player.open(figure, { id, engine, outline, plot, hasSwitch: true });
+  }
+}
+
+Object.assign(globalThis, { startFigure });

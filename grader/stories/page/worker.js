@@ -1,0 +1,89 @@
+// Runs a simulation in WebAssembly, on a thread that the page can end.
+
+/** @typedef {{bytes?: ArrayBuffer, request: string, mutant: number}} Job The first job of a worker brings the module. */
+/** @typedef {{output: string, errors: string, trap?: string}} Outcome */
+
+/**
+ * The worker gets this function as text, so it must use nothing outside itself. It provides the part of WASI that a simulation
+ * needs: one variable, the standard streams, a clock and random bytes. Each job runs in a fresh instance.
+ */
+export function workerMain() {
+  const [SUCCESS, BAD_DESCRIPTOR, NOT_SUPPORTED] = [0, 8, 52];
+  /** @type {Promise<WebAssembly.Module>} */
+  let compiled;
+
+  /** @type {(job: Job, memory: () => ArrayBuffer, written: string[]) => Record<string, (...numbers: any[]) => number | void>} */
+  function systemCalls({ request, mutant }, memory, written) {
+    const variable = new TextEncoder().encode(`SPLITBRAIN_MUTANT=${mutant}\0`);
+    const decoders = [new TextDecoder(), new TextDecoder(), new TextDecoder()];
+    let unread = new TextEncoder().encode(request);
+    let random = 1;
+    const words = () => new DataView(memory());
+    /** @type {(address: number, value: number) => void} */
+    const store = (address, value) => words().setUint32(address, value, true);
+    /** @type {(list: number, count: number) => Uint8Array[]} */
+    const buffers = (list, count) =>
+      Array.from({ length: count }, (_, index) => {
+        const [address, length] = [0, 4].map((offset) => words().getUint32(list + 8 * index + offset, true));
+        return new Uint8Array(memory(), address, length);
+      });
+    return {
+      environ_sizes_get(count, size) {
+        store(count, 1);
+        store(size, variable.length);
+      },
+      environ_get(list, text) {
+        store(list, text);
+        new Uint8Array(memory()).set(variable, text);
+      },
+      fd_read(_descriptor, list, count, read) {
+        const [buffer] = buffers(list, count);
+        const part = unread.subarray(0, buffer.length);
+        buffer.set(part);
+        unread = unread.subarray(part.length);
+        store(read, part.length);
+      },
+      fd_write(descriptor, list, count, total) {
+        const parts = buffers(list, count);
+        for (const part of parts) written[descriptor] += decoders[descriptor].decode(part, { stream: true });
+        store(
+          total,
+          parts.reduce((sum, part) => sum + part.length, 0),
+        );
+      },
+      // There are no open folders.
+      fd_prestat_get: () => BAD_DESCRIPTOR,
+      clock_time_get: (_clock, _precision, time) => words().setBigUint64(time, BigInt(Date.now()) * 1_000_000n, true),
+      // The same bytes in every instance, so that the same moves give the same run.
+      random_get(address, length) {
+        const bytes = new Uint8Array(memory(), address, length);
+        for (const index of bytes.keys())
+          bytes[index] = (random = (Math.imul(random, 1664525) + 1013904223) >>> 0) >>> 24;
+      },
+      proc_exit(code) {
+        throw new Error(`exit code ${code}`);
+      },
+    };
+  }
+
+  addEventListener("message", async (/** @type {MessageEvent<Job>} */ { data: job }) => {
+    const written = ["", "", ""];
+    let trap;
+    try {
+      if (job.bytes) compiled = WebAssembly.compile(job.bytes);
+      /** @type {any} */
+      let exports;
+      const calls = systemCalls(job, () => exports.memory.buffer, written);
+      /** @type {(target: object, name: string) => (...numbers: number[]) => number} */
+      const get =
+        (_, name) =>
+        (...numbers) =>
+          calls[name] ? (calls[name](...numbers) ?? SUCCESS) : NOT_SUPPORTED;
+      ({ exports } = await WebAssembly.instantiate(await compiled, { wasi_snapshot_preview1: new Proxy({}, { get }) }));
+      exports._start();
+    } catch (error) {
+      trap = String(error);
+    }
+    postMessage({ output: written[1], errors: written[2], trap });
+  });
+}

@@ -1,0 +1,41 @@
+//! Every event of a game since its start, with its cause and its effects: what the page draws as a space-time picture.
+
+use serde::Serialize;
+use spacetime::story::{Event, Node};
+
+#[derive(Serialize)]
+pub(crate) struct Entry {
+    pub(crate) event: Event,
+    /// The index of the entry that sent the message; none for other events, and for a message sent at boot.
+    pub(crate) sent_in: Option<usize>,
+    pub(crate) changes: Vec<Change>,
+    /// The finding of the guarantee that this event has broken.
+    pub(crate) broken: Option<String>,
+}
+
+#[derive(Serialize)]
+pub(crate) struct Change {
+    node: usize,
+    fact: String,
+    value: String,
+}
+
+impl Entry {
+    pub(crate) fn new(event: Event, sent_in: Option<usize>) -> Self {
+        Self {
+            event,
+            sent_in,
+            changes: Vec::new(),
+            broken: None,
+        }
+    }
+
+    /// Notes the `facts` that the node with this index did not have `before`.
+    pub(crate) fn note_changes(&mut self, node: usize, before: &Node, facts: &[(String, String)]) {
+        let changed = facts.iter().filter(|it| !before.facts.contains(it));
+        let changes = changed
+            .cloned()
+            .map(|(fact, value)| Change { node, fact, value });
+        self.changes.extend(changes);
+    }
+}

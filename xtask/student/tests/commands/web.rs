@@ -1,0 +1,83 @@
+//! `play --web` on a learner's own code, in Chromium.
+
+#[path = "../../../../grader/classroom/tests/parts/page/browser.rs"]
+#[expect(dead_code, reason = "the tests of the class page use the rest")]
+mod browser;
+
+use std::io::{BufRead, BufReader, Read, Write};
+use std::net::TcpStream;
+use std::os::unix::process::CommandExt;
+use std::path::Path;
+use std::process::{Child, Command, Stdio};
+
+use browser::Browser;
+use serde_json::json;
+
+/// Ends cargo, the commands and the server together.
+struct ProcessGroup(Child);
+
+impl Drop for ProcessGroup {
+    fn drop(&mut self) {
+        let _ = Command::new("sh")
+            .args(["-c", &format!("kill -TERM -{}", self.0.id())])
+            .status();
+        let _ = self.0.wait();
+    }
+}
+
+/// The workspace at `root` has a raft-core whose members vote twice, and `correct` repairs it.
+pub fn shows_two_leaders_until_the_code_is_corrected(root: &Path, correct: impl Fn()) {
+    let mut play = Command::new(env!("CARGO"));
+    play.args(["xtask", "play", "raft-core", "--web"])
+        .env_remove("CARGO_TARGET_DIR");
+    let mut server = ProcessGroup(
+        play.current_dir(root)
+            .stdout(Stdio::piped())
+            .process_group(0)
+            .spawn()
+            .unwrap(),
+    );
+    let mut lines = BufReader::new(server.0.stdout.take().unwrap())
+        .lines()
+        .map(Result::unwrap);
+    let address = lines
+        .find_map(|line| Some(line.strip_prefix("Open ")?.to_owned()))
+        .expect("an address");
+
+    let mut browser = Browser::start();
+    let page_after_loading = |browser: &mut Browser| {
+        browser.visit("about:blank");
+        browser.visit(&format!("{address}#run=two-leaders&step=99"));
+        // Cargo takes as long as the machine makes it, so this wait has only the limit of the whole test.
+        browser.eval("new Promise(done => setInterval(() => document.querySelector('.ring, pre') && done(), 50))");
+        browser.eval(
+            "[...document.querySelectorAll('.finding, .problem, pre, .state dl > :first-child dd')].map(it => it.textContent.split(':')[0])",
+        )
+    };
+    assert_eq!(
+        page_after_loading(&mut browser),
+        json!(["✗ Broken guarantee", "Leader", "Follower", "Leader"])
+    );
+    browser.assert_accessible();
+    correct();
+    assert_eq!(
+        page_after_loading(&mut browser),
+        json!([
+            "✓ Every guarantee holds.",
+            "Leader",
+            "Follower",
+            "Candidate"
+        ])
+    );
+    assert_eq!(json!(browser.complaints()), json!([]));
+
+    let (host, secret) = address["http://".len()..].split_once('/').unwrap();
+    let mut connection = TcpStream::connect(host).unwrap();
+    let request = format!(
+        "POST /{secret}build HTTP/1.1\r\nHost: {host}\r\nOrigin: http://elsewhere.test\r\n\r\n"
+    );
+    connection.write_all(request.as_bytes()).unwrap();
+    let mut response = String::new();
+    connection.read_to_string(&mut response).unwrap();
+    assert!(response.starts_with("HTTP/1.1 403"), "{response}");
+}
