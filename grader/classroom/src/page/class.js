@@ -1,14 +1,18 @@
 "use strict";
 
 // A report is mere text until somebody opens it.
-document.addEventListener("toggle", ({ target }) => {
-  const kept = target.open && target.querySelector("noscript");
-  if (kept) {
-    const report = document.createElement("div");
-    report.innerHTML = kept.textContent;
-    kept.replaceWith(report);
-  }
-}, true);
+document.addEventListener(
+  "toggle",
+  ({ target }) => {
+    const kept = target instanceof HTMLDetailsElement && target.open && target.querySelector("noscript");
+    if (kept) {
+      const report = document.createElement("div");
+      report.innerHTML = kept.textContent;
+      kept.replaceWith(report);
+    }
+  },
+  true,
+);
 
 // Most browsers open what a link leads to themselves.
 const reveal = () => {
@@ -16,35 +20,36 @@ const reveal = () => {
   const report = target?.closest("details");
   if (report && !report.open) {
     report.open = true;
-    target.scrollIntoView();
+    target?.scrollIntoView();
   }
 };
 addEventListener("hashchange", reveal);
 reveal();
 
-const table = document.getElementById("points");
+const part = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
+const table = /** @type {HTMLTableElement} */ (part("points"));
 const rows = [...table.tBodies[0].rows];
-const heads = [...table.tHead.rows[0].cells];
+const heads = [...table.rows[0].cells];
 
 // Every word must stand somewhere in name or key, whatever its accents.
-const plain = (text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
-const wanted = document.getElementById("wanted");
+const plain = (/** @type {string} */ text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
+const wanted = /** @type {HTMLInputElement} */ (part("wanted"));
 const search = () => {
   const words = plain(wanted.value).split(/\s+/);
   let found = 0;
   for (const row of rows) {
     const text = plain(`${row.cells[0].textContent} ${row.cells[1].textContent}`);
     row.hidden = !words.every((word) => text.includes(word));
-    found += !row.hidden;
+    found += Number(!row.hidden);
   }
-  document.getElementById("found").textContent = `${found} of ${rows.length}`;
+  part("found").textContent = `${found} of ${rows.length}`;
 };
 wanted.addEventListener("input", search);
-document.getElementById("search").hidden = false;
+part("search").hidden = false;
 search();
 
 const { compare } = new Intl.Collator(undefined, { numeric: true, sensitivity: "base" });
-const sort = (column) => {
+const sort = (/** @type {number} */ column) => {
   const head = heads[column];
   const isNumber = head.classList.contains("number");
   const [first, second] = isNumber ? ["descending", "ascending"] : ["ascending", "descending"];
@@ -52,18 +57,20 @@ const sort = (column) => {
   heads.forEach((other) => other.removeAttribute("aria-sort"));
   head.setAttribute("aria-sort", order);
   const sign = order === "ascending" ? 1 : -1;
-  const value = (row) => row.cells[column].dataset.value;
+  const value = (/** @type {HTMLTableRowElement} */ row) => row.cells[column].dataset.value;
   rows.sort((one, other) => {
     if (!isNumber) {
       return sign * compare(one.cells[column].textContent, other.cells[column].textContent);
     }
-    // Who has no points stands last, either way.
+    // A student without points stands last, either way.
     const [a, b] = [value(one), value(other)];
-    return a === undefined || b === undefined ? (a === undefined) - (b === undefined) : sign * (a - b);
+    return a === undefined || b === undefined
+      ? Number(a === undefined) - Number(b === undefined)
+      : sign * (Number(a) - Number(b));
   });
   table.tBodies[0].append(...rows);
 };
-document.getElementById("sorts").hidden = false;
+part("sorts").hidden = false;
 heads.forEach((head, column) => {
   const button = document.createElement("button");
   button.type = "button";
