@@ -1,13 +1,10 @@
-//! The course as a whole in the README and the manual: its parts, its plans, and the drawing of a broken run.
+//! The course as a whole in the README and the manual: its parts and its plans.
 
 use crate::marked;
 use rules::outline::{Hours, Outline, Placement};
-use spacetime::story::{Recording, svg};
 use verdict::course::{Course, Entry};
 
 const PAGES: [&str; 2] = ["README.md", "docs/teaching.md"];
-const RECORDING: &str = "crates/raft-core/stories/recorded/two-leaders.json";
-const DRAWING: &str = "docs/images/two-leaders.svg";
 
 /// The path of each file, and what it must hold.
 pub(super) fn files(course: &Course) -> Vec<(String, String)> {
@@ -18,22 +15,7 @@ pub(super) fn files(course: &Course) -> Vec<(String, String)> {
         _ => plan(course.outline(), kind.strip_prefix("plan ")?),
     };
     let fill = |path: &str| Some((path.to_owned(), marked::fill(&read(path)?, block)));
-    let mut files: Vec<_> = PAGES.into_iter().filter_map(fill).collect();
-    if files.iter().any(|(_, text)| text.contains(DRAWING)) {
-        // The law of the stories reports a recording that is missing or damaged.
-        let recording = read(RECORDING).and_then(|text| serde_json::from_str(&text).ok());
-        files.extend(recording.map(|it| (DRAWING.to_owned(), drawing(&it))));
-    }
-    files
-}
-
-/// All events of the run, and only its last state, so that it fits on the README's first screen.
-fn drawing(recording: &Recording) -> String {
-    let frames = &recording.without_rule;
-    let mut whole = frames.last().cloned().unwrap_or_default();
-    whole.events = frames.iter().flat_map(|it| it.events.clone()).collect();
-    let caption = format!("The mistake: {}", recording.narration.mistake);
-    svg([(caption.as_str(), &whole)])
+    PAGES.into_iter().filter_map(fill).collect()
 }
 
 /// `root` leads from the page to the checkout's root.
