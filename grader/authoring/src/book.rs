@@ -9,6 +9,7 @@ mod concepts;
 mod contents;
 mod figures;
 mod links;
+mod live;
 mod markdown;
 mod notes;
 mod run;
@@ -16,6 +17,7 @@ mod story;
 mod unit;
 
 pub use links::{DeadLink, dead_links};
+pub use live::{Live, LiveFault};
 
 /// Why the book cannot be written.
 #[derive(Debug, thiserror::Error)]
@@ -66,7 +68,21 @@ pub fn write(course: &Course, to: &Path) -> Result<(), BookFault> {
 ///
 /// [`BookFault`].
 pub fn write_edition(course: &Course, edition: Edition, to: &Path) -> Result<(), BookFault> {
-    let files = files(course, edition)?;
+    write_live(course, edition, &Live::default(), to)
+}
+
+/// As [`write_edition`], with figures that run.
+///
+/// # Errors
+///
+/// [`BookFault`].
+pub fn write_live(
+    course: &Course,
+    edition: Edition,
+    live: &Live,
+    to: &Path,
+) -> Result<(), BookFault> {
+    let files = files(course, edition, live)?;
     if to.join("src").exists() {
         std::fs::remove_dir_all(to.join("src")).map_err(failed(to))?;
     }
@@ -87,10 +103,11 @@ pub fn may_replace(folder: &Path) -> bool {
 }
 
 /// All sources by their path.
-fn files(course: &Course, edition: Edition) -> Result<Files, BookFault> {
-    let mut pages = contents::pages(course, edition)?;
+fn files(course: &Course, edition: Edition, live: &Live) -> Result<Files, BookFault> {
+    let mut pages = contents::pages(course, edition, live)?;
     // A missing description is no reason to withhold the book; a test asks for it.
     figures::describe(&mut pages, course.root())?;
+    pages.extend(live.files.clone());
     let mut files: Files = pages
         .into_iter()
         .map(|(name, text)| (format!("src/{name}"), text))

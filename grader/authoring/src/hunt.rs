@@ -10,7 +10,7 @@ use crate::simulation::{Workspace, patches};
 
 /// One hunt of an exercise.
 pub struct Hunt {
-    story: String,
+    pub(crate) story: String,
     mutant: String,
 }
 

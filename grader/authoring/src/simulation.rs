@@ -1,5 +1,6 @@
 //! An exercise's `simulation` program, built by cargo with other sources in place of the reference.
 
+pub(crate) mod browser;
 pub(crate) mod patches;
 
 use std::error::Error;
@@ -62,15 +63,9 @@ impl<'a> Workspace<'a> {
         Ok(workspace)
     }
 
-    /// Builds the program that [`Self::reference`] and [`Self::version`] use. `fold` gets the expression that selects a mutant.
+    /// Builds the program that [`Self::reference`] and [`Self::version`] use.
     pub(crate) fn fold(mut self, fold: impl FnOnce(&str) -> Files) -> Result<Self, Box<dyn Error>> {
-        let mut sources = fold("crate::selected_mutant()");
-        *sources.entry(ROOT_FILE.to_owned()).or_default() += &format!(
-            "\nfn selected_mutant() -> u32 {{\n\
-             static NUMBER: ::std::sync::OnceLock<u32> = ::std::sync::OnceLock::new();\n\
-             *NUMBER.get_or_init(|| ::std::env::var({VARIABLE:?}).map_or(0, |it| it.parse().unwrap()))\n}}\n"
-        );
-        self.folded = self.compile(&sources, "folded")?;
+        self.folded = self.compile(&with_selector(fold), "folded")?;
         Ok(self)
     }
 
@@ -137,31 +132,26 @@ impl<'a> Workspace<'a> {
         Ok(())
     }
 
-    pub(crate) fn compile(&self, sources: &Files, name: &str) -> Result<PathBuf, Box<dyn Error>> {
+    /// Writes the sources, and returns the command that builds them.
+    fn cargo_build(&self, sources: &Files) -> Result<Command, Box<dyn Error>> {
         for (path, text) in sources {
             write_if_changed(&self.package().join(path), text.as_bytes())?;
         }
-        let output = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()))
-            .args([
-                "build",
-                "--quiet",
-                "--message-format=json-render-diagnostics",
-                "--target-dir=../target",
-            ])
-            .env("CARGO_ENCODED_RUSTFLAGS", FLAGS)
-            .current_dir(&self.root)
-            .output()?;
-        let messages =
-            serde_json::Deserializer::from_slice(&output.stdout).into_iter::<serde_json::Value>();
-        let built = messages
-            .map_while(Result::ok)
-            .find_map(|message| Some(PathBuf::from(message["executable"].as_str()?)));
-        let built = built.ok_or_else(|| {
-            format!(
-                "the simulation does not build:\n{}",
-                String::from_utf8_lossy(&output.stderr)
-            )
-        })?;
+        let mut cargo = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+        cargo.current_dir(&self.root).args([
+            "build",
+            "--quiet",
+            "--message-format=json-render-diagnostics",
+            "--target-dir=../target",
+        ]);
+        Ok(cargo)
+    }
+
+    pub(crate) fn compile(&self, sources: &Files, name: &str) -> Result<PathBuf, Box<dyn Error>> {
+        let built = executable_of(
+            self.cargo_build(sources)?
+                .env("CARGO_ENCODED_RUSTFLAGS", FLAGS),
+        )?;
         let program = self
             .root
             .join(name)
@@ -173,6 +163,28 @@ impl<'a> Workspace<'a> {
         fs::rename(built, &program)?;
         Ok(program)
     }
+}
+
+/// Folded sources that read the number of their mutant from the environment. `fold` gets the expression that selects it.
+pub(crate) fn with_selector(fold: impl FnOnce(&str) -> Files) -> Files {
+    let mut sources = fold("crate::selected_mutant()");
+    *sources.entry(ROOT_FILE.to_owned()).or_default() += &format!(
+        "\nfn selected_mutant() -> u32 {{\n\
+         static NUMBER: ::std::sync::OnceLock<u32> = ::std::sync::OnceLock::new();\n\
+         *NUMBER.get_or_init(|| ::std::env::var({VARIABLE:?}).map_or(0, |it| it.parse().unwrap()))\n}}\n"
+    );
+    sources
+}
+
+fn executable_of(cargo: &mut Command) -> Result<PathBuf, Box<dyn Error>> {
+    let output = cargo.output()?;
+    let messages =
+        serde_json::Deserializer::from_slice(&output.stdout).into_iter::<serde_json::Value>();
+    let built = messages
+        .map_while(Result::ok)
+        .find_map(|message| Some(PathBuf::from(message["executable"].as_str()?)));
+    let errors = String::from_utf8_lossy(&output.stderr);
+    built.ok_or_else(|| format!("the simulation does not build:\n{errors}").into())
 }
 
 impl Version {
@@ -237,7 +249,7 @@ fn root_manifest(course: &Path) -> Result<String, Box<dyn Error>> {
         }
     }
     Ok(format!(
-        "{manifest}\n[profile.dev]\ndebug = false\nincremental = false\n"
+        "{manifest}\n[profile.dev]\ndebug = false\nincremental = false\ncodegen-units = 1\n"
     ))
 }
 

@@ -5,6 +5,8 @@
 #[path = "../../classroom/tests/parts/page/browser.rs"]
 #[expect(dead_code, reason = "the tests of the class page use the rest")]
 mod browser;
+#[path = "book/live.rs"]
+mod live;
 
 use std::path::Path;
 use std::process::Command;
@@ -21,12 +23,7 @@ fn a_reader_steps_through_a_story_and_sees_whole_figures() {
     let folder = tempfile::tempdir().unwrap();
     let course = Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap();
     authoring::book::write(&course, folder.path()).unwrap();
-    let built = Command::new("mdbook")
-        .arg("build")
-        .arg(folder.path())
-        .output();
-    let built = built.expect("this test needs the program `mdbook`");
-    assert!(built.status.success(), "{built:?}");
+    build(folder.path());
     let page = |name: &str| folder.path().join(format!("book/{name}.html"));
 
     let mut browser = Browser::start();
@@ -70,6 +67,12 @@ fn a_reader_steps_through_a_story_and_sees_whole_figures() {
         8,
         "four scenes, twice"
     );
+}
+
+fn build(folder: &Path) {
+    let built = Command::new("mdbook").arg("build").arg(folder).output();
+    let built = built.expect("this test needs the program `mdbook`");
+    assert!(built.status.success(), "{built:?}");
 }
 
 fn visible(selector: &str) -> String {

@@ -3,7 +3,7 @@
 use std::io::ErrorKind;
 use std::process::Command;
 
-use authoring::book::{self, Edition};
+use authoring::book::{self, Edition, Live, LiveFault};
 
 use crate::cli::BookArgs;
 use crate::exit::{FINDINGS, Failure, SUCCESS};
@@ -34,7 +34,21 @@ pub fn run(arguments: &BookArgs, program: &dyn Program) -> Result<u8, Failure> {
             ));
         }
     };
-    book::write_edition(course, edition, &folder).map_err(Failure::setup)?;
+    let live = session.with_progress(None, |options| {
+        let begins =
+            |name: &str| options.report_step(name, "compiling the stories for the browser");
+        Live::build(course, !arguments.no_hunts, &begins)
+    });
+    let live = match live {
+        Err(fault @ LiveFault::MissingTarget) => {
+            anstream::eprintln!(
+                "note: the stories are drawings, and do not run in this book. {fault}"
+            );
+            Live::default()
+        }
+        live => live.map_err(Failure::setup)?,
+    };
+    book::write_live(course, edition, &live, &folder).map_err(Failure::setup)?;
     let built = Command::new("mdbook")
         .arg("build")
         .args(arguments.open.then_some("--open"))

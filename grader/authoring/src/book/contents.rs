@@ -4,7 +4,7 @@ use std::path::Path;
 
 use super::markdown::{self, cell, escaped};
 use super::unit::Unit;
-use super::{BookFault, Edition, concepts, failed, notes, read, run, story};
+use super::{BookFault, Edition, Live, concepts, failed, notes, read, run, story};
 use crate::chapter;
 use rules::outline::{Chapter, Placement, Step, working_time};
 use rules::source::Files;
@@ -22,8 +22,12 @@ const UNLISTED_CHAPTERS: [&str; 5] = [
 ];
 
 /// The files of mdBook's folder `src`.
-pub(super) fn pages(course: &Course, edition: Edition) -> Result<Files, BookFault> {
-    let load = |name| Unit::load(course.exercise(name)?);
+pub(super) fn pages(course: &Course, edition: Edition, live: &Live) -> Result<Files, BookFault> {
+    let load = |name| -> Result<Unit, BookFault> {
+        let mut unit = Unit::load(course.exercise(name)?)?;
+        unit.live_hunts = live.hunts.get(name).copied();
+        Ok(unit)
+    };
     let units: Vec<_> = course
         .written()
         .into_iter()
@@ -124,6 +128,13 @@ impl Contents<'_> {
         if !unit.stories.is_empty() {
             pages.push(("Stories", unit.stories_page(), story::page(unit)));
             self.files.extend(story::drawings(unit));
+        }
+        if let Some(count @ 1..) = unit.live_hunts {
+            pages.push((
+                "Hunts",
+                format!("{name}-hunts.md"),
+                story::hunts_page(unit, count),
+            ));
         }
         if edition == Edition::Instructors {
             pages.push(("Notes", format!("{name}-notes.md"), notes::page(unit)?));

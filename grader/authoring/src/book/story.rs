@@ -1,4 +1,5 @@
 //! Recorded stories as drawings. The markup holds every step of both runs, and `course.js` shows one at a time.
+//! Where the figures run, these drawings are for print, and for readers without scripts.
 
 use spacetime::story::{Event, Finding, Frame, Recording, narrow_svg, svg};
 
@@ -24,8 +25,8 @@ pub(super) fn embed(lesson: &str, unit: &Unit) -> String {
 pub(super) fn page(unit: &Unit) -> String {
     let exercise = unit.name();
     let mut page = format!(
-        "# Stories of {exercise}\n\nEach story takes one rule away, and shows what goes wrong. Both of its runs were \
-         recorded from real code.\n"
+        "# Stories of {exercise}\n\nEach story takes one rule away, and shows what goes wrong. Both of its runs come \
+         from real code.\n"
     );
     for story @ Recording { narration, .. } in &unit.stories {
         let sections = narration.sections.iter().map(|it| unit.section_link(it));
@@ -38,6 +39,36 @@ pub(super) fn page(unit: &Unit) -> String {
         );
     }
     page
+}
+
+/// A figure for each hunt. The page does not say which story a hunt comes from.
+pub(super) fn hunts_page(unit: &Unit, count: usize) -> String {
+    let exercise = unit.name();
+    let mut page = format!(
+        "# Hunts in {exercise}\n\nIn each hunt, the nodes run a solution with one mistake. You are the network: make them \
+         break a guarantee of the [handout]({}), and then say which rule is missing. Par is the shortest run that the \
+         course knows. It may use moves that stand for several clicks, which you find under \"Type a move\".\n",
+        unit.handout_page()
+    );
+    for number in 1..=count {
+        page += &format!(
+            "\n## Hunt {number}\n\n<figure class=\"story hunt\"{}><noscript>A hunt needs JavaScript.</noscript></figure>\n",
+            live_attributes(unit, &format!("hunt-{number}"))
+        );
+    }
+    page
+}
+
+/// Tells `course.js` what the figure runs.
+fn live_attributes(unit: &Unit, run: &str) -> String {
+    let attributes = |_| {
+        format!(
+            " data-cluster=\"{}\" data-run=\"{}\"",
+            unit.name(),
+            entities(run)
+        )
+    };
+    unit.live_hunts.map(attributes).unwrap_or_default()
 }
 
 /// The drawing of each scene, for a desk and for a phone.
@@ -72,7 +103,8 @@ fn figure(unit: &Unit, story: &Recording, caption: &str) -> String {
     let narration = &story.narration;
     let mut pairs = story.without_rule.iter().zip(&story.with_rule);
     let fork = pairs.position(|(one, other)| one != other).unwrap_or(0) + 1;
-    let mut text = format!("<figure class=\"story\" data-fork=\"{fork}\">{caption}\n");
+    let live = live_attributes(unit, &narration.name);
+    let mut text = format!("<figure class=\"story\" data-fork=\"{fork}\"{live}>{caption}\n");
     for ((run, frames), (label, premise)) in runs(story).into_iter().zip([
         ("Without the rule", &narration.mistake),
         ("With the rule", &narration.rule),

@@ -13,7 +13,7 @@ use rules::source::Files;
 use verdict::course::Course;
 
 static STUDENTS_BOOK: LazyLock<Files> =
-    LazyLock::new(|| files(&course(), Edition::Students).unwrap());
+    LazyLock::new(|| files(&course(), Edition::Students, &super::Live::default()).unwrap());
 
 fn course() -> Course {
     Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap()
@@ -115,7 +115,12 @@ fn a_course_that_lists_no_chapters_has_its_theory_in_one_part() {
         std::fs::create_dir_all(path.parent().unwrap()).unwrap();
         std::fs::write(path, text).unwrap();
     }
-    let files = files(&Course::find(folder.path()).unwrap(), Edition::Students).unwrap();
+    let files = files(
+        &Course::find(folder.path()).unwrap(),
+        Edition::Students,
+        &super::Live::default(),
+    )
+    .unwrap();
     let summary = &files["src/SUMMARY.md"];
     let expected = "# Theory\n\n- [Models](system-models.md)\n- [Votes](quorums.md)\n\n# Reference";
     assert!(summary.contains(expected), "{summary}");
@@ -239,7 +244,7 @@ fn a_drawing_replaces_the_text_figure_and_its_words_stay_text() {
 #[test]
 fn only_instructors_get_the_mistakes_that_fail_an_exercise() {
     let course = course();
-    let instructors = files(&course, Edition::Instructors).unwrap();
+    let instructors = files(&course, Edition::Instructors, &super::Live::default()).unwrap();
     for name in course.written() {
         let notes = &instructors[&format!("src/{name}-notes.md")];
         for mutant in load_folder(&course.folder_of(name).join("mutants")).0 {

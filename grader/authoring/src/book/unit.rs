@@ -16,6 +16,8 @@ pub(super) struct Unit {
     pub(super) handout: String,
     /// In the order of the handout's sections.
     pub(super) stories: Vec<Recording>,
+    /// The number of hunts in the book; none if the stories do not run in it.
+    pub(super) live_hunts: Option<usize>,
     /// The anchor of each section of the handout, by its number.
     anchors: BTreeMap<String, String>,
 }
@@ -46,6 +48,7 @@ impl Unit {
             lesson: lesson::path_of(&exercise).map(|it| read(&it)).transpose()?,
             handout: handout.text,
             stories,
+            live_hunts: None,
             anchors: anchors.into_iter().collect(),
             exercise,
         })

@@ -17,6 +17,9 @@ pub struct BookArgs {
     /// Add notes on the mistakes that fail each exercise, and write to target/book-for-instructors by default
     #[arg(long)]
     pub for_instructors: bool,
+    /// Leave out the hunts, in which a reader finds the mistake in a running cluster
+    #[arg(long)]
+    pub no_hunts: bool,
 }
 
 impl BookArgs {

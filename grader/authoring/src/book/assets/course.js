@@ -1,13 +1,17 @@
 "use strict";
 
+/** @type {(parent: ParentNode, selector: string) => HTMLElement[]} */
+const all = (parent, selector) => [.../** @type {NodeListOf<HTMLElement>} */ (parent.querySelectorAll(selector))];
+
 // The style sheet shrinks a figure's letters until its longest line fits.
-for (const figure of document.querySelectorAll("pre > code.language-text")) {
+for (const figure of all(document, "pre > code.language-text")) {
   const widths = figure.textContent.split("\n").map((line) => [...line].length);
-  figure.style.setProperty("--columns", Math.max(1, ...widths));
+  figure.style.setProperty("--columns", String(Math.max(1, ...widths)));
 }
 
 // Markdown has no headers for rows. In a table whose first header is empty, the first column holds them.
 for (const table of document.querySelectorAll("main table:has(thead th:first-child:empty)")) {
+  /** @type {(cell: Element, tag: "td" | "th") => HTMLTableCellElement} */
   const retag = (cell, tag) => {
     const other = document.createElement(tag);
     other.append(...cell.childNodes);
@@ -31,14 +35,16 @@ if (sidebarToggle) {
 }
 
 // What may scroll sideways must be within reach of the keyboard.
-document.querySelectorAll("main pre > code, main .table-wrapper").forEach((box) => (box.tabIndex = 0));
+all(document, "main pre > code, main .table-wrapper").forEach((box) => (box.tabIndex = 0));
 
-document.querySelectorAll(".story").forEach((story) => {
-  const steps = [...story.querySelectorAll(".step")];
-  const [withoutRule, withRule] = story.querySelectorAll(".run");
+// The recorded drawings of a story, one at a time.
+all(document, ".story:not(.hunt)").forEach((story) => {
+  const steps = all(story, ".step");
+  const [withoutRule, withRule] = all(story, ".run");
   const controls = document.createElement("div");
-  let current;
+  let current = steps[0];
 
+  /** @type {(name: string, label: string, target: () => HTMLElement) => HTMLButtonElement} */
   function button(name, label, target) {
     const element = controls.appendChild(document.createElement("button"));
     element.name = name;
@@ -50,33 +56,38 @@ document.querySelectorAll(".story").forEach((story) => {
     return element;
   }
 
-  // The step of `run` that draws a scene. A run that ends earlier gives its last.
-  const drawing = (run, scene) => run.querySelector(`[data-scene="${scene}"]:not(.asks)`) ?? run.lastElementChild;
+  /**
+   * The step of `run` that draws a scene. A run that ends earlier gives its last.
+   * @type {(run: HTMLElement, scene?: string) => HTMLElement}
+   */
+  const drawing = (run, scene) => all(run, `[data-scene="${scene}"]:not(.asks), :scope > :last-child`)[0];
+  /** @param {HTMLElement} run */
   const sameSceneIn = (run) => (run.contains(current) ? current : drawing(run, current.dataset.scene));
 
   const switches = new Map([
     [withoutRule, button("without", "Without the rule", () => sameSceneIn(withoutRule))],
     [withRule, button("with", "With the rule", () => sameSceneIn(withRule))],
   ]);
-  const back = button("back", "Back", () => current.previousElementSibling);
+  const back = button("back", "Back", () => steps[steps.indexOf(current) - 1]);
   const next = button("next", "", () => following().step);
 
   function following() {
-    const step = current.nextElementSibling;
-    if (step) return { step, label: current.matches(".asks") ? "Show the answer" : "Next scene" };
+    const step = steps[steps.indexOf(current) + 1];
+    if (current.nextElementSibling) return { step, label: current.matches(".asks") ? "Show the answer" : "Next scene" };
     if (withRule.contains(current)) return { step: steps[0], label: "Start again" };
     // The runs are the same until the fork.
     return { step: drawing(withRule, story.dataset.fork), label: "Now with the rule" };
   }
 
+  /** @param {HTMLElement} step */
   function show(step) {
     current = step;
     for (const other of steps) other.classList.toggle("away", other !== step);
     for (const [run, element] of switches) {
       run.classList.toggle("away", !run.contains(step));
-      element.setAttribute("aria-pressed", run.contains(step));
+      element.setAttribute("aria-pressed", String(run.contains(step)));
     }
-    back.disabled = !step.previousElementSibling.matches(".step");
+    back.disabled = !step.previousElementSibling?.matches(".step");
     next.textContent = following().label;
   }
 
@@ -92,3 +103,63 @@ document.querySelectorAll(".story").forEach((story) => {
     element.click();
   });
 });
+
+/** @type {Map<string, Promise<unknown>>} */
+const loading = new Map();
+
+/**
+ * Adds a script or a style sheet to the page, once. Unlike `fetch` and modules, that also works in a book that is opened from a folder.
+ * @param {string} path
+ */
+function load(path) {
+  const promise =
+    loading.get(path) ??
+    new Promise((resolve, reject) => {
+      const element = path.endsWith(".css")
+        ? Object.assign(document.createElement("link"), { rel: "stylesheet", href: path })
+        : Object.assign(document.createElement("script"), { src: path });
+      element.onload = resolve;
+      element.onerror = () => {
+        loading.delete(path);
+        reject(new Error(`${path} does not load`));
+      };
+      document.head.append(element);
+    });
+  loading.set(path, promise);
+  return promise;
+}
+
+// A figure that runs loads its code when it is first used, or when the address names it.
+for (const figure of all(document, "figure[data-cluster]")) {
+  const { cluster = "", run } = figure.dataset;
+  const start = document.createElement("button");
+  const failure = Object.assign(document.createElement("p"), { role: "alert" });
+  const label = figure.matches(".hunt") ? "▶ Start this hunt" : "▶ Run this story";
+  const isLinked = () => new URLSearchParams(location.hash.slice(1)).get("run") === run;
+
+  const open = async () => {
+    Object.assign(start, { disabled: true, textContent: "Loading…" });
+    try {
+      await Promise.all(["live/page.css", "live/page.js", `live/${cluster}.js`].map(load));
+      // These two come from the scripts that were just loaded.
+      const { startFigure, liveClusters } = /** @type {any} */ (globalThis);
+      figure.querySelector(".live")?.remove();
+      figure.classList.add("running");
+      figure.removeAttribute("aria-live");
+      await startFigure(figure, liveClusters[cluster], run);
+      all(figure, ".live :is([data-key=next], .node)")[0].focus({ preventScroll: true });
+      failure.textContent = "";
+    } catch (error) {
+      figure.classList.remove("running", "runnable");
+      failure.textContent = `This figure cannot run here: ${error instanceof Error ? error.message : error}`;
+    }
+    Object.assign(start, { disabled: false, textContent: label });
+  };
+  const openLinked = () => isLinked() && open().then(() => figure.scrollIntoView());
+
+  Object.assign(start, { name: "run", textContent: label, onclick: open });
+  figure.classList.add("runnable");
+  figure.insertBefore(start, figure.querySelector(".controls")).after(failure);
+  addEventListener("hashchange", openLinked);
+  openLinked();
+}

@@ -1,0 +1,59 @@
+//! A simulation compiled to WebAssembly, for the book.
+
+use std::error::Error;
+use std::path::PathBuf;
+
+use super::Workspace;
+use rules::source::Files;
+
+/// Unlike `wasm32-unknown-unknown`, it has the clock that tokio reads.
+const TARGET: &str = "wasm32-wasip1";
+
+/// Small, and with the checks of a build for the terminal, so that a story has the same outcome in both.
+const PROFILE: [&str; 8] = [
+    "opt-level='s'",
+    "strip=true",
+    // `.cargo/config.toml` says why macros must not be stripped.
+    "build-override.strip='none'",
+    "debug-assertions=true",
+    "overflow-checks=true",
+    "package.'*'.debug-assertions=false",
+    // No story uses these, so optimising them would only take time.
+    "package.proptest.opt-level=0",
+    "package.rand.opt-level=0",
+];
+
+#[derive(Debug, thiserror::Error)]
+#[error("Rust's target for WebAssembly is not installed: `rustup target add {TARGET}`")]
+pub(crate) struct MissingTarget;
+
+impl Workspace<'_> {
+    pub(crate) fn compile_for_browser(&self, sources: &Files) -> Result<Vec<u8>, Box<dyn Error>> {
+        let mut cargo = self.cargo_build(sources)?;
+        cargo.args(["--release", "--target", TARGET]);
+        cargo.args(PROFILE.map(|setting| format!("--config=profile.release.{setting}")));
+        // The messages of panics name source files, and the book may be published.
+        let course = self
+            .exercise
+            .folder
+            .ancestors()
+            .nth(2)
+            .map(std::path::absolute);
+        let private: [Option<PathBuf>; 2] = [std::env::home_dir(), course.and_then(Result::ok)];
+        let remapped = private
+            .iter()
+            .flatten()
+            .map(|it| format!("--remap-path-prefix={}=", it.display()));
+        let flags = toml_edit::Array::from_iter(remapped.chain(["--cap-lints=warn".to_owned()]));
+        cargo.arg(format!("--config=target.{TARGET}.rustflags={flags}"));
+        cargo
+            .env_remove("RUSTFLAGS")
+            .env_remove("CARGO_ENCODED_RUSTFLAGS");
+        match super::executable_of(&mut cargo) {
+            Ok(module) => Ok(std::fs::read(module)?),
+            // The code of "can't find crate for `core`".
+            Err(error) if error.to_string().contains("E0463") => Err(MissingTarget.into()),
+            Err(error) => Err(error),
+        }
+    }
+}

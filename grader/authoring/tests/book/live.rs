@@ -1,0 +1,294 @@
+//! The figures that run. These tests also need Rust's target wasm32-wasip1.
+
+use std::io::Write;
+use std::path::Path;
+
+use authoring::book::{self, Edition, Live};
+use base64::prelude::{BASE64_STANDARD, Engine};
+use serde_json::{Value, json};
+use spacetime::story::{FOLDER, Frame, RECORDED, Recording, main_finding};
+use verdict::course::Course;
+
+use crate::browser::Browser;
+
+const MOST_BYTES: u64 = 600 << 10;
+
+#[test]
+#[ignore = "needs mdbook, Chromium, axe-core and the target wasm32-wasip1"]
+fn stories_and_hunts_run_in_the_book() {
+    let folder = tempfile::tempdir().unwrap();
+    let course = Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap();
+    let live = Live::build(&course, true, &|_| {}).unwrap();
+    book::write_live(&course, Edition::Students, &live, folder.path()).unwrap();
+    crate::build(folder.path());
+    let html = folder.path().join("book");
+    let mut reader = Reader {
+        browser: Browser::start(),
+        html: &html,
+    };
+    reader.browser.look_like(1280, 900, "light");
+    reader.wins_a_hunt_by_clicks();
+    reader.takes_over_on_a_phone_and_shares_the_run();
+    reader.goes_on_after_code_that_crashes_or_never_returns();
+    // Painting would take most of the time of these thousand moves.
+    reader.browser.look_like(600, 300, "light");
+    let still = json!({ "features": [{ "name": "prefers-reduced-motion", "value": "reduce" }] });
+    reader.browser.call("Emulation.setEmulatedMedia", still);
+    for exercise in course.written() {
+        let recorded = course
+            .exercise(exercise)
+            .unwrap()
+            .folder
+            .join(FOLDER)
+            .join(RECORDED);
+        if recorded.exists() {
+            reader.sees_each_story_end_as_recorded(exercise, &recorded);
+        }
+    }
+    assert_eq!(json!(reader.browser.complaints()), json!([]));
+}
+
+struct Reader<'a> {
+    browser: Browser,
+    html: &'a Path,
+}
+
+impl Reader<'_> {
+    fn open(&mut self, page: &str, fragment: &str) {
+        self.browser.visit("about:blank");
+        self.browser.visit(&format!(
+            "file://{}/{page}.html{fragment}",
+            self.html.display()
+        ));
+    }
+
+    /// Later calls are about this figure.
+    fn wait_for_figure(&mut self, run: &str) {
+        self.browser.eval(&format!(
+            "void (window.figure = document.querySelector('[data-run={run}]'))"
+        ));
+        self.browser.wait_for("figure.querySelector('.live .ring')");
+    }
+
+    fn start(&mut self, run: &str) {
+        self.browser.click(&format!(
+            "document.querySelector('[data-run={run}] > [name=run]')"
+        ));
+        self.wait_for_figure(run);
+    }
+
+    fn wait_until_idle(&mut self) {
+        self.browser
+            .wait_for("!figure.querySelector('[aria-busy=true]')");
+    }
+
+    /// Each key is that of a button, which for a move is its line.
+    fn click(&mut self, keys: &[&str]) {
+        for key in keys {
+            self.browser
+                .click(&format!("figure.querySelector('[data-key=\"{key}\"]')"));
+            self.wait_until_idle();
+        }
+    }
+
+    fn press(&mut self, key: &str) {
+        self.browser.call(
+            "Input.dispatchKeyEvent",
+            json!({ "type": "keyDown", "key": key }),
+        );
+        self.wait_until_idle();
+    }
+
+    fn text(&mut self, selector: &str) -> String {
+        let script = format!(
+            "[...figure.querySelectorAll('.live {selector}')].map(it => it.textContent).join('|')"
+        );
+        self.browser.eval(&script).as_str().unwrap().to_owned()
+    }
+
+    #[track_caller]
+    fn assert_shows(&mut self, selector: &str, expected: &str) {
+        let text = self.text(selector);
+        assert!(
+            text.contains(expected),
+            "{selector} is `{text}`, expected `{expected}` in it"
+        );
+    }
+
+    /// `verify` checks that the recordings are what the terminal shows.
+    fn sees_each_story_end_as_recorded(&mut self, exercise: &str, recorded: &Path) {
+        let earlier = self.browser.requests().len();
+        self.open(&format!("{exercise}-stories"), "");
+        let loaded = |browser: &Browser| -> Vec<String> {
+            let files = browser.requests().into_iter().skip(earlier);
+            files
+                .filter_map(|it| Some(it.split_once("/book/live/")?.1.to_owned()))
+                .collect()
+        };
+        assert_eq!(
+            loaded(&self.browser),
+            [""; 0],
+            "before a figure of {exercise} is used"
+        );
+        for entry in std::fs::read_dir(recorded).unwrap() {
+            let story: Recording =
+                serde_json::from_slice(&std::fs::read(entry.unwrap().path()).unwrap()).unwrap();
+            let name = &story.narration.name;
+            self.start(name);
+            for (run, frames) in [("without", &story.without_rule), ("with", &story.with_rule)] {
+                let seen = self.browser.eval(&format!(
+                    "({})(figure)",
+                    include_str!("play_story.js").trim().trim_end_matches(';')
+                ));
+                assert_eq!(
+                    seen,
+                    as_the_page_shows(frames),
+                    "{exercise} {name} {run} the rule"
+                );
+                self.browser.eval("['start', 'switch'].forEach(key => figure.querySelector(`[data-key=${key}]`).click())");
+                self.wait_until_idle();
+            }
+        }
+        let size = |file: &String| self.html.join("live").join(file).metadata().unwrap().len();
+        let bytes: u64 = loaded(&self.browser).iter().map(size).sum();
+        assert!(
+            (1..=MOST_BYTES).contains(&bytes),
+            "{exercise} loads {bytes} bytes, expected at most {MOST_BYTES}"
+        );
+    }
+
+    fn wins_a_hunt_by_clicks(&mut self) {
+        self.open("raft-core-hunts", "");
+        self.start("hunt-1");
+        let number = self
+            .browser
+            .eval("liveClusters['raft-core'].hunts.indexOf('two-leaders') + 1");
+        self.open("raft-core-hunts", "");
+        self.start(&format!("hunt-{number}"));
+        assert_eq!(
+            self.text(".premise, .live .choice"),
+            "",
+            "the mistake is a secret"
+        );
+        self.click(&[
+            "hint",
+            "node 1",
+            "timeout 1 election",
+            "state 3",
+            "timeout 3 election",
+        ]);
+        self.click(&["messages 0 1", "deliver 1 2", "deliver 3 2", "deliver 2 1"]);
+        assert_eq!(self.text(".finding"), "");
+        self.click(&["deliver 2 3"]);
+        self.assert_shows(".finding", "Broken guarantee");
+        self.browser.assert_accessible();
+        self.browser.click("[...figure.querySelectorAll('.choice')].find(it => it.textContent.includes('one candidate in each term'))");
+        assert_eq!(
+            self.text(".verdict").trim(),
+            "✓ Right. Moves: 6, par: 4, hints: 1."
+        );
+    }
+
+    fn takes_over_on_a_phone_and_shares_the_run(&mut self) {
+        self.browser.look_like(390, 800, "light");
+        self.open("raft-core-stories", "");
+        self.start("two-leaders");
+        self.press("ArrowRight");
+        self.assert_shows(
+            "[role=status]",
+            "At 1: election timer fires; role of 1 is now Candidate",
+        );
+        self.browser
+            .eval("figure.querySelector('[data-key=\"link 1 3\"]').focus()");
+        self.press("Enter");
+        self.assert_shows(".timeline", "1 → 3 lost");
+        self.click(&["keep 1 2 as held1", "node 3", "crash 3", "switch"]);
+        self.browser.eval("figure.querySelector('details:has(input)').open = true; figure.querySelector('input').focus()");
+        self.browser.write("release held1; settle");
+        self.browser.click("figure.querySelector('form button')");
+        self.wait_until_idle();
+        self.assert_shows(".states", "1roleLeader");
+        self.browser.assert_accessible();
+        let overflow = "document.documentElement.scrollWidth - innerWidth + figure.scrollWidth - figure.clientWidth";
+        assert_eq!(self.browser.eval(overflow), 0);
+
+        let parts = ".premise, .live .states, .live .timeline";
+        let (shown, link) = (
+            self.text(parts),
+            self.browser.eval("figure.querySelector('.permalink').hash"),
+        );
+        self.open(
+            "raft-core-stories",
+            &format!("{}&move=crash+%3Cimg+src%3Dx%3E", link.as_str().unwrap()),
+        );
+        self.wait_for_figure("two-leaders");
+        assert_eq!(self.text(parts), shown);
+        self.assert_shows(".problem", "crash <img src=x> is not possible");
+
+        self.browser
+            .call("Emulation.setEmulatedMedia", json!({ "media": "print" }));
+        let printed = "[...figure.querySelectorAll('img, .live')].filter(it => it.checkVisibility()).map(it => it.tagName).join()";
+        assert_eq!(
+            self.browser.eval(printed),
+            "IMG,IMG,IMG,IMG",
+            "two scenes, twice"
+        );
+        self.browser
+            .call("Emulation.setEmulatedMedia", json!({ "media": "" }));
+    }
+
+    fn goes_on_after_code_that_crashes_or_never_returns(&mut self) {
+        const UNREACHABLE: &[u8] = &[0x00];
+        const ENDLESS_LOOP: &[u8] = &[0x03, 0x40, 0x0c, 0x00, 0x0b];
+        for (code, expected) in [
+            (UNREACHABLE, "The code has crashed"),
+            (ENDLESS_LOOP, "endless loop"),
+        ] {
+            self.open("raft-core-stories", "");
+            self.start("late-answer");
+            self.browser.eval(&format!(
+                "const cluster = liveClusters['raft-core'] = structuredClone(liveClusters['raft-core']);
+                 cluster.mistakes['two-leaders'] = [cluster.modules.push('{}') - 1, 0];
+                 location.hash = 'run=two-leaders&rule=on'",
+                packed_module(code)
+            ));
+            self.wait_for_figure("two-leaders");
+            // Ten seconds pass in half a second, which only the endless loop may need.
+            let haste = if code == ENDLESS_LOOP { 20 } else { 1 };
+            self.browser.eval(&format!(
+                "const usual = setTimeout; window.setTimeout = (work, ms, ...rest) => usual(work, ms / {haste}, ...rest); 0"
+            ));
+            self.click(&["switch"]);
+            self.browser.eval("void (window.setTimeout = usual)");
+            self.assert_shows(".problem", expected);
+            self.click(&["next"]);
+            self.assert_shows(".states", "Candidate");
+        }
+    }
+}
+
+/// The nodes after each scene, and the line that sums up the run.
+fn as_the_page_shows(frames: &[Frame]) -> Value {
+    let nodes =
+        |frame: &Frame| Vec::from_iter(frame.nodes.iter().map(|it| json!([it.label(), it.facts])));
+    let outcome = main_finding(frames).map_or("✓ Every guarantee holds.".to_owned(), |it| {
+        format!("✗ {it}")
+    });
+    json!({ "scenes": Vec::from_iter(frames.iter().map(nodes)), "outcome": outcome.replace('`', "") })
+}
+
+/// A module whose `_start` has these instructions.
+fn packed_module(instructions: &[u8]) -> String {
+    let length = u8::try_from(instructions.len()).unwrap();
+    let head = b"\0asm\x01\0\0\0\x01\x04\x01\x60\0\0\x03\x02\x01\0\x07\x0a\x01\x06_start\0\0";
+    let module = [
+        &head[..],
+        &[0x0a, length + 4, 1, length + 2, 0],
+        instructions,
+        &[0x0b],
+    ]
+    .concat();
+    let mut packed = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
+    packed.write_all(&module).unwrap();
+    BASE64_STANDARD.encode(packed.finish().unwrap())
+}

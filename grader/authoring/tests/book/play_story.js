@@ -1,0 +1,26 @@
+// Clicks through a story, and returns the nodes after each scene and the line that sums up the run.
+// oxlint-disable-next-line no-unused-expressions
+async (/** @type {HTMLElement} */ figure) => {
+  /** @type {(selector: string, parent?: Element) => HTMLElement[]} */
+  const find = (selector, parent = figure) => [
+    .../** @type {NodeListOf<HTMLElement>} */ (parent.querySelectorAll(selector)),
+  ];
+  /** @type {(selector: string, parent?: Element) => string[]} */
+  const texts = (selector, parent) => find(selector, parent).map((it) => it.textContent);
+  const scenes = [];
+  while (find("[data-key=next]")[0].ariaDisabled === "false" && find(".live .problem").length === 0) {
+    const isIdle = new Promise((done) =>
+      new MutationObserver(() => find("[aria-busy=true]").length || done(0)).observe(find(".live")[0], {
+        attributes: true,
+      }),
+    );
+    find("[data-key=next]")[0].click();
+    await isIdle;
+    const scene = Number(texts(".live .scene")[0].split(" ")[1]);
+    scenes[scene - 1] = find(".state").map((node) => [
+      texts("button", node)[0],
+      find("dl > div", node).map((fact) => texts("dt, dd", fact)),
+    ]);
+  }
+  return { scenes, outcome: texts(".live .problem, .live .finding").join() };
+};
