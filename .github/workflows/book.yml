@@ -34,6 +34,7 @@ jobs:
           url=$(gh api "repos/$GITHUB_REPOSITORY/pages" --jq .html_url)
           url=${url%/}/
           echo "MDBOOK_OUTPUT__HTML__SITE_URL=/${url#*://*/}" >> "$GITHUB_ENV"
+      # To publish no hunts, add --no-hunts.
       - run: PATH="$PATH:$PWD/target/tools/bin" cargo xtask book
       - uses: actions/upload-pages-artifact@v5
         with:
