@@ -109,19 +109,11 @@ pub(crate) fn tree(files: &[(&str, &str)]) -> SourceTree {
 
 #[cfg(test)]
 mod tests {
-    use super::{Files, SourceTree, names_of_tests};
-
-    fn tree(text: &str) -> SourceTree {
-        SourceTree::parse(&Files::from([("src/lib.rs".to_owned(), text.to_owned())])).unwrap()
-    }
+    use super::{Files, SourceTree, names_of_tests, tree};
 
     fn without_tests(text: &str) -> String {
-        tree(text)
-            .without_tests()
-            .file("src/lib.rs")
-            .unwrap()
-            .text
-            .clone()
+        let files = tree(&[("src/lib.rs", text)]).without_tests().texts();
+        files["src/lib.rs"].clone()
     }
 
     #[test]

@@ -41,13 +41,8 @@ impl Contract {
     /// The paths of all its items and their members, as errata name them.
     #[must_use]
     pub fn paths(&self) -> Vec<String> {
-        differences(
-            &Self {
-                imports: Vec::new(),
-                items: Vec::new(),
-            },
-            self,
-        )
+        let paths = listing(self).into_keys().map(|(path, _)| path);
+        Vec::from_iter(paths.collect::<BTreeSet<String>>())
     }
 
     /// Whether the contract names an item called `path` (`Type`, `Type::method`, `Type::field`).

@@ -3,10 +3,9 @@
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use syn::{GenericArgument, PathArguments, Type, TypeParamBound};
+use syn::{GenericArgument, PathArguments, Type};
 
 use super::aliases::Aliases;
-use super::model::text;
 
 /// How deep aliases are followed.
 const DEPTH_MAX: usize = 8;
@@ -73,29 +72,20 @@ pub(super) enum Shape {
         sure: bool,
         arguments: Vec<Shape>,
     },
-    /// A type parameter, by its number.
-    Parameter(String),
+    /// A type parameter. Their names are free, so only the compiler can tell two apart.
+    Parameter,
     Reference {
         mutable: bool,
         to: Box<Shape>,
     },
     Tuple(Vec<Shape>),
     Slice(Box<Shape>),
-    Array(Box<Shape>, String),
-    Dyn(BTreeSet<String>),
+    Array(Box<Shape>),
+    Dyn,
     /// `impl Trait`
     Opaque,
     /// Something that syntax does not tell.
     Unknown,
-}
-
-/// Whether two types are the same.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Verdict {
-    Same,
-    Different,
-    /// The compiler must say.
-    Unsure,
 }
 
 /// What the names in a type mean.
@@ -107,7 +97,7 @@ pub(super) struct Scope<'a> {
     /// Names that are taken at their word: what is wrong with them has been said already.
     pub(super) settled: &'a BTreeSet<String>,
     pub(super) self_ty: Option<Shape>,
-    pub(super) parameters: BTreeMap<String, String>,
+    pub(super) parameters: BTreeSet<String>,
     /// How many more parts the type at hand may have.
     pub(super) parts_left: Cell<usize>,
 }
@@ -135,8 +125,8 @@ impl Scope<'_> {
             },
             Type::Tuple(ty) => Shape::Tuple(ty.elems.iter().map(inner).collect()),
             Type::Slice(ty) => Shape::Slice(Box::new(inner(&ty.elem))),
-            Type::Array(ty) => Shape::Array(Box::new(inner(&ty.elem)), text(&ty.len)),
-            Type::TraitObject(ty) => Shape::Dyn(traits(&ty.bounds)),
+            Type::Array(ty) => Shape::Array(Box::new(inner(&ty.elem))),
+            Type::TraitObject(_) => Shape::Dyn,
             Type::ImplTrait(_) => Shape::Opaque,
             Type::Path(path) if path.qself.is_none() => self.path(&path.path, given, depth),
             _ => Shape::Unknown,
@@ -154,17 +144,14 @@ impl Scope<'_> {
                 return shape.clone();
             }
             if name == "Self" {
-                return self
-                    .self_ty
-                    .clone()
-                    .unwrap_or_else(|| Shape::Parameter("Self".into()));
+                return self.self_ty.clone().unwrap_or(Shape::Parameter);
             }
-            if let Some(number) = self.parameters.get(&name) {
-                return Shape::Parameter(number.clone());
+            if self.parameters.contains(&name) {
+                return Shape::Parameter;
             }
         }
         let first = &path.segments[0].ident;
-        if !alone && (first == "Self" || self.parameters.contains_key(&first.to_string())) {
+        if !alone && (first == "Self" || self.parameters.contains(&first.to_string())) {
             return Shape::Unknown;
         }
         let Some(arguments) = self.arguments(&last.arguments, given, depth) else {
@@ -181,10 +168,13 @@ impl Scope<'_> {
         if name == "Result" && arguments.len() != 2 {
             return Shape::Unknown;
         }
-        let sure = KNOWN.contains(&name.as_str()) || self.own.contains(&name);
+        self.named(&name, arguments)
+    }
+
+    fn named(&self, name: &str, arguments: Vec<Shape>) -> Shape {
         Shape::Named {
-            name,
-            sure,
+            name: name.to_owned(),
+            sure: KNOWN.contains(&name) || self.own.contains(name),
             arguments,
         }
     }
@@ -198,32 +188,19 @@ impl Scope<'_> {
             return Some(Shape::Unknown);
         }
         if let Some(alias) = self.aliases.alias(name) {
-            let parameters: Vec<String> = alias
-                .generics
-                .type_params()
-                .map(|param| param.ident.to_string())
-                .collect();
-            if parameters.len() != arguments.len() {
+            let parameters = alias.generics.type_params().map(|it| it.ident.to_string());
+            if alias.generics.type_params().count() != arguments.len() {
                 return Some(Shape::Unknown);
             }
-            let given = parameters
-                .into_iter()
-                .zip(arguments.iter().cloned())
-                .collect();
+            let given = parameters.zip(arguments.iter().cloned()).collect();
             return Some(self.shape_within(&alias.ty, &given, depth + 1));
         }
         let original = self.aliases.original(name)?;
         if depth >= DEPTH_MAX {
             return Some(Shape::Unknown);
         }
-        self.aliased(original, arguments, depth + 1).or_else(|| {
-            let sure = KNOWN.contains(&original) || self.own.contains(original);
-            Some(Shape::Named {
-                name: original.to_owned(),
-                sure,
-                arguments: arguments.to_vec(),
-            })
-        })
+        let shape = self.aliased(original, arguments, depth + 1);
+        shape.or_else(|| Some(self.named(original, arguments.to_vec())))
     }
 
     /// The type arguments; `None` if there are others than types and lifetimes.
@@ -253,73 +230,32 @@ impl Scope<'_> {
     }
 }
 
-fn traits(
-    bounds: &syn::punctuated::Punctuated<TypeParamBound, syn::Token![+]>,
-) -> BTreeSet<String> {
-    bounds
-        .iter()
-        .filter_map(|bound| match bound {
-            TypeParamBound::Trait(bound) => bound
-                .path
-                .segments
-                .last()
-                .map(|segment| segment.ident.to_string()),
-            _ => None,
-        })
-        .collect()
-}
-
-/// Compares what the contract says with what the submission has.
-pub(super) fn compare(contract: &Shape, yours: &Shape) -> Verdict {
+/// Whether the two types surely differ. What syntax cannot tell is left to the conformance probes.
+pub(super) fn differ(contract: &Shape, yours: &Shape) -> bool {
     use Shape::{Array, Dyn, Named, Opaque, Parameter, Reference, Slice, Tuple, Unknown};
+    let any_differs = |x: &[Shape], y: &[Shape]| x.iter().zip(y).any(|(x, y)| differ(x, y));
     match (contract, yours) {
-        (Unknown, _) | (_, Unknown) | (Opaque, Opaque) => Verdict::Unsure,
+        (Unknown, _) | (_, Unknown) => false,
+        (Opaque, Opaque) | (Parameter, Parameter) | (Dyn, Dyn) => false,
         (
             Named {
                 name: a,
-                sure: a_sure,
                 arguments: x,
+                ..
             },
             Named {
                 name: b,
-                sure: b_sure,
                 arguments: y,
+                ..
             },
-        ) => match (a == b, *a_sure && *b_sure) {
-            (true, _) if x.len() == y.len() => all(x, y),
-            (false, true) => Verdict::Different,
-            _ => Verdict::Unsure,
-        },
+        ) if a == b => x.len() == y.len() && any_differs(x, y),
         // A name that is not known may stand for anything.
-        (Named { sure: false, .. }, _) | (_, Named { sure: false, .. }) => Verdict::Unsure,
-        (Parameter(a), Parameter(b)) if a == b => Verdict::Same,
-        (Parameter(_), Parameter(_)) => Verdict::Unsure,
+        (Named { sure: false, .. }, _) | (_, Named { sure: false, .. }) => false,
         (Reference { mutable: a, to: x }, Reference { mutable: b, to: y }) => {
-            if a == b {
-                compare(x, y)
-            } else {
-                Verdict::Different
-            }
+            a != b || differ(x, y)
         }
-        (Tuple(x), Tuple(y)) if x.len() == y.len() => all(x, y),
-        (Slice(x), Slice(y)) => compare(x, y),
-        (Array(x, a), Array(y, b)) => match compare(x, y) {
-            Verdict::Same if a != b => Verdict::Unsure,
-            verdict => verdict,
-        },
-        (Dyn(a), Dyn(b)) if a == b => Verdict::Same,
-        (Dyn(_), Dyn(_)) => Verdict::Unsure,
-        _ => Verdict::Different,
-    }
-}
-
-fn all(x: &[Shape], y: &[Shape]) -> Verdict {
-    let verdicts: Vec<Verdict> = x.iter().zip(y).map(|(x, y)| compare(x, y)).collect();
-    if verdicts.contains(&Verdict::Different) {
-        Verdict::Different
-    } else if verdicts.contains(&Verdict::Unsure) {
-        Verdict::Unsure
-    } else {
-        Verdict::Same
+        (Tuple(x), Tuple(y)) => x.len() != y.len() || any_differs(x, y),
+        (Slice(x), Slice(y)) | (Array(x), Array(y)) => differ(x, y),
+        _ => true,
     }
 }

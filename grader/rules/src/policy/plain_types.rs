@@ -142,14 +142,14 @@ impl<'ast> PlainTypes<'ast> {
             .last()
             .is_some_and(|last| STANDARD.contains(&last.as_str()));
         let is_suspect = |name: &String| name == "Self" || self.suspect.contains(name);
-        let has_plain_arguments = |segment: &syn::PathSegment| {
-            match &segment.arguments {
+        let is_plain_type = |argument: &GenericArgument| match argument {
+            GenericArgument::Type(ty) => self.is_plain(ty, position),
+            _ => false,
+        };
+        let has_plain_arguments = |segment: &syn::PathSegment| match &segment.arguments {
             PathArguments::None => true,
-            PathArguments::AngleBracketed(list) => list.args.iter().all(
-                |argument| matches!(argument, GenericArgument::Type(ty) if self.is_plain(ty, position)),
-            ),
+            PathArguments::AngleBracketed(list) => list.args.iter().all(is_plain_type),
             PathArguments::Parenthesized(_) => false,
-        }
         };
         (is_standard || names.iter().all(is_own))
             && !names.iter().any(is_suspect)

@@ -5,6 +5,7 @@ use syn::visit::Visit;
 
 use super::edit::{Edit, apply, blank};
 use super::file::SourceFile;
+use super::test_items::makes_a_test;
 
 /// The file with these functions blanked in place.
 pub(super) fn blanked(file: &SourceFile) -> SourceFile {
@@ -27,11 +28,7 @@ struct Finder<'a> {
 
 impl<'ast> Visit<'ast> for Finder<'_> {
     fn visit_item_fn(&mut self, function: &'ast syn::ItemFn) {
-        let mut names = function
-            .attrs
-            .iter()
-            .filter_map(|it| it.path().segments.last());
-        if names.any(|name| name.ident == "test") {
+        if function.attrs.iter().any(makes_a_test) {
             let range = function.span().byte_range();
             let blank = blank(&self.text[range.clone()]);
             self.edits.push(Edit::replace(range, blank));

@@ -63,7 +63,7 @@ fn items_without_bodies(text: &str) -> syn::Result<Vec<syn::Item>> {
 }
 
 /// Whether it is `#[test]`, `#[tokio::test]` or the like.
-fn makes_a_test(attribute: &syn::Attribute) -> bool {
+pub(super) fn makes_a_test(attribute: &syn::Attribute) -> bool {
     let last = attribute.path().segments.last();
     last.is_some_and(|segment| segment.ident == "test")
 }

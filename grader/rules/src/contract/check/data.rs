@@ -1,13 +1,16 @@
 //! Structs and enums: their kind, derives, fields and variants.
 
-use syn::{Expr, Fields, Lit, Visibility};
+use syn::spanned::Spanned;
+use syn::{Fields, Visibility};
 
 use super::super::model::{DERIVED_ONLY, Data, derives, field_name, is_called, text};
-use super::super::shape::{Verdict, compare};
+use super::super::shape::differ;
 use super::super::survey::Place;
 use super::checker::Checker;
 use super::functions::visibility;
 use crate::text::nearest;
+
+const AS_DECLARED: &str = "declare it as the contract does";
 
 fn field_names(fields: &Fields) -> Vec<String> {
     let fields = fields.iter().enumerate();
@@ -41,12 +44,7 @@ impl Checker {
                     kind(found),
                     kind(wanted)
                 );
-                self.breach(
-                    name,
-                    Some(&place),
-                    message,
-                    "declare it as the contract does",
-                );
+                self.breach(name, Some(&place), message, AS_DECLARED);
                 return;
             }
         }
@@ -56,12 +54,7 @@ impl Checker {
                 parameters(&yours),
                 text(&item.ast.generics)
             );
-            self.breach(
-                &name,
-                Some(&place),
-                message,
-                "declare it as the contract does",
-            );
+            self.breach(&name, Some(&place), message, AS_DECLARED);
         }
         self.derives(item, &yours, &place);
     }
@@ -117,12 +110,7 @@ impl Checker {
                 form(found),
                 form(wanted)
             );
-            self.breach(
-                &name,
-                Some(place),
-                message,
-                "declare it as the contract does",
-            );
+            self.breach(&name, Some(place), message, AS_DECLARED);
             return;
         }
         let names = field_names(found);
@@ -145,13 +133,9 @@ impl Checker {
                 continue;
             };
             let place = (place.0.clone(), line_of(found));
-            let contract = self
-                .contract_scope(&[&item.ast.generics], None)
-                .shape(&field.ty);
-            let shape = self.your_scope(&[&yours.generics], None).shape(&found.ty);
             let public = matches!(field.vis, Visibility::Public(_));
             // A private field is only read, and through `Arc` as well as not.
-            if public && compare(&contract, &shape) == Verdict::Different {
+            if public && self.types_differ(item, field, yours, found) {
                 let message = format!(
                     "`{path}` is a `{}`; the contract says `{}`",
                     text(&found.ty),
@@ -167,6 +151,18 @@ impl Checker {
         if !item.open && !wanted.is_empty() {
             self.extra_fields(&name, wanted, &names, place);
         }
+    }
+
+    fn types_differ(
+        &self,
+        item: &Data,
+        wanted: &syn::Field,
+        yours: &syn::DeriveInput,
+        found: &syn::Field,
+    ) -> bool {
+        let contract = self.contract_scope(&[&item.ast.generics], None);
+        let scope = self.your_scope(&[&yours.generics], None);
+        differ(&contract.shape(&wanted.ty), &scope.shape(&found.ty))
     }
 
     /// Tests write a struct without secrets as a literal, so it has no other fields.
@@ -187,6 +183,8 @@ impl Checker {
         let name = item.ast.ident.to_string();
         let names: Vec<String> = found.variants.iter().map(|v| v.ident.to_string()).collect();
         let wanted = item.variants();
+        let is_extra = |name: &&str| wanted.iter().all(|v| v.ident != name);
+        let extras = || names.iter().map(String::as_str).filter(is_extra);
         for variant in &wanted {
             let path = format!("{name}::{}", variant.ident);
             let Some(found) = found
@@ -194,11 +192,8 @@ impl Checker {
                 .iter()
                 .find(|found| found.ident == variant.ident)
             else {
-                let extra = names
-                    .iter()
-                    .filter(|name| wanted.iter().all(|v| v.ident != name.as_str()));
                 let wanted_name = variant.ident.to_string();
-                let near = nearest(&wanted_name, extra.map(String::as_str));
+                let near = nearest(&wanted_name, extras());
                 let remedy = match near {
                     Some(near) => format!("did you mean your `{near}`? Rename it"),
                     None => format!("add `{}`", bare(variant)),
@@ -213,10 +208,7 @@ impl Checker {
         if item.may_have_more_variants() {
             return;
         }
-        for extra in names
-            .iter()
-            .filter(|name| wanted.iter().all(|v| v.ident != name.as_str()))
-        {
+        for extra in extras() {
             let message =
                 format!("`{name}` has a variant `{extra}`, which the contract does not know");
             let remedy = "keep to the contract's variants: tests match on exactly these";
@@ -245,13 +237,7 @@ impl Checker {
                     .iter()
                     .enumerate()
                     .find(|(index, field)| field_name(field, *index) == name);
-                yours_field.is_some_and(|(_, other)| {
-                    let contract = self
-                        .contract_scope(&[&item.ast.generics], None)
-                        .shape(&field.ty);
-                    let shape = self.your_scope(&[&yours.generics], None).shape(&other.ty);
-                    compare(&contract, &shape) == Verdict::Different
-                })
+                yours_field.is_some_and(|(_, other)| self.types_differ(item, field, yours, other))
             });
         if differs {
             let message = format!(
@@ -259,24 +245,15 @@ impl Checker {
                 bare(found),
                 bare(wanted)
             );
-            self.breach(
-                path,
-                Some(place),
-                message,
-                "declare it as the contract does",
-            );
+            self.breach(path, Some(place), message, AS_DECLARED);
         }
         if let (Some(wanted), Some(found)) = (message_of(wanted), message_of(found))
             && wanted != found
         {
             let message =
                 format!("the message of `{path}` is {found:?}; the contract says {wanted:?}");
-            self.breach(
-                path,
-                Some(place),
-                message,
-                format!("write `#[error({wanted:?})]`"),
-            );
+            let remedy = format!("write `#[error({wanted:?})]`");
+            self.breach(path, Some(place), message, remedy);
         }
     }
 }
@@ -286,14 +263,8 @@ fn message_of(variant: &syn::Variant) -> Option<String> {
     let attribute = variant
         .attrs
         .iter()
-        .find(|attribute| attribute.path().is_ident("error"))?;
-    match attribute.parse_args::<Expr>().ok()? {
-        Expr::Lit(literal) => match literal.lit {
-            Lit::Str(text) => Some(text.value()),
-            _ => None,
-        },
-        _ => None,
-    }
+        .find(|it| it.path().is_ident("error"))?;
+    Some(attribute.parse_args::<syn::LitStr>().ok()?.value())
 }
 
 /// A variant without its attributes.
@@ -324,11 +295,6 @@ fn kind(data: &syn::Data) -> &'static str {
 }
 
 fn line_of(field: &syn::Field) -> usize {
-    use syn::spanned::Spanned;
-    field
-        .ident
-        .as_ref()
-        .map_or_else(|| field.ty.span(), syn::Ident::span)
-        .start()
-        .line
+    let name = field.ident.as_ref().map(syn::Ident::span);
+    name.unwrap_or_else(|| field.ty.span()).start().line
 }

@@ -3,7 +3,7 @@
 use syn::{FnArg, ReceiverKind, ReturnType, Signature, Type, Visibility};
 
 use super::super::model::{Function, Methods, text, type_name};
-use super::super::shape::{Scope, Shape, Verdict, compare};
+use super::super::shape::{Scope, Shape, differ};
 use super::checker::Checker;
 use crate::text::nearest;
 
@@ -20,7 +20,7 @@ impl Checker {
         if let Some(difference) = difference {
             let remedy = format!("write `{}`", declaration(item));
             self.breach(
-                name.clone(),
+                &name,
                 Some(&place),
                 format!("`{name}` {difference}"),
                 remedy,
@@ -62,36 +62,24 @@ impl Checker {
         };
         let place = found.place.clone();
         let hidden = visibility(&item.vis, &found.ast.function.vis, found.in_root);
-        let contract = self.contract_scope(
-            &[&block.generics, &item.sig.generics],
-            Some(
-                self.contract_scope(&[&block.generics], None)
-                    .shape(&block.self_ty),
-            ),
-        );
+        let of_block = self.contract_scope(&[&block.generics], None);
+        let self_ty = Some(of_block.shape(&block.self_ty));
+        let contract = self.contract_scope(&[&block.generics, &item.sig.generics], self_ty);
         let yours_self = self
             .your_scope(&[&found.ast.generics], None)
             .shape(&found.ast.self_ty);
         let generics = [&found.ast.generics, &found.ast.function.sig.generics];
         let scope = self.your_scope(&generics, Some(yours_self));
         let difference = difference(&item.sig, &contract, &found.ast.function.sig, &scope);
-        let remedy = format!("write `{}`", declaration(item));
-        if let Some(difference) = difference {
-            self.breach(
-                path.clone(),
-                Some(&place),
-                format!("`{path}` {difference}"),
-                remedy,
-            );
-        } else if let Some((message, vis)) = hidden {
-            let remedy = format!("write `{vis} {}`", text(&item.sig));
-            self.breach(
-                path.clone(),
-                Some(&place),
-                format!("`{path}` {message}"),
-                remedy,
-            );
-        }
+        let (message, wanted) = match (difference, hidden) {
+            (Some(difference), _) => (difference, declaration(item)),
+            (None, Some((message, vis))) => {
+                (message.to_owned(), format!("{vis} {}", text(&item.sig)))
+            }
+            (None, None) => return,
+        };
+        let remedy = format!("write `{wanted}`");
+        self.breach(&path, Some(&place), format!("`{path}` {message}"), remedy);
     }
 
     fn missing_method(&mut self, path: &str, item: &Function, near: Option<String>) {
@@ -247,11 +235,8 @@ fn parameters(
         ));
     }
     for (wanted, found) in wanted.iter().zip(&found) {
-        let verdict = compare(
-            &contract_scope.shape(&wanted.ty),
-            &your_scope.shape(&found.ty),
-        );
-        if verdict == Verdict::Different {
+        let shape = your_scope.shape(&found.ty);
+        if differ(&contract_scope.shape(&wanted.ty), &shape) {
             return Some(format!(
                 "takes `{}` as `{}`; the contract says `{}`",
                 text(&found.pat),
@@ -285,14 +270,9 @@ fn output(
         ReturnType::Default => Shape::Tuple(Vec::new()),
         ReturnType::Type(_, ty) => scope.shape(ty),
     };
-    let verdict = compare(&shape(contract, contract_scope), &shape(yours, your_scope));
-    (verdict == Verdict::Different).then(|| {
-        format!(
-            "returns {}; the contract says {}",
-            gives(&yours.output),
-            gives(&contract.output)
-        )
-    })
+    let (found, wanted) = (gives(&yours.output), gives(&contract.output));
+    differ(&shape(contract, contract_scope), &shape(yours, your_scope))
+        .then(|| format!("returns {found}; the contract says {wanted}"))
 }
 
 fn gives(output: &ReturnType) -> String {

@@ -1,7 +1,7 @@
 //! Items that the crate's root must offer.
 
 use super::super::model::{Item, text};
-use super::super::shape::{Verdict, compare};
+use super::super::shape::differ;
 use super::super::survey::{Found, Place};
 use super::checker::Checker;
 use crate::text::nearest;
@@ -47,20 +47,13 @@ impl Checker {
     /// An alias stands for the contract's type.
     pub(super) fn alias(&mut self, item: &syn::ItemType) {
         let name = item.ident.to_string();
-        let yours = self
-            .survey
-            .only(&self.survey.types, &name)
-            .map(|found| found.place.clone());
+        let yours = self.survey.only(&self.survey.types, &name);
         let says = format!("the contract says `type {name} = {}`", text(&item.ty));
-        if let Some(place) = yours.filter(|_| self.survey.types.contains_key(&name)) {
+        if let Some(place) = yours.map(|found| found.place.clone()) {
             let message = format!("`{name}` is a type of its own; {says}");
             self.settled.insert(name.clone());
-            self.breach(
-                name.clone(),
-                Some(&place),
-                message,
-                format!("make `{name}` an alias"),
-            );
+            let remedy = format!("make `{name}` an alias");
+            self.breach(name, Some(&place), message, remedy);
             return;
         }
         let Some(alias) = self.survey.aliases.alias(&name) else {
@@ -69,7 +62,7 @@ impl Checker {
         let yours_text = text(&alias.ty);
         let contract = self.contract_scope(&[&item.generics], None).shape(&item.ty);
         let yours = self.your_scope(&[&alias.generics], None).shape(&alias.ty);
-        if compare(&contract, &yours) == Verdict::Different {
+        if differ(&contract, &yours) {
             let message = format!("`{name}` stands for `{yours_text}`; {says}");
             self.settled.insert(name.clone());
             self.breach(name, None, message, "alter the alias");
@@ -85,7 +78,7 @@ impl Checker {
         let (ty, place) = (found.ast.ty.clone(), found.place.clone());
         let contract = self.contract_scope(&[], None).shape(&item.ty);
         let yours = self.your_scope(&[], None).shape(&ty);
-        if compare(&contract, &yours) == Verdict::Different {
+        if differ(&contract, &yours) {
             let message = format!(
                 "`{name}` is a `{}`; the contract says `{}`",
                 text(&ty),

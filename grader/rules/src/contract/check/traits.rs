@@ -2,7 +2,7 @@
 
 use syn::TraitItem;
 
-use super::super::model::{Implementation, derives, has_default, text, type_name};
+use super::super::model::{Implementation, derives, has_default, is_called, text, type_name};
 use super::super::survey::Place;
 use super::checker::Checker;
 use super::functions;
@@ -35,18 +35,14 @@ impl Checker {
                     if !there {
                         let message = format!("`{name}` has no associated type `{}`", inner.ident);
                         let remedy = format!("add `{}`", text(inner));
-                        self.breach(
-                            format!("{name}::{}", inner.ident),
-                            Some(&place),
-                            message,
-                            remedy,
-                        );
+                        let path = format!("{name}::{}", inner.ident);
+                        self.breach(path, Some(&place), message, remedy);
                     }
                 }
                 _ => {}
             }
         }
-        self.extra_methods(item, &yours);
+        self.extra_methods(item, &yours, &place.0);
     }
 
     fn trait_method(
@@ -67,12 +63,7 @@ impl Checker {
                 Some(near) => format!("did you mean your `{near}`? The contract says `{says}`"),
                 None => format!("add `{says}`"),
             };
-            self.breach(
-                path.clone(),
-                Some(place),
-                format!("`{path}` is missing"),
-                remedy,
-            );
+            self.breach(&path, Some(place), format!("`{path}` is missing"), remedy);
             return;
         };
         let place = (place.0.clone(), found.sig.ident.span().start().line);
@@ -90,32 +81,16 @@ impl Checker {
     }
 
     /// Tests implement the trait, so it may not ask for more.
-    fn extra_methods(&mut self, item: &syn::ItemTrait, yours: &syn::ItemTrait) {
-        let file = self
-            .survey
-            .only(&self.survey.traits, &item.ident.to_string());
-        let Some(path) = file.map(|found| found.place.0.clone()) else {
-            return;
-        };
+    fn extra_methods(&mut self, item: &syn::ItemTrait, yours: &syn::ItemTrait, file: &str) {
         for found in methods(yours).filter(|found| found.default.is_none()) {
-            let name = &found.sig.ident;
-            let known = item
-                .items
-                .iter()
-                .any(|inner| matches!(inner, TraitItem::Fn(inner) if inner.sig.ident == *name));
-            if !known {
+            let (owner, name) = (&item.ident, &found.sig.ident);
+            if methods(item).all(|known| known.sig.ident != *name) {
                 let message = format!(
-                    "`{}` requires a method `{name}`, which the contract does not know",
-                    item.ident
+                    "`{owner}` requires a method `{name}`, which the contract does not know"
                 );
-                let place = (path.clone(), name.span().start().line);
+                let place = (file.to_owned(), name.span().start().line);
                 let remedy = "give it a default body, or drop it: tests implement the trait";
-                self.breach(
-                    format!("{}::{name}", item.ident),
-                    Some(&place),
-                    message,
-                    remedy,
-                );
+                self.breach(format!("{owner}::{name}"), Some(&place), message, remedy);
             }
         }
     }
@@ -143,24 +118,14 @@ impl Checker {
         if undecided {
             return;
         }
-        let derived = self
-            .survey
-            .only(&self.survey.types, &owner)
-            .is_none_or(|found| {
-                derives(&found.ast.attrs).iter().any(|path| {
-                    path.segments
-                        .last()
-                        .is_some_and(|last| last.ident == trait_name)
-                })
-            });
-        if !derived {
-            let place = self
-                .survey
-                .only(&self.survey.types, &owner)
-                .map(|found| found.place.clone());
+        let is_the_trait = |path: &syn::Path| is_called(path, &trait_name);
+        if let Some(found) = self.survey.only(&self.survey.types, &owner)
+            && !derives(&found.ast.attrs).iter().any(is_the_trait)
+        {
+            let place = found.place.clone();
             let message = format!("`{owner}` does not implement `{}`", text(&block.trait_));
             let remedy = format!("write `{} {{ … }}`", block.path());
-            self.breach(block.path(), place.as_ref(), message, remedy);
+            self.breach(block.path(), Some(&place), message, remedy);
         }
     }
 }

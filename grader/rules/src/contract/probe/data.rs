@@ -5,18 +5,14 @@ use quote::{ToTokens, format_ident, quote};
 use syn::{Fields, Type, Visibility};
 
 use super::super::instance::{Instance, Round};
-use super::super::model::{Data, field_name, text};
+use super::super::model::{Data, field_name, is_called, text};
 use super::super::resolve::Names;
 use super::claims::Probes;
 
 /// A type's shape, its fields or variants, and its derives.
 pub(super) fn data(data: &Data, names: &Names, out: &mut Probes) {
     let generics = &data.ast.generics;
-    let Some(instance) =
-        Instance::default()
-            .with_static_lifetimes(generics)
-            .with(generics, names, Round::Numbers)
-    else {
+    let Some(instance) = Instance::of_item(generics, names, Round::Numbers) else {
         return;
     };
     let (ident, arguments) = (&data.ast.ident, instance.arguments(generics));
@@ -58,11 +54,11 @@ impl Subject<'_> {
                 &quote!(const _: fn() -> #ty = || #ident;),
             );
         }
-        for (index, field) in fields.iter().enumerate() {
+        for (index, (field, member)) in fields.iter().zip(fields.members()).enumerate() {
             let Some(field_ty) = self.instance.spell(&field.ty, self.names) else {
                 continue;
             };
-            let member = member(field, index);
+
             let item = format!("{ident}::{}", field_name(field, index));
             let claim = format!("`{item}` is a field of type `{}`", text(&field.ty));
             // Tests reach a private field through auto-dereferencing: with an `Arc` around it or
@@ -88,10 +84,7 @@ impl Subject<'_> {
             .map(|field| self.instance.spell(&field.ty, self.names))
             .collect();
         let Some(types) = types else { return };
-        let members = fields
-            .iter()
-            .enumerate()
-            .map(|(index, field)| member(field, index));
+        let members = fields.members();
         let values: Vec<_> = (0..types.len())
             .map(|index| format_ident!("f{index}"))
             .collect();
@@ -106,19 +99,10 @@ impl Subject<'_> {
     /// A match without a wildcard: these variants, and no others unless the contract allows more.
     fn variants(&self, out: &mut Probes) {
         let (ty, ident) = (self.ty, &self.data.ast.ident);
-        let arms: Option<Vec<TokenStream>> = self
-            .data
-            .variants()
-            .into_iter()
-            .map(|variant| self.arm(variant))
-            .collect();
+        let variants = self.data.variants();
+        let arms: Option<Vec<TokenStream>> = variants.iter().map(|it| self.arm(it)).collect();
         let Some(arms) = arms else { return };
-        let names: Vec<String> = self
-            .data
-            .variants()
-            .iter()
-            .map(|variant| format!("`{}`", variant.ident))
-            .collect();
+        let names = Vec::from_iter(variants.iter().map(|it| format!("`{}`", it.ident)));
         let (exactly, others) = if self.data.may_have_more_variants() {
             let others = quote!(#[allow(unreachable_patterns)] _ => {});
             ("", Some(others))
@@ -173,9 +157,7 @@ impl Subject<'_> {
         let code = quote!(const _: fn() = || { fn holds<T: #(#traits)+*>() {} holds::<#ty>() };);
         out.add(self.name(), claim, &code);
         if let Some(value) = self.constant()
-            && paths
-                .iter()
-                .any(|path| path.segments.last().is_some_and(|s| s.ident == "PartialEq"))
+            && paths.iter().any(|path| is_called(path, "PartialEq"))
         {
             let claim = format!(
                 "`{ident}` derives PartialEq; a hand-written `==` is not accepted, because tests \
@@ -207,11 +189,7 @@ impl Subject<'_> {
             }
             syn::Data::Struct(body) if !self.data.open && !body.fields.is_empty() => {
                 let numbers = body.fields.iter().all(|field| is_integer(&field.ty));
-                let members = body
-                    .fields
-                    .iter()
-                    .enumerate()
-                    .map(|(index, field)| member(field, index));
+                let members = body.fields.members();
                 numbers.then(|| quote!(#ident { #(#members: 0),* }))
             }
             _ => None,
@@ -221,10 +199,7 @@ impl Subject<'_> {
 
 /// What an alias stands for.
 pub(super) fn alias(alias: &syn::ItemType, names: &Names, out: &mut Probes) {
-    let Some(instance) = Instance::default()
-        .with_static_lifetimes(&alias.generics)
-        .with(&alias.generics, names, Round::Numbers)
-    else {
+    let Some(instance) = Instance::of_item(&alias.generics, names, Round::Numbers) else {
         return;
     };
     let Some(target) = instance.spell(&*alias.ty, names) else {
@@ -271,13 +246,6 @@ fn derived_trait(path: &syn::Path, names: &Names) -> Option<TokenStream> {
         }
         _ => None,
     }
-}
-
-fn member(field: &syn::Field, index: usize) -> syn::Member {
-    field
-        .ident
-        .clone()
-        .map_or_else(|| syn::Member::from(index), syn::Member::Named)
 }
 
 /// What an `Arc` shares; any other type as it is.

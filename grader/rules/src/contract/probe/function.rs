@@ -1,7 +1,7 @@
 //! Conformance probes of functions and methods.
 
 use proc_macro2::TokenStream;
-use quote::{ToTokens, format_ident, quote};
+use quote::{format_ident, quote};
 use syn::{FnArg, ReceiverKind, ReturnType, Signature, Type, parse_quote};
 
 use super::super::instance::{Instance, Round};
@@ -14,12 +14,9 @@ use super::lifetimes;
 pub(super) fn free(function: &Function, names: &Names, out: &mut Probes) {
     let name = &function.sig.ident;
     let claim = format!("`{name}` is `{}`", text(&function.sig));
-    for code in in_both_rounds(
-        &function.sig,
-        &quote!(#name),
-        |_| Some(Instance::default()),
-        names,
-    ) {
+    let callee = quote!(#name);
+    let code_of = |round| probe(&function.sig, &callee, &Instance::default(), names, round);
+    for code in in_both_rounds(code_of) {
         out.add(name.to_string(), claim.clone(), &code);
     }
 }
@@ -29,32 +26,19 @@ pub(super) fn methods(block: &Methods, names: &Names, out: &mut Probes) {
     let Some(owner) = type_name(&block.self_ty) else {
         return;
     };
-    let instance = |round| {
-        Instance::default()
-            .with_static_lifetimes(&block.generics)
-            .with(&block.generics, names, round)?
-            .with_self(&block.self_ty, names)
-    };
+    let instance =
+        |round| Instance::of_item(&block.generics, names, round)?.with_self(&block.self_ty, names);
     for function in &block.functions {
         let name = &function.sig.ident;
         let item = format!("{owner}::{name}");
         let claim = format!("`{item}` is `{}`", text(&function.sig));
-        let mut rounds: Vec<TokenStream> = Vec::new();
-        for round in [Round::Numbers, Round::Strings] {
-            let Some(instance) = instance(round) else {
-                continue;
-            };
-            let owner = instance.self_ty().to_token_stream();
-            let code = probe(
-                &function.sig,
-                &quote!(<#owner>::#name),
-                &instance,
-                names,
-                round,
-            );
-            rounds.extend(code.filter(|code| is_new(&rounds, code)));
-        }
-        for code in rounds {
+        let code_of = |round| {
+            let instance = instance(round)?;
+            let owner = instance.self_ty();
+            let callee = quote!(<#owner>::#name);
+            probe(&function.sig, &callee, &instance, names, round)
+        };
+        for code in in_both_rounds(code_of) {
             out.add(item.clone(), claim.clone(), &code);
         }
     }
@@ -75,25 +59,11 @@ pub(super) fn methods(block: &Methods, names: &Names, out: &mut Probes) {
     }
 }
 
-fn in_both_rounds(
-    sig: &Signature,
-    callee: &TokenStream,
-    instance: impl Fn(Round) -> Option<Instance>,
-    names: &Names,
-) -> Vec<TokenStream> {
-    let mut codes: Vec<TokenStream> = Vec::new();
-    for round in [Round::Numbers, Round::Strings] {
-        let code = instance(round).and_then(|i| probe(sig, callee, &i, names, round));
-        codes.extend(code.filter(|code| is_new(&codes, code)));
-    }
+fn in_both_rounds(code_of: impl Fn(Round) -> Option<TokenStream>) -> Vec<TokenStream> {
+    let rounds = [Round::Numbers, Round::Strings].into_iter();
+    let mut codes: Vec<TokenStream> = rounds.filter_map(code_of).collect();
+    codes.dedup_by_key(|code| code.to_string());
     codes
-}
-
-/// Without type parameters both rounds say the same.
-fn is_new(codes: &[TokenStream], code: &TokenStream) -> bool {
-    codes
-        .iter()
-        .all(|other| other.to_string() != code.to_string())
 }
 
 /// A constant that compiles only if `callee` has the signature `sig`.

@@ -20,11 +20,7 @@ pub(super) fn name(
     by_reference: bool,
     own: Vec<Lifetime>,
 ) -> Named {
-    let mut namer = Namer {
-        fresh: Vec::new(),
-        used: Vec::new(),
-        fixed: None,
-    };
+    let mut namer = Namer::default();
     let mut of_self = None;
     for (index, input) in inputs.iter_mut().enumerate() {
         namer.visit_type_mut(input);
@@ -37,12 +33,7 @@ pub(super) fn name(
         _ => None,
     });
     if let Some(fixed) = fixed {
-        Namer {
-            fresh: Vec::new(),
-            used: Vec::new(),
-            fixed: Some(fixed),
-        }
-        .visit_type_mut(&mut output);
+        output = call_all(output, &fixed);
     }
     let mut binder = namer.fresh;
     binder.extend(own);
@@ -55,16 +46,15 @@ pub(super) fn name(
 
 /// `ty` with every elided lifetime called `name`.
 pub(super) fn call_all(mut ty: Type, name: &Lifetime) -> Type {
-    let fixed = Some(name.clone());
-    Namer {
-        fresh: Vec::new(),
-        used: Vec::new(),
-        fixed,
-    }
-    .visit_type_mut(&mut ty);
+    let mut namer = Namer {
+        fixed: Some(name.clone()),
+        ..Namer::default()
+    };
+    namer.visit_type_mut(&mut ty);
     ty
 }
 
+#[derive(Default)]
 struct Namer {
     fresh: Vec<Lifetime>,
     used: Vec<Lifetime>,

@@ -174,9 +174,7 @@ fn macro_attribute(attribute: &syn::Attribute, names: &Names) -> Option<TokenStr
 
 /// A type implements a trait, with the associated types that the contract names.
 pub(super) fn implementation(block: &Implementation, names: &Names, out: &mut Probes) {
-    let instance = Instance::default()
-        .with_static_lifetimes(&block.generics)
-        .with(&block.generics, names, Round::Numbers)
+    let instance = Instance::of_item(&block.generics, names, Round::Numbers)
         .and_then(|instance| instance.with_self(&block.self_ty, names));
     let Some(instance) = instance else { return };
     let (Some(bound), Some(ty)) = (bound(block, &instance, names), instance.self_ty()) else {
