@@ -264,10 +264,15 @@ impl Course {
     /// Its version: that of the workspace, if its manifest can be read.
     #[must_use]
     pub fn version(&self) -> Option<String> {
+        self.shared_by_packages("version")
+    }
+
+    /// A text in the table `[workspace.package]` of the root manifest.
+    pub(crate) fn shared_by_packages(&self, key: &str) -> Option<String> {
         let text = read(&self.root.join("Cargo.toml")).ok()?;
         let manifest: toml_edit::DocumentMut = text.parse().ok()?;
-        let version = manifest.get("workspace")?.get("package")?.get("version")?;
-        Some(version.as_str()?.to_owned())
+        let value = manifest.get("workspace")?.get("package")?.get(key)?;
+        Some(value.as_str()?.to_owned())
     }
 
     /// The plan of the course, in its order.

@@ -18,7 +18,7 @@ pub use render::render;
 /// the profile that grading would use, whatever `options` say.
 #[must_use]
 pub fn examine(course: &Course, options: &Options) -> Vec<Finding> {
-    let mut findings = toolchain::examine(course.root());
+    let mut findings = toolchain::examine(course);
     findings.extend(machine::examine(&course.work_folder()));
     findings.extend(papers::examine(course));
     let probed = sandbox::probe();

@@ -38,6 +38,15 @@ pub fn run<T: Send, W, R: Send>(
     on_threads(threads, None, tasks, worker, work).expect("the system starts threads")
 }
 
+/// [`run`] for tasks that need neither a worker nor the queue.
+pub fn map<T: Send, R: Send>(
+    threads: usize,
+    tasks: impl IntoIterator<Item = T>,
+    work: impl Fn(T) -> R + Sync,
+) -> Vec<R> {
+    run(threads, tasks, || (), |(), task, _| work(task))
+}
+
 /// As [`run`], on threads with stacks of `stack_bytes`.
 ///
 /// # Errors
@@ -171,7 +180,7 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 mod tests {
     use std::sync::atomic::{AtomicUsize, Ordering};
 
-    use super::{run, run_on_stacks_of};
+    use super::{map, run, run_on_stacks_of};
 
     #[test]
     fn results_come_in_the_order_of_the_tasks_and_added_ones_last() {
@@ -217,17 +226,11 @@ mod tests {
     #[test]
     fn a_task_that_panics_keeps_no_other_from_its_end() {
         let done = AtomicUsize::new(0);
-        let ran = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| {
-            run(
-                2,
-                0..10,
-                || (),
-                |(), task, _| {
-                    assert_ne!(task, 4, "task 4 panics");
-                    done.fetch_add(1, Ordering::SeqCst);
-                },
-            )
-        }));
+        let work = |task| {
+            assert_ne!(task, 4, "task 4 panics");
+            done.fetch_add(1, Ordering::SeqCst);
+        };
+        let ran = std::panic::catch_unwind(|| map(2, 0..10, work));
         assert!(ran.is_err());
         assert_eq!(done.into_inner(), 9);
     }

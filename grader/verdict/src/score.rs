@@ -170,11 +170,8 @@ mod tests {
 
     #[test]
     fn whoever_breaks_an_essential_rule_stays_below_passing() {
-        let mut spec = rules::spec::Spec::from_json(
-            &std::fs::read_to_string("../tests/gate/course/spec/quorum.json").unwrap(),
-            std::path::Path::new("quorum.json"),
-        )
-        .unwrap();
+        let path = "../tests/gate/course/spec/quorum.json";
+        let mut spec = rules::spec::Spec::load(path.as_ref()).unwrap();
         let failed = "decisions::a_majority_decides".to_owned();
         let passed = TestResult {
             status: Status::Passed,

@@ -21,47 +21,25 @@ fn check(finding: &Finding, state: State, said: &str) {
 #[test]
 fn a_toolchain_is_as_new_as_the_workspace_asks() {
     let judge = |said| toolchain::judge("rustc", said, Some("1.88"));
-    check(
-        &judge(Some("rustc 1.88.0 (abc 2025-06-23)")),
-        State::Good,
-        "1.88.0",
-    );
-    check(
-        &judge(Some("rustc 1.100.0-nightly (abc)")),
-        State::Good,
-        "1.100.0",
-    );
-    check(
-        &judge(Some("rustc 1.87.9 (abc)")),
-        State::Missing,
-        "needs 1.88 or newer",
-    );
-    check(
-        &judge(Some("rustc 1.87.9-beta.1")),
-        State::Missing,
-        "needs 1.88 or newer",
-    );
-    check(&judge(Some("a wrapper")), State::Weak, "a wrapper");
+    for (said, state, words) in [
+        ("rustc 1.88.0 (abc 2025-06-23)", State::Good, "1.88.0"),
+        ("rustc 1.100.0-nightly (abc)", State::Good, "1.100.0"),
+        ("rustc 1.87.9 (abc)", State::Missing, "needs 1.88 or newer"),
+        ("rustc 1.87.9-beta.1", State::Missing, "needs 1.88 or newer"),
+        ("a wrapper", State::Weak, "a wrapper"),
+    ] {
+        check(&judge(Some(said)), state, words);
+    }
     check(&judge(None), State::Missing, "cannot be run");
-    check(
-        &toolchain::judge("rustc", Some("rustc 1.2.3"), None),
-        State::Good,
-        "1.2.3",
-    );
+    let any_will_do = toolchain::judge("rustc", Some("rustc 1.2.3"), None);
+    check(&any_will_do, State::Good, "1.2.3");
 }
 
 #[test]
 fn a_linker_is_there() {
-    check(
-        &toolchain::judge_linker(Some("cc 12")),
-        State::Good,
-        "cc 12",
-    );
-    check(
-        &toolchain::judge_linker(None),
-        State::Missing,
-        "`cc` cannot be run",
-    );
+    let judge = toolchain::judge_linker;
+    check(&judge(Some("cc 12")), State::Good, "cc 12");
+    check(&judge(None), State::Missing, "`cc` cannot be run");
 }
 
 #[test]

@@ -2,15 +2,14 @@
 
 use std::path::Path;
 
-use toml_edit::DocumentMut;
-
 use super::finding::{Finding, State};
+use crate::course::Course;
 use sandbox::tools::first_line;
 
 const GET_RUST: &str = "install Rust from https://rustup.rs, or run `rustup update`";
 
-pub(super) fn examine(root: &Path) -> Vec<Finding> {
-    let needed = rust_version(root);
+pub(super) fn examine(course: &Course) -> Vec<Finding> {
+    let needed = course.shared_by_packages("rust-version");
     let mut findings: Vec<Finding> = ["rustc", "cargo"]
         .into_iter()
         .map(|tool| judge(tool, version_of(tool).as_deref(), needed.as_deref()))
@@ -26,17 +25,6 @@ fn version_of(tool: &str) -> Option<String> {
     // Cargo names the two tools that it runs with.
     let program = std::env::var_os(tool.to_uppercase()).unwrap_or_else(|| tool.into());
     first_line(program, &["--version"], Path::new("."))
-}
-
-/// The oldest Rust that the workspace builds with, by its manifest.
-fn rust_version(root: &Path) -> Option<String> {
-    let text = std::fs::read_to_string(root.join("Cargo.toml")).ok()?;
-    let manifest: DocumentMut = text.parse().ok()?;
-    let version = manifest
-        .get("workspace")?
-        .get("package")?
-        .get("rust-version")?;
-    Some(version.as_str()?.to_owned())
 }
 
 /// Whether a tool that says `said` of itself is at least as new as `needed`.

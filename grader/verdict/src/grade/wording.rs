@@ -11,34 +11,34 @@ use rules::source::{Files, SyntaxError};
 
 /// One sentence on what the outcome means for the submission.
 pub(super) fn summary(outcome: Outcome, points: Option<Points>, passing_score: u32) -> String {
-    match (outcome, points) {
-        (Outcome::Graded, Some(points)) if points.reaches(passing_score) => {
-            format!("{points} of 100 points: passed (from {passing_score})")
-        }
+    let text = match (outcome, points) {
         (Outcome::Graded, Some(points)) => {
-            format!("{points} of 100 points: not passed (from {passing_score})")
+            let not = if points.reaches(passing_score) {
+                ""
+            } else {
+                "not "
+            };
+            return format!("{points} of 100 points: {not}passed (from {passing_score})");
         }
-        (Outcome::Graded, None) => "graded without points".to_owned(),
+        (Outcome::Graded, None) => "graded without points",
         (Outcome::Unusable, _) => {
-            "not tested: the submission contains no sources that can be graded".to_owned()
+            "not tested: the submission contains no sources that can be graded"
         }
         (Outcome::Refused, _) => {
-            "refused before compiling: the sources break the rules for submissions".to_owned()
+            "refused before compiling: the sources break the rules for submissions"
         }
-        (Outcome::ContractBroken, _) => {
-            "not tested: items of the contract are missing or altered".to_owned()
-        }
-        (Outcome::DoesNotCompile, _) => "not tested: the sources do not compile".to_owned(),
+        (Outcome::ContractBroken, _) => "not tested: items of the contract are missing or altered",
+        (Outcome::DoesNotCompile, _) => "not tested: the sources do not compile",
         (Outcome::Forged, _) => {
             "0 points: a control test that cannot pass was reported as passed, so the results are \
              forged"
-                .to_owned()
         }
         (Outcome::GraderFault, _) => {
-            "not graded: the course or the machine is at fault, which says nothing about the submission"
-                .to_owned()
+            "not graded: the course or the machine is at fault, which says nothing about the \
+             submission"
         }
-    }
+    };
+    text.to_owned()
 }
 
 /// Files that the parser does not take. Those that are too deep may well compile, and are refused.
@@ -60,15 +60,9 @@ pub(super) fn unparsed(errors: &[SyntaxError], files: &Files) -> Stopped {
 }
 
 fn nesting(error: &SyntaxError, files: &Files) -> Finding {
-    Finding {
-        subject: "nesting".to_owned(),
-        place: Some(Place::new(&error.path, error.line, error.column)),
-        message: error.message.clone(),
-        remedy: Some(
-            "name parts of the expression with `let`, or move them into functions".to_owned(),
-        ),
-        source_line: line_of(files, &error.path, error.line),
-    }
+    let remedy = "name parts of the expression with `let`, or move them into functions";
+    let finding = Finding::new("nesting", &error.message, Some(remedy));
+    located(finding, files, &error.path, error.line, error.column)
 }
 
 fn syntax(error: &SyntaxError, files: &Files) -> Finding {
@@ -79,45 +73,28 @@ fn syntax(error: &SyntaxError, files: &Files) -> Finding {
         message: error.message.clone(),
         remedy: "`cargo check` shows the same error with its context",
     });
-    Finding {
-        subject: "syntax".to_owned(),
-        place: Some(Place::new(&error.path, hint.line, hint.column)),
-        message: hint.message,
-        remedy: Some(hint.remedy.to_owned()),
-        source_line: line_of(files, &error.path, hint.line),
-    }
+    let finding = Finding::new("syntax", hint.message, Some(hint.remedy));
+    located(finding, files, &error.path, hint.line, hint.column)
 }
 
 pub(super) fn refusals(refusals: &[Refusal], files: &Files) -> Vec<Finding> {
-    refusals
-        .iter()
-        .map(|refusal| Finding {
-            subject: refusal.rule.to_owned(),
-            place: Some(Place::new(&refusal.path, refusal.line, refusal.column)),
-            message: format!("`{}`: {}", refusal.found, refusal.reason),
-            remedy: Some(refusal.instead.clone()),
-            source_line: line_of(files, &refusal.path, refusal.line),
-        })
-        .collect()
+    let finding = |it: &Refusal| {
+        let message = format!("`{}`: {}", it.found, it.reason);
+        let finding = Finding::new(it.rule, message, Some(&it.instead));
+        located(finding, files, &it.path, it.line, it.column)
+    };
+    refusals.iter().map(finding).collect()
 }
 
 pub(super) fn breaches(breaches: &[Breach], files: &Files) -> Vec<Finding> {
-    breaches
-        .iter()
-        .map(|breach| Finding {
-            subject: breach.item.clone(),
-            place: breach
-                .place
-                .as_ref()
-                .map(|(path, line)| Place::new(path, *line, 1)),
-            message: breach.message.clone(),
-            remedy: Some(breach.remedy.clone()),
-            source_line: breach
-                .place
-                .as_ref()
-                .and_then(|(path, line)| line_of(files, path, *line)),
-        })
-        .collect()
+    let finding = |it: &Breach| {
+        let finding = Finding::new(&it.item, &it.message, Some(&it.remedy));
+        match &it.place {
+            Some((path, line)) => located(finding, files, path, *line, 1),
+            None => finding,
+        }
+    };
+    breaches.iter().map(finding).collect()
 }
 
 /// The compiler's errors. Those that only the contract's conformance probes show are breaches of
@@ -198,10 +175,12 @@ pub(super) fn compiler_stopped(why: &str) -> Finding {
     Finding::new("compiler", why, Some(remedy))
 }
 
-fn line_of(files: &Files, path: &str, line: usize) -> Option<String> {
-    files
-        .get(path)?
-        .lines()
-        .nth(line.checked_sub(1)?)
-        .map(str::to_owned)
+/// `finding` with its place, and the line of the submission that stands there.
+fn located(finding: Finding, files: &Files, path: &str, line: usize, column: usize) -> Finding {
+    let text = || files.get(path)?.lines().nth(line.checked_sub(1)?);
+    Finding {
+        place: Some(Place::new(path, line, column)),
+        source_line: text().map(str::to_owned),
+        ..finding
+    }
 }

@@ -141,10 +141,7 @@ fn of_finding(verdict: &Verdict, finding: &Finding, level: Level) -> Annotation 
 
 /// One annotation for tests that failed alike.
 fn of_tests(verdict: &Verdict, row: &Row, group: &[&TestResult], level: Level) -> Annotation {
-    let names = group.iter().map(|test| words::failed(test));
-    let mut lines: Vec<String> = names
-        .map(|name| format!("✗ {}", sanitize::line(&name)))
-        .collect();
+    let mut lines = reasons::names(group);
     lines.extend(reasons::of_test(group[0], MESSAGE));
     lines.push(reasons::passage(row));
     Annotation {

@@ -249,10 +249,7 @@ fn lost<'a>(row: &'a Row, told: &mut Told<'a>) -> String {
                 continue;
             }
         };
-        let names = group.iter().map(|test| words::failed(test));
-        let mut lines: Vec<String> = names
-            .map(|name| format!("✗ {}", sanitize::line(&name)))
-            .collect();
+        let mut lines = reasons::names(&group);
         let reasons = reasons::of_test(group[0], limit);
         lines.extend(reasons.into_iter().map(|line| format!("  {line}")));
         paragraphs.push(lines.join("\n"));

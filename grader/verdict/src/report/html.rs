@@ -2,9 +2,7 @@
 //!
 //! The body of one verdict is also there as a fragment, for pages that hold many of them.
 
-use std::fmt::Write;
-
-use super::markup::text;
+use super::markup::{add, text};
 use super::words;
 use crate::score::Verdict;
 
@@ -41,12 +39,11 @@ pub(super) fn render(verdicts: &[Verdict]) -> String {
         overview(&mut page, verdicts);
         for (at, verdict) in verdicts.iter().enumerate() {
             let title = title_of(verdict);
-            write!(
+            let body = fragment(verdict, 3);
+            add!(
                 page,
-                "<section id=\"verdict-{at}\">\n<h2>{title}</h2>\n{}</section>\n",
-                fragment(verdict, 3)
-            )
-            .expect("a string takes all");
+                "<section id=\"verdict-{at}\">\n<h2>{title}</h2>\n{body}</section>"
+            );
         }
     }
     page.push_str("</main>\n</body>\n</html>\n");
@@ -65,7 +62,7 @@ fn overview(page: &mut String, verdicts: &[Verdict]) {
          <tbody>\n",
     );
     for (at, verdict) in verdicts.iter().enumerate() {
-        writeln!(
+        add!(
             page,
             "<tr><th scope=\"row\"><a href=\"#verdict-{at}\">{}</a></th>\
              <td class=\"number\">{}</td><td class=\"number\">{}</td><td>{}</td></tr>",
@@ -73,8 +70,7 @@ fn overview(page: &mut String, verdicts: &[Verdict]) {
             words::points(verdict),
             verdict.passing_score,
             words::verdict(verdict).to_lowercase()
-        )
-        .expect("a string takes all");
+        );
     }
     page.push_str("</tbody>\n</table></div>\n");
 }

@@ -5,7 +5,7 @@ use std::fmt::Write;
 use serde::{Deserialize, Serialize};
 
 use super::sanitize;
-use crate::score::{Finding, TestResult, Verdict};
+use crate::score::Verdict;
 
 /// The version of the format. It changes when a reader of the old one would misread the new one.
 pub const SCHEMA_VERSION: u32 = 1;
@@ -76,38 +76,21 @@ pub fn schema_text() -> String {
 /// `verdict` with every text that a submission had a hand in cut to a bearable length.
 fn bounded(verdict: &Verdict) -> Verdict {
     let mut verdict = verdict.clone();
-    cut(&mut verdict.submission);
-    verdict.folder.iter_mut().for_each(cut);
-    cut(&mut verdict.summary);
-    verdict.ignored.iter_mut().for_each(cut);
-    verdict.findings.iter_mut().for_each(cut_finding);
+    let mut texts = vec![&mut verdict.submission, &mut verdict.summary];
+    texts.extend(verdict.folder.iter_mut().chain(&mut verdict.ignored));
+    for it in &mut verdict.findings {
+        texts.extend([&mut it.subject, &mut it.message]);
+        texts.extend(it.remedy.iter_mut().chain(&mut it.source_line));
+        texts.extend(it.place.iter_mut().map(|place| &mut place.file));
+    }
+    for it in verdict.criteria.iter_mut().flat_map(|row| &mut row.tests) {
+        texts.extend(it.message.iter_mut().chain(&mut it.output));
+        texts.extend(it.place.iter_mut().map(|place| &mut place.file));
+    }
+    for text in texts {
+        *text = sanitize::bounded(text, LONGEST_TEXT);
+    }
     verdict
-        .criteria
-        .iter_mut()
-        .flat_map(|row| &mut row.tests)
-        .for_each(cut_test);
-    verdict
-}
-
-fn cut_finding(finding: &mut Finding) {
-    cut(&mut finding.subject);
-    cut(&mut finding.message);
-    finding.remedy.iter_mut().for_each(cut);
-    finding.source_line.iter_mut().for_each(cut);
-    finding
-        .place
-        .iter_mut()
-        .for_each(|place| cut(&mut place.file));
-}
-
-fn cut_test(test: &mut TestResult) {
-    test.message.iter_mut().for_each(cut);
-    test.output.iter_mut().for_each(cut);
-    test.place.iter_mut().for_each(|place| cut(&mut place.file));
-}
-
-fn cut(text: &mut String) {
-    *text = sanitize::bounded(text, LONGEST_TEXT);
 }
 
 /// The same JSON, with everything that a terminal or build server would obey written as `\u`.

@@ -1,7 +1,5 @@
 //! Text in HTML and XML.
 
-use std::fmt::{Arguments, Write};
-
 use super::sanitize;
 
 /// `text`, already sanitized, with every character escaped that could begin or end markup, between
@@ -27,9 +25,13 @@ pub(super) fn text(raw: &str) -> String {
 }
 
 /// Adds a line of markup.
-pub(super) fn add(page: &mut String, markup: Arguments<'_>) {
-    writeln!(page, "{markup}").expect("a string takes all");
+macro_rules! add {
+    ($page:ident, $($format:tt)*) => {{
+        $page.push_str(&format!($($format)*));
+        $page.push('\n');
+    }};
 }
+pub(super) use add;
 
 #[cfg(test)]
 mod tests {

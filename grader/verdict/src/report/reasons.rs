@@ -49,3 +49,11 @@ pub(super) fn of_test(test: &TestResult, limit: Limit) -> Vec<String> {
     }
     lines
 }
+
+/// One line for each test of a group that fails for one reason.
+pub(super) fn names(group: &[&TestResult]) -> Vec<String> {
+    let names = group
+        .iter()
+        .map(|test| sanitize::line(&words::failed(test)));
+    names.map(|name| format!("✗ {name}")).collect()
+}

@@ -239,8 +239,7 @@ pub(super) fn half() -> Verdict {
         "your code panicked: index out of bounds: the len is 1 but the index is 1",
         Some(("src/order.rs", 41, 17)),
     );
-    let hostile = &mut verdict.criteria[3];
-    hostile.points = Points::share(20, 1, 2);
+
     verdict.criteria[3].points = Points::ZERO;
     for test in &mut verdict.criteria[3].tests {
         fail(

@@ -13,11 +13,11 @@ use super::{Format, Style, exit_code, json, render, samples};
 use crate::score::Verdict;
 
 fn shown(verdict: &Verdict) -> String {
-    render(
-        std::slice::from_ref(verdict),
-        Format::Terminal,
-        &Style::default(),
-    )
+    shown_as(Format::Terminal, verdict)
+}
+
+fn shown_as(format: Format, verdict: &Verdict) -> String {
+    render(std::slice::from_ref(verdict), format, &Style::default())
 }
 
 /// Asserts that the report holds each of `texts`, however its lines are broken.
@@ -185,14 +185,11 @@ fn several_verdicts_end_in_a_table() {
 #[test]
 fn colour_adds_nothing_but_colour() {
     for verdict in samples::all() {
-        let coloured = render(
-            std::slice::from_ref(&verdict),
-            Format::Terminal,
-            &Style {
-                colour: true,
-                width: 80,
-            },
-        );
+        let style = Style {
+            colour: true,
+            width: 80,
+        };
+        let coloured = render(std::slice::from_ref(&verdict), Format::Terminal, &style);
         let mut plain = String::new();
         let mut rest = coloured.as_str();
         while let Some((before, after)) = rest.split_once("\x1b[") {
@@ -222,11 +219,7 @@ fn markdown_has_the_table_and_the_reasons() {
 #[test]
 fn a_criterion_shows_its_shortest_picture_alone() {
     let verdict = samples::broken_rule();
-    let page = render(
-        std::slice::from_ref(&verdict),
-        Format::Html,
-        &Style::default(),
-    );
+    let page = shown_as(Format::Html, &verdict);
     assert_eq!(page.matches("<svg class=\"run\"").count(), 1);
     assert!(page.contains(">Leader &lt;2&gt;</text>"), "{page}");
     assert!(page.contains(">node 1</text>") && page.contains(">&lt;voter&gt; 2</text>"));
@@ -235,7 +228,7 @@ fn a_criterion_shows_its_shortest_picture_alone() {
     assert!(page.contains("<pre>node 1 after step 2: Leader &lt;2&gt;, log []</pre>"));
     assert!(page.contains("The rule breaks in step 2 (red)"), "{page}");
     for format in [Format::Terminal, Format::Markdown, Format::Gradescope] {
-        let report = render(std::slice::from_ref(&verdict), format, &Style::default());
+        let report = shown_as(format, &verdict);
         assert!(
             report.contains("[] (breaks") && report.contains("(failed)"),
             "{report}"

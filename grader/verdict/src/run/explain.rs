@@ -135,6 +135,19 @@ pub(super) mod tests {
         }
     }
 
+    fn panicked(ending: Ending, panics: &[PanicReport]) -> Observation {
+        Observation {
+            panics: panics.to_vec(),
+            ..seen(ending)
+        }
+    }
+
+    fn printed(ending: Ending, text: &str) -> Observation {
+        let mut seen = seen(ending);
+        seen.stderr.text = text.to_owned();
+        seen
+    }
+
     #[track_caller]
     fn check(seen: &Observation, status: Status, explained: &str) {
         let found = TestResult::of("a::b", DEADLINE, seen);
@@ -171,10 +184,7 @@ pub(super) mod tests {
                 file: "hidden/ticks.rs".to_owned(),
                 ..panic(true, "after `Tick`: not yet implemented")
             };
-            let seen = Observation {
-                panics: vec![panic(false, own), quoting],
-                ..seen(Ending::Exited(1))
-            };
+            let seen = panicked(Ending::Exited(1), &[panic(false, own), quoting]);
             Some(TestResult::of("a::b", DEADLINE, &seen).place?.line)
         };
         assert_eq!(line_of("not yet implemented"), Some(7));
@@ -187,10 +197,7 @@ pub(super) mod tests {
             let waited = panic(true, "no progress: waited for 2s in vain");
             let mut panics = vec![panic(false, own)];
             panics.extend((ending != Ending::TimedOut).then_some(waited));
-            let seen = Observation {
-                panics,
-                ..seen(ending)
-            };
+            let seen = panicked(ending, &panics);
             TestResult::of("a::b", DEADLINE, &seen).failure_kind()
         };
         let in_a_task = format!("no leader{}", crate::stage::IN_THE_BACKGROUND);
@@ -213,11 +220,8 @@ pub(super) mod tests {
             "1 of 2",
             "after `get`: the submission panics: 1 of 2",
         ];
-        let panics = messages.map(|message| panic(true, message)).to_vec();
-        let seen = Observation {
-            panics,
-            ..seen(Ending::Exited(101))
-        };
+        let panics = messages.map(|message| panic(true, message));
+        let seen = panicked(Ending::Exited(101), &panics);
         let result = TestResult::of("a::b", DEADLINE, &seen);
         assert_eq!(result.message.as_deref(), Some("after `get`: 1 of 2"));
         assert_eq!(result.failure_kind(), Some(FailureKind::Assertion));
@@ -226,15 +230,7 @@ pub(super) mod tests {
     #[test]
     fn a_timeout_names_the_call_that_has_still_not_returned() {
         let result = |text: String| {
-            let stderr = Captured {
-                text,
-                truncated: false,
-            };
-            let seen = Observation {
-                stderr,
-                ..seen(Ending::TimedOut)
-            };
-            let result = TestResult::of("a::b", DEADLINE, &seen);
+            let result = TestResult::of("a::b", DEADLINE, &printed(Ending::TimedOut, &text));
             (result.message.unwrap(), result.output)
         };
         let note = "after 4 calls: the last call has not returned\n  4. lead(1)\n";
@@ -250,14 +246,11 @@ pub(super) mod tests {
 
     #[test]
     fn a_hidden_assertion_is_the_reason_before_a_panic_of_the_students() {
-        let panics = vec![
+        let panics = [
             panic(false, "poisoned"),
             panic(true, "get(A) is 2, expected 1"),
         ];
-        let seen = Observation {
-            panics,
-            ..seen(Ending::Exited(1))
-        };
+        let seen = panicked(Ending::Exited(1), &panics);
         check(&seen, Status::Failed, "get(A) is 2");
     }
 
@@ -282,11 +275,7 @@ pub(super) mod tests {
 
     #[test]
     fn a_panic_followed_by_a_clean_exit_is_an_early_exit() {
-        let panics = vec![panic(true, "wrong")];
-        let seen = Observation {
-            panics,
-            ..seen(Ending::Exited(0))
-        };
+        let seen = panicked(Ending::Exited(0), &[panic(true, "wrong")]);
         check(&seen, Status::LeftEarly, "status 0");
     }
 
@@ -310,19 +299,9 @@ pub(super) mod tests {
 
     #[test]
     fn an_overflow_and_a_double_panic_are_told_apart() {
-        let text = "thread 'x' has overflowed its stack".to_owned();
-        let stderr = Captured {
-            text,
-            truncated: false,
-        };
-        let aborted = seen(Ending::Signalled(6));
-        let overflowed = Observation {
-            stderr,
-            ..aborted.clone()
-        };
+        let overflowed = printed(Ending::Signalled(6), "thread 'x' has overflowed its stack");
         check(&overflowed, Status::Crashed, "recursion");
-        let panics = vec![panic(false, "again")];
-        let twice = Observation { panics, ..aborted };
+        let twice = panicked(Ending::Signalled(6), &[panic(false, "again")]);
         check(&twice, Status::Crashed, "during another: again");
     }
 }

@@ -277,10 +277,11 @@ impl Reader<'_> {
     }
 
     fn inline_module(&mut self, module: &syn::ItemMod) {
-        let holds_tests = module.content.iter().flat_map(|(_, items)| items).any(|item| {
-            matches!(item, syn::Item::Fn(function) if function.attrs.iter().any(is_test_attribute))
-        });
-        if holds_tests {
+        let is_a_test = |item: &syn::Item| match item {
+            syn::Item::Fn(function) => function.attrs.iter().any(is_test_attribute),
+            _ => false,
+        };
+        if module.content.iter().flat_map(|it| &it.1).any(is_a_test) {
             let line = module.span().start().line;
             self.fault(
                 line,

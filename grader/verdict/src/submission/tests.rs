@@ -301,12 +301,8 @@ fn a_file_that_is_too_large_is_never_read_and_matters_only_if_it_is_needed() {
     enlarge("src/data.rs");
     assert!(read(&base).is_ok());
     enlarge("src/lib.rs");
-    assert_eq!(
-        unusable(&base),
-        Unusable::FileTooLarge {
-            path: "src/lib.rs".into()
-        }
-    );
+    let path = "src/lib.rs".to_owned();
+    assert_eq!(unusable(&base), Unusable::FileTooLarge { path });
 }
 
 #[cfg(unix)]
@@ -315,21 +311,13 @@ fn a_link_is_refused_be_it_a_file_or_the_whole_src() {
     let (_scratch, base) = folder("links", &[("elsewhere/x.rs", b"x")]);
     std::fs::create_dir_all(base.join("src")).unwrap();
     std::os::unix::fs::symlink("../elsewhere/x.rs", base.join("src/lib.rs")).unwrap();
-    assert_eq!(
-        unusable(&base),
-        Unusable::Link {
-            path: "src/lib.rs".into()
-        }
-    );
+    let path = "src/lib.rs".to_owned();
+    assert_eq!(unusable(&base), Unusable::Link { path });
 
     let (_scratch, base) = folder("links", &[("tests/lib.rs", b"x")]);
     std::os::unix::fs::symlink("tests", base.join("src")).unwrap();
-    assert_eq!(
-        unusable(&base),
-        Unusable::Link {
-            path: "src/lib.rs".into()
-        }
-    );
+    let path = "src/lib.rs".to_owned();
+    assert_eq!(unusable(&base), Unusable::Link { path });
 }
 
 #[test]
@@ -363,23 +351,18 @@ fn archives_are_read_without_unpacking_wherever_they_lie() {
 #[test]
 fn a_path_that_leads_out_of_an_archive_is_never_taken() {
     let (_scratch, base) = folder("out", &[("a.tar", &tar_of("../src/lib.rs", b"x"))]);
-    assert_eq!(
-        unusable(&base.join("a.tar")),
-        Unusable::Escapes {
-            path: "../src/lib.rs".into()
-        }
-    );
+    let path = "../src/lib.rs".to_owned();
+    assert_eq!(unusable(&base.join("a.tar")), Unusable::Escapes { path });
 }
 
 #[test]
 fn a_bomb_is_stopped_at_the_bound_of_a_file() {
     let spaces = vec![b' '; 8 * LARGEST_FILE as usize];
     let (_scratch, base) = folder("bomb", &[("a.zip", &zip_of(&[("src/lib.rs", &spaces)]))]);
+    let path = "src/lib.rs".to_owned();
     assert_eq!(
         unusable(&base.join("a.zip")),
-        Unusable::FileTooLarge {
-            path: "src/lib.rs".into()
-        }
+        Unusable::FileTooLarge { path }
     );
 }
 

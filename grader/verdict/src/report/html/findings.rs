@@ -12,37 +12,26 @@ pub(super) fn list(html: &mut String, findings: &[Finding]) {
         one(html, finding);
     }
     if let Some(more @ 1..) = findings.len().checked_sub(MOST_FINDINGS) {
-        add(
-            html,
-            format_args!("<p>{}</p>", text(&words::more_findings(more))),
-        );
+        add!(html, "<p>{}</p>", text(&words::more_findings(more)));
     }
 }
 
 fn one(html: &mut String, finding: &Finding) {
-    add(
+    add!(
         html,
-        format_args!(
-            "<div class=\"failure\">\n<p><strong>{}</strong></p>",
-            text(&finding.subject)
-        ),
+        "<div class=\"failure\">\n<p><strong>{}</strong></p>",
+        text(&finding.subject)
     );
     let message = sanitize::lines(&finding.message, Limit::MESSAGE).join("\n");
-    add(
-        html,
-        format_args!("<p class=\"lines\">{}</p>", with_code(&message)),
-    );
+    add!(html, "<p class=\"lines\">{}</p>", with_code(&message));
     if let Some(place) = &finding.place {
         let at = text(&place.to_string());
-        add(html, format_args!("<p>at <code>{at}</code></p>"));
+        add!(html, "<p>at <code>{at}</code></p>");
         excerpt(html, place, finding.source_line.as_deref());
     }
     if let Some(remedy) = &finding.remedy {
         let remedy = sanitize::lines(remedy, Limit::MESSAGE).join("\n");
-        add(
-            html,
-            format_args!("<p class=\"lines\">→ {}</p>", with_code(&remedy)),
-        );
+        add!(html, "<p class=\"lines\">→ {}</p>", with_code(&remedy));
     }
     html.push_str("</div>\n");
 }
@@ -56,12 +45,10 @@ fn excerpt(html: &mut String, place: &Place, code: Option<&str>) {
     let caret = before.map_or(String::new(), |before| {
         format!("\n{}<b>^</b>", " ".repeat(before))
     });
-    add(
+    add!(
         html,
-        format_args!(
-            "<pre class=\"code\" tabindex=\"0\">{}{caret}</pre>",
-            escaped(&code)
-        ),
+        "<pre class=\"code\" tabindex=\"0\">{}{caret}</pre>",
+        escaped(&code)
     );
 }
 

@@ -16,23 +16,18 @@ pub fn fragment(verdict: &Verdict, heading: u8) -> String {
     let mut html = String::from("<div class=\"verdict\">\n");
     result(&mut html, verdict);
     let provenance = words::provenance(verdict).map_or(String::new(), |said| format!(", {said}"));
-    add(
-        &mut html,
-        format_args!(
-            "<p class=\"quiet\">{} from <code>{}</code>{}</p>",
-            text(&verdict.exercise),
-            text(words::origin(verdict)),
-            text(&provenance)
-        ),
+    add!(
+        html,
+        "<p class=\"quiet\">{} from <code>{}</code>{}</p>",
+        text(&verdict.exercise),
+        text(words::origin(verdict)),
+        text(&provenance)
     );
     let broken = words::broken_rules(verdict);
     if !broken.is_empty() {
         html.push_str("<div class=\"rules\"><p>An essential rule is broken:</p>\n<ul>\n");
         for rule in broken {
-            add(
-                &mut html,
-                format_args!("<li><strong>{}</strong></li>", text(&rule)),
-            );
+            add!(html, "<li><strong>{}</strong></li>", text(&rule));
         }
         html.push_str("</ul></div>\n");
     }
@@ -64,25 +59,21 @@ fn result(html: &mut String, verdict: &Verdict) {
         (true, false) => "good",
         (false, false) => "bad",
     };
-    add(
+    add!(
         html,
-        format_args!(
-            "<p class=\"result {tone}\"><strong>{}</strong> {}</p>",
-            words::verdict(verdict),
-            words::score(verdict)
-        ),
+        "<p class=\"result {tone}\"><strong>{}</strong> {}</p>",
+        words::verdict(verdict),
+        words::score(verdict)
     );
     if let (Some(points), Outcome::Graded) = (verdict.points, verdict.outcome) {
         // The text above says the same.
-        add(
+        add!(
             html,
-            format_args!(
-                "<svg class=\"bar {tone}\" viewBox=\"0 0 100 3\" preserveAspectRatio=\"none\" \
+            "<svg class=\"bar {tone}\" viewBox=\"0 0 100 3\" preserveAspectRatio=\"none\" \
                  aria-hidden=\"true\"><rect class=\"all\" width=\"100\" height=\"3\"/>\
                  <rect width=\"{points}\" height=\"3\"/>\
                  <rect class=\"stroke\" x=\"{}\" width=\"0.4\" height=\"3\"/></svg>",
-                verdict.passing_score.min(100)
-            ),
+            verdict.passing_score.min(100)
         );
     }
 }
@@ -94,16 +85,14 @@ fn criteria(html: &mut String, rows: &[&Row]) {
          <tbody>\n",
     );
     for row in rows {
-        add(
+        add!(
             html,
-            format_args!(
-                "<tr><th scope=\"row\">{} {}</th><td>{}</td><td class=\"number\">{} / {}</td></tr>",
-                sign(Mark::of(row)),
-                text(&row.name),
-                text(&row.category),
-                row.points,
-                row.max
-            ),
+            "<tr><th scope=\"row\">{} {}</th><td>{}</td><td class=\"number\">{} / {}</td></tr>",
+            sign(Mark::of(row)),
+            text(&row.name),
+            text(&row.category),
+            row.points,
+            row.max
         );
     }
     html.push_str("</tbody>\n</table></div>\n");
@@ -123,24 +112,20 @@ fn sign(mark: Mark) -> String {
 }
 
 fn lost<'a>(html: &mut String, row: &'a Row, heading: u8, told: &mut Told<'a>) {
-    add(
+    add!(
         html,
-        format_args!(
-            "<h{heading}>{} {}: {} of {} points</h{heading}>",
-            sign(Mark::of(row)),
-            text(&row.name),
-            row.points,
-            row.max
-        ),
+        "<h{heading}>{} {}: {} of {} points</h{heading}>",
+        sign(Mark::of(row)),
+        text(&row.name),
+        row.points,
+        row.max
     );
-    add(
+    add!(
         html,
-        format_args!(
-            "<p>{}. Handout, <q>{}</q>: {}</p>",
-            words::passed_tests(row),
-            text(&row.passage),
-            text(&row.expect)
-        ),
+        "<p>{}. Handout, <q>{}</q>: {}</p>",
+        words::passed_tests(row),
+        text(&row.passage),
+        text(&row.expect)
     );
     for reason in told.reasons(row) {
         match reason {
@@ -156,10 +141,7 @@ fn failure(html: &mut String, group: &[&TestResult], limit: Limit) {
     let first = group[0];
     html.push_str("<div class=\"failure\">\n<ul>\n");
     for test in group {
-        add(
-            html,
-            format_args!("<li>{}</li>", text(&words::failed(test))),
-        );
+        add!(html, "<li>{}</li>", text(&words::failed(test)));
     }
     html.push_str("</ul>\n");
     paragraph(html, words::remark(first).unwrap_or_default());
@@ -172,7 +154,7 @@ fn failure(html: &mut String, group: &[&TestResult], limit: Limit) {
     }
     if let Some(place) = &first.place {
         let place = text(&place.to_string());
-        add(html, format_args!("<p>at <code>{place}</code></p>"));
+        add!(html, "<p>at <code>{place}</code></p>");
     }
     let output = first.output.as_deref().unwrap_or_default();
     if !output.trim().is_empty() {
@@ -185,16 +167,13 @@ fn failure(html: &mut String, group: &[&TestResult], limit: Limit) {
 /// Text as it was written, if there is any.
 fn quoted(html: &mut String, lines: &[String]) {
     if !lines.is_empty() {
-        add(
-            html,
-            format_args!("<pre>{}</pre>", escaped(&lines.join("\n"))),
-        );
+        add!(html, "<pre>{}</pre>", escaped(&lines.join("\n")));
     }
 }
 
 /// A paragraph, if there is anything to say.
 fn paragraph(html: &mut String, raw: &str) {
     if !raw.trim().is_empty() {
-        add(html, format_args!("<p>{}</p>", text(raw)));
+        add!(html, "<p>{}</p>", text(raw));
     }
 }

@@ -34,19 +34,15 @@ pub(super) fn picture(html: &mut String, run: &Run) {
     let ends = labels
         .iter()
         .map(|label| label.area.left + label.area.width);
-    add(
+    add!(
         html,
-        format_args!(
-            "<div class=\"wide\" tabindex=\"0\"><svg class=\"run\" role=\"img\" width=\"{w}\" height=\"{h}\" viewBox=\"0 0 {w} {h}\">",
-            w = ends.fold(drawing.width(), f64::max).ceil(),
-            h = drawing.height
-        ),
+        "<div class=\"wide\" tabindex=\"0\"><svg class=\"run\" role=\"img\" width=\"{w}\" height=\"{h}\" viewBox=\"0 0 {w} {h}\">",
+        w = ends.fold(drawing.width(), f64::max).ceil(),
+        h = drawing.height
     );
-    add(
+    add!(
         html,
-        format_args!(
-            "<title>Diagram of the steps that led to the broken rule. The table below has the same steps.</title>"
-        ),
+        "<title>Diagram of the steps that led to the broken rule. The table below has the same steps.</title>"
     );
     drawing.lanes(html);
     // Arrows first: nothing may hide a state.
@@ -56,7 +52,7 @@ pub(super) fn picture(html: &mut String, run: &Run) {
     for (place, label) in labels.iter().enumerate() {
         drawing.step(html, place, label);
     }
-    add(html, format_args!("</svg></div>"));
+    add!(html, "</svg></div>");
     let marked = run.rows.iter().filter(|row| row.is_marked);
     let marked = Vec::from_iter(marked.map(|row| format!("step {}", row.step)));
     let place = match marked.join(" and ") {
@@ -65,13 +61,11 @@ pub(super) fn picture(html: &mut String, run: &Run) {
             format!(" The rule breaks in {steps} (red); the mistake may be in an earlier step.")
         }
     };
-    add(
+    add!(
         html,
-        format_args!(
-            "<p class=\"quiet\">{} of {} steps led there.{place}</p>",
-            run.rows.len(),
-            run.steps
-        ),
+        "<p class=\"quiet\">{} of {} steps led there.{place}</p>",
+        run.rows.len(),
+        run.steps
     );
     table(html, run);
     last_states(html, run);
@@ -90,12 +84,10 @@ fn table(html: &mut String, run: &Run) {
     );
     for row in &run.rows {
         for fault in &row.faults {
-            add(
+            add!(
                 html,
-                format_args!(
-                    "<tr><th scope=\"row\">Fault</th><td colspan=\"3\">{}</td></tr>",
-                    text(fault)
-                ),
+                "<tr><th scope=\"row\">Fault</th><td colspan=\"3\">{}</td></tr>",
+                text(fault)
             );
         }
         let mut event = text(&row.cause);
@@ -107,13 +99,11 @@ fn table(html: &mut String, run: &Run) {
             row.is_marked
                 .then_some(" <strong class=\"bad\">(breaks the rule)</strong>"),
         );
-        add(
+        add!(
             html,
-            format_args!(
-                "<tr><th scope=\"row\">{}</th><td>{}</td><td>{event}</td><td>{state}</td></tr>",
-                row.step,
-                name(run, row.node)
-            ),
+            "<tr><th scope=\"row\">{}</th><td>{}</td><td>{event}</td><td>{state}</td></tr>",
+            row.step,
+            name(run, row.node)
         );
     }
     html.push_str("</tbody>\n</table></div></details>\n");
@@ -133,7 +123,7 @@ fn last_states(html: &mut String, run: &Run) {
         .any(|row| row.state.as_deref() != row.state_in_brief())
     {
         let states: String = run.nodes().into_iter().filter_map(last_state).collect();
-        add(html, format_args!("<pre>{}</pre>", states.trim_end()));
+        add!(html, "<pre>{}</pre>", states.trim_end());
     }
 }
 
@@ -147,17 +137,13 @@ struct Label {
 
 impl Label {
     fn write(&self, html: &mut String) {
-        let Area {
-            left, top, width, ..
-        } = self.area;
+        let (left, top, width) = (self.area.left, self.area.top, self.area.width);
         let ((x, side), cause) = (self.anchor, text(&self.text));
-        add(
+        add!(
             html,
-            format_args!(
-                "<rect class=\"label\" x=\"{left:.0}\" y=\"{top:.0}\" width=\"{width:.0}\" height=\"{LABEL}\"/>\
+            "<rect class=\"label\" x=\"{left:.0}\" y=\"{top:.0}\" width=\"{width:.0}\" height=\"{LABEL}\"/>\
                  <text x=\"{x:.0}\" y=\"{:.0}\" text-anchor=\"{side}\">{cause}</text>",
-                top + 10.0
-            ),
+            top + 10.0
         );
     }
 }
@@ -212,14 +198,11 @@ impl<'a> Drawing<'a> {
         for &node in &self.nodes {
             let x = self.column(node);
             let name = name(self.run, node);
-            add(
+            add!(
                 html,
-                format_args!("<text class=\"node\" x=\"{x}\" y=\"16\">{name}</text>"),
+                "<text class=\"node\" x=\"{x}\" y=\"16\">{name}</text>"
             );
-            add(
-                html,
-                format_args!("<path class=\"lane\" d=\"M{x} 24V{}\"/>", self.height),
-            );
+            add!(html, "<path class=\"lane\" d=\"M{x} 24V{}\"/>", self.height);
         }
     }
 
@@ -284,12 +267,10 @@ impl<'a> Drawing<'a> {
         };
         let turn = (down - up).atan2(end - start).to_degrees();
         let tone = if row.is_marked { " class=\"bad\"" } else { "" };
-        add(
+        add!(
             html,
-            format_args!(
-                "<g{tone}><path d=\"M{start:.0} {up:.0}L{end:.0} {down:.0}\"/>\
+            "<g{tone}><path d=\"M{start:.0} {up:.0}L{end:.0} {down:.0}\"/>\
                  <path class=\"head\" d=\"M0 0L-10 -4.5V4.5z\" transform=\"translate({end:.0} {down:.0}) rotate({turn:.1})\"/></g>"
-            ),
         );
     }
 
@@ -299,17 +280,16 @@ impl<'a> Drawing<'a> {
         for (nth, fault) in row.faults.iter().rev().enumerate() {
             // Clear of the label above the step.
             let y = y - STEP / 2.0 - 7.0 - FAULT * nth as f64;
-            add(
+            add!(
                 html,
-                format_args!("<path class=\"fault\" d=\"M0 {y}H{}\"/>", self.width()),
+                "<path class=\"fault\" d=\"M0 {y}H{}\"/>",
+                self.width()
             );
-            add(
+            add!(
                 html,
-                format_args!(
-                    "<text class=\"fault\" x=\"2\" y=\"{}\">{}</text>",
-                    y - 5.0,
-                    text(fault)
-                ),
+                "<text class=\"fault\" x=\"2\" y=\"{}\">{}</text>",
+                y - 5.0,
+                text(fault)
             );
         }
         let tone = match row.is_marked || self.run.is_decisive(place) {
@@ -320,41 +300,32 @@ impl<'a> Drawing<'a> {
             Some(state) => format!("{}: {state}", row.cause),
             None => row.cause.clone(),
         };
-        add(html, format_args!("<g{tone}><title>{}</title>", text(&all)));
-        add(
+        add!(html, "<g{tone}><title>{}</title>", text(&all));
+        add!(
             html,
-            format_args!(
-                "<text class=\"number\" x=\"{}\" y=\"{}\">{}</text>",
-                LEFT - 8.0,
-                y + 4.0,
-                row.step
-            ),
+            "<text class=\"number\" x=\"{}\" y=\"{}\">{}</text>",
+            LEFT - 8.0,
+            y + 4.0,
+            row.step
         );
         match row.state_in_brief() {
             Some(state) => {
                 let (left, top, width) = (x - self.half, y - 12.0, 2.0 * self.half);
-                add(
+                add!(
                     html,
-                    format_args!(
-                        "<rect x=\"{left}\" y=\"{top}\" width=\"{width}\" height=\"24\" rx=\"5\"/>"
-                    ),
+                    "<rect x=\"{left}\" y=\"{top}\" width=\"{width}\" height=\"24\" rx=\"5\"/>"
                 );
-                add(
+                add!(
                     html,
-                    format_args!(
-                        "<text class=\"state\" x=\"{x}\" y=\"{}\">{}</text>",
-                        y + 4.0,
-                        text(state)
-                    ),
+                    "<text class=\"state\" x=\"{x}\" y=\"{}\">{}</text>",
+                    y + 4.0,
+                    text(state)
                 );
             }
-            None => add(
-                html,
-                format_args!("<circle cx=\"{x}\" cy=\"{y}\" r=\"6\"/>"),
-            ),
+            None => add!(html, "<circle cx=\"{x}\" cy=\"{y}\" r=\"6\"/>"),
         }
         label.write(html);
-        add(html, format_args!("</g>"));
+        add!(html, "</g>");
     }
 
     fn labels(&self) -> Vec<Label> {

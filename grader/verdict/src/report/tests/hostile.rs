@@ -118,11 +118,7 @@ fn outside_code(line: &str) -> String {
 
 #[test]
 fn markdown_keeps_markup_of_others_in_code() {
-    let report = render(
-        &[nasty(&samples::half())],
-        Format::Markdown,
-        &Style::default(),
-    );
+    let report = super::shown_as(Format::Markdown, &nasty(&samples::half()));
     let mut fence: Option<&str> = None;
     for line in report.lines() {
         let ticks = line.trim_start();

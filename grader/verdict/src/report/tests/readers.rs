@@ -77,12 +77,7 @@ print(results['score'], sum(test['score'] for test in tests))
     let file = folder.path().join("results.json");
     for verdicts in classes() {
         let points = verdicts.iter().map(|verdict| {
-            let report = render(
-                std::slice::from_ref(verdict),
-                Format::Gradescope,
-                &Style::default(),
-            );
-            fs::write(&file, report).unwrap();
+            fs::write(&file, super::shown_as(Format::Gradescope, verdict)).unwrap();
             reads("python3", &["-c", CHECK], &file)
         });
         let points: String = points.collect();
