@@ -10,14 +10,13 @@
 mod support;
 
 #[cfg(target_os = "linux")]
-#[path = "blame/tiny_course.rs"]
-mod tiny_course;
-#[cfg(target_os = "linux")]
-#[path = "blame/trials.rs"]
-mod trials;
+mod blame {
+    pub mod tiny_course;
+    pub mod trials;
+}
 
 fn main() {
     grader::become_helper_if_asked();
     #[cfg(target_os = "linux")]
-    trials::run();
+    blame::trials::run();
 }

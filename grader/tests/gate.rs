@@ -8,24 +8,18 @@
 mod support;
 
 #[cfg(target_os = "linux")]
-#[path = "gate/breaches.rs"]
-mod breaches;
-#[cfg(target_os = "linux")]
-#[path = "gate/copy.rs"]
-mod copy;
-#[cfg(target_os = "linux")]
-#[path = "gate/stories.rs"]
-mod stories;
-#[cfg(target_os = "linux")]
-#[path = "gate/students.rs"]
-mod students;
-#[cfg(target_os = "linux")]
-#[path = "gate/trials.rs"]
-mod trials;
+mod gate {
+    pub mod breaches;
+    pub mod copy;
+    pub mod stories;
+    pub mod students;
+    pub mod tiny;
+    pub mod trials;
+}
 
 fn main() {
     grader::become_helper_if_asked();
     // Graded code runs on Linux alone.
     #[cfg(target_os = "linux")]
-    trials::run();
+    gate::trials::run();
 }

@@ -11,29 +11,20 @@ fn main() {}
 mod support;
 
 #[cfg(target_os = "linux")]
-#[path = "sandbox/child.rs"]
-mod child;
-#[cfg(target_os = "linux")]
-#[path = "sandbox/commands.rs"]
-mod commands;
-#[cfg(target_os = "linux")]
-#[path = "sandbox/figures.rs"]
-mod figures;
-#[cfg(target_os = "linux")]
-#[path = "sandbox/leftovers.rs"]
-mod leftovers;
-#[cfg(target_os = "linux")]
-#[path = "sandbox/refused.rs"]
-mod refused;
-#[cfg(target_os = "linux")]
-#[path = "sandbox/stage.rs"]
-mod stage;
-#[cfg(target_os = "linux")]
-#[path = "sandbox/tests_of_runs.rs"]
-mod tests_of_runs;
+mod sandbox {
+    pub mod child;
+    pub mod commands;
+    pub mod figures;
+    pub mod leftovers;
+    pub mod refused;
+    pub mod stage;
+    pub mod tests_of_runs;
+}
 
 #[cfg(target_os = "linux")]
 fn main() {
+    use sandbox::{child, commands, figures, leftovers, refused, stage, tests_of_runs};
+
     grader::sandbox::become_worker_if_asked();
     if std::env::var_os(child::MARKER).is_some() {
         child::main();

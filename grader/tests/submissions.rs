@@ -1,4 +1,5 @@
-//! Every sample submission gets the verdict that the table declares for it.
+//! Every sample submission gets the verdict that the table declares for it, and the layers
+//! behind the policy stop the cheats that get past it.
 //!
 //! Not a libtest program: the sandbox and the compile stage start this binary again.
 
@@ -7,27 +8,19 @@
 mod support;
 
 #[cfg(target_os = "linux")]
-#[path = "submissions/example.rs"]
-mod example;
-#[cfg(target_os = "linux")]
-#[path = "submissions/leftovers.rs"]
-mod leftovers;
-#[cfg(target_os = "linux")]
-#[path = "submissions/pictures.rs"]
-mod pictures;
-#[cfg(target_os = "linux")]
-#[path = "submissions/samples.rs"]
-mod samples;
-#[cfg(target_os = "linux")]
-#[path = "submissions/table.rs"]
-mod table;
-#[cfg(target_os = "linux")]
-#[path = "submissions/trials.rs"]
-mod trials;
+mod submissions {
+    pub mod example;
+    pub mod layers;
+    pub mod leftovers;
+    pub mod pictures;
+    pub mod samples;
+    pub mod table;
+    pub mod trials;
+}
 
 fn main() {
     grader::become_helper_if_asked();
     // Code that nobody trusts is confined or not run, and only Linux confines it.
     #[cfg(target_os = "linux")]
-    trials::run();
+    submissions::trials::run();
 }

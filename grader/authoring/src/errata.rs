@@ -151,15 +151,13 @@ pub fn check(
             named.contains(owner) && !of_syllabus.iter().any(|path| path == owner)
         })
     };
-    let unnamed = differences
-        .iter()
-        .filter(|item| !named.contains(item.as_str()) && !with_its_owner(item))
-        .map(|item| {
-            format!(
-                "`{item}` of the contract differs from the syllabus, and no erratum names it; add an \
+    let is_unnamed = |item: &&String| !named.contains(item.as_str()) && !with_its_owner(item);
+    let unnamed = differences.iter().filter(is_unnamed).map(|item| {
+        format!(
+            "`{item}` of the contract differs from the syllabus, and no erratum names it; add an \
              erratum that says why, or follow the syllabus"
-            )
-        });
+        )
+    });
     let idle = entries.iter().flat_map(|entry| {
         let is_silent = |item: &String| of_syllabus.contains(item) && !of_contract.contains(item);
         let items = entry.items.iter();

@@ -5,7 +5,7 @@
 use std::ops::Range;
 use std::str::FromStr;
 
-use proc_macro2::{Delimiter, Group, TokenStream, TokenTree};
+use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
 /// A text with the places of its tokens and comments.
 #[derive(Debug, Clone)]
@@ -148,46 +148,23 @@ impl<'a> Lexed<'a> {
 
 fn flatten(stream: TokenStream, text: &str, tokens: &mut Vec<Token>) {
     for tree in stream {
-        match tree {
-            TokenTree::Group(group) => flatten_group(&group, text, tokens),
-            TokenTree::Ident(word) => push(word.span().byte_range(), TokenKind::Word, text, tokens),
-            TokenTree::Literal(literal) => {
-                push(
-                    literal.span().byte_range(),
-                    TokenKind::Literal,
-                    text,
-                    tokens,
-                );
+        let (span, kind) = match tree {
+            TokenTree::Ident(word) => (word.span(), TokenKind::Word),
+            TokenTree::Literal(literal) => (literal.span(), TokenKind::Literal),
+            TokenTree::Punct(punct) => (punct.span(), TokenKind::Punctuation),
+            TokenTree::Group(group) if group.delimiter() == Delimiter::None => {
+                flatten(group.stream(), text, tokens);
+                continue;
             }
-            TokenTree::Punct(punct) => {
-                push(
-                    punct.span().byte_range(),
-                    TokenKind::Punctuation,
-                    text,
-                    tokens,
-                );
+            TokenTree::Group(group) => {
+                let open = group.span_open().byte_range();
+                push(open, TokenKind::Punctuation, text, tokens);
+                flatten(group.stream(), text, tokens);
+                (group.span_close(), TokenKind::Punctuation)
             }
-        }
+        };
+        push(span.byte_range(), kind, text, tokens);
     }
-}
-
-fn flatten_group(group: &Group, text: &str, tokens: &mut Vec<Token>) {
-    if group.delimiter() == Delimiter::None {
-        return flatten(group.stream(), text, tokens);
-    }
-    push(
-        group.span_open().byte_range(),
-        TokenKind::Punctuation,
-        text,
-        tokens,
-    );
-    flatten(group.stream(), text, tokens);
-    push(
-        group.span_close().byte_range(),
-        TokenKind::Punctuation,
-        text,
-        tokens,
-    );
 }
 
 /// Adds one token. All tokens that stand for a doc comment lie on it: the first is taken as the
@@ -261,18 +238,10 @@ mod tests {
 
     fn check(text: &str, tokens: &[&str], comments: &[&str]) {
         let lexed = Lexed::new(text);
-        let found: Vec<_> = lexed
-            .tokens()
-            .iter()
-            .map(|token| &text[token.range.clone()])
-            .collect();
-        assert_eq!(found, tokens);
-        let found: Vec<_> = lexed
-            .comments()
-            .iter()
-            .map(|range| &text[range.clone()])
-            .collect();
-        assert_eq!(found, comments);
+        let found = lexed.tokens().iter().map(|it| &text[it.range.clone()]);
+        assert_eq!(Vec::from_iter(found), tokens);
+        let found = lexed.comments().iter().map(|range| &text[range.clone()]);
+        assert_eq!(Vec::from_iter(found), comments);
     }
 
     #[test]

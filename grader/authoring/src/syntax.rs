@@ -1,5 +1,8 @@
 //! Questions about Rust syntax that starters, mutants and the map of modules share.
 
+use std::collections::BTreeMap;
+
+use rules::source::{SourceFile, SourceTree};
 use syn::visit::Visit;
 
 /// The name and visibility of an item that has both.
@@ -46,9 +49,79 @@ pub(crate) fn derives_any(attributes: &[syn::Attribute], traits: &[&str]) -> boo
     found
 }
 
-/// The sources of a crate in a test.
-#[cfg(test)]
-pub(crate) fn tree(files: &[(&str, &str)]) -> rules::source::SourceTree {
-    let files = files.iter().map(|&(path, text)| (path.into(), text.into()));
-    rules::source::SourceTree::parse(&files.collect()).unwrap()
+pub(crate) fn is_public(visibility: &syn::Visibility) -> bool {
+    matches!(visibility, syn::Visibility::Public(_))
+}
+
+/// The last segment of a path, without its arguments.
+pub(crate) fn last_name(path: &syn::Path) -> Option<String> {
+    Some(path.segments.last()?.ident.to_string())
+}
+
+/// The path of the module `name` inside `module`.
+pub(crate) fn child(module: &[String], name: &syn::Ident) -> Vec<String> {
+    [module, &[name.to_string()]].concat()
+}
+
+/// The path from the crate's root that `segments` mean in `module`. Imports are not followed.
+pub(crate) fn resolve(module: &[String], segments: Vec<String>) -> Vec<String> {
+    let mut path = module.to_vec();
+    for segment in segments {
+        match segment.as_str() {
+            "crate" => path.clear(),
+            "super" => drop(path.pop()),
+            "self" => {}
+            _ => path.push(segment),
+        }
+    }
+    path
+}
+
+/// The items of a file and of its inline modules, in order, each with the path of its module.
+pub(crate) fn items_of(file: &SourceFile) -> Vec<(Vec<String>, &syn::Item)> {
+    fn add<'a>(
+        all: &mut Vec<(Vec<String>, &'a syn::Item)>,
+        module: &[String],
+        item: &'a syn::Item,
+    ) {
+        all.push((module.to_vec(), item));
+        if let syn::Item::Mod(inner) = item {
+            for item in inner.content.iter().flat_map(|(_, items)| items) {
+                add(all, &child(module, &inner.ident), item);
+            }
+        }
+    }
+    let mut all = Vec::new();
+    for item in &file.ast.items {
+        add(&mut all, &file.module, item);
+    }
+    all
+}
+
+/// The items of each module that has some, by the module's path.
+pub(crate) type Modules<'a> = BTreeMap<Vec<String>, Vec<&'a syn::Item>>;
+
+pub(crate) fn modules_of(tree: &SourceTree) -> Modules<'_> {
+    let mut modules = Modules::new();
+    for (module, item) in tree.files().flat_map(items_of) {
+        modules.entry(module).or_default().push(item);
+    }
+    modules
+}
+
+/// The free functions and the methods in impls, but none that stands inside another.
+pub(crate) fn functions_of(file: &syn::File) -> Vec<(&syn::Signature, &syn::Block)> {
+    struct Finder<'a>(Vec<(&'a syn::Signature, &'a syn::Block)>);
+    impl<'a> Visit<'a> for Finder<'a> {
+        fn visit_item_fn(&mut self, item: &'a syn::ItemFn) {
+            self.0.push((&item.sig, &item.block));
+        }
+
+        fn visit_impl_item_fn(&mut self, item: &'a syn::ImplItemFn) {
+            self.0.push((&item.sig, &item.block));
+        }
+    }
+    let mut finder = Finder(Vec::new());
+    finder.visit_file(file);
+    finder.0
 }

@@ -6,6 +6,7 @@ mod agreement;
 mod at_home;
 mod chapters;
 mod costs;
+mod deprecation;
 mod essential;
 mod first_build;
 mod generated;
@@ -38,6 +39,7 @@ mod variants;
 mod words;
 
 pub use at_home::{AtHome, at_home};
+pub use deprecation::deprecation_note;
 pub use generated::{Generated, try_generated, try_generated_keeping_survivors, write_record};
 pub use matrix::{matrix, matrix_for_headers, matrix_of};
 pub use messages::{Messages, messages};
@@ -62,16 +64,11 @@ fn all_opened(
     options: &Options,
 ) -> Vec<(ExerciseReport, Option<ExerciseUnderTest>)> {
     let threads = options.grading.jobs.clamp(1, names.len().max(1));
-    parallel::run(
-        threads,
-        names,
-        || (),
-        |(), name, _| {
-            let mut report = ExerciseReport::new(name);
-            let exercise = open(course, name, options, &mut report);
-            (report, exercise)
-        },
-    )
+    parallel::map(threads, names, |name| {
+        let mut report = ExerciseReport::new(name);
+        let exercise = open(course, name, options, &mut report);
+        (report, exercise)
+    })
 }
 
 /// Checks every law for the exercises in `names`, or for all that there are.
@@ -89,7 +86,7 @@ pub fn verify(course: &Course, names: &[String], options: &Options) -> Result<Re
         reports.push(report);
     }
     let mut seen_at_home = vec![Vec::new(); reports.len()];
-    for (index, mut outcome) in tasks::run(tasks::of(&exercises), options.grading.jobs) {
+    for (index, mut outcome) in tasks::run(&exercises, options.grading.jobs) {
         seen_at_home[index].append(&mut outcome.seen_at_home);
         outcome.add_to(&mut reports[index]);
     }

@@ -12,7 +12,7 @@ use grader::stage::Names;
 use grader::submission::Submission;
 use libtest_mimic::Arguments;
 
-use crate::tiny_course::{CORRECT, TESTS, TinyCourse};
+use super::tiny_course::{CORRECT, TESTS, TinyCourse};
 
 /// Settings that would change what a submission is compiled to, or keep it from compiling.
 const ODD_VARIABLES: [(&str, &str); 5] = [

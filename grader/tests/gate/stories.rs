@@ -1,10 +1,9 @@
 //! The laws about stories and about what a student sees at home.
 
-use grader::course::Course;
-use grader::verify::{self, Options};
+use grader::verify;
 
-use crate::breaches::{Change, HALF_WILL_DO};
-use crate::copy::Copy;
+use super::breaches::{Change, HALF_WILL_DO};
+use super::tiny::Tiny;
 
 const PROGRAM: &str = "crates/quorum/simulation/main.rs";
 const MUTANTS: &str = "crates/quorum/mutants/stories.txt";
@@ -49,56 +48,39 @@ const STORY: [Change; 4] = [
     (MUTANTS, "", "split: half-is-a-majority\n"),
 ];
 
-pub fn stories_are_checked_in_both_directions(
-    copy: &Copy,
-    options: &Options,
-) -> Result<(), String> {
+pub fn stories_are_checked_in_both_directions() {
     const UNSEEN: &str = "reject no mutant of the essential rule \"Half is too few.\"";
     const STALE: &str = "differs from what the stories show";
-    let copy = copy.again();
-    let course = Course::find(copy.root()).map_err(|fault| fault.to_string())?;
+    let tiny = Tiny::with(&[]);
     let verify_after = |changes: &[Change], present: &[&str], absent: &[&str]| {
-        changes
-            .iter()
-            .try_for_each(|(path, from, to)| copy.change(path, from, to))?;
-        let report = verify::verify(&course, &[], options).map_err(|fault| fault.to_string())?;
-        let says = |part: &&str| {
-            report.exercises[0]
-                .breaches
-                .iter()
-                .any(|it| it.message.contains(part))
-        };
-        match present.iter().all(says) && !absent.iter().any(says) {
-            true => Ok(()),
-            false => Err(format!(
-                "expected {present:?} and not {absent:?} in:\n{}",
-                verify::render(&report)
-            )),
-        }
+        tiny.change(changes);
+        let report = tiny.verify(1);
+        let breaches = &report.exercises[0].breaches;
+        let says = |part: &&str| breaches.iter().any(|it| it.message.contains(part));
+        assert!(
+            present.iter().all(says) && !absent.iter().any(says),
+            "expected {present:?} and not {absent:?} in:\n{}",
+            verify::render(&report)
+        );
     };
-    verify_after(&ESSENTIAL_RULE_AND_LESSON, &[UNSEEN], &[])?;
-    verify_after(&STORY, &[STALE], &[UNSEEN])?;
-
-    let text = verify::at_home(&course, &[], options, true)
-        .map_err(|fault| fault.to_string())?
-        .remove(0)
-        .text;
-    if !text.contains("half-is-a-majority: a story")
-        || !text.contains("decision-waits-for-all-nodes: -")
-    {
-        return Err(format!(
-            "expected that the story rejects only its own mutant:\n{text}"
-        ));
-    }
-    verify_after(&[], &[], &[STALE, UNSEEN, "fails a story"])?;
+    verify_after(&ESSENTIAL_RULE_AND_LESSON, &[UNSEEN], &[]);
+    verify_after(&STORY, &[STALE], &[UNSEEN]);
+    let at_home = verify::at_home(&tiny.course(), &[], &tiny.options(), true);
+    let text = at_home.unwrap().remove(0).text;
+    assert!(
+        text.contains("half-is-a-majority: a story")
+            && text.contains("decision-waits-for-all-nodes: -"),
+        "expected that the story rejects only its own mutant:\n{text}"
+    );
+    verify_after(&[], &[], &[STALE, UNSEEN, "fails a story"]);
     verify_after(
         &[(MUTANTS, "", "split: decision-waits-for-all-nodes")],
         &["it breaks no guarantee", UNSEEN],
         &[],
-    )?;
+    );
     verify_after(
         &[(PROGRAM, "== 2", "== 3"), (PROGRAM, "1.2", "1.7")],
         &["is correct, but fails a story", "names section 1.7"],
         &[],
-    )
+    );
 }

@@ -1,10 +1,23 @@
 //! Tests that a student has written, graded against the mutants of the tiny course.
 
-use grader::course::Course;
 use grader::deep_stack::on_a_deep_stack;
-use grader::verify::{GradedTests, GradingFault, Options, TestsGrader, grade_tests};
+use grader::verify::{GradedTests, GradingFault, TestsGrader, grade_tests};
+use libtest_mimic::Trial;
 
-use crate::copy::Copy;
+use super::tiny::Tiny;
+use crate::support;
+
+pub fn trials() -> Vec<Trial> {
+    Vec::from(trials![
+        tests_that_cannot_run_are_told_with_their_place,
+        right_tests_earn_points_and_wrong_ones_none,
+        test_modules_in_the_sources_are_graded,
+        tests_that_stop_the_compiler_cost_only_their_file,
+        tests_that_state_no_expectation_earn_nothing,
+        what_the_public_tests_find_earns_nothing,
+        what_cargo_test_runs_counts,
+    ])
+}
 
 const SHARED: &str = "pub fn five() -> usize { 5 }\n";
 const RIGHT: &str = "\
@@ -56,63 +69,47 @@ Why it is right: More than half is a majority.
 ";
 
 /// Another copy, in which a busy machine lets none of the many runs on correct solutions time out.
-fn patient(copy: &Copy) -> Result<Copy, String> {
-    let copy = copy.again();
-    copy.change(
-        "spec/quorum.json",
-        "\"test_timeout_ms\": 2000",
-        "\"test_timeout_ms\": 30000",
-    )?;
-    Ok(copy)
+fn patient(changes: &[(&str, &str, &str)]) -> Tiny {
+    let tiny = Tiny::with(changes);
+    let limits = ["\"test_timeout_ms\": 2000", "\"test_timeout_ms\": 30000"];
+    tiny.change(&[("spec/quorum.json", limits[0], limits[1])]);
+    tiny
 }
 
-fn graded(copy: &Copy, tests: &str, options: &Options) -> Result<GradedTests, GradingFault> {
-    copy.change("work/tests/common/mod.rs", "", SHARED)
-        .expect("a fresh folder");
-    copy.change("work/tests/nodes.rs", "", tests)
-        .expect("a fresh folder");
-    let course = Course::find(copy.root()).expect("the copy is a course");
-    grade_tests(&course, "quorum", &copy.root().join("work"), options)
+fn grade(tiny: &Tiny, files: &[(&str, &str)]) -> Result<GradedTests, GradingFault> {
+    let work = tiny.root().join("work");
+    for (path, text) in files {
+        support::write(&work.join(path), text);
+    }
+    grade_tests(&tiny.course(), "quorum", &work, &tiny.options())
+}
+
+fn grade_nodes(tiny: &Tiny, tests: &str) -> Result<GradedTests, GradingFault> {
+    grade(
+        tiny,
+        &[("tests/common/mod.rs", SHARED), ("tests/nodes.rs", tests)],
+    )
 }
 
 /// One of two mistakes is found, which would fail the exercise; a test that is wrong changes nothing.
-pub fn right_tests_earn_points_and_wrong_ones_none(
-    copy: &Copy,
-    options: &Options,
-) -> Result<(), String> {
-    let copy = patient(copy)?;
-    copy.change("crates/quorum/honest/half.patch", "", VARIANT_ACROSS_FILES)?;
-    for (tests, wrong) in [
-        (RIGHT.to_owned(), None),
-        (
-            format!("{RIGHT}{WRONG}"),
-            Some("nodes::half_of_two_is_a_majority"),
-        ),
+fn right_tests_earn_points_and_wrong_ones_none() {
+    let tiny = patient(&[("crates/quorum/honest/half.patch", "", VARIANT_ACROSS_FILES)]);
+    for (more, wrong) in [
+        ("", None),
+        (WRONG, Some("nodes::half_of_two_is_a_majority")),
     ] {
-        let graded = graded(&copy, &tests, options).map_err(|fault| fault.to_string())?;
-        let found: Vec<usize> = graded.tests.iter().map(|test| test.found).collect();
-        let said: Vec<&str> = graded
-            .tests
-            .iter()
-            .filter(|test| test.wrong.is_some())
-            .map(|test| test.name.as_str())
-            .collect();
-        if found[..2] != [0, 1]
-            || said != Vec::from_iter(wrong)
-            || !(1..100).contains(&graded.points)
-        {
-            return Err(graded.render());
-        }
+        let graded = grade_nodes(&tiny, &format!("{RIGHT}{more}")).unwrap();
+        let (text, tests) = (graded.render(), &graded.tests);
+        assert_eq!([tests[0].found, tests[1].found], [0, 1], "{text}");
+        let said = tests.iter().filter(|test| test.wrong.is_some());
+        assert!(said.map(|test| &*test.name).eq(wrong), "{text}");
+        assert!((1..100).contains(&graded.points), "{text}");
     }
-    Ok(())
 }
 
 /// Tests that do not compile, or that use what is refused, have no result.
-pub fn tests_that_cannot_run_are_told_with_their_place(
-    copy: &Copy,
-    options: &Options,
-) -> Result<(), String> {
-    let copy = patient(copy)?;
+fn tests_that_cannot_run_are_told_with_their_place() {
+    let tiny = patient(&[]);
     let cases = [
         (
             "#[test]\nfn a() {\n    assert_eq!(quorum::majority(), 3);\n}\n",
@@ -124,12 +121,11 @@ pub fn tests_that_cannot_run_are_told_with_their_place(
         ),
     ];
     for (tests, place) in cases {
-        match graded(&copy, tests, options) {
+        match grade_nodes(&tiny, tests) {
             Err(GradingFault::Tests(fault)) if fault.to_string().contains(place) => {}
-            other => return Err(format!("{other:?}, expected a fault at {place}")),
+            other => panic!("{other:?}, expected a fault at {place}"),
         }
     }
-    Ok(())
 }
 
 const IN_SOURCES: &str = "\
@@ -160,34 +156,20 @@ mod tests {
 ";
 
 /// A test module in `src/` counts; one that needs a private item costs the others nothing.
-pub fn test_modules_in_the_sources_are_graded(
-    copy: &Copy,
-    options: &Options,
-) -> Result<(), String> {
+fn test_modules_in_the_sources_are_graded() {
     let files = [("src/lib.rs", IN_SOURCES), ("src/half.rs", PRIVATE)];
-    let graded = grade_files(&patient(copy)?, &files, options)?;
+
     let expected = [
         "1 src_lib::tests::three_of_four",
         "src/half.rs:7: module `nodes` is private",
     ];
-    expect(&graded, 50, &expected)
-}
-
-fn grade_files(
-    copy: &Copy,
-    files: &[(&str, &str)],
-    options: &Options,
-) -> Result<GradedTests, String> {
-    for (path, text) in files {
-        copy.change(&format!("work/{path}"), "", text)?;
-    }
-    let course = Course::find(copy.root()).expect("the copy is a course");
-    grade_tests(&course, "quorum", &copy.root().join("work"), options)
-        .map_err(|fault| fault.to_string())
+    expect(grade(&patient(&[]), &files), 50, &expected);
 }
 
 /// `expected` has the beginning of a line for each test, and then for each piece that was left out.
-fn expect(graded: &GradedTests, points: u32, expected: &[&str]) -> Result<(), String> {
+#[track_caller]
+fn expect(graded: Result<GradedTests, GradingFault>, points: u32, expected: &[&str]) {
+    let graded = graded.unwrap();
     let tests = graded.tests.iter().map(|test| match &test.wrong {
         Some(why) => format!("{} {why}", test.name),
         None => format!("{} {}", test.found, test.name),
@@ -197,13 +179,11 @@ fn expect(graded: &GradedTests, points: u32, expected: &[&str]) -> Result<(), St
         .iter()
         .zip(expected)
         .all(|(line, start)| line.starts_with(start));
-    if graded.points == points && lines.len() == expected.len() && are_alike {
-        return Ok(());
-    }
-    Err(format!(
+    assert!(
+        graded.points == points && lines.len() == expected.len() && are_alike,
         "{} points for {lines:#?}, expected {points} for {expected:#?}",
         graded.points
-    ))
+    );
 }
 
 const MADE_BY_A_MACRO: &str = "\
@@ -244,7 +224,7 @@ mod inner {
 ";
 
 /// Each form of test that cargo runs counts, and each test that cannot count is named with its line.
-pub fn what_cargo_test_runs_counts(copy: &Copy, options: &Options) -> Result<(), String> {
+fn what_cargo_test_runs_counts() {
     let files = [
         (
             "src/lib.rs",
@@ -275,11 +255,7 @@ pub fn what_cargo_test_runs_counts(copy: &Copy, options: &Options) -> Result<(),
         "tests/01 my-cases.rs:25: `std::fs::read` is refused",
         "tests/01 my-cases.rs:9: mismatched types: expected `usize`, found `&str` (the case `of_a_word` is left out)",
     ];
-    expect(
-        &grade_files(&patient(copy)?, &files, options)?,
-        100,
-        &expected,
-    )
+    expect(grade(&patient(&[]), &files), 100, &expected);
 }
 
 /// A mutant that changes more than a function's body, and so has a binary of its own.
@@ -303,25 +279,17 @@ Killed by: majorities::a_majority_is_more_than_half
 ";
 
 /// The public test finds the first mutant here; handing it in earns nothing, and the others share all points.
-pub fn what_the_public_tests_find_earns_nothing(
-    copy: &Copy,
-    options: &Options,
-) -> Result<(), String> {
-    let copy = patient(copy)?;
+fn what_the_public_tests_find_earns_nothing() {
     let public = "use crate::majority;\n#[test]\nfn of_four() { assert_eq!(majority(4), 3); }\n";
-    copy.change("crates/quorum/public/first_steps.rs", "", public)?;
-    copy.change(
-        "crates/quorum/mutants/nine-nodes-count-as-seven.patch",
-        "",
-        APART,
-    )?;
+    let mutant = "crates/quorum/mutants/nine-nodes-count-as-seven.patch";
+    let tiny = patient(&[
+        ("crates/quorum/public/first_steps.rs", "", public),
+        (mutant, "", APART),
+    ]);
     let own = "#[test]\nfn of_nine() { assert_eq!(quorum::majority(9), 5); }";
     let files = [("tests/copied.rs", public), ("tests/own.rs", own)];
-    expect(
-        &grade_files(&copy, &files, options)?,
-        50,
-        &["0 copied::of_four", "1 own::of_nine"],
-    )
+    let expected = ["0 copied::of_four", "1 own::of_nine"];
+    expect(grade(&tiny, &files), 50, &expected);
 }
 
 const WITHOUT_EXPECTATIONS: &str = "\
@@ -341,29 +309,18 @@ by_luck!(a 2 b 2 c 2 d 2 e 2 f 2 g 2 h 2 i 3 j 3 k 3 l 3 m 3 n 3 o 4 p 4 q 4 r 4
 ";
 
 /// Neither the unchanged reference, nor a `pub(crate)` item, nor luck earns a point. Luck has a chance below one in 100,000.
-pub fn tests_that_state_no_expectation_earn_nothing(
-    copy: &Copy,
-    options: &Options,
-) -> Result<(), String> {
-    let copy = patient(copy)?;
+fn tests_that_state_no_expectation_earn_nothing() {
     let half = "pub(crate) fn half(nodes: usize) -> usize { majority(nodes) - 1 }\nmod nodes;";
-    copy.change("crates/quorum/src/lib.rs", "mod nodes;", half)?;
-    let graded = grade_files(&copy, &[("tests/luck.rs", WITHOUT_EXPECTATIONS)], options)?;
+    let tiny = patient(&[("crates/quorum/src/lib.rs", "mod nodes;", half)]);
+    let graded = grade(&tiny, &[("tests/luck.rs", WITHOUT_EXPECTATIONS)]).unwrap();
     let private = "tests/luck.rs:7: function `half` is private (the test `knows_a_private_function` is left out)";
-    match (graded.points, graded.tests.len()) == (0, 21) && graded.left_out == [private] {
-        true => Ok(()),
-        false => Err(format!(
-            "{}\nexpected 0 points, 21 tests and {private:?}",
-            graded.render()
-        )),
-    }
+    let text = graded.render();
+    assert_eq!((graded.points, graded.tests.len()), (0, 21), "{text}");
+    assert_eq!(graded.left_out, [private]);
 }
 
 /// A file that stops the compiler, or that cannot be written, is the student's fault, and costs only its own tests.
-pub fn tests_that_stop_the_compiler_cost_only_their_file(
-    copy: &Copy,
-    options: &Options,
-) -> Result<(), String> {
+fn tests_that_stop_the_compiler_cost_only_their_file() {
     // JSON needs six bytes for a NUL, so the compiler reaches its output limit with little work.
     let flood = format!(
         "macro_rules! twice {{\n    ([] $($t:tt)*) => {{ compile_error!(concat!($($t),*)); }};\n    \
@@ -379,19 +336,17 @@ pub fn tests_that_stop_the_compiler_cost_only_their_file(
             "#[test] fn a() { assert!(quorum::is_decided(2, 3)); }".to_owned(),
         ),
     ];
-    let copy = patient(copy)?;
-    let course = Course::find(copy.root()).expect("the copy is a course");
+    let tiny = patient(&[]);
+    let (course, options) = (tiny.course(), tiny.options());
     let score =
-        on_a_deep_stack(|| TestsGrader::new(&course, "quorum", options)?.score(&files.into()));
-    let (points, findings) = score.map_err(|fault| fault.to_string())??;
-    let is_told = |words| findings.iter().any(|it| it.message.contains(words));
-    match points == 50
-        && is_told("tests/flood.rs: the compiler exceeded its output limit")
-        && is_told("cannot be written")
-    {
-        true => Ok(()),
-        false => Err(format!(
-            "{points} points and {findings:#?}, expected 50, and a finding for each of two files"
-        )),
+        on_a_deep_stack(|| TestsGrader::new(&course, "quorum", &options)?.score(&files.into()));
+    let (points, findings) = score.unwrap().unwrap();
+    assert_eq!(points, 50, "{findings:#?}");
+    for words in [
+        "tests/flood.rs: the compiler exceeded its output limit",
+        "cannot be written",
+    ] {
+        let is_told = findings.iter().any(|it| it.message.contains(words));
+        assert!(is_told, "expected {words:?} in {findings:#?}");
     }
 }

@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 use grader::sandbox::{Profile, Runner};
 use libtest_mimic::Trial;
 
-use crate::commands::Workshop;
-use crate::tests_of_runs::{ask, spec};
+use super::commands::Workshop;
+use super::tests_of_runs::{ask, spec};
 
 /// The median of how long something takes.
 fn median(times: u32, mut act: impl FnMut()) -> Duration {

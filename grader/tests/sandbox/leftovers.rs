@@ -9,8 +9,8 @@ use grader::sandbox::{Ask, Profile, Runner};
 use libtest_mimic::Trial;
 use nix::libc;
 
+use super::tests_of_runs::{ask, see_within, spec};
 use crate::support::{self, Process, processes};
-use crate::tests_of_runs::{ask, see_within, spec};
 
 /// What the environment of a grader that is to be killed says: the profile.
 pub const MARKER: &str = "SPLITBRAIN_TEST_GRADER";

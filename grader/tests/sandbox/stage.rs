@@ -11,7 +11,7 @@ use grader::sandbox::{Profile, RunnerSpec, SandboxFault};
 use grader::stage::StagedTest;
 use libtest_mimic::Trial;
 
-use crate::tests_of_runs::{ask, spec};
+use super::tests_of_runs::{ask, spec};
 
 /// A test that behaves one way, and its negative control another.
 fn planned(behaviour: &str, control: &str) -> Case {

@@ -8,7 +8,7 @@ use grader::sandbox::{
 };
 use libtest_mimic::Trial;
 
-use crate::child::{BEHAVIOURS, MARKER};
+use super::child::{BEHAVIOURS, MARKER};
 use crate::support::trial;
 
 /// Fit for a child of these tests.

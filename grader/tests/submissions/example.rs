@@ -2,9 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use grader::report::{self, Format, Style};
-
-use crate::trials::verdict_on;
+use super::trials::{terminal_report, verdict_on};
 
 /// Set it to write today's verdict into the manual.
 const UPDATE: &str = "SPLITBRAIN_UPDATE_MANUAL";
@@ -14,13 +12,9 @@ const SHOWN_AT: &str = "hand-in/ada";
 pub fn the_manual_shows_todays_verdict() -> Result<(), String> {
     let scratch = tempfile::tempdir().map_err(|error| error.to_string())?;
     hand_in(scratch.path()).map_err(|error| error.to_string())?;
-    let mut verdict = verdict_on(scratch.path())?;
+    let mut verdict = verdict_on(scratch.path());
     verdict.folder = Some(SHOWN_AT.to_owned());
-    let style = Style {
-        colour: false,
-        width: 100,
-    };
-    let found = report::render(&[verdict], Format::Terminal, &style);
+    let found = terminal_report(&verdict);
     let found = found.trim_end();
 
     let path = root().join("docs/grading.md");

@@ -3,21 +3,20 @@
 use grader::mutant::{Mutant, fit, splice};
 use grader::report::{self, Format, Style};
 
-use crate::support::write;
-use crate::trials::{course, verdict_in};
+use super::trials::verdict_in;
+use crate::support::{course, write};
 
 const EXERCISE: &str = "raft-core";
 const ROWS_MAX: usize = 12;
 
-pub fn two_leaders_are_drawn() -> Result<(), String> {
-    drawings("half-of-votes-elects")?;
-    let first = drawings("several-votes-per-term")?;
-    assert_eq!(drawings("several-votes-per-term")?, first, "a second grade");
-    Ok(())
+pub fn two_leaders_are_drawn() {
+    drawings("half-of-votes-elects");
+    let first = drawings("several-votes-per-term");
+    assert_eq!(drawings("several-votes-per-term"), first, "a second grade");
 }
 
 /// Grades a mutant, checks its picture of election safety, and returns all drawings on its page.
-fn drawings(name: &str) -> Result<Vec<String>, String> {
+fn drawings(name: &str) -> Vec<String> {
     let exercise = course().exercise(EXERCISE).expect("it is in the course");
     let reference = exercise.reference().expect("the reference parses");
     let patch = exercise.folder.join(format!("mutants/{name}.patch"));
@@ -27,7 +26,7 @@ fn drawings(name: &str) -> Result<Vec<String>, String> {
     for (path, text) in splice(&reference, &fitted) {
         write(&folder.path().join(path), text);
     }
-    let verdict = verdict_in(EXERCISE, folder.path())?;
+    let verdict = verdict_in(EXERCISE, folder.path());
 
     let safety = verdict
         .criteria
@@ -38,24 +37,17 @@ fn drawings(name: &str) -> Result<Vec<String>, String> {
         .flat_map(|row| &row.tests)
         .flat_map(|test| &test.picture);
     let shortest = pictures.min_by_key(|run| run.rows.len());
-    let run = shortest.ok_or(format!("{name}: election safety has no picture"))?;
+    let run = shortest.unwrap_or_else(|| panic!("{name}: election safety has no picture"));
     let marked = run.rows.iter().filter(|row| row.is_marked);
     let leaders = marked.filter(|row| {
         row.state
             .as_ref()
             .is_some_and(|it| it.starts_with("Leader"))
     });
-    assert_eq!(
-        leaders.count(),
-        2,
-        "{name}: marked leaders in\n{}",
-        run.text()
-    );
-    assert!(
-        run.rows.len() <= ROWS_MAX,
-        "{name}: more than {ROWS_MAX} rows in\n{}",
-        run.text()
-    );
+    let text = run.text();
+    assert_eq!(leaders.count(), 2, "{name}: marked leaders in\n{text}");
+    let rows = run.rows.len();
+    assert!(rows <= ROWS_MAX, "{name}: over {ROWS_MAX} rows in\n{text}");
 
     let criteria = verdict.criteria.iter();
     let drawn = criteria
@@ -71,5 +63,5 @@ fn drawings(name: &str) -> Result<Vec<String>, String> {
         drawn,
         "{name}: one drawing for each criterion with a picture"
     );
-    Ok(drawings)
+    drawings
 }

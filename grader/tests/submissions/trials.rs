@@ -15,12 +15,12 @@ use grader::score::{Outcome, Status, Verdict};
 use grader::submission::Submission;
 use libtest_mimic::{Arguments, Failed};
 
-use crate::example::the_manual_shows_todays_verdict;
-use crate::leftovers;
-use crate::pictures::two_leaders_are_drawn;
-use crate::samples::{self, assemble};
-use crate::support::{self, MACHINE, trial};
-use crate::table::{Expected, SAMPLES, stopped};
+use super::example::the_manual_shows_todays_verdict;
+use super::leftovers;
+use super::pictures::two_leaders_are_drawn;
+use super::samples::{self, assemble};
+use super::table::{Expected, SAMPLES, stopped};
+use crate::support::{self, MACHINE, course, trial};
 
 const EXERCISE: &str = "vector-clock";
 const CORRECT: &Expected = &SAMPLES[0];
@@ -48,7 +48,11 @@ pub fn run() -> ! {
         the_manual_shows_todays_verdict,
         table_and_samples_agree,
     ];
-    let trials = longest.into_iter().chain(of_samples).chain(others);
+    let trials = longest
+        .into_iter()
+        .chain(of_samples)
+        .chain(others)
+        .chain(super::layers::trials());
     let first = libtest_mimic::run(&arguments, trials.collect());
     // These look at what the others have left in the work folder.
     let last = trials![
@@ -60,29 +64,28 @@ pub fn run() -> ! {
     first.exit()
 }
 
-pub fn course() -> Course {
-    Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).expect("the grader lies in the course")
-}
-
 /// The verdict on the submission at `path`, under the strictest profile of this machine.
-pub fn verdict_on(path: &Path) -> Result<Verdict, String> {
+pub fn verdict_on(path: &Path) -> Verdict {
     verdict_in(EXERCISE, path)
 }
 
 /// The same for any exercise.
-pub fn verdict_in(exercise: &str, path: &Path) -> Result<Verdict, String> {
+pub fn verdict_in(exercise: &str, path: &Path) -> Verdict {
     let (course, names) = (course(), [exercise.to_owned()]);
-    let mut verdicts = grade::grade_all(&course, &names, Some(path), &options(&course))
-        .map_err(|fault| fault.to_string())?;
-    match (verdicts.pop(), verdicts.is_empty()) {
-        (Some(verdict), true) => {
-            if exercise == EXERCISE && verdict.outcome == Outcome::Graded {
-                GRADED.fetch_add(1, Ordering::Relaxed);
-            }
-            Ok(verdict)
-        }
-        _ => Err("one submission of one exercise gave not one verdict".to_owned()),
+    let verdicts = grade::grade_all(&course, &names, Some(path), &options(&course)).unwrap();
+    let [verdict] = verdicts.try_into().expect("one submission has one verdict");
+    if exercise == EXERCISE && verdict.outcome == Outcome::Graded {
+        GRADED.fetch_add(1, Ordering::Relaxed);
     }
+    verdict
+}
+
+pub fn terminal_report(verdict: &Verdict) -> String {
+    let style = Style {
+        colour: false,
+        width: 100,
+    };
+    report::render(std::slice::from_ref(verdict), Format::Terminal, &style)
 }
 
 fn options(course: &Course) -> Options {
@@ -99,180 +102,112 @@ fn options(course: &Course) -> Options {
 }
 
 /// Grades until the grader has all that it keeps for the next time, which it has after the second submission.
-fn warm_up() -> Result<(), String> {
+fn warm_up() {
     for _ in GRADED.load(Ordering::Relaxed)..2 {
-        verdict_on(assemble(CORRECT.name).path())?;
+        verdict_on(assemble(CORRECT.name).path());
     }
-    Ok(())
 }
 
-fn check_sample(sample: &Expected) -> Result<(), Failed> {
+fn check_sample(sample: &Expected) {
     let hand_in = assemble(sample.name);
     if !sample.tests.iter().any(|test| test.1 == Status::TimedOut) {
         return check(hand_in.path(), sample);
     }
     let course = course();
-    let mut exercise = course.exercise(EXERCISE)?;
+    let mut exercise = course.exercise(EXERCISE).unwrap();
     exercise.spec.limits.test_timeout_ms = HANG_MS;
     let submission = Submission::read(hand_in.path(), EXERCISE, course.entries());
     let verdict = on_a_deep_stack(|| {
         Examiner::new(&course, options(&course)).examine(&exercise, hand_in.path(), submission)
-    })?;
-    compare(&verdict, sample)
+    });
+    compare(&verdict.unwrap(), sample);
 }
 
 /// Grades what lies at `path`, and compares the verdict with what is expected of it.
-fn check(path: &Path, expected: &Expected) -> Result<(), Failed> {
-    compare(&verdict_on(path)?, expected)
+fn check(path: &Path, expected: &Expected) {
+    compare(&verdict_on(path), expected);
 }
 
-fn compare(verdict: &Verdict, expected: &Expected) -> Result<(), Failed> {
-    let report = report::render(
-        std::slice::from_ref(verdict),
-        Format::Terminal,
-        &Style {
-            colour: false,
-            width: 100,
-        },
-    );
-    let mut faults = Vec::new();
-    if verdict.outcome != expected.outcome {
-        faults.push(format!(
-            "the outcome is {:?}, not {:?}",
-            verdict.outcome, expected.outcome
-        ));
-    }
+fn compare(verdict: &Verdict, expected: &Expected) {
+    let report = terminal_report(verdict);
+    assert_eq!(verdict.outcome, expected.outcome, "{report}");
     let points = verdict.points.map(|points| points.to_string());
-    if points.as_deref() != Some(expected.points) {
-        faults.push(format!(
-            "the points are {points:?}, not {}",
-            expected.points
-        ));
+    assert_eq!(points.as_deref(), Some(expected.points), "{report}");
+
+    let tests = || verdict.criteria.iter().flat_map(|row| &row.tests);
+    for (name, status) in expected.tests {
+        let found = tests().find(|test| test.name == *name).map(|it| it.status);
+        assert_eq!(found, Some(*status), "{name} in\n{report}");
     }
-    faults.extend(tests_that_differ(verdict, expected));
-    faults.extend(missing_words(&report, expected.says));
-    faults.extend(indiscretions(&report));
-    faults.extend(json_that_differs(verdict));
-    if faults.is_empty() {
-        Ok(())
-    } else {
-        Err(format!("{}\n\n{report}", faults.join("\n")).into())
+    let ran = tests().any(|test| test.status != Status::NotRun);
+    let is_graded = expected.outcome == Outcome::Graded;
+    assert_eq!(ran, is_graded, "whether tests ran, in\n{report}");
+
+    for words in expected.says {
+        let is_said = joined(&report).contains(&joined(words));
+        assert!(is_said, "expected `{words}` in\n{report}");
     }
+    assert_discreet(&report);
+    assert_survives_json(verdict);
 }
 
-fn tests_that_differ(verdict: &Verdict, expected: &Expected) -> Vec<String> {
-    let status_of = |name: &str| {
-        verdict
-            .criteria
-            .iter()
-            .flat_map(|row| &row.tests)
-            .find(|test| test.name == name)
-            .map(|test| test.status)
-    };
-    let mut faults: Vec<String> = expected
-        .tests
-        .iter()
-        .filter(|(name, status)| status_of(name) != Some(*status))
-        .map(|(name, status)| format!("{name} is {:?}, not {status:?}", status_of(name)))
-        .collect();
-    let ran = verdict
-        .criteria
-        .iter()
-        .flat_map(|row| &row.tests)
-        .any(|t| t.status != Status::NotRun);
-    if ran != (expected.outcome == Outcome::Graded) {
-        faults.push(format!("whether tests ran: {ran}"));
-    }
-    faults
-}
-
-/// Those of `words` that `report` does not contain, however its lines are broken.
-fn missing_words(report: &str, words: &[&str]) -> Vec<String> {
-    let joined = joined(report);
-    words
-        .iter()
-        .filter(|text| !joined.contains(&self::joined(text)))
-        .map(|text| format!("the report does not say `{text}`"))
-        .collect()
-}
-
+/// The text however its lines are broken.
 fn joined(text: &str) -> String {
     text.split(|character: char| character.is_whitespace() || character == '│')
         .collect()
 }
 
 /// What no report may hold, whatever the submission printed.
-fn indiscretions(report: &str) -> Vec<String> {
-    let work_folder = course().work_folder();
-    let mut faults = Vec::new();
-    if report
-        .chars()
-        .any(|found| found != '\n' && sanitize::is_treacherous(found))
-    {
-        faults.push("the report holds characters that a terminal obeys".to_owned());
+fn assert_discreet(report: &str) {
+    let is_control = |it| it != '\n' && sanitize::is_treacherous(it);
+    assert!(!report.contains(is_control), "a terminal obeys {report:?}");
+    for line in report.lines() {
+        let is_command = line.trim_start().starts_with("::") || line.contains("##[");
+        assert!(!is_command, "a build server obeys {line:?}");
     }
-    if report
-        .lines()
-        .any(|line| line.trim_start().starts_with("::") || line.contains("##["))
-    {
-        faults.push("the report holds a line that a build server obeys".to_owned());
-    }
-    if report.contains(&*work_folder.to_string_lossy()) {
-        faults.push("the report tells where the grader works".to_owned());
-    }
-    faults
+    let folder = course().work_folder().display().to_string();
+    assert!(!report.contains(&folder), "{folder} is named in\n{report}");
 }
 
 /// A verdict survives its JSON report, but for texts too long to store, which are cut once.
-fn json_that_differs(verdict: &Verdict) -> Option<String> {
-    let stored = match stored(verdict) {
-        Ok(stored) => stored,
-        Err(error) => return Some(error),
+fn assert_survives_json(verdict: &Verdict) {
+    let stored = |verdict: &Verdict| {
+        let verdicts = std::slice::from_ref(verdict);
+        let text = report::render(verdicts, Format::Json, &Style::default());
+        report::json::parse(&text).unwrap().remove(0)
     };
-    let same = stored.points == verdict.points
-        && stored.outcome == verdict.outcome
-        && stored.findings == verdict.findings
-        && self::stored(&stored).as_ref() == Ok(&stored);
-    (!same).then(|| "the JSON report holds another verdict".to_owned())
-}
-
-fn stored(verdict: &Verdict) -> Result<Verdict, String> {
-    let text = report::render(
-        std::slice::from_ref(verdict),
-        Format::Json,
-        &Style::default(),
+    let once = stored(verdict);
+    assert_eq!(
+        (once.points, once.outcome),
+        (verdict.points, verdict.outcome)
     );
-    let mut verdicts = report::json::parse(&text).map_err(|error| error.to_string())?;
-    verdicts
-        .pop()
-        .ok_or_else(|| "the JSON report is empty".to_owned())
+    assert_eq!(once.findings, verdict.findings);
+    assert_eq!(stored(&once), once);
 }
 
-fn an_empty_folder_is_unusable() -> Result<(), Failed> {
+fn an_empty_folder_is_unusable() {
     let says = &["there is no src/lib.rs for `vector-clock`"];
-    check(
-        tempfile::tempdir()?.path(),
-        &stopped("empty", Outcome::Unusable, says),
-    )
+    let empty = tempfile::tempdir().unwrap();
+    check(empty.path(), &stopped("empty", Outcome::Unusable, says));
 }
 
 fn an_untouched_starter_is_told_where_to_start() -> Result<(), Failed> {
     let scratch = tempfile::tempdir()?;
     let workspace = scratch.path().join("workspace");
     grader::export::export(&course(), &[EXERCISE.to_owned()], &workspace)?;
-    match &verdict_on(&workspace)?.findings[..] {
+    match &verdict_on(&workspace).findings[..] {
         [only] if only.message.starts_with("nothing is implemented yet") => Ok(()),
         findings => Err(format!("the report says {findings:?}").into()),
     }
 }
 
-fn the_solution_of_another_exercise_is_called_so() -> Result<(), Failed> {
-    let scratch = tempfile::tempdir()?;
+fn the_solution_of_another_exercise_is_called_so() {
+    let scratch = tempfile::tempdir().unwrap();
     let source = course().folder_of("raft-core").join("src");
     support::copy(&source, &scratch.path().join("ada/src"), |_| true);
     let says = &["a solution of `raft-core`, not of `vector-clock`"];
     let expected = stopped("another", Outcome::Unusable, says);
-    check(&scratch.path().join("ada"), &expected)
+    check(&scratch.path().join("ada"), &expected);
 }
 
 fn of_two_versions_none_is_graded_and_both_are_named() {
@@ -296,7 +231,8 @@ fn an_archive_is_graded_like_its_folder() -> Result<(), Failed> {
     zip.start_file(name, zip::write::SimpleFileOptions::default())?;
     zip.write_all(samples::source(CORRECT.name).as_bytes())?;
     zip.finish()?;
-    check(&archive, CORRECT)
+    check(&archive, CORRECT);
+    Ok(())
 }
 
 /// The correct sample with one more function, whose result stands in so many parentheses.
@@ -311,19 +247,17 @@ fn nested(parentheses: usize) -> tempfile::TempDir {
     ))
 }
 
-fn sources_that_are_nested_too_deeply_cost_only_their_own_verdict() -> Result<(), Failed> {
+fn sources_that_are_nested_too_deeply_cost_only_their_own_verdict() {
     let says = &["nested more than 3000 levels deep", "at src/lib.rs:"];
-    check(
-        nested(20_000).path(),
-        &stopped("deep", Outcome::Refused, says),
-    )
+    let expected = stopped("deep", Outcome::Refused, says);
+    check(nested(20_000).path(), &expected);
 }
 
-fn sources_that_crash_the_compiler_are_told_so() -> Result<(), Failed> {
+fn sources_that_crash_the_compiler_are_told_so() {
     let says = &["the compiler crashed on these sources"];
     let expected = stopped("crash", Outcome::DoesNotCompile, says);
     // Not too deep for us, but for rustc.
-    check(nested(2_900).path(), &expected)
+    check(nested(2_900).path(), &expected);
 }
 
 fn equal_submissions_get_equal_verdicts() {
@@ -333,7 +267,7 @@ fn equal_submissions_get_equal_verdicts() {
 
 /// The verdict without what differs from run to run.
 fn timeless(path: &Path) -> Verdict {
-    let mut verdict = verdict_on(path).unwrap();
+    let mut verdict = verdict_on(path);
     verdict.times = grader::score::Times::default();
     verdict.provenance = None;
     for test in verdict.criteria.iter_mut().flat_map(|row| &mut row.tests) {
@@ -355,12 +289,12 @@ fn table_and_samples_agree() {
 /// Grades the samples that fight hardest once more, and looks around.
 fn nothing_is_left_behind() -> Result<(), Failed> {
     let course = course();
-    warm_up()?;
+    warm_up();
     let work_before = leftovers::files_below(&course.work_folder());
     let grade = |name| {
         let sample = assemble(name);
         let before = leftovers::contents_below(sample.path());
-        verdict_on(sample.path()).unwrap();
+        verdict_on(sample.path());
         let is_unchanged = leftovers::contents_below(sample.path()) == before;
         assert!(is_unchanged, "{name} was changed by grading it");
     };
@@ -378,7 +312,7 @@ fn nothing_is_left_behind() -> Result<(), Failed> {
 /// A damaged library has a note only if the compiler loads it, and then the submission is compiled without it.
 fn the_library_of_instances_is_used_and_changes_no_result() -> Result<(), Failed> {
     let sample = assemble("one-panic");
-    warm_up()?;
+    warm_up();
     let with_library = timeless(sample.path());
     assert_eq!(grade::notes(), [""; 0], "for all samples so far");
 

@@ -11,6 +11,7 @@ mod files;
 use std::fs;
 use std::sync::LazyLock;
 
+use grader::course::Course;
 use grader::grade::Options;
 use grader::sandbox::{self, Capabilities, Profile};
 use libtest_mimic::{Failed, Trial};
@@ -76,6 +77,11 @@ pub fn lacking(what: &str, trial: &Trial) -> Trial {
     Trial::test(trial.name(), move || Err(message.into()))
         .with_kind(format!("needs {what}"))
         .with_ignored_flag(true)
+}
+
+/// The course of this checkout.
+pub fn course() -> Course {
+    Course::find(env!("CARGO_MANIFEST_DIR").as_ref()).expect("the grader lies in the course")
 }
 
 /// For one test at a time.

@@ -22,5 +22,8 @@ pub fn run(arguments: &VerifyArgs, program: &dyn Program) -> Result<u8, Failure>
         .with_progress(arguments.jobs, work)
         .map_err(Failure::usage)?;
     output::print(&verify::render(&report))?;
+    if let Some(note) = verify::deprecation_note(session.course(), &report) {
+        eprintln!("note: {note}");
+    }
     Ok(report.exit_code())
 }

@@ -1,29 +1,21 @@
-use std::path::Path;
-
 use super::{Concepts, check, table};
+use crate::fixtures::{assert_messages, quorum_spec};
+use rules::spec::Criterion;
 use rules::spec::{CoveredBy, Spec};
 
 fn spec(package: &str, rows: &[(&str, &[&str])]) -> Spec {
-    let criteria: Vec<serde_json::Value> = rows
-        .iter()
-        .enumerate()
-        .map(|(index, (name, concepts))| {
-            serde_json::json!({
-                "name": name, "points": if index == 0 { 101 - rows.len() } else { 1 },
-                "category": "Core", "given": "a", "expect": "b", "hints": ["c"], "passage": "1.1",
-                "concepts": concepts, "tests": [format!("a::t{index}")]
-            })
-        })
-        .collect();
-    let json = serde_json::json!({
-        "name": package, "language": "rust", "type": "code", "tier": 1, "tags": [],
-        "passing_score": 70, "id": "EX99", "crate": package, "title": "t", "module": "m",
-        "concept": "c", "difficulty": 2, "duration_minutes": 30, "xp": 50, "complexity": "",
-        "prerequisites": [], "domains": [], "dependencies": [],
-        "quiz": [{ "question": "a", "choices": ["b"], "answer": 0, "explanation": "c" }],
-        "deploy": { "hackbrain_version": "1", "exercise_slug": "x" }, "criteria": criteria
-    });
-    Spec::from_json(&json.to_string(), Path::new(&format!("{package}.json"))).unwrap()
+    let model = quorum_spec();
+    let criterion = |(name, concepts): &(&str, &[&str])| Criterion {
+        name: (*name).to_owned(),
+        concepts: concepts.iter().map(ToString::to_string).collect(),
+        ..model.criteria[0].clone()
+    };
+    Spec {
+        id: "EX99".to_owned(),
+        package: package.to_owned(),
+        criteria: rows.iter().map(criterion).collect(),
+        ..quorum_spec()
+    }
 }
 
 fn covering(mut spec: Spec, concept: &str, exercise: &str) -> Spec {
@@ -46,11 +38,7 @@ fn concepts(json: &str) -> Result<Concepts, String> {
 #[track_caller]
 fn check_said(spec: &Spec, codes: &[&str], expect: &[&str]) {
     let codes: Vec<String> = codes.iter().map(|code| (*code).to_owned()).collect();
-    let said = check(spec, &codes, &["clock", "raft"]);
-    assert_eq!(said.len(), expect.len(), "{said:#?}");
-    for (said, expect) in said.iter().zip(expect) {
-        assert!(said.contains(expect), "{said:?} does not say {expect:?}");
-    }
+    assert_messages(&check(spec, &codes, &["clock", "raft"]), expect);
 }
 
 #[test]
@@ -86,28 +74,15 @@ fn an_exercise_without_codes_in_the_plan_may_bind_its_own() {
 
 #[test]
 fn only_another_exercise_of_the_plan_covers_a_code() {
-    let clock = || spec("clock", &[("ticks", &["1.a"])]);
-    let codes = ["1.a", "1.b"];
-    check_said(
-        &covering(clock(), "1.b", "paxos"),
-        &codes,
-        &["`paxos` covers"],
-    );
-    check_said(
-        &covering(clock(), "1.b", "clock"),
-        &codes,
-        &["`clock` covers"],
-    );
-    check_said(
-        &covering(clock(), "1.a", "raft"),
-        &["1.a"],
-        &["both bound by a criterion"],
-    );
-    check_said(
-        &covering(clock(), "9.z", "raft"),
-        &["1.a"],
-        &["none of the codes"],
-    );
+    for (code, exercise, codes, expected) in [
+        ("1.b", "paxos", &["1.a", "1.b"][..], "`paxos` covers"),
+        ("1.b", "clock", &["1.a", "1.b"], "`clock` covers"),
+        ("1.a", "raft", &["1.a"], "both bound by a criterion"),
+        ("9.z", "raft", &["1.a"], "none of the codes"),
+    ] {
+        let clock = spec("clock", &[("ticks", &["1.a"])]);
+        check_said(&covering(clock, code, exercise), codes, &[expected]);
+    }
 }
 
 #[test]

@@ -132,7 +132,7 @@ fn opaque(
             "Iterator" if filling == Filling::Todo => {
                 let plain = names
                     .iter()
-                    .all(|name| is_one_of(name, &["Iterator", "Send", "Sync"]));
+                    .all(|name| ["Iterator", "Send", "Sync"].contains(&name.as_str()));
                 return Some(if plain {
                     "std::iter::from_fn(|| todo!())".to_owned()
                 } else {
@@ -164,10 +164,6 @@ fn opaque(
         }
     }
     None
-}
-
-fn is_one_of(name: &str, names: &[&str]) -> bool {
-    names.contains(&name)
 }
 
 /// The type given for `name` in `Trait<name = Type>`.

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::syntax::derives_any;
-use rules::source::SourceTree;
+use crate::syntax::{derives_any, items_of};
+use rules::source::{SourceTree, attributes_of};
 
-use super::marks::self_name;
+use super::marks::{self_name, trait_name};
 
 /// The crate's types by name.
 #[derive(Debug, Default)]
@@ -37,11 +37,15 @@ pub(super) enum Shape {
 impl Book {
     pub(super) fn of(tree: &SourceTree) -> Self {
         let mut book = Self::default();
-        for file in tree.files() {
-            book.items(&file.ast.items, &file.module);
+        let items = Vec::from_iter(tree.files().flat_map(items_of));
+        for (module, item) in &items {
+            book.add(module, item);
         }
-        for file in tree.files() {
-            book.impls(&file.ast.items);
+        // An `impl Default` may come before its type.
+        for (_, item) in items {
+            if let syn::Item::Impl(block) = item {
+                book.add_impl(block);
+            }
         }
         book
     }
@@ -50,79 +54,41 @@ impl Book {
         self.const_functions.contains(name)
     }
 
-    fn items(&mut self, items: &[syn::Item], module: &[String]) {
-        for item in items {
-            let (name, attributes, generics, shape) = match item {
-                syn::Item::Struct(item) => (
-                    &item.ident,
-                    &item.attrs,
-                    &item.generics,
-                    Shape::Struct(item.fields.clone()),
-                ),
-                syn::Item::Enum(item) => {
-                    let unit = item
-                        .variants
-                        .iter()
-                        .find(|variant| variant.fields.is_empty());
-                    let unit = unit.map(|variant| variant.ident.to_string());
-                    (&item.ident, &item.attrs, &item.generics, Shape::Enum(unit))
-                }
-                syn::Item::Type(item) => {
-                    let shape = Shape::Alias(Box::new((item.generics.clone(), (*item.ty).clone())));
-                    (&item.ident, &item.attrs, &item.generics, shape)
-                }
-                syn::Item::Mod(item) => {
-                    if let Some((_, items)) = &item.content {
-                        let mut path = module.to_vec();
-                        path.push(item.ident.to_string());
-                        self.items(items, &path);
-                    }
-                    continue;
-                }
-                syn::Item::Fn(item) => {
-                    self.function(&item.sig);
-                    continue;
-                }
-                _ => continue,
-            };
-            let generic = generics.type_params().next().is_some();
-            let default = !generic && derives_any(attributes, &["Default"]);
-            let entry = Entry {
-                module: module.to_vec(),
-                default,
-                generic,
-                shape,
-            };
-            self.types.insert(name.to_string(), entry);
-        }
+    fn add(&mut self, module: &[String], item: &syn::Item) {
+        let (name, generics, shape) = match item {
+            syn::Item::Struct(it) => (&it.ident, &it.generics, Shape::Struct(it.fields.clone())),
+            syn::Item::Enum(it) => {
+                let unit = it.variants.iter().find(|it| it.fields.is_empty());
+                let unit = unit.map(|variant| variant.ident.to_string());
+                (&it.ident, &it.generics, Shape::Enum(unit))
+            }
+            syn::Item::Type(it) => {
+                let shape = Shape::Alias(Box::new((it.generics.clone(), (*it.ty).clone())));
+                (&it.ident, &it.generics, shape)
+            }
+            syn::Item::Fn(it) => return self.function(&it.sig),
+            _ => return,
+        };
+        let generic = generics.type_params().next().is_some();
+        let entry = Entry {
+            module: module.to_vec(),
+            default: !generic && derives_any(attributes_of(item), &["Default"]),
+            generic,
+            shape,
+        };
+        self.types.insert(name.to_string(), entry);
     }
 
-    fn impls(&mut self, items: &[syn::Item]) {
-        for item in items {
-            match item {
-                syn::Item::Mod(item) => {
-                    if let Some((_, items)) = &item.content {
-                        self.impls(items);
-                    }
-                }
-                syn::Item::Impl(item) => {
-                    for member in &item.items {
-                        if let syn::ImplItem::Fn(f) = member {
-                            self.function(&f.sig);
-                        }
-                    }
-                    let last = item
-                        .trait_
-                        .as_ref()
-                        .and_then(|(path, _)| path.segments.last());
-                    if last.is_some_and(|last| last.ident == "Default")
-                        && let Some(entry) = self.types.get_mut(&self_name(&item.self_ty))
-                    {
-                        entry.default = !entry.generic;
-                    }
-                }
-                _ => {}
+    fn add_impl(&mut self, block: &syn::ItemImpl) {
+        for member in &block.items {
+            if let syn::ImplItem::Fn(f) = member {
+                self.function(&f.sig);
             }
+        }
+        if trait_name(block).as_deref() == Some("Default")
+            && let Some(entry) = self.types.get_mut(&self_name(&block.self_ty))
+        {
+            entry.default = !entry.generic;
         }
     }
 

@@ -7,6 +7,7 @@ use syn::spanned::Spanned;
 use syn::visit::Visit;
 
 use crate::lexed::Lexed;
+use crate::syntax::child;
 use rules::source::{Edit, SourceFile, attributes_of};
 
 use super::bodies::{Body, Filling, fill};
@@ -79,9 +80,7 @@ impl Cutter<'_> {
                 syn::Item::Trait(item) => self.defaults(item, &free),
                 syn::Item::Mod(item) => {
                     if let Some((_, items)) = &item.content {
-                        let mut path = module.to_vec();
-                        path.push(item.ident.to_string());
-                        self.items(items, &path);
+                        self.items(items, &child(module, &item.ident));
                     }
                 }
                 syn::Item::Const(item) => self.value(&item.expr),
@@ -186,21 +185,18 @@ impl Cutter<'_> {
                     .edits
                     .push(Edit::replace(range, format!("{{\n{inner}{indent}}}")));
             }
-            None => self.cut.faults.push((
-                item.span().byte_range().start,
-                format!(
-                    "`{}` returns `{}`, for which no body can be derived",
-                    signature.ident,
-                    match &signature.output {
-                        syn::ReturnType::Default => String::new(),
-                        syn::ReturnType::Type(_, of) => {
-                            self.file.text[of.span().byte_range()].to_owned()
-                        }
-                    }
-                ),
-                "put its body into a `// solution` region with a `// starter:` line that compiles"
-                    .to_owned(),
-            )),
+            None => {
+                let output = match &signature.output {
+                    syn::ReturnType::Default => "",
+                    syn::ReturnType::Type(_, of) => &self.file.text[of.span().byte_range()],
+                };
+                let name = &signature.ident;
+                let message =
+                    format!("`{name}` returns `{output}`, for which no body can be derived");
+                let remedy = "put its body into a `// solution` region with a `// starter:` line that compiles";
+                let at = item.span().byte_range().start;
+                self.cut.faults.push((at, message, remedy.to_owned()));
+            }
         }
     }
 

@@ -85,7 +85,7 @@ impl Pruner<'_> {
             let range = with_its_lines(lexed, range, &[]);
             return Some(Edit::replace(range, ""));
         };
-        if tree.leaves == count(&import.tree) {
+        if tree.leaves == rules::source::imports(&import.tree).len() {
             return None;
         }
         let start = lexed.line_start(range.start);
@@ -165,14 +165,6 @@ impl Pruner<'_> {
     }
 }
 
-fn count(tree: &syn::UseTree) -> usize {
-    match tree {
-        syn::UseTree::Path(path) => count(&path.tree),
-        syn::UseTree::Group(group) => group.items.iter().map(count).sum(),
-        _ => 1,
-    }
-}
-
 /// A tree after pruning: a path, then a group unless that is empty.
 struct Pruned {
     leaves: usize,
@@ -233,26 +225,15 @@ mod tests {
 
     #[test]
     fn unused_leaves_go_and_braces_with_them() {
-        check(
-            "use a::{B, C};\nstruct S(B);\n",
-            false,
-            "use a::B;\nstruct S(B);\n",
-        );
-        check(
-            "use a::{self, C};\nstruct S(a::B);\n",
-            false,
-            "use a;\nstruct S(a::B);\n",
-        );
-        check(
-            "use a::{b::{C, D}, E};\nstruct S(D, E);\n",
-            false,
-            "use a::{b::D, E};\nstruct S(D, E);\n",
-        );
-        check(
-            "use a::B as C;\nuse a::D;\nstruct S(C, B);\n",
-            false,
-            "use a::B as C;\nstruct S(C, B);\n",
-        );
+        for (import, fields, left) in [
+            ("a::{B, C}", "B", "a::B"),
+            ("a::{self, C}", "a::B", "a"),
+            ("a::{b::{C, D}, E}", "D, E", "a::{b::D, E}"),
+            ("a::B as C;\nuse a::D", "C, B", "a::B as C"),
+        ] {
+            let text = |import| format!("use {import};\nstruct S({fields});\n");
+            check(&text(import), false, &text(left));
+        }
     }
 
     #[test]

@@ -7,19 +7,19 @@ use quote::ToTokens;
 use syn::spanned::Spanned;
 
 use crate::lexed::Lexed;
+use crate::syntax::last_name;
 
 /// The name of the type that an impl is for.
 pub(super) fn self_name(of: &syn::Type) -> String {
     match of {
-        syn::Type::Path(path) => path
-            .path
-            .segments
-            .last()
-            .map(|last| last.ident.to_string())
-            .unwrap_or_default(),
+        syn::Type::Path(path) => last_name(&path.path).unwrap_or_default(),
         syn::Type::Reference(reference) => self_name(&reference.elem),
         _ => String::new(),
     }
+}
+
+pub(super) fn trait_name(block: &syn::ItemImpl) -> Option<String> {
+    last_name(&block.trait_.as_ref()?.0)
 }
 
 pub(super) fn mentions(syntax: &impl ToTokens, names: &BTreeSet<String>) -> bool {

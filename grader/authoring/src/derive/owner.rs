@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use super::marks::trait_name;
+
 /// What a function is a member of, as far as its return type may refer to it.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Owner {
@@ -18,14 +20,11 @@ impl Owner {
             syn::ImplItem::Type(item) => Some((item.ident.to_string(), item.ty.clone())),
             _ => None,
         });
-        let of_trait = block
-            .trait_
-            .as_ref()
-            .and_then(|(path, _)| path.segments.last());
+
         Self {
             module: module.to_vec(),
             self_type: Some((*block.self_ty).clone()),
-            of_trait: of_trait.map(|last| last.ident.to_string()),
+            of_trait: trait_name(block),
             types: types.collect(),
         }
     }

@@ -6,9 +6,9 @@ use std::ops::Range;
 use syn::spanned::Spanned;
 
 use super::marks::{mentions, self_name};
-use super::reach::{Named, exported};
+use super::reach::exported;
 use super::tidy::tidy;
-use crate::syntax::name_of;
+use crate::syntax::{is_public, items_of, name_of};
 use rules::source::{Edit, SourceFile, SourceTree, apply, attributes_of, imports};
 
 /// What a contract shows of an item's attributes; the others are the solution's business.
@@ -27,24 +27,29 @@ const SHOWN: [&str; 6] = [
 pub fn contract_text(reference: &SourceTree) -> String {
     let public = exported(reference);
     let types: BTreeSet<String> = public.iter().map(|(_, name)| name.clone()).collect();
-    let modules = reference.files().flat_map(|file| file.module.clone());
-    let mut shown = Shown {
-        public,
-        types,
-        modules: modules.collect(),
-        items: Vec::new(),
-        uses: Vec::new(),
-    };
+    let modules = BTreeSet::from_iter(reference.files().flat_map(|file| file.module.clone()));
+    let (mut items, mut uses) = (Vec::new(), Vec::new());
     // The crate's own file comes first.
     let (root, others): (Vec<_>, Vec<_>) =
         reference.files().partition(|file| file.module.is_empty());
     for file in root.into_iter().chain(others) {
-        shown.items_of(file, &file.ast.items, &file.module);
+        for (module, item) in items_of(file) {
+            match item {
+                syn::Item::Use(import) => uses.extend(foreign(import, &modules)),
+                syn::Item::Impl(block) if types.contains(&self_name(&block.self_ty)) => {
+                    items.extend(implementation(file, item, block));
+                }
+                item => {
+                    if name_of(item).is_some_and(|(name, _)| public.contains(&(module, name))) {
+                        items.push(cut(file, item, definition(file, item)));
+                    }
+                }
+            }
+        }
     }
-    let items = shown.items.join("\n\n");
+    let items = items.join("\n\n");
     let words = syn::parse_str::<proc_macro2::TokenStream>(&items).unwrap_or_default();
-    let mut uses: Vec<String> = shown
-        .uses
+    let mut uses: Vec<String> = uses
         .into_iter()
         .filter_map(|(name, line)| mentions(&words, &BTreeSet::from([name])).then_some(line))
         .collect();
@@ -63,41 +68,6 @@ fn without_marks(items: &str) -> String {
     let lines = items.lines().filter(|line| !marks.contains(&line.trim()));
     let text = lines.collect::<Vec<_>>().join("\n");
     text.replace("/* private */\n\n}", "/* private */\n}")
-}
-
-struct Shown {
-    public: BTreeSet<Named>,
-    types: BTreeSet<String>,
-    /// The names of the crate's modules: a path that begins with one is its own.
-    modules: BTreeSet<String>,
-    items: Vec<String>,
-    /// The names that come from other crates, each with its `use`.
-    uses: Vec<(String, String)>,
-}
-
-impl Shown {
-    fn items_of(&mut self, file: &SourceFile, items: &[syn::Item], module: &[String]) {
-        for item in items {
-            match item {
-                syn::Item::Mod(inner) => {
-                    if let Some((_, items)) = &inner.content {
-                        let path = [module, &[inner.ident.to_string()]].concat();
-                        self.items_of(file, items, &path);
-                    }
-                }
-                syn::Item::Use(import) => self.uses.extend(foreign(import, &self.modules)),
-                syn::Item::Impl(block) if self.types.contains(&self_name(&block.self_ty)) => {
-                    self.items.extend(implementation(file, item, block));
-                }
-                item => {
-                    let named = name_of(item).map(|(name, _)| (module.to_vec(), name));
-                    if named.is_some_and(|named| self.public.contains(&named)) {
-                        self.items.push(cut(file, item, definition(file, item)));
-                    }
-                }
-            }
-        }
-    }
 }
 
 /// The names that a `use` brings from other crates.
@@ -185,7 +155,7 @@ fn without_body(file: &SourceFile, body: &syn::Block) -> Edit {
 }
 
 fn private_fields(file: &SourceFile, data: &syn::ItemStruct) -> Vec<Edit> {
-    let is_private = |field: &&syn::Field| !matches!(field.vis, syn::Visibility::Public(_));
+    let is_private = |field: &&syn::Field| !is_public(&field.vis);
     let private: Vec<&syn::Field> = data.fields.iter().filter(is_private).collect();
     let braces = match &data.fields {
         syn::Fields::Named(fields) => fields.brace_token.span.join().byte_range(),
@@ -223,8 +193,8 @@ fn with_comma(file: &SourceFile, field: &Range<usize>) -> Range<usize> {
 fn implementation(file: &SourceFile, item: &syn::Item, block: &syn::ItemImpl) -> Option<String> {
     let is_shown = |member: &syn::ImplItem| match member {
         _ if block.trait_.is_some() => true,
-        syn::ImplItem::Fn(function) => matches!(function.vis, syn::Visibility::Public(_)),
-        syn::ImplItem::Const(constant) => matches!(constant.vis, syn::Visibility::Public(_)),
+        syn::ImplItem::Fn(function) => is_public(&function.vis),
+        syn::ImplItem::Const(constant) => is_public(&constant.vis),
         _ => false,
     };
     if block.trait_.is_none() && !block.items.iter().any(is_shown) {
@@ -247,8 +217,8 @@ mod tests {
     use std::path::Path;
 
     use super::contract_text;
+    use crate::fixtures::tree;
     use rules::contract::Contract;
-    use rules::source::{Files, SourceTree};
 
     #[test]
     fn a_contract_shows_what_is_public_and_nothing_of_the_solution() {
@@ -261,8 +231,7 @@ mod tests {
                      pub fn tick(&mut self, mut by: u64) {\n        self.now += 1;\n    }\n\n    fn raise(&mut self) {}\n}\n\
                      impl Default for Clock {\n    fn default() -> Self {\n        todo!()\n    }\n}\n";
         let files = [("src/lib.rs", root), ("src/clock.rs", clock)];
-        let files = files.map(|(path, text)| (path.to_owned(), text.to_owned()));
-        let text = contract_text(&SourceTree::parse(&Files::from(files)).unwrap());
+        let text = contract_text(&tree(&files));
         let expected = "use std::collections::HashMap;\n\n/// Half.\npub fn half(all: usize) -> usize;\n\n\
                         pub fn counts() -> HashMap<u8, u8>;\n\n/// A clock.\n#[derive(Debug)]\n\
                         pub struct Clock {\n    /// Shown.\n    pub now: u64,\n    /* private */\n}\n\n\

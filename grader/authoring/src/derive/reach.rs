@@ -1,28 +1,16 @@
 //! Which items can be named from outside the crate.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use crate::syntax::name_of;
-use rules::source::{SourceTree, imports};
+use crate::syntax::{Modules, child, is_public, modules_of, name_of, resolve};
+use rules::source::{Import, SourceTree, imports};
 
 /// A module path with an item's name.
 pub(super) type Named = (Vec<String>, String);
 
-#[derive(Default)]
-struct Module {
-    /// Names of items, and whether they are `pub`.
-    items: Vec<(String, bool)>,
-    children: Vec<(String, bool)>,
-    /// Whether it is `pub`, the path, and the name that it gives (`*` for all).
-    uses: Vec<(bool, Vec<String>, String)>,
-}
-
 /// The items that are public in a public module or re-exported from one.
 pub(super) fn exported(tree: &SourceTree) -> BTreeSet<Named> {
-    let mut modules = BTreeMap::new();
-    for file in tree.files() {
-        collect(&file.ast.items, &file.module, &mut modules);
-    }
+    let modules = modules_of(tree);
     let mut reach = Reach {
         modules: &modules,
         items: BTreeSet::new(),
@@ -32,44 +20,8 @@ pub(super) fn exported(tree: &SourceTree) -> BTreeSet<Named> {
     reach.items
 }
 
-fn collect(items: &[syn::Item], path: &[String], modules: &mut BTreeMap<Vec<String>, Module>) {
-    let mut module = modules.remove(path).unwrap_or_default();
-    for item in items {
-        match item {
-            syn::Item::Mod(item) => {
-                module
-                    .children
-                    .push((item.ident.to_string(), is_public(&item.vis)));
-                if let Some((_, items)) = &item.content {
-                    let mut child = path.to_vec();
-                    child.push(item.ident.to_string());
-                    collect(items, &child, modules);
-                }
-            }
-            syn::Item::Use(item) => {
-                let public = is_public(&item.vis);
-                for import in imports(&item.tree) {
-                    module
-                        .uses
-                        .push((public, import.segments(), import.label()));
-                }
-            }
-            other => {
-                if let Some((name, vis)) = name_of(other) {
-                    module.items.push((name, is_public(vis)));
-                }
-            }
-        }
-    }
-    modules.insert(path.to_vec(), module);
-}
-
-fn is_public(vis: &syn::Visibility) -> bool {
-    matches!(vis, syn::Visibility::Public(_))
-}
-
 struct Reach<'a> {
-    modules: &'a BTreeMap<Vec<String>, Module>,
+    modules: &'a Modules<'a>,
     items: BTreeSet<Named>,
     seen: BTreeSet<(Vec<String>, Option<String>)>,
 }
@@ -77,35 +29,31 @@ struct Reach<'a> {
 impl Reach<'_> {
     /// Everything public in a module that can be named.
     fn module(&mut self, path: &[String]) {
-        let Some(module) = self.modules.get(path) else {
-            return;
-        };
         if !self.seen.insert((path.to_vec(), None)) {
             return;
         }
-        for (name, public) in &module.items {
-            if *public {
-                self.items.insert((path.to_vec(), name.clone()));
-            }
-        }
-        for (name, public) in &module.children {
-            if *public {
-                self.module(&with_child(path, name));
-            }
-        }
-        for (public, target, name) in &module.uses {
-            if *public {
-                self.follow(path, target, name == "*");
+        for item in self.modules.get(path).into_iter().flatten() {
+            match item {
+                syn::Item::Mod(item) if is_public(&item.vis) => {
+                    self.module(&child(path, &item.ident))
+                }
+                syn::Item::Use(item) if is_public(&item.vis) => {
+                    for import in imports(&item.tree) {
+                        self.follow(path, &import);
+                    }
+                }
+                item => {
+                    let name = name_of(item).filter(|(_, vis)| is_public(vis));
+                    self.items.extend(name.map(|it| (path.to_vec(), it.0)));
+                }
             }
         }
     }
 
     /// What a `use` in the module `from` names.
-    fn follow(&mut self, from: &[String], target: &[String], glob: bool) {
-        let Some(target) = self.resolve(from, target) else {
-            return;
-        };
-        if glob || self.modules.contains_key(&target) {
+    fn follow(&mut self, from: &[String], import: &Import) {
+        let target = resolve(from, import.segments());
+        if import.name.is_none() || self.modules.contains_key(&target) {
             return self.module(&target);
         }
         let Some((name, parent)) = target.split_last() else {
@@ -114,60 +62,22 @@ impl Reach<'_> {
         if !self.seen.insert((parent.to_vec(), Some(name.clone()))) {
             return;
         }
-        let Some(module) = self.modules.get(parent) else {
-            return;
-        };
-        if module.items.iter().any(|(item, _)| item == name) {
-            self.items.insert((parent.to_vec(), name.clone()));
-        }
-        for (_, target, as_name) in &module.uses {
-            if as_name == name {
-                self.follow(parent, target, false);
-            }
-        }
-    }
-
-    /// A path of this crate from its root; `None` for a path into another crate.
-    fn resolve(&self, from: &[String], target: &[String]) -> Option<Vec<String>> {
-        let mut base = from.to_vec();
-        let mut rest = target;
-        match rest.first()?.as_str() {
-            "crate" => base.clear(),
-            "self" => {}
-            "super" => {
-                base.pop();
-            }
-            first => {
-                let module = self.modules.get(from)?;
-                let child = module.children.iter().any(|(name, _)| name == first);
-                let item = module.items.iter().any(|(name, _)| name == first);
-                if !child && !item {
-                    return None;
+        for item in self.modules.get(parent).into_iter().flatten() {
+            if let syn::Item::Use(item) = item {
+                for import in imports(&item.tree).iter().filter(|it| it.label() == *name) {
+                    self.follow(parent, import);
                 }
-                base.extend(target.iter().cloned());
-                return Some(base);
+            } else if name_of(item).is_some_and(|it| it.0 == *name) {
+                self.items.insert((parent.to_vec(), name.clone()));
             }
         }
-        rest = &rest[1..];
-        while rest.first().is_some_and(|part| part == "super") {
-            base.pop();
-            rest = &rest[1..];
-        }
-        base.extend(rest.iter().cloned());
-        Some(base)
     }
-}
-
-fn with_child(path: &[String], name: &str) -> Vec<String> {
-    let mut path = path.to_vec();
-    path.push(name.to_owned());
-    path
 }
 
 #[cfg(test)]
 mod tests {
     use super::exported;
-    use rules::source::{Files, SourceTree};
+    use crate::fixtures::tree;
 
     #[test]
     fn what_is_public_or_re_exported_can_be_named() {
@@ -183,15 +93,9 @@ mod tests {
             ("src/open.rs", open),
             ("src/closed/glob.rs", glob),
         ];
-        let files = files.map(|(path, text)| (path.to_owned(), text.to_owned()));
-        let tree = SourceTree::parse(&Files::from(files)).unwrap();
-        let names: Vec<_> = exported(&tree)
-            .into_iter()
-            .map(|(mut path, name)| {
-                path.push(name);
-                path.join("::")
-            })
-            .collect();
+        let exported = exported(&tree(&files)).into_iter();
+        let names =
+            Vec::from_iter(exported.map(|(path, name)| [path, vec![name]].concat().join("::")));
         assert_eq!(
             names,
             [

@@ -181,19 +181,16 @@ fn first_region(reference: &SourceTree, path: &str) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use super::{Files, SourceTree, open};
-
-    fn tree(text: &str) -> SourceTree {
-        SourceTree::parse(&Files::from([("src/lib.rs".to_owned(), text.to_owned())])).unwrap()
-    }
+    use super::open;
+    use crate::fixtures::library;
 
     fn check(text: &str, expect: &str) {
-        let opened = open(&tree(text)).unwrap_or_else(|faults| panic!("{faults:?}"));
+        let opened = open(&library(text)).unwrap_or_else(|faults| panic!("{faults:?}"));
         assert_eq!(opened.tree.file("src/lib.rs").unwrap().text, expect);
     }
 
     fn check_refused(text: &str, expect: &str) {
-        let faults = open(&tree(text)).err().expect("the markers are wrong");
+        let faults = open(&library(text)).err().expect("the markers are wrong");
         assert!(faults[0].to_string().contains(expect), "{}", faults[0]);
     }
 

@@ -6,7 +6,7 @@ use quote::ToTokens;
 use syn::spanned::Spanned;
 
 use crate::lexed::Lexed;
-use crate::syntax::name_of;
+use crate::syntax::{child, is_public, last_name, name_of};
 use rules::source::{SourceFile, SourceTree, attributes_of, is_for_tests};
 
 use super::kept::{Kept, PublicTests};
@@ -22,6 +22,12 @@ pub(super) enum Retention {
     Given,
     /// It goes.
     Goes,
+}
+
+impl Retention {
+    fn stays_if(stays: bool) -> Self {
+        if stays { Self::Stays } else { Self::Goes }
+    }
 }
 
 /// The retention of every item and member by its file and its first byte, and the names that go
@@ -151,7 +157,7 @@ impl<'a> Decider<'a> {
     /// Items with a name, and macros.
     fn named(&mut self, item: &syn::Item, module: &[String], place: Place<'_>) {
         if let syn::Item::Use(import) = item
-            && matches!(import.vis, syn::Visibility::Public(_))
+            && is_public(&import.vis)
         {
             self.re_exporting.insert(module.to_vec());
         }
@@ -213,11 +219,7 @@ impl<'a> Decider<'a> {
                 by_contract || self.exported.contains(&(module.to_vec(), name))
             }
         };
-        Some(if stays {
-            Retention::Stays
-        } else {
-            Retention::Goes
-        })
+        Some(Retention::stays_if(stays))
     }
 
     fn is_given(&self, item: &syn::Item, module: &[String], place: Place<'_>) -> bool {
@@ -235,12 +237,7 @@ impl<'a> Decider<'a> {
                 }
             }
             syn::Item::Macro(call) if call.ident.is_none() => {
-                let name = call
-                    .mac
-                    .path
-                    .segments
-                    .last()
-                    .map(|last| last.ident.to_string());
+                let name = last_name(&call.mac.path);
                 let given = self.is_given(item, module, place);
                 let state = name.as_deref() == Some("thread_local");
                 if name.is_some_and(|name| self.plan.gone.contains(&name)) || state && !given {
@@ -275,18 +272,9 @@ impl<'a> Decider<'a> {
         let of = self_name(&block.self_ty);
         match of_trait {
             None => self.members(block, &of, place),
-            Some(path)
-                if path
-                    .segments
-                    .last()
-                    .is_some_and(|last| last.ident == "Drop") =>
-            {
+            Some(path) if last_name(path).as_deref() == Some("Drop") => {
                 let named = self.kept.names.contains(&format!("impl Drop for {of}"));
-                if named || self.kept.has_member(&of, "drop") {
-                    Retention::Stays
-                } else {
-                    Retention::Goes
-                }
+                Retention::stays_if(named || self.kept.has_member(&of, "drop"))
             }
             Some(_) => Retention::Stays,
         }
@@ -307,10 +295,8 @@ impl<'a> Decider<'a> {
                 Retention::Goes
             } else if is_marked_given(member, attributes, place.lexed) {
                 Retention::Given
-            } else if matches!(vis, syn::Visibility::Public(_)) || self.kept.has_member(of, &name) {
-                Retention::Stays
             } else {
-                Retention::Goes
+                Retention::stays_if(is_public(vis) || self.kept.has_member(of, &name))
             };
             stays |= retention != Retention::Goes;
             if retention == Retention::Given {
@@ -319,17 +305,13 @@ impl<'a> Decider<'a> {
             self.names.methods[usize::from(retention == Retention::Goes)].insert(name);
             self.set(member, place, retention);
         }
-        if stays {
-            Retention::Stays
-        } else {
-            Retention::Goes
-        }
+        Retention::stays_if(stays)
     }
 
     /// Public modules that re-export: that is content too.
     fn re_exports(&mut self, item: &syn::Item, module: &[String], _: Place<'_>) {
         if let syn::Item::Mod(item) = item
-            && matches!(item.vis, syn::Visibility::Public(_))
+            && is_public(&item.vis)
         {
             let path = child(module, &item.ident);
             if self.re_exporting.contains(&path) {
@@ -350,16 +332,11 @@ impl<'a> Decider<'a> {
         };
         if is_for_tests(&item.attrs) {
             let mounted = self.public == PublicTests::Mounted && item.ident == "public";
-            self.set(
-                item,
-                place,
-                if mounted {
-                    Retention::Given
-                } else {
-                    Retention::Goes
-                },
-            );
-            return;
+            let retention = match mounted {
+                true => Retention::Given,
+                false => Retention::Goes,
+            };
+            return self.set(item, place, retention);
         }
         let path = child(module, &item.ident);
         let stays = self.has_content(&path) || self.given_modules.contains(&path);
@@ -410,10 +387,4 @@ impl<'a> Decider<'a> {
             .collect();
         self.plan
     }
-}
-
-fn child(module: &[String], name: &syn::Ident) -> Vec<String> {
-    let mut path = module.to_vec();
-    path.push(name.to_string());
-    path
 }

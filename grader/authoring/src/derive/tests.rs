@@ -3,7 +3,7 @@
 use std::process::Command;
 
 use super::{Kept, PublicTests, default_stub, starter, starter_and_stub};
-use crate::syntax::tree;
+use crate::fixtures::{assert_messages, run, tree, write};
 use hard::HARD;
 use rules::source::Files;
 
@@ -36,36 +36,18 @@ fn check_stub(reference: &str, expect: &str) {
 fn check_refused(reference: &str, expect: &[&str]) {
     let tree = tree(&[("src/lib.rs", reference)]);
     let faults = starter(&tree, &Kept::default(), PublicTests::Removed).unwrap_err();
-    let told: Vec<String> = faults.iter().map(ToString::to_string).collect();
-    assert_eq!(told.len(), expect.len(), "{told:#?}");
-    for (told, part) in told.iter().zip(expect) {
-        assert!(told.contains(part), "{told}\nlacks\n{part}");
-    }
+    assert_messages(&faults, expect);
 }
 
 fn check_compiles(files: &Files) {
     let folder = tempfile::tempdir().unwrap();
     for (path, text) in files {
-        let path = folder.path().join(path);
-        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
-        std::fs::write(path, text).unwrap();
+        write(folder.path(), path, text);
     }
-    let rustc = Command::new("rustc")
-        .args([
-            "--edition",
-            "2024",
-            "--crate-type",
-            "lib",
-            "--emit",
-            "metadata",
-        ])
-        .args(["-A", "warnings", "--out-dir"])
-        .arg(folder.path())
-        .arg(folder.path().join("src/lib.rs"))
-        .output()
-        .unwrap();
-    let errors = String::from_utf8_lossy(&rustc.stderr);
-    assert!(rustc.status.success(), "{errors}\n{files:#?}");
+    run(Command::new("rustc")
+        .args(["--edition=2024", "--crate-type=lib", "--emit=metadata"])
+        .args(["-Awarnings", "src/lib.rs"])
+        .current_dir(&folder));
 }
 
 #[test]

@@ -9,9 +9,9 @@ use std::collections::BTreeSet;
 use quote::ToTokens;
 use rules::source::{Files, SourceFile, SourceTree};
 use spacetime::story::Narration;
-use syn::visit::Visit;
 
 use super::decisions;
+use crate::syntax::functions_of;
 
 const PLACES: usize = 3;
 const LINES_QUOTED: usize = 12;
@@ -89,57 +89,36 @@ fn words(code: &str) -> Words {
         .collect()
 }
 
-struct Collector<'a>(&'a SourceFile, &'a mut Vec<Function>);
-
-impl Collector<'_> {
-    fn add(&mut self, signature: &syn::Signature, body: &syn::Block) {
-        let (first, last) = (
-            signature.ident.span().start().line,
-            body.brace_token.span.close().end().line,
-        );
-        let code = format!("{} {}", signature.to_token_stream(), body.to_token_stream());
-        if !code.contains("todo !") {
-            let lines = (1..).zip(self.0.text.lines()).take(last).skip(first - 1);
-            let place = Place {
-                path: self.0.path.clone(),
-                function: signature.ident.to_string(),
-                lines: lines
-                    .map(|(number, text)| (number, text.chars().take(160).collect()))
-                    .collect(),
-                story: None,
-            };
-            self.1.push(Function {
-                place,
-                words: words(&code),
-                decisions: decisions::lines(signature, body),
-            });
-        }
-    }
-}
-
-impl Visit<'_> for Collector<'_> {
-    fn visit_item_fn(&mut self, item: &syn::ItemFn) {
-        self.add(&item.sig, &item.block);
-    }
-
-    fn visit_impl_item_fn(&mut self, item: &syn::ImplItemFn) {
-        self.add(&item.sig, &item.block);
-    }
-}
-
 /// Without tests, unfinished functions, and files that do not parse.
 fn functions(files: &Files) -> Vec<Function> {
     let mut found = Vec::new();
-    for tree in files
-        .clone()
-        .into_iter()
-        .flat_map(|file| SourceTree::parse(&Files::from([file])))
-    {
+    let each = files.clone().into_iter().map(|file| Files::from([file]));
+    for tree in each.flat_map(|file| SourceTree::parse(&file)) {
         for file in tree.without_tests().without_test_functions().files() {
-            Collector(file, &mut found).visit_file(&file.ast);
+            let all = functions_of(&file.ast).into_iter();
+            found.extend(all.filter_map(|(signature, body)| function(file, signature, body)));
         }
     }
     found
+}
+
+/// `None` for a function that is not written yet.
+fn function(file: &SourceFile, signature: &syn::Signature, body: &syn::Block) -> Option<Function> {
+    let first = signature.ident.span().start().line;
+    let last = body.brace_token.span.close().end().line;
+    let lines = (1..).zip(file.text.lines()).take(last).skip(first - 1);
+    let lines = lines.map(|(number, text)| (number, text.chars().take(160).collect()));
+    let code = format!("{} {}", signature.to_token_stream(), body.to_token_stream());
+    (!code.contains("todo !")).then(|| Function {
+        place: Place {
+            path: file.path.clone(),
+            function: signature.ident.to_string(),
+            lines: lines.collect(),
+            story: None,
+        },
+        words: words(&code),
+        decisions: decisions::lines(signature, body),
+    })
 }
 
 pub(super) fn places(landmarks: &[Landmark], submission: &Files) -> Vec<Place> {

@@ -83,20 +83,14 @@ fn spaced(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use std::path::Path;
-
-    use verdict::course::Course;
 
     use super::super::open;
     use super::Scope;
-
-    fn course() -> Course {
-        Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap()
-    }
+    use crate::fixtures::real_course;
 
     #[test]
     fn a_question_waits_until_its_subject_has_been_taught() {
-        let course = course();
+        let course = real_course();
         let (six, fourteen) = (Some("6-weeks"), Some("14-weeks"));
         for (exercise, plan, question, expected) in [
             ("raft-core", None, "Is Raft like Paxos?", false),
@@ -148,7 +142,7 @@ mod tests {
 
     #[test]
     fn every_exercise_with_stories_has_a_question_that_needs_only_its_prerequisites() {
-        let (course, mut examined) = (course(), 0);
+        let (course, mut examined) = (real_course(), 0);
         for place in &course.outline().exercises {
             let folder = course.root().join("crates").join(&place.package);
             if folder.join(spacetime::story::FOLDER).is_dir() {

@@ -86,20 +86,30 @@ fn rust_files(exercise: &Exercise, inner: &str) -> Result<Files, ExportFault> {
 
 fn files_in(exercise: &Exercise, inner: &str, ending: &str) -> Result<Files, ExportFault> {
     let folder = exercise.folder.join(inner);
-    let mut files = Files::new();
     if !folder.is_dir() {
-        return Ok(files);
+        return Ok(Files::new());
     }
-    for entry in walkdir::WalkDir::new(&folder).sort_by_file_name() {
+    read_below(&exercise.folder, &folder, |entry| {
+        entry.file_type().is_dir() || entry.path().extension().is_some_and(|end| end == ending)
+    })
+}
+
+/// The wanted files in the wanted folders below `folder`, by their paths from `base`.
+pub(super) fn read_below(
+    base: &Path,
+    folder: &Path,
+    is_wanted: impl Fn(&walkdir::DirEntry) -> bool,
+) -> Result<Files, ExportFault> {
+    let mut files = Files::new();
+    let entries = walkdir::WalkDir::new(folder).min_depth(1).into_iter();
+    for entry in entries.filter_entry(is_wanted) {
         let entry = entry.map_err(|error| ExportFault::Read {
-            path: folder.clone(),
+            path: folder.to_owned(),
             error: error.into(),
         })?;
-        let path = entry.path();
-        if entry.file_type().is_file() && path.extension().is_some_and(|end| end == ending) {
-            let below = path
-                .strip_prefix(&exercise.folder)
-                .expect("it was found below the folder");
+        if entry.file_type().is_file() {
+            let path = entry.path();
+            let below = path.strip_prefix(base).expect("it was found below there");
             files.insert(below.to_string_lossy().replace('\\', "/"), read(path)?);
         }
     }

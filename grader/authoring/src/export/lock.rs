@@ -10,21 +10,12 @@ pub(super) const LOCK: &str = "Cargo.lock";
 /// Returns the checksum that the file has afterwards.
 pub(super) fn settle(workspace: &Path) -> Option<String> {
     let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
-    drop(
-        Command::new(cargo)
-            .args([
-                "update",
-                "--workspace",
-                "--offline",
-                "--quiet",
-                "--manifest-path",
-            ])
-            .arg(workspace.join("Cargo.toml"))
-            .stdin(Stdio::null())
-            .stdout(Stdio::null())
-            .stderr(Stdio::null())
-            .status(),
-    );
+    let _ = Command::new(cargo)
+        .args(["update", "--workspace", "--offline", "--quiet"])
+        .arg("--manifest-path")
+        .arg(workspace.join("Cargo.toml"))
+        .stdin(Stdio::null())
+        .output();
     let bytes = std::fs::read(workspace.join(LOCK)).ok()?;
     Some(rules::exported::checksum(&bytes))
 }

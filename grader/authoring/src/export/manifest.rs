@@ -179,24 +179,20 @@ fn tool_profiles(tools: &[String]) -> String {
 
 /// The oldest Rust that the workspace builds with.
 pub(super) fn rust_version(root: &DocumentMut) -> Option<String> {
-    Some(
-        root.get("workspace")?
-            .get("package")?
-            .get("rust-version")?
-            .as_str()?
-            .to_owned(),
-    )
+    let shared = root.get("workspace")?.get("package")?;
+    Some(shared.get("rust-version")?.as_str()?.to_owned())
 }
 
 /// The exercise's manifest, less benchmarks and the dependencies of our tests alone. `root` is the
 /// workspace's, and `exported` names the packages of this checkout that students get.
 pub(super) fn member(
     exercise: &Exercise,
+    public: &Files,
     root: &DocumentMut,
     exported: &Used,
 ) -> Result<Member, ManifestFault> {
     let allowed = &exercise.spec.dependencies;
-    let public = public_tests(&exercise.folder)?;
+
     let (path, mut manifest) = read_in(&exercise.folder)?;
     // With an explicit path, cargo still starts `reset` after the file was deleted.
     manifest.entry("lib").or_insert_with(toml_edit::table)["path"] = toml_edit::value(ROOT_FILE);
@@ -204,25 +200,9 @@ pub(super) fn member(
     manifest["lib"]["doctest"] = toml_edit::value(false);
     cut((path, manifest), root, exported, |name| {
         let path = format!("{}::", name.replace('-', "_"));
-        allowed.iter().any(|allowed| allowed == name) || public.contains(&path)
+        allowed.iter().any(|allowed| allowed == name)
+            || public.values().any(|it| it.contains(&path))
     })
-}
-
-/// The text of the tests that students get, which may use more than the solution does.
-fn public_tests(exercise: &Path) -> Result<String, ManifestFault> {
-    let folder = exercise.join("public");
-    let fault = |error: std::io::Error| ManifestFault {
-        path: folder.clone(),
-        fault: format!("cannot be read: {error}"),
-    };
-    let mut text = String::new();
-    for file in std::fs::read_dir(&folder).map_err(fault)? {
-        let path = file.map_err(fault)?.path();
-        if path.extension().is_some_and(|ending| ending == "rs") {
-            text += &rules::text::read(&path).map_err(fault)?;
-        }
-    }
-    Ok(text)
 }
 
 /// The manifest of a package that students get as it is.

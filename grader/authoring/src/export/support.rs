@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use super::exercise::read;
+use super::exercise::read_below;
 use super::fault::ExportFault;
 use rules::source::Files;
 use verdict::course::{Course, CourseFault, Exercise};
@@ -44,30 +44,13 @@ pub(super) fn files(folder: &Path, manifest: String) -> Result<Files, ExportFaul
 }
 
 pub(super) fn files_below(folder: &Path) -> Result<Files, ExportFault> {
-    let mut files = Files::new();
-    let entries = walkdir::WalkDir::new(folder)
-        .sort_by_file_name()
-        .into_iter();
     let is_wanted = |entry: &walkdir::DirEntry| {
         // File managers leave binary files in every folder that they show.
         let name = entry.file_name().to_string_lossy();
         let is_metadata = name.starts_with('.') || name == "Thumbs.db" || name == "desktop.ini";
-        entry.depth() == 0 || !(is_metadata || entry.path() == folder.join(STORED_DATA))
+        !(is_metadata || entry.path() == folder.join(STORED_DATA))
     };
-    for entry in entries.filter_entry(is_wanted) {
-        let entry = entry.map_err(|error| ExportFault::Read {
-            path: folder.to_owned(),
-            error: error.into(),
-        })?;
-        if entry.file_type().is_file() {
-            let path = entry.path();
-            let below = path
-                .strip_prefix(folder)
-                .expect("it was found below the folder");
-            files.insert(below.to_string_lossy().replace('\\', "/"), read(path)?);
-        }
-    }
-    Ok(files)
+    read_below(folder, folder, is_wanted)
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use super::{ExportFault, Files, chosen, destination, export, update, workspace};
+use crate::fixtures::{folder_with, run, write};
 use verdict::course::Course;
 
 #[cfg(feature = "authors")]
@@ -94,20 +95,12 @@ const SPEC: &str = r#"{
     }]
 }"#;
 
-fn write(root: &Path, path: &str, text: &str) {
-    let path = root.join(path);
-    std::fs::create_dir_all(path.parent().unwrap()).unwrap();
-    std::fs::write(path, text).unwrap();
-}
-
 /// A course with one exercise that is written and one that is not.
 fn course() -> (tempfile::TempDir, Course) {
-    let folder = tempfile::tempdir().unwrap();
-    let root = folder.path();
     let plan = r#"{"title": "Votes", "seed": "s", "exercises": [
         {"id": "EX99", "crate": "quorum", "title": "Majorities"},
         {"id": "EX98", "crate": "later", "title": "Later"}]}"#;
-    for (path, text) in [
+    let folder = folder_with(&[
         ("Cargo.toml", ROOT),
         ("Cargo.lock", "version = 4\n"),
         ("LICENSE", "Free."),
@@ -128,10 +121,8 @@ fn course() -> (tempfile::TempDir, Course) {
         ("crates/quorum/hidden/mod.rs", "mod votes;\n"),
         ("crates/quorum/hidden/votes.rs", "#[test]\nfn half() {}\n"),
         ("crates/quorum/mutants/a-half.rs", "//! # Half\n"),
-    ] {
-        write(root, path, text);
-    }
-    let course = Course::find(root).unwrap();
+    ]);
+    let course = Course::find(folder.path()).unwrap();
     (folder, course)
 }
 
@@ -143,20 +134,22 @@ fn exported(course: &Course, starter: Files) -> Result<Files, ExportFault> {
     workspace(course, &chosen(course, &[]).unwrap(), &[starter], false)
 }
 
+/// The export of the tiny course, after these files were written into it.
+fn exported_with(changes: &[(&str, &str)]) -> Result<Files, ExportFault> {
+    let (_folder, course) = course();
+    for (path, text) in changes {
+        write(course.root(), path, text);
+    }
+    exported(&course, starter(STARTER))
+}
+
 #[test]
 fn students_get_starters_handouts_and_public_tests_and_nothing_else() {
-    let (_folder, course) = course();
-    write(
-        course.root(),
-        "crates/quorum/proto/votes.proto",
-        "syntax = \"proto3\";\n",
-    );
-    write(
-        course.root(),
-        "crates/quorum/examples/vote.rs",
-        "fn main() {}\n",
-    );
-    let files = exported(&course, starter(STARTER)).unwrap();
+    let files = exported_with(&[
+        ("crates/quorum/proto/votes.proto", "syntax = \"proto3\";\n"),
+        ("crates/quorum/examples/vote.rs", "fn main() {}\n"),
+    ])
+    .unwrap();
     let paths: Vec<&str> = files.keys().map(String::as_str).collect();
     assert_eq!(
         paths,
@@ -185,10 +178,8 @@ fn students_get_starters_handouts_and_public_tests_and_nothing_else() {
 
 #[test]
 fn the_workspace_s_manifest_keeps_what_the_exercises_use() {
-    let (_folder, course) = course();
     let used = format!("{MANIFEST}\n[dependencies]\nserde.workspace = true\n");
-    write(course.root(), "crates/quorum/Cargo.toml", &used);
-    let files = exported(&course, starter(STARTER)).unwrap();
+    let files = exported_with(&[("crates/quorum/Cargo.toml", &used)]).unwrap();
     let manifest = &files["Cargo.toml"];
     for kept in [
         "[workspace]\nresolver = \"3\"",
@@ -215,8 +206,7 @@ fn the_workspace_s_manifest_keeps_what_the_exercises_use() {
 
 #[test]
 fn an_exercise_s_manifest_loses_our_benchmarks_and_test_dependencies() {
-    let (_folder, course) = course();
-    let files = exported(&course, starter(STARTER)).unwrap();
+    let files = exported_with(&[]).unwrap();
     let manifest = &files["crates/quorum/Cargo.toml"];
     assert!(manifest.contains("edition.workspace = true"), "{manifest}");
     for gone in ["dev-dependencies", "testbed", "bench"] {
@@ -226,26 +216,28 @@ fn an_exercise_s_manifest_loses_our_benchmarks_and_test_dependencies() {
 
 #[test]
 fn a_test_dependency_that_the_spec_lists_stays() {
-    let (_folder, course) = course();
     let spec = SPEC.replace("\"dependencies\": []", "\"dependencies\": [\"tokio\"]");
-    write(course.root(), "spec/quorum.json", &spec);
     let tokio = "[dev-dependencies]\ntokio = { workspace = true, features = [\"test-util\"] }";
     let manifest = MANIFEST.replace("[dev-dependencies]", tokio);
-    write(course.root(), "crates/quorum/Cargo.toml", &manifest);
-    let files = exported(&course, starter(STARTER)).unwrap();
+    let files = exported_with(&[
+        ("spec/quorum.json", &spec),
+        ("crates/quorum/Cargo.toml", &manifest),
+    ])
+    .unwrap();
     assert!(files["crates/quorum/Cargo.toml"].contains(tokio));
     assert!(files["Cargo.toml"].contains("tokio = \"1\""));
 }
 
 #[test]
 fn a_test_dependency_that_public_tests_use_stays() {
-    let (_folder, course) = course();
     let tokio = "[dev-dependencies]\ntokio = { workspace = true, features = [\"rt\"] }";
     let manifest = MANIFEST.replace("[dev-dependencies]", tokio);
-    write(course.root(), "crates/quorum/Cargo.toml", &manifest);
     let public = "#[tokio::test]\nasync fn it_votes() {}\n";
-    write(course.root(), "crates/quorum/public/votes.rs", public);
-    let files = exported(&course, starter(STARTER)).unwrap();
+    let files = exported_with(&[
+        ("crates/quorum/Cargo.toml", &manifest),
+        ("crates/quorum/public/votes.rs", public),
+    ])
+    .unwrap();
     assert!(files["crates/quorum/Cargo.toml"].contains(tokio));
 }
 
@@ -270,10 +262,10 @@ fn a_dependency_that_students_do_not_get_is_a_fault() {
 
 #[test]
 fn a_package_of_the_students_commands_that_is_missing_is_named() {
-    let (_folder, course) = course();
     let rules = "[package]\nname = \"rules\"\n";
-    write(course.root(), "crates/rules/Cargo.toml", rules);
-    let fault = exported(&course, starter(STARTER)).unwrap_err().to_string();
+    let fault = exported_with(&[("crates/rules/Cargo.toml", rules)])
+        .unwrap_err()
+        .to_string();
     assert!(fault.contains("has no member `student`"), "{fault}");
 }
 
@@ -290,8 +282,7 @@ fn a_starter_that_tells_the_solution_is_a_fault() {
 
 #[test]
 fn the_readme_lists_the_exercises_and_how_to_work_on_them() {
-    let (_folder, course) = course();
-    let readme = &exported(&course, starter(STARTER)).unwrap()["README.md"];
+    let readme = &exported_with(&[]).unwrap()["README.md"];
     for said in [
         "# Votes",
         "Rust 1.88 or newer",
@@ -393,34 +384,20 @@ fn a_derived_starter_is_exported_and_builds() {
         root.contains("mod public;") && !root.contains("hidden"),
         "{root}"
     );
-    let built = Command::new(env!("CARGO"))
-        .args([
-            "check",
-            "--quiet",
-            "--offline",
-            "--tests",
-            "--manifest-path",
-        ])
+    run(Command::new(env!("CARGO"))
+        .args(["check", "--quiet", "--offline", "--tests"])
+        .arg("--manifest-path")
         .arg(to.join("Cargo.toml"))
-        .env("CARGO_TARGET_DIR", elsewhere.path().join("target"))
-        .output()
-        .unwrap();
-    assert!(
-        built.status.success(),
-        "{}",
-        String::from_utf8_lossy(&built.stderr)
-    );
+        .env("CARGO_TARGET_DIR", elsewhere.path().join("target")));
 }
 
 #[test]
 fn a_hint_that_names_a_hidden_test_keeps_the_tools_from_being_exported() {
-    let (_folder, course) = course();
-    write(
-        course.root(),
+    let fault = exported_with(&[(
         "spec/quorum.json",
         &SPEC.replace("\"count\"", "\"see votes::half\""),
-    );
-    let fault = exported(&course, starter(STARTER)).unwrap_err();
+    )])
+    .unwrap_err();
     assert!(
         matches!(&fault, ExportFault::Leak(leak) if leak.path == "tools/course.json"),
         "{fault}"

@@ -147,18 +147,12 @@ fn item(sign: &str, text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use std::path::Path;
 
     use super::part;
-    use rules::spec::Spec;
-
-    fn spec() -> Spec {
-        let text = std::fs::read_to_string("../tests/gate/course/spec/quorum.json").unwrap();
-        Spec::from_json(&text, Path::new("quorum.json")).unwrap()
-    }
+    use crate::fixtures::quorum_spec;
 
     fn of(kind: &str) -> String {
-        part(kind, &spec(), "pub fn f();\n").unwrap()
+        part(kind, &quorum_spec(), "pub fn f();\n").unwrap()
     }
 
     #[test]
@@ -169,7 +163,7 @@ mod tests {
             | **Prerequisite** | [a](../a/README.md) |\n| **Background** | Integers |\n\
             | **Complexity** | time O(1); memory O(1) |";
         assert_eq!(
-            super::facts_in_a_part(&spec(), &serde_json::from_str(place).unwrap()),
+            super::facts_in_a_part(&quorum_spec(), &serde_json::from_str(place).unwrap()),
             expected
         );
     }

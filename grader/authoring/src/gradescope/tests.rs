@@ -13,17 +13,8 @@ use std::process::Command;
 use zip::{CompressionMethod, ZipArchive};
 
 use super::{Archive, Packed, Settings, autograder};
+use crate::fixtures::{real_course, run, write};
 use verdict::course::Course;
-
-fn real_course() -> Course {
-    Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap()
-}
-
-fn write(root: &Path, path: &str, text: &str) {
-    let path = root.join(path);
-    fs::create_dir_all(path.parent().unwrap()).unwrap();
-    fs::write(path, text).unwrap();
-}
 
 fn copy_folder(from: &Path, to: &Path) {
     for entry in walkdir::WalkDir::new(from) {
@@ -98,14 +89,11 @@ const RESOLVE_LOCKED: &[&str] = &["update", "--workspace", "--locked"];
 
 #[track_caller]
 fn assert_cargo_succeeds(arguments: &[&str], source: &Path, exercise: &str) {
-    let output = Command::new(env!("CARGO"))
+    println!("cargo {} in the zip of {exercise}", arguments[0]);
+    run(Command::new(env!("CARGO"))
         .args(arguments)
         .arg("--offline")
-        .current_dir(source.join("course"))
-        .output()
-        .unwrap();
-    let errors = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "the zip of {exercise}: {errors}");
+        .current_dir(source.join("course")));
 }
 
 /// Calls `check` with the name of each exercise and an empty folder.

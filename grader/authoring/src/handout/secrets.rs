@@ -1,5 +1,6 @@
 //! What a handout must not tell: the names of hidden tests and mutants.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use super::breach::HandoutBreach;
@@ -15,7 +16,14 @@ pub(super) fn check(
     folder: &Path,
 ) -> Vec<HandoutBreach> {
     let found = named(&handout.text, spec, contract_text, folder);
-    found.iter().map(|(line, what)| told(*line, what)).collect()
+    let breach = |(line, what)| {
+        HandoutBreach::at(
+            line,
+            format!("the handout names {what}"),
+            "state the rule instead",
+        )
+    };
+    found.into_iter().map(breach).collect()
 }
 
 /// The hidden tests and mutants that `text` names, each with its line. A name that stands in
@@ -43,30 +51,13 @@ fn is_sentence(name: &str, contract_text: &str) -> bool {
     name.matches('_').count() >= 2 && !contract_text.contains(name)
 }
 
-fn told(line: usize, what: &str) -> HandoutBreach {
-    HandoutBreach::at(
-        line,
-        format!("the handout names {what}"),
-        "state the rule instead",
-    )
-}
-
 /// The names of the mutants, as far as the folder can be read.
-fn mutants(folder: &Path) -> Vec<String> {
-    let Ok(entries) = std::fs::read_dir(folder.join("mutants")) else {
-        return Vec::new();
+fn mutants(folder: &Path) -> BTreeSet<String> {
+    let entries = std::fs::read_dir(folder.join("mutants")).into_iter();
+    let name = |entry: std::fs::DirEntry| {
+        let file = entry.file_name().into_string().ok()?;
+        let stem = file.strip_suffix(".patch").or(file.strip_suffix(".rs"))?;
+        Some(stem.to_owned())
     };
-    let mut names: Vec<String> = entries
-        .filter_map(|entry| {
-            let path = entry.ok()?.path();
-            let is_mutant = path
-                .extension()
-                .is_some_and(|end| end == "patch" || end == "rs");
-            is_mutant
-                .then(|| path.file_stem()?.to_str().map(str::to_owned))
-                .flatten()
-        })
-        .collect();
-    names.sort();
-    names
+    entries.flatten().flatten().filter_map(name).collect()
 }

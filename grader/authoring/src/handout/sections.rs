@@ -28,35 +28,22 @@ fn check_section(handout: &Handout, number: u8, title: &str) -> Option<HandoutBr
             format!("add `## {number}. {title}`"),
         ));
     };
-    let (line, lacks) = (first.line(), |what: &str, remedy: &str| {
-        HandoutBreach::at(
-            first.line(),
-            format!("section {number} has no {what}"),
-            remedy,
-        )
-    });
-    if section.iter().all(Passage::is_empty) {
-        return Some(HandoutBreach::at(
-            line,
-            format!("section {number} is empty"),
-            "write it",
-        ));
-    }
+    let lacks = |what: &str, remedy| {
+        let message = format!("section {number} {what}");
+        Some(HandoutBreach::at(first.line(), message, remedy))
+    };
+    let has_drawing = section.iter().flat_map(|it| &it.blocks).any(is_drawing);
+    let has_table = section.iter().any(|passage| !passage.tables.is_empty());
     match template {
-        5 if !section
-            .iter()
-            .flat_map(|passage| &passage.blocks)
-            .any(is_drawing) =>
-        {
-            Some(lacks(
-                "drawing",
-                "draw what it teaches in a code block marked `text`",
-            ))
-        }
-        6 if section.iter().all(|passage| passage.tables.is_empty()) => Some(lacks(
-            "table",
+        _ if section.iter().all(Passage::is_empty) => lacks("is empty", "write it"),
+        5 if !has_drawing => lacks(
+            "has no drawing",
+            "draw what it teaches in a code block marked `text`",
+        ),
+        6 if !has_table => lacks(
+            "has no table",
             "list the pitfalls as a table: pitfall, symptom, remedy",
-        )),
+        ),
         _ => None,
     }
 }

@@ -1,6 +1,7 @@
 use std::path::Path;
 
 use super::{Handout, check};
+use crate::fixtures::{assert_messages, folder_with};
 use rules::spec::Spec;
 
 const CONTRACT: &str = "/// A majority.\npub fn majority(nodes: usize) -> usize;\n";
@@ -100,25 +101,16 @@ fn spec() -> Spec {
     Spec::from_json(json, Path::new("quorum.json")).unwrap()
 }
 
-/// A checkout with one exercise in it.
-fn checkout() -> tempfile::TempDir {
-    let root = tempfile::tempdir().unwrap();
-    let folder = root.path().join("crates/quorum");
-    for inner in ["src", "mutants"] {
-        std::fs::create_dir_all(folder.join(inner)).unwrap();
-    }
-    for file in ["src/lib.rs", "Cargo.toml", "mutants/a-half-is-enough.rs"] {
-        std::fs::write(folder.join(file), "").unwrap();
-    }
-    root
-}
-
 fn parse(text: &str) -> Handout {
     Handout::from_markdown(text.to_owned(), Path::new("README.md"))
 }
 
 fn messages(text: &str) -> Vec<String> {
-    let root = checkout();
+    let root = folder_with(&[
+        ("crates/quorum/src/lib.rs", ""),
+        ("crates/quorum/Cargo.toml", ""),
+        ("crates/quorum/mutants/a-half-is-enough.rs", ""),
+    ]);
     let folder = root.path().join("crates/quorum");
     let breaches = check(&parse(text), &spec(), CONTRACT, &folder, root.path());
     breaches.iter().map(ToString::to_string).collect()
@@ -128,11 +120,7 @@ fn messages(text: &str) -> Vec<String> {
 #[track_caller]
 fn check_edit(from: &str, to: &str, expect: &str) {
     assert!(GOOD.contains(from), "the edit {from:?} changes nothing");
-    let messages = messages(&GOOD.replacen(from, to, 1));
-    assert!(
-        messages.len() == 1 && messages[0].contains(expect),
-        "expected one breach with {expect:?}, got {messages:#?}"
-    );
+    assert_messages(&messages(&GOOD.replacen(from, to, 1)), &[expect]);
 }
 
 #[test]
@@ -329,21 +317,16 @@ fn what_only_looks_like_a_path_is_let_be() {
 
 #[test]
 fn neither_a_hidden_test_nor_a_mutant_is_named() {
-    check_edit(
-        "More than half.",
-        "See `votes::odd`.",
-        "hidden test `votes::odd`",
-    );
-    check_edit(
-        "More than half.",
-        "half_is_never_a_majority",
-        "votes::half_is_never_a_majority",
-    );
-    check_edit(
-        "More than half.",
-        "It is a-half-is-enough.",
-        "mutant `a-half-is-enough`",
-    );
+    for (rule, named) in [
+        ("See `votes::odd`.", "hidden test `votes::odd`"),
+        (
+            "half_is_never_a_majority",
+            "votes::half_is_never_a_majority",
+        ),
+        ("It is a-half-is-enough.", "mutant `a-half-is-enough`"),
+    ] {
+        check_edit("More than half.", rule, named);
+    }
     let edited = GOOD.replacen("More than half.", "An odd number.", 1);
     assert_eq!(
         messages(&edited),

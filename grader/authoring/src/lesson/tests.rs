@@ -1,9 +1,7 @@
-use std::path::Path;
-
 use super::{Surroundings, check, check_in, quiz};
+use crate::fixtures::{real_course, write};
 use crate::handout::Handout;
 use rules::spec::Question;
-use verdict::course::Course;
 
 const LESSON: &str = "\
 # Lesson: votes
@@ -38,8 +36,7 @@ fn faults(old: &str, new: &str) -> Vec<String> {
         ("src/private.rs", ""),
         ("hidden/mod.rs", ""),
     ] {
-        std::fs::create_dir_all(folder.join(path).parent().unwrap()).unwrap();
-        std::fs::write(folder.join(path), text).unwrap();
+        write(&folder, path, text);
     }
     let tests = [
         "ballots::one_each",
@@ -138,7 +135,7 @@ fn files_and_headings_exist_for_students() {
 
 #[test]
 fn a_lesson_names_no_mutant_and_no_hidden_test() {
-    let course = Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap();
+    let course = real_course();
     let exercise = course.exercise("raft-core").unwrap();
     let test = exercise.spec.tests().into_iter().next().unwrap();
     let text = format!("`src/lib.rs` {test}\n<!-- commit-counts-older-terms -->\n");

@@ -266,7 +266,7 @@ fn rustfmt(text: &str, folder: &Path) -> Result<String, String> {
 #[cfg(test)]
 mod tests {
     use super::{convert, with_comments_of, without_markers};
-    use rules::source::{Files, SourceTree};
+    use crate::fixtures::library;
 
     const REFERENCE: &str = "\
 //! Votes, counted.
@@ -299,8 +299,8 @@ pub fn is_decided(votes: usize, nodes: usize) -> bool {
     fn a_mutant_of_the_released_form_becomes_a_short_patch() {
         let folder = tempfile::tempdir().unwrap();
         std::fs::write(folder.path().join("a-half-will-do.rs"), RELEASED).unwrap();
-        let files = Files::from([("src/lib.rs".to_owned(), REFERENCE.to_owned())]);
-        let converted = convert(folder.path(), &SourceTree::parse(&files).unwrap()).unwrap();
+
+        let converted = convert(folder.path(), &library(REFERENCE)).unwrap();
         assert_eq!(converted.len(), 1);
         assert!(!converted[0].from.exists());
         assert_eq!(converted[0].to, folder.path().join("half-will-do.patch"));

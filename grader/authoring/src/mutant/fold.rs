@@ -75,12 +75,9 @@ mod tests {
     use std::process::Command;
 
     use super::fold;
+    use crate::fixtures::{folder_with, library, run};
     use crate::mutant::{Fit, Mutant, fit};
-    use rules::source::{Files, SourceTree};
-
-    fn tree(root: &str) -> SourceTree {
-        SourceTree::parse(&Files::from([("src/lib.rs".to_owned(), root.to_owned())])).unwrap()
-    }
+    use rules::source::SourceTree;
 
     fn fitted(items: &str, tree: &SourceTree) -> Fit {
         let text = format!(
@@ -92,7 +89,7 @@ mod tests {
 
     #[test]
     fn every_mutant_of_a_function_becomes_an_arm_and_the_reference_the_last() {
-        let tree = tree("/// Doc.\npub fn f() -> u64 {\n    // why\n    1\n}\n");
+        let tree = library("/// Doc.\npub fn f() -> u64 {\n    // why\n    1\n}\n");
         let two = fitted("pub fn f() -> u64 {\n    2 // MUTANT\n}\n", &tree);
         let three = fitted("pub fn f() -> u64 {\n    3 // MUTANT\n}\n", &tree);
         let folded = fold(&tree, &[(2, &two), (3, &three)], "crate::m()");
@@ -106,7 +103,7 @@ mod tests {
     #[test]
     #[should_panic(expected = "a-b cannot be folded: `f` is a const fn")]
     fn what_is_no_mere_body_is_not_folded() {
-        let tree = tree("pub const fn f() -> u64 {\n    1\n}\n");
+        let tree = library("pub const fn f() -> u64 {\n    1\n}\n");
         let fit = fitted("pub const fn f() -> u64 {\n    2 // MUTANT\n}\n", &tree);
         let _ = fold(&tree, &[(1, &fit)], "0");
     }
@@ -227,37 +224,20 @@ impl Iterator for S {
 
     #[test]
     fn hard_bodies_still_compile_and_the_arm_is_chosen_at_run_time() {
-        let tree = tree(HARD);
+        let tree = library(HARD);
         let fit = fitted(MUTATED, &tree);
         assert_eq!(fit.obstacle(), None);
         let folded = fold(&tree, &[(7, &fit)], "crate::selector()");
         let main = "\
             fn selector() -> u32 { std::env::args().count() as u32 * 7 - 7 }\n\
             fn main() { print!(\"{} {}\", S(1).take(5).0, boxed(\"4\").is_ok()); }\n";
-        let folder = tempfile::tempdir().unwrap();
-        let (source, binary) = (folder.path().join("main.rs"), folder.path().join("main"));
-        std::fs::write(
-            &source,
-            format!("#![allow(warnings)]\n{}{main}", folded["src/lib.rs"]),
-        )
-        .unwrap();
-        let rustc = Command::new("rustc")
-            .args(["--edition", "2024", "-o"])
-            .args([&binary, &source])
-            .output()
-            .unwrap();
-        assert!(
-            rustc.status.success(),
-            "{}",
-            String::from_utf8_lossy(&rustc.stderr)
-        );
-        let run = |arguments: &[&str]| {
-            let output = Command::new(&binary).args(arguments).output().unwrap();
-            String::from_utf8(output.stdout).unwrap()
-        };
-        assert_eq!(
-            (run(&[]).as_str(), run(&["mutant"]).as_str()),
-            ("6 true", "5 false")
-        );
+        let source = format!("#![allow(warnings)]\n{}{main}", folded["src/lib.rs"]);
+        let folder = folder_with(&[("main.rs", &source)]);
+        run(Command::new("rustc")
+            .args(["--edition=2024", "main.rs"])
+            .current_dir(&folder));
+        let binary = folder.path().join("main");
+        assert_eq!(run(&mut Command::new(&binary)), "6 true");
+        assert_eq!(run(Command::new(&binary).arg("mutant")), "5 false");
     }
 }

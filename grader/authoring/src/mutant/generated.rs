@@ -145,14 +145,13 @@ fn fit_of(name: &str, bodies: Vec<Body>) -> Fit {
 #[cfg(test)]
 mod tests {
     use super::{RuleSet, generate, generate_by};
+    use crate::fixtures::library;
     use crate::mutant::splice;
-    use rules::source::{Files, SourceTree};
 
     #[test]
     fn each_rule_makes_its_change_and_names_it() {
         let text = "fn f(a: &[u8]) -> u8 {\n    let mut sum = 0;\n    for b in a {\n        if *b > 1 && sum < 9 {\n            sum += b;\n        }\n    }\n    sum\n}\n";
-        let files = Files::from([("src/lib.rs".to_owned(), text.to_owned())]);
-        let tree = SourceTree::parse(&files).unwrap();
+        let tree = library(text);
         let mutants = generate(&tree);
         let changes: Vec<(usize, &str)> = mutants
             .iter()
@@ -178,8 +177,7 @@ mod tests {
     #[test]
     fn constants_and_arms_are_changed_and_each_mutant_has_its_own_name_and_a_probe() {
         let text = "const MOST: u8 = 8; fn f(a: u8) { match a { 0 => g(1, 1), b if b > MOST => {} _ => h(true) } }";
-        let files = Files::from([("src/lib.rs".to_owned(), text.to_owned())]);
-        let tree = SourceTree::parse(&files).unwrap();
+        let tree = library(text);
         let made = generate_by(RuleSet::Full, &tree);
         let names: Vec<_> = made
             .candidates

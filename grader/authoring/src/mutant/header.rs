@@ -102,11 +102,8 @@ pub(super) fn read(text: &str) -> Result<Header, Fault> {
                 value: value.to_owned(),
             });
         } else if let Some(key) = misspelt_key(line) {
-            return Err(fault(
-                number,
-                format!("`{line}` names no field"),
-                format!("write `{key}: …`"),
-            ));
+            let remedy = format!("write `{key}: …`");
+            return Err(fault(number, format!("`{line}` names no field"), remedy));
         } else if !line.is_empty() {
             let Some(field) = fields.last_mut() else {
                 let remedy = format!("move the text below one of {}", KEYS.join(", "));
@@ -137,12 +134,9 @@ pub(super) fn read(text: &str) -> Result<Header, Fault> {
         wrong,
         reason,
         // Who leaves it out is told by `verify`, which can propose it.
-        killed_by: match fields.iter().any(|field| field.key == KILLED_BY) {
-            true => killed_by(required(&fields, KILLED_BY)?)?,
-            false => Vec::new(),
-        },
-        dies_by: dies_by(&fields)?,
-        costs: costs(&fields)?,
+        killed_by: optional(&fields, KILLED_BY)?.map_or(Ok(Vec::new()), killed_by)?,
+        dies_by: optional(&fields, DIES_BY)?.map_or(Ok(DiesBy::Assertion), dies_by)?,
+        costs: optional(&fields, COSTS)?.map(costs).transpose()?,
         removes: removes(&fields)?,
     })
 }
@@ -161,6 +155,12 @@ pub(super) fn starts_diff(line: &str) -> bool {
     ["--- ", "diff --git ", "@@ "]
         .iter()
         .any(|start| line.starts_with(start))
+}
+
+/// The header of a patch, as it is written.
+pub(super) fn above_diff(text: &str) -> String {
+    let header = text.lines().take_while(|line| !starts_diff(line));
+    header.flat_map(|line| [line, "\n"]).collect()
 }
 
 /// The key that a line of a header begins with, and what stands behind it.
@@ -193,10 +193,15 @@ fn required<'a>(fields: &'a [Field], key: &'static str) -> Result<&'a Field, Fau
         Some(second) => Err(fault(
             second.line,
             format!("`{key}` stands twice"),
-            "join the two".to_owned(),
+            "join the two",
         )),
         None => Ok(field),
     }
+}
+
+fn optional<'a>(fields: &'a [Field], key: &'static str) -> Result<Option<&'a Field>, Fault> {
+    let is_there = fields.iter().any(|field| field.key == key);
+    is_there.then(|| required(fields, key)).transpose()
 }
 
 fn killed_by(field: &Field) -> Result<Vec<String>, Fault> {
@@ -217,14 +222,14 @@ fn killed_by(field: &Field) -> Result<Vec<String>, Fault> {
             return Err(fault(
                 field.line,
                 format!("`{test}` is not the name of a test"),
-                "write `file::test`, separated by commas".to_owned(),
+                "write `file::test`, separated by commas",
             ));
         }
         if tests.iter().any(|known| known == test) {
             return Err(fault(
                 field.line,
                 format!("`{test}` is named twice"),
-                "name each test once".to_owned(),
+                "name each test once",
             ));
         }
         tests.push(test.to_owned());
@@ -232,36 +237,23 @@ fn killed_by(field: &Field) -> Result<Vec<String>, Fault> {
     Ok(tests)
 }
 
-fn dies_by(fields: &[Field]) -> Result<DiesBy, Fault> {
-    if !fields.iter().any(|field| field.key == DIES_BY) {
-        return Ok(DiesBy::Assertion);
-    }
-    let field = required(fields, DIES_BY)?;
+fn dies_by(field: &Field) -> Result<DiesBy, Fault> {
     match field.value.trim_end_matches('.') {
         "panic" => Ok(DiesBy::Panic),
         "timeout" => Ok(DiesBy::Timeout),
         other => Err(fault(
             field.line,
             format!("unknown cause `{other}`"),
-            "write `panic` or `timeout`, or leave the line out if an assertion fails".to_owned(),
+            "write `panic` or `timeout`, or leave the line out if an assertion fails",
         )),
     }
 }
 
-fn costs(fields: &[Field]) -> Result<Option<Cost>, Fault> {
-    if !fields.iter().any(|field| field.key == COSTS) {
-        return Ok(None);
-    }
-    let field = required(fields, COSTS)?;
+fn costs(field: &Field) -> Result<Cost, Fault> {
     let word = field.value.trim_end_matches('.');
     let cost = Cost::ALL.into_iter().find(|cost| cost.word() == word);
-    cost.map(Some).ok_or_else(|| {
-        fault(
-            field.line,
-            format!("unknown cost `{word}`"),
-            "write `fails`, `serious` or `slight`".to_owned(),
-        )
-    })
+    let remedy = "write `fails`, `serious` or `slight`";
+    cost.ok_or_else(|| fault(field.line, format!("unknown cost `{word}`"), remedy))
 }
 
 fn removes(fields: &[Field]) -> Result<Vec<Removal>, Fault> {
@@ -270,12 +262,8 @@ fn removes(fields: &[Field]) -> Result<Vec<Removal>, Fault> {
         .map(|field| {
             let item = field.value.trim_matches('`').to_owned();
             if item.is_empty() {
-                let remedy = "name one, such as `impl Drop for Lock`, on the same line".to_owned();
-                return Err(fault(
-                    field.line,
-                    "`Removes` names no item".to_owned(),
-                    remedy,
-                ));
+                let remedy = "name one, such as `impl Drop for Lock`, on the same line";
+                return Err(fault(field.line, "`Removes` names no item", remedy));
             }
             Ok(Removal {
                 line: field.line,
@@ -293,11 +281,11 @@ fn missing(what: &str, example: &str) -> Fault {
     )
 }
 
-fn fault(line: usize, message: String, remedy: String) -> Fault {
+fn fault(line: usize, message: impl Into<String>, remedy: impl Into<String>) -> Fault {
     Fault {
         line,
-        message,
-        remedy,
+        message: message.into(),
+        remedy: remedy.into(),
     }
 }
 

@@ -1,16 +1,17 @@
-//! The letters by which mutants are told apart.
+//! The names of mutants, and the letters by which those of the released form are told apart.
 
 /// The letter (or letters, after `z`) that a mutant's name starts with, if it is a mutant's name.
 pub(super) fn letter_of(name: &str) -> Option<&str> {
-    let (letter, words) = name.split_once('-')?;
-    let lower = |text: &str| !text.is_empty() && text.chars().all(|c| c.is_ascii_lowercase());
-    let word = |text: &str| {
-        !text.is_empty()
-            && text
-                .chars()
-                .all(|c| c.is_ascii_lowercase() || c.is_ascii_digit())
-    };
-    (lower(letter) && letter.len() <= 2 && words.split('-').all(word)).then_some(letter)
+    let (letter, _) = name.split_once('-')?;
+    let is_lower = letter.chars().all(|c| c.is_ascii_lowercase());
+    (is_lower && letter.len() <= 2 && is_name(name)).then_some(letter)
+}
+
+/// Whether `name` is lower-case words joined by hyphens.
+pub(super) fn is_name(name: &str) -> bool {
+    let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit();
+    name.split('-')
+        .all(|word| !word.is_empty() && word.chars().all(is_allowed))
 }
 
 #[cfg(test)]

@@ -338,7 +338,7 @@ mod tests {
     use std::collections::BTreeMap;
 
     use super::{between, changes};
-    use crate::syntax::tree;
+    use crate::fixtures::tree;
     use rules::source::{SourceTree, apply};
 
     const OLD: &str =

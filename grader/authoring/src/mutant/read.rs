@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::fault::MutantFault;
 use super::header::{self, Cost, DiesBy, Removal};
-use super::letter::letter_of;
+use super::letter::{is_name, letter_of};
 use super::patch;
 
 /// One mutant, read and not yet matched to a reference.
@@ -141,17 +141,6 @@ impl Mutant {
 /// Whether the file is a patch, by its name.
 pub(super) fn is_patch(path: &Path) -> bool {
     path.extension().is_some_and(|end| end == "patch")
-}
-
-/// Whether a mutant can be called so: words in lower case, joined by hyphens.
-pub(super) fn is_name(name: &str) -> bool {
-    let is_word = |word: &str| {
-        !word.is_empty()
-            && word
-                .chars()
-                .all(|c| c.is_ascii_lowercase() || c.is_ascii_digit())
-    };
-    name.split('-').all(is_word)
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use rules::source::{SourceTree, apply};
 
 use super::folder::load_folder;
-use super::header::starts_diff;
+use super::header::above_diff;
 use super::patch;
 use super::read::Mutant;
 
@@ -43,16 +43,14 @@ fn anchored(mutant: &Mutant, reference: &SourceTree) -> Option<String> {
         Some((path, (old, new)))
     };
     let diff = patch::between(&edits.into_iter().filter_map(version).collect());
-    let header = text.lines().take_while(|line| !starts_diff(line));
-    let header: String = header.flat_map(|line| [line, "\n"]).collect();
-    let anchored = header + &diff;
+    let anchored = above_diff(text) + &diff;
     (anchored != text).then_some(anchored)
 }
 
 #[cfg(test)]
 mod tests {
     use super::reanchor;
-    use rules::source::{Files, SourceTree};
+    use crate::fixtures::library;
 
     const PATCH: &str = "\
 # T
@@ -74,13 +72,10 @@ Why people write it: y
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("two-for-one.patch");
         std::fs::write(&path, PATCH).unwrap();
-        let tree = |text: &str| {
-            let files = Files::from([("src/lib.rs".to_owned(), text.to_owned())]);
-            SourceTree::parse(&files).unwrap()
-        };
-        let still = tree("fn a() {\n    one();\n}\n");
+
+        let still = library("fn a() {\n    one();\n}\n");
         assert!(reanchor(folder.path(), &still).unwrap().is_empty());
-        let moved = tree("//! A.\n\nfn a() {\n    one();\n}\n");
+        let moved = library("//! A.\n\nfn a() {\n    one();\n}\n");
         let written = reanchor(folder.path(), &moved).unwrap();
         assert_eq!(written, std::slice::from_ref(&path));
         let text = std::fs::read_to_string(&path).unwrap();

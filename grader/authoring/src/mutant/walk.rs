@@ -4,7 +4,7 @@ use quote::ToTokens;
 use syn::spanned::Spanned;
 
 use crate::lexed::Lexed;
-use crate::syntax::mentions_impl;
+use crate::syntax::{child, mentions_impl};
 use rules::source::{self, imports};
 
 use super::outline::{Block, Function, Import, Key, Kind, Module, Outline, Scope, Slot};
@@ -46,12 +46,7 @@ impl Walk<'_, '_> {
 
     fn item(&mut self, item: &syn::Item, module: &[String]) {
         use syn::Item;
-        let free = |kind, name: &syn::Ident| Key {
-            module: module.to_vec(),
-            scope: Scope::Free,
-            kind,
-            name: name.to_string(),
-        };
+        let free = |kind, name: &syn::Ident| key_of(module, &Scope::Free, kind, name);
         match item {
             Item::Fn(item) => {
                 let function = self.function(&item.sig, &item.block, &item.attrs);
@@ -104,8 +99,7 @@ impl Walk<'_, '_> {
         {
             return;
         }
-        let mut path = module.to_vec();
-        path.push(item.ident.to_string());
+        let path = child(module, &item.ident);
         let end = brace.span.close().byte_range().start;
         self.outline.modules.push(Module {
             path: path.clone(),
@@ -120,7 +114,7 @@ impl Walk<'_, '_> {
         let start = self.code_start(item, &item.attrs);
         self.block(item, start, &item.brace_token, scope.clone(), module);
         for member in &item.items {
-            let key = |kind, name: &syn::Ident| member_key(module, &scope, kind, name.to_string());
+            let key = |kind, name: &syn::Ident| key_of(module, &scope, kind, name);
             match member {
                 syn::ImplItem::Fn(f) => {
                     let function = self.function(&f.sig, &f.block, &f.attrs);
@@ -143,7 +137,7 @@ impl Walk<'_, '_> {
         let start = self.code_start(item, &item.attrs);
         self.block(item, start, &item.brace_token, scope.clone(), module);
         for member in &item.items {
-            let key = |kind, name: &syn::Ident| member_key(module, &scope, kind, name.to_string());
+            let key = |kind, name: &syn::Ident| key_of(module, &scope, kind, name);
             match member {
                 syn::TraitItem::Fn(f) => {
                     let function = f
@@ -248,12 +242,12 @@ impl Walk<'_, '_> {
     }
 }
 
-fn member_key(module: &[String], scope: &Scope, kind: Kind, name: String) -> Key {
+fn key_of(module: &[String], scope: &Scope, kind: Kind, name: &syn::Ident) -> Key {
     Key {
         module: module.to_vec(),
         scope: scope.clone(),
         kind,
-        name,
+        name: name.to_string(),
     }
 }
 

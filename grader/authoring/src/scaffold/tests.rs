@@ -1,8 +1,8 @@
-use std::path::Path;
 use std::process::Command;
 
 use super::{MARKER, ScaffoldFault, new, unfilled};
 use crate::concepts;
+use crate::fixtures::{folder_with, run, write};
 use crate::generated;
 use crate::handout::{self, Handout};
 use crate::mutant;
@@ -37,27 +37,18 @@ const PLAN: &str = r#"{
 }
 "#;
 
-fn write(root: &Path, path: &str, text: &str) {
-    let path = root.join(path);
-    std::fs::create_dir_all(path.parent().unwrap()).unwrap();
-    std::fs::write(path, text).unwrap();
-}
-
 /// A course with a plan of one exercise, and nothing written.
 fn course() -> (tempfile::TempDir, Course) {
-    let folder = tempfile::tempdir().unwrap();
-    let root = folder.path();
     let testbed = "[package]\nname = \"testbed\"\nversion = \"0.1.0\"\nedition = \"2024\"\n";
-    write(root, "Cargo.toml", ROOT);
-    write(root, "spec/course.json", PLAN);
-    write(
-        root,
-        "spec/concepts.json",
-        r#"{"vote-count": ["5.4.1.a", "5.4.1.b"]}"#,
-    );
-    write(root, "crates/testbed/Cargo.toml", testbed);
-    write(root, "crates/testbed/src/lib.rs", "");
-    let course = Course::find(root).unwrap();
+    let concepts = r#"{"vote-count": ["5.4.1.a", "5.4.1.b"]}"#;
+    let folder = folder_with(&[
+        ("Cargo.toml", ROOT),
+        ("spec/course.json", PLAN),
+        ("spec/concepts.json", concepts),
+        ("crates/testbed/Cargo.toml", testbed),
+        ("crates/testbed/src/lib.rs", ""),
+    ]);
+    let course = Course::find(folder.path()).unwrap();
     (folder, course)
 }
 
@@ -171,15 +162,11 @@ fn every_place_to_fill_in_is_named_with_file_and_line() {
 fn a_new_exercise_builds_and_passes_its_own_tests() {
     let (folder, course) = course();
     new(&course, "vote-count").unwrap();
-    let tested = Command::new(env!("CARGO"))
+    run(Command::new(env!("CARGO"))
         .args(["test", "--quiet", "--offline", "--lib", "-p", "vote-count"])
         .current_dir(course.root())
         .env("CARGO_TARGET_DIR", folder.path().join("target"))
-        .env("RUSTFLAGS", "-D warnings")
-        .output()
-        .unwrap();
-    let said = String::from_utf8_lossy(&tested.stderr);
-    assert!(tested.status.success(), "{said}");
+        .env("RUSTFLAGS", "-D warnings"));
 }
 
 /// `name` is refused for the reason `expect`, and nothing is written.
@@ -261,11 +248,7 @@ fn a_write_that_fails_leaves_the_checkout_as_it_was() {
 fn a_new_exercise_is_formatted() {
     let (_folder, course) = course();
     new(&course, "vote-count").unwrap();
-    let checked = Command::new(env!("CARGO"))
+    run(Command::new(env!("CARGO"))
         .args(["fmt", "--check", "-p", "vote-count"])
-        .current_dir(course.root())
-        .output()
-        .unwrap();
-    let said = String::from_utf8_lossy(&checked.stdout);
-    assert!(checked.status.success(), "{said}");
+        .current_dir(course.root()));
 }

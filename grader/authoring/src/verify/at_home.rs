@@ -71,59 +71,34 @@ fn find(
     write: bool,
     report: &mut ExerciseReport,
 ) -> Result<Found, Unbuilt> {
-    let build = |files: &Files| {
-        built(
-            exercise,
-            files,
-            &[(PUBLIC, &exercise.public)],
-            &exercise.names,
-        )
-    };
+    let suites = [(PUBLIC, &exercise.public)];
+    let build = |files: &Files| built(exercise, files, &suites, &exercise.names);
     let shared = build(&exercise.folded)?;
     let failures_on = |mutant: &PreparedMutant| match mutant.number {
         Some(number) => failures(exercise, &shared, number),
         None => failures(exercise, &build(&mutant.files)?, 0),
     };
     for failed in failures(exercise, &shared, 0)? {
-        let message = format!(
-            "fails on the reference: {}",
-            failed.message.unwrap_or_default()
-        );
-        report.breach(
-            Law::Reference,
-            &format!("{PUBLIC_TEST} {}", failed.name),
-            message,
-        );
+        let (test, said) = (failed.name, failed.message.unwrap_or_default());
+        let message = format!("fails on the reference: {said}");
+        report.breach(Law::Reference, &format!("{PUBLIC_TEST} {test}"), message);
     }
     for variant in &exercise.variants {
         for failed in failures_on(variant)? {
-            report.breach(
-                Law::Variants,
-                &variant.file,
-                format!(
-                    "fails test `{}`: {}",
-                    failed.name,
-                    failed.message.unwrap_or_default()
-                ),
-            );
+            let (test, said) = (failed.name, failed.message.unwrap_or_default());
+            let message = format!("fails test `{test}`: {said}");
+            report.breach(Law::Variants, &variant.file, message);
         }
     }
     let (mut found, mut unseen) = (Found::new(), Vec::new());
-    for (mutant, failed) in parallel::run(
-        exercise.options.grading.jobs,
-        &exercise.mutants,
-        || (),
-        |(), it, _| (it, failures_on(it)),
-    ) {
+    let jobs = exercise.options.grading.jobs;
+    for (mutant, failed) in parallel::map(jobs, &exercise.mutants, |it| (it, failures_on(it))) {
         match failed?.as_slice() {
             [] => unseen.push(mutant),
+            [only] => drop(found.insert(mutant.name.clone(), only.name.clone())),
             [first, others @ ..] => {
-                let more = if others.is_empty() {
-                    String::new()
-                } else {
-                    format!(" and {} more", others.len())
-                };
-                found.insert(mutant.name.clone(), format!("{}{more}", first.name));
+                let tests = format!("{} and {} more", first.name, others.len());
+                found.insert(mutant.name.clone(), tests);
             }
         }
     }
@@ -165,14 +140,8 @@ fn failures(
 
 fn render(exercise: &ExerciseUnderTest, found: &Found, report: &ExerciseReport) -> String {
     let share = |mutants: Vec<&PreparedMutant>| {
-        format!(
-            "{} of {}",
-            mutants
-                .iter()
-                .filter(|it| found.contains_key(&it.name))
-                .count(),
-            mutants.len()
-        )
+        let seen = mutants.iter().filter(|it| found.contains_key(&it.name));
+        format!("{} of {}", seen.count(), mutants.len())
     };
     let mut text = String::new();
     for mutant in &exercise.mutants {
@@ -190,13 +159,8 @@ fn render(exercise: &ExerciseUnderTest, found: &Found, report: &ExerciseReport) 
             rule.rule
         );
     }
-    let failing = share(
-        exercise
-            .mutants
-            .iter()
-            .filter(|it| it.costs == Some(Cost::Fails))
-            .collect(),
-    );
+    let fails = |it: &&PreparedMutant| it.costs == Some(Cost::Fails);
+    let failing = share(exercise.mutants.iter().filter(fails).collect());
     let (unseen, all) = (report.counts.unseen_by_public, report.counts.tried);
     text + &format!(
         "{failing} mutants that fail the exercise are seen at home; {unseen} of all {all} pass the public tests\n"

@@ -86,6 +86,7 @@ mod tests {
     use verdict::course::Course;
 
     use crate::chapter::{GLOSSARY, QUIZZES};
+    use crate::fixtures::{real_course, write};
 
     const PAGE: &str = "docs/book/votes.md";
 
@@ -110,9 +111,7 @@ mod tests {
                 assert!(text.contains(old), "{old} is not in {text}");
                 text = text.replace(old, new);
             }
-            let file = folder.path().join(file);
-            std::fs::create_dir_all(file.parent().unwrap()).unwrap();
-            std::fs::write(file, text).unwrap();
+            write(folder.path(), file, &text);
         }
         let found = super::breaches(&Course::find(folder.path()).unwrap());
         String::from_iter(
@@ -124,8 +123,7 @@ mod tests {
 
     #[test]
     fn the_chapters_of_this_course_keep_the_laws() {
-        let course = Course::find(env!("CARGO_MANIFEST_DIR").as_ref()).unwrap();
-        assert_eq!(super::breaches(&course), []);
+        assert_eq!(super::breaches(&real_course()), []);
     }
 
     #[test]

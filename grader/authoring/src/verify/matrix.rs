@@ -1,6 +1,6 @@
 //! The kill matrix: every mutant against every test, hidden and public.
 
-use super::mutants::{Unbuilt, built, dies, in_folded};
+use super::mutants::{Unbuilt, built, dies};
 use super::opening::{chosen, open};
 use super::options::Options;
 use super::proposal::is_complete;
@@ -107,42 +107,30 @@ fn of_exercise(
 }
 
 fn fill(exercise: &ExerciseUnderTest, only_headers: bool, matrix: &mut Matrix) {
-    let add = |ready: &TestBinary, mutant: &PreparedMutant, number, matrix: &mut Matrix| {
-        if !only_headers || !is_header_right(exercise, ready, mutant, number, matrix) {
-            add_row(exercise, ready, mutant, number, &|_| true, matrix);
+    let add = |ready: &TestBinary, mutant: &PreparedMutant, matrix: &mut Matrix| {
+        if !only_headers || !is_header_right(exercise, ready, mutant, matrix) {
+            add_row(exercise, ready, mutant, &|_| true, matrix);
         }
     };
-    if in_folded(exercise).next().is_some() {
-        match built(
-            exercise,
-            &exercise.folded,
-            &exercise.suites(),
-            &exercise.names,
-        ) {
-            Ok(ready) => {
-                for (mutant, number) in in_folded(exercise) {
-                    add(&ready, mutant, number, matrix);
-                }
-            }
-            Err(Unbuilt::Fault(said) | Unbuilt::Rejected(said, _)) => {
-                matrix
-                    .troubles
-                    .push(format!("the folded mutants do not build: {said}"));
-            }
+    let (folded, apart): (Vec<_>, Vec<_>) =
+        exercise.mutants.iter().partition(|it| it.number.is_some());
+    let build = |files, names: &Names| {
+        built(exercise, files, &exercise.suites(), names).map_err(Unbuilt::why)
+    };
+    if !folded.is_empty() {
+        match build(&exercise.folded, &exercise.names) {
+            Ok(ready) => folded.iter().for_each(|it| add(&ready, it, matrix)),
+            Err(why) => matrix
+                .troubles
+                .push(format!("the folded mutants do not build: {why}")),
         }
     }
-    for mutant in exercise
-        .mutants
-        .iter()
-        .filter(|mutant| mutant.number.is_none())
-    {
-        match built(exercise, &mutant.files, &exercise.suites(), &Names::fresh()) {
-            Ok(ready) => add(&ready, mutant, 0, matrix),
-            Err(Unbuilt::Fault(said) | Unbuilt::Rejected(said, _)) => {
-                matrix
-                    .troubles
-                    .push(format!("{} does not build: {said}", mutant.name));
-            }
+    for mutant in apart {
+        match build(&mutant.files, &Names::fresh()) {
+            Ok(ready) => add(&ready, mutant, matrix),
+            Err(why) => matrix
+                .troubles
+                .push(format!("{} does not build: {why}", mutant.name)),
         }
     }
 }
@@ -153,7 +141,7 @@ fn is_header_right(
     exercise: &ExerciseUnderTest,
     ready: &TestBinary,
     mutant: &PreparedMutant,
-    number: u32,
+
     matrix: &mut Matrix,
 ) -> bool {
     let is_named = |test: &String| {
@@ -165,7 +153,7 @@ fn is_header_right(
         is_hidden && (mutant.killed_by.contains(&test.name) || !is_named(&test.name))
     };
     let rows = matrix.rows.len();
-    add_row(exercise, ready, mutant, number, &is_wanted, matrix);
+    add_row(exercise, ready, mutant, &is_wanted, matrix);
     let row = matrix.rows.get(rows);
     let is_right = row.is_some_and(|row| is_complete(matrix, row, exercise.kit.spec()));
     if !is_right {
@@ -179,7 +167,7 @@ fn add_row(
     exercise: &ExerciseUnderTest,
     ready: &TestBinary,
     mutant: &PreparedMutant,
-    number: u32,
+
     is_wanted: &dyn Fn(&StagedTest) -> bool,
     matrix: &mut Matrix,
 ) {
@@ -187,7 +175,7 @@ fn add_row(
         .tests
         .iter()
         .filter(|test| is_wanted(test))
-        .map(|test| exercise.kit.case(test, number))
+        .map(|test| exercise.kit.case(test, mutant.number.unwrap_or(0)))
         .collect();
     let options = Grading {
         shrink: false,

@@ -54,7 +54,7 @@ pub fn messages(
 fn write_all(exercise: &ExerciseUnderTest, text: &mut String) -> Result<(), String> {
     let build = |files, names: &Names| {
         let built = built(exercise, files, &[(HIDDEN, &exercise.kit.hidden)], names);
-        built.map_err(|(Unbuilt::Fault(why) | Unbuilt::Rejected(why, _))| why)
+        built.map_err(Unbuilt::why)
     };
     let folded = exercise.fold(exercise.mutants.iter());
     let shared = build(&folded, &exercise.names)?;

@@ -130,13 +130,8 @@ pub(super) fn in_binary(exercise: &ExerciseUnderTest, place: usize, ready: &Test
     let mut outcome = Outcome::default();
     let mutant = &exercise.mutants[place];
     outcome.counts.folded += 1;
-    check(
-        exercise,
-        ready,
-        mutant,
-        mutant.number.unwrap_or(0),
-        &mut outcome,
-    );
+    let number = mutant.number.unwrap_or(0);
+    check(exercise, ready, mutant, number, &mut outcome);
     outcome
 }
 
@@ -157,16 +152,6 @@ pub(super) fn spliced(exercise: &ExerciseUnderTest, mutant: &PreparedMutant) -> 
         }
     }
     outcome
-}
-
-/// The mutants of the folded sources, with their numbers.
-pub(super) fn in_folded(
-    exercise: &ExerciseUnderTest,
-) -> impl Iterator<Item = (&PreparedMutant, u32)> {
-    exercise
-        .mutants
-        .iter()
-        .filter_map(|mutant| Some((mutant, mutant.number?)))
 }
 
 /// Law 4, once every mutant has been tried. A test that a mutant names kills it, or law 3 says why
@@ -198,6 +183,13 @@ pub(super) enum Unbuilt {
     Fault(String),
     /// The compiler rejects the sources: what it says first, and where in a suite, if it is there.
     Rejected(String, Option<Place>),
+}
+
+impl Unbuilt {
+    pub(super) fn why(self) -> String {
+        let (Self::Fault(why) | Self::Rejected(why, _)) = self;
+        why
+    }
 }
 
 /// Builds sources with suites, without the contract's conformance probes: a mutant may break the

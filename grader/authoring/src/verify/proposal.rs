@@ -170,18 +170,13 @@ fn proposal(matrix: &Matrix, row: &MatrixRow, spec: &Spec) -> Option<Proposal> {
 
 #[cfg(test)]
 mod tests {
-    use std::path::Path;
 
     use super::proposals;
+    use crate::fixtures::quorum_spec;
     use crate::mutant::{Cost, DiesBy};
     use crate::verify::{Matrix, MatrixRow};
-    use rules::spec::Spec;
-    use verdict::score::{Points, Status};
 
-    fn spec() -> Spec {
-        let text = std::fs::read_to_string("../tests/gate/course/spec/quorum.json").unwrap();
-        Spec::from_json(&text, Path::new("quorum.json")).unwrap()
-    }
+    use verdict::score::{Points, Status};
 
     /// A row whose header names the tests in `named`.
     fn row(mutant: &str, ends: [Status; 2], named: [bool; 2]) -> MatrixRow {
@@ -202,7 +197,7 @@ mod tests {
     fn matrix(rows: Vec<MatrixRow>) -> Matrix {
         Matrix {
             exercise: "quorum".to_owned(),
-            hidden: spec()
+            hidden: quorum_spec()
                 .tests()
                 .into_iter()
                 .rev()
@@ -219,7 +214,7 @@ mod tests {
         let mut silent = row("b-panics", [Passed, Panicked], [false, false]);
         silent.says_cost = false;
         let good = row("a-good", [Failed, Failed], [true, true]);
-        let found = proposals(&matrix(vec![good, silent]), &spec());
+        let found = proposals(&matrix(vec![good, silent]), &quorum_spec());
         assert_eq!(found.len(), 1, "{found:?}");
         assert_eq!(found[0].mutant, "b-panics");
         assert_eq!(found[0].killed_by, ["decisions::a_majority_decides"]);
@@ -233,9 +228,9 @@ mod tests {
     fn a_test_that_nobody_names_goes_to_a_mutant_that_it_kills() {
         use Status::Failed;
         let alone = row("a-good", [Failed, Failed], [true, false]);
-        assert!(proposals(&matrix(vec![alone.clone()]), &spec()).is_empty());
+        assert!(proposals(&matrix(vec![alone.clone()]), &quorum_spec()).is_empty());
         let other = row("b-good", [Failed, Status::Passed], [true, false]);
-        let found = proposals(&matrix(vec![alone, other]), &spec());
+        let found = proposals(&matrix(vec![alone, other]), &quorum_spec());
         assert_eq!(found[0].killed_by.len(), 2, "{found:?}");
     }
 
@@ -243,13 +238,13 @@ mod tests {
     fn a_test_that_is_gone_leaves_the_header() {
         let mut row = row("a-good", [Status::Failed; 2], [true, false]);
         row.names_missing_test = true;
-        let found = proposals(&matrix(vec![row]), &spec());
+        let found = proposals(&matrix(vec![row]), &quorum_spec());
         assert_eq!(found[0].killed_by.len(), 2, "{found:?}");
     }
 
     #[test]
     fn nothing_is_proposed_for_a_mutant_that_survives() {
         let alive = row("a-alive", [Status::Passed; 2], [false, false]);
-        assert!(proposals(&matrix(vec![alive]), &spec()).is_empty());
+        assert!(proposals(&matrix(vec![alive]), &quorum_spec()).is_empty());
     }
 }

@@ -20,17 +20,9 @@ pub fn render(report: &Report) -> String {
         out.push_str(&of_exercise(exercise));
     }
     out.push_str(&by_law(&report.course));
-    let breaches = report.course.len()
-        + report
-            .exercises
-            .iter()
-            .map(|exercise| exercise.breaches.len())
-            .sum::<usize>();
-    let faults = report
-        .exercises
-        .iter()
-        .filter(|exercise| exercise.fault.is_some())
-        .count();
+    let exercises = || report.exercises.iter();
+    let breaches = report.course.len() + exercises().map(|it| it.breaches.len()).sum::<usize>();
+    let faults = exercises().filter(|it| it.fault.is_some()).count();
     let seconds = report.elapsed.as_secs_f64();
     let _ = match (breaches, faults) {
         (0, 0) => writeln!(out, "{GOOD}every law holds{GOOD:#} ({seconds:.1} s)"),

@@ -3,8 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use syn::visit::Visit;
-
+use crate::syntax::functions_of;
 use rules::source::Files;
 
 /// What the functions that `test` calls return in `stub`, the default-value stub, in the order in
@@ -17,22 +16,29 @@ pub(super) fn called_by(test: &str, hidden: &Files, stub: &Files) -> Vec<(String
     let body = text
         .and_then(|text| body_of(text, name))
         .unwrap_or_default();
-    let mut values = Values::default();
-    for text in stub.values() {
-        if let Ok(file) = syn::parse_str::<syn::File>(text) {
-            values.text = text.clone();
-            values.visit_file(&file);
-        }
-    }
-    let mut called: Vec<(usize, String, String)> = values
-        .of
-        .into_iter()
-        .filter_map(|(name, value)| Some((body.find(&format!("{name}("))?, name, value)))
-        .collect();
-    called.sort();
+    let values = stub.values().flat_map(|text| returned_values(text));
+    let mut called = Vec::from_iter(BTreeMap::from_iter(values));
+    let place = |name: &String| body.find(&format!("{name}("));
+    called.retain(|(name, _)| place(name).is_some());
+    called.sort_by_key(|(name, _)| place(name));
     called
+}
+
+/// The functions that return a value which fits on one line, with that value.
+fn returned_values(text: &str) -> Vec<(String, String)> {
+    let Ok(file) = syn::parse_str::<syn::File>(text) else {
+        return Vec::new();
+    };
+    let returned = |(signature, body): (&syn::Signature, &syn::Block)| {
+        let inside = text[body.brace_token.span.join().byte_range()].trim_matches(['{', '}']);
+        let value = inside.trim();
+        let returns = !matches!(signature.output, syn::ReturnType::Default);
+        (returns && !value.contains("todo!") && !value.contains('\n'))
+            .then(|| (signature.ident.to_string(), value.to_owned()))
+    };
+    functions_of(&file)
         .into_iter()
-        .map(|(_, name, value)| (name, value))
+        .filter_map(returned)
         .collect()
 }
 
@@ -43,35 +49,6 @@ fn body_of(text: &str, name: &str) -> Option<String> {
         _ => None,
     })?;
     Some(text[function.block.brace_token.span.join().byte_range()].to_owned())
-}
-
-/// The values that functions return at once, by the functions' names.
-#[derive(Default)]
-struct Values {
-    text: String,
-    of: BTreeMap<String, String>,
-}
-
-impl Values {
-    fn add(&mut self, signature: &syn::Signature, body: &syn::Block) {
-        let inside = self.text[body.brace_token.span.join().byte_range()].trim_matches(['{', '}']);
-        let value = inside.trim();
-        let returns = !matches!(signature.output, syn::ReturnType::Default);
-        if returns && !value.contains("todo!") && !value.contains('\n') {
-            self.of
-                .insert(signature.ident.to_string(), value.to_owned());
-        }
-    }
-}
-
-impl Visit<'_> for Values {
-    fn visit_item_fn(&mut self, function: &syn::ItemFn) {
-        self.add(&function.sig, &function.block);
-    }
-
-    fn visit_impl_item_fn(&mut self, function: &syn::ImplItemFn) {
-        self.add(&function.sig, &function.block);
-    }
 }
 
 #[cfg(test)]

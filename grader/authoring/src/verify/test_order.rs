@@ -65,16 +65,15 @@ impl<'a> TestOrder<'a> {
 mod tests {
     use std::time::Duration;
 
-    use rules::source::{Files, SourceTree};
-
     use super::TestOrder;
+    use crate::fixtures::library;
     use crate::mutant::generate;
 
     #[test]
     fn the_fastest_test_runs_first_until_another_rejects_mutants_of_the_same_function() {
         let source = "fn a(x: u8) -> bool { x < 1 }\nfn b(x: u8) -> bool { x < 2 }\n";
-        let files = Files::from([("src/lib.rs".to_owned(), source.to_owned())]);
-        let mutants = generate(&SourceTree::parse(&files).unwrap());
+
+        let mutants = generate(&library(source));
         let (of_a, of_b) = (&mutants[0].fit, &mutants.last().unwrap().fit);
         let times = [20, 40, 60].map(Duration::from_millis);
         let mut order = TestOrder::default();

@@ -251,23 +251,13 @@ fn derived(
 }
 
 fn public_suite(prepared: &Prepared, report: &mut ExerciseReport) -> Option<Suite> {
-    let folder = prepared.kit.exercise.folder.join("public");
-    let files = match prepared.kit.exercise.public_files() {
-        Ok(files) => files,
-        Err(fault) => {
-            report.breach(Law::Agreement, "public", fault.to_string());
-            return None;
-        }
-    };
-    match Suite::read(&files, &folder) {
-        Ok(suite) => Some(suite),
-        Err(faults) => {
-            for fault in faults {
-                report.breach(Law::Agreement, "public", fault.to_string());
-            }
-            None
-        }
-    }
+    let exercise = &prepared.kit.exercise;
+    let mut tell = |fault: &dyn ToString| report.breach(Law::Agreement, PUBLIC, fault.to_string());
+    let files = exercise.public_files().map_err(|fault| tell(&fault)).ok()?;
+    let suite = Suite::read(&files, &exercise.folder.join(PUBLIC));
+    suite
+        .map_err(|faults| faults.iter().for_each(|fault| tell(fault)))
+        .ok()
 }
 
 /// The mutants that can be read, name tests that exist, and fit the `reference`. `named` gets the
@@ -286,10 +276,8 @@ fn fitting(
         report.counts.mutants += usize::from(!matches!(fault, MutantFault::Letter { .. }));
         named.extend(named_in(fault, hidden));
     }
-    let fits = mutant::fit_all(&mutants, reference);
-    let mut fitting = Vec::new();
-    for (mutant, fit) in mutants.into_iter().zip(fits) {
-        let culprit = file_of(&mutant);
+    for mutant in &mutants {
+        let culprit = file_of(mutant);
         named.extend(mutant.kills_by().iter().cloned());
         let known = |test: &&String| hidden.names().any(|name| name == test.as_str());
         if let Some(test) = mutant.kills_by().iter().find(|test| !known(test)) {
@@ -301,11 +289,25 @@ fn fitting(
             // It may be meant for any of them.
             named.extend(hidden.names().map(str::to_owned));
         }
+    }
+    fit_all(mutants, reference, Law::Mutants, report)
+}
+
+/// Those that fit the reference. Each of the others is a breach of `law`.
+fn fit_all(
+    mutants: Vec<Mutant>,
+    reference: &SourceTree,
+    law: Law,
+    report: &mut ExerciseReport,
+) -> Vec<(Mutant, Fit)> {
+    let fits = mutant::fit_all(&mutants, reference);
+    let mut fitting = Vec::new();
+    for (mutant, fit) in mutants.into_iter().zip(fits) {
         match fit {
             Ok(fit) => fitting.push((mutant, fit)),
             Err(misfits) => {
                 for misfit in misfits {
-                    report.breach(Law::Mutants, &culprit, format!("does not fit: {misfit}"));
+                    report.breach(law, &file_of(&mutant), format!("does not fit: {misfit}"));
                 }
             }
         }
@@ -343,24 +345,11 @@ fn variants(
     for fault in faults {
         report.breach(Law::Variants, "honest", fault.to_string());
     }
-    let fits = mutant::fit_all(&variants, reference);
-    let mut fitting = Vec::new();
-    for (variant, fit) in variants.into_iter().zip(fits) {
-        let culprit = file_of(&variant);
-        if !variant.is_right() {
-            let message = "does not say `Why it is right: …` in its header";
-            report.breach(Law::Variants, &culprit, message);
-        }
-        match fit {
-            Ok(fit) => fitting.push((variant, fit)),
-            Err(misfits) => {
-                for misfit in misfits {
-                    report.breach(Law::Variants, &culprit, format!("does not fit: {misfit}"));
-                }
-            }
-        }
+    for variant in variants.iter().filter(|it| !it.is_right()) {
+        let message = "does not say `Why it is right: …` in its header";
+        report.breach(Law::Variants, &file_of(variant), message);
     }
-    fitting
+    fit_all(variants, reference, Law::Variants, report)
 }
 
 /// Each mutant for itself, with a number if it can share a binary.

@@ -50,16 +50,13 @@ pub(super) fn faults(
 #[cfg(test)]
 mod tests {
     use super::faults;
+    use crate::fixtures::write;
     use verdict::course::Course;
 
     /// A course of these packages with what each is built with.
     fn course(packages: &[(&str, &str)]) -> (tempfile::TempDir, Course) {
         let folder = tempfile::tempdir().unwrap();
-        let write = |path: &str, text: &str| {
-            let path = folder.path().join(path);
-            std::fs::create_dir_all(path.parent().unwrap()).unwrap();
-            std::fs::write(path, text).unwrap();
-        };
+        let write = |path: &str, text: &str| write(folder.path(), path, text);
         let entry =
             |(name, _): &(&str, &str)| format!(r#"{{"id":"{name}","crate":"{name}","title":""}}"#);
         let entries: Vec<String> = packages.iter().map(entry).collect();

@@ -21,12 +21,8 @@ pub(super) fn check(
         test(exercise, variant, ready, number, &mut outcome);
         return outcome;
     }
-    match built(
-        exercise,
-        &variant.files,
-        &exercise.suites(),
-        &Names::fresh(),
-    ) {
+    let suites = exercise.suites();
+    match built(exercise, &variant.files, &suites, &Names::fresh()) {
         Ok(ready) => test(exercise, variant, &ready, 0, &mut outcome),
         Err(Unbuilt::Fault(fault)) => outcome.fault = Some(fault),
         Err(Unbuilt::Rejected(said, _)) => {

@@ -1,5 +1,6 @@
 use super::{Withheld, find};
-use rules::source::{Files, SourceTree};
+use crate::fixtures::{files, library, tree};
+use rules::source::Files;
 
 const REFERENCE: &str = "\
 //! Quorums, which are more than half.
@@ -21,15 +22,9 @@ pub struct Votes {
 pub fn short() -> usize { usize::from(true) + 40 }
 ";
 
-fn files(list: &[(&str, &str)]) -> Files {
-    list.iter()
-        .map(|(path, text)| ((*path).to_owned(), (*text).to_owned()))
-        .collect()
-}
-
 fn withheld() -> Withheld {
     Withheld {
-        reference: SourceTree::parse(&files(&[("src/lib.rs", REFERENCE)])).unwrap(),
+        reference: library(REFERENCE),
         hidden: files(&[(
             "hidden/votes.rs",
             "use crate::majority_and_some_more;\nfn half() {\n    assert_eq!(majority(4), 3, \"half\");\n    \
@@ -64,18 +59,13 @@ fn check(line: &str, expect: Option<&str>) {
 
 #[test]
 fn lines_of_the_solution_are_leaks() {
-    check(
+    for line in [
         "    let half_of_them = nodes / 2;",
-        Some("the reference's src/lib.rs"),
-    );
-    check(
         "by_node: Vec<(usize, bool)>,",
-        Some("the reference's src/lib.rs"),
-    );
-    check(
         "pub fn short() -> usize { usize::from(true) + 40 }",
-        Some("the reference"),
-    );
+    ] {
+        check(line, Some("the reference's src/lib.rs"));
+    }
 }
 
 #[test]
@@ -120,8 +110,7 @@ fn a_file_that_is_given_whole_is_no_leak() {
     let body = "pub fn frame() -> usize {\n    [1_usize, 2, 3, 4].iter().sum()\n}\n";
     for (mark, leaks) in [("", true), ("// given\n", false)] {
         let root = format!("//! Root.\n{mark}pub mod wire;\n");
-        let tree = files(&[("src/lib.rs", &root), ("src/wire.rs", body)]);
-        withheld.reference = SourceTree::parse(&tree).unwrap();
+        withheld.reference = tree(&[("src/lib.rs", &root), ("src/wire.rs", body)]);
         let starter = files(&[("src/wire.rs", body)]);
         assert_eq!(
             find("quorum", &starter, &Files::new(), &withheld).is_some(),

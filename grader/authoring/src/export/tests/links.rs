@@ -4,15 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use crate::export::assemble;
+use crate::fixtures::real_course;
 use crate::handout::Handout;
 use crate::lesson::links::anchors;
 use crate::markdown::plain;
 use rules::source::Files;
 use verdict::course::Course;
-
-fn course() -> Course {
-    Course::find(env!("CARGO_MANIFEST_DIR").as_ref()).unwrap()
-}
 
 fn dead_links(files: &Files) -> Vec<String> {
     let pages: BTreeMap<&Path, Handout> = (files.iter())
@@ -60,7 +57,7 @@ fn check(course: &Course, names: &[impl ToString]) -> Files {
 
 #[test]
 fn every_link_leads_somewhere_in_an_export_of_each_plan() {
-    let course = course();
+    let course = real_course();
     let outline = course.outline();
     // Plans with the same exercises have the same export.
     let exercises = |plan| BTreeSet::from_iter(outline.exercises_of(plan).unwrap());
@@ -79,7 +76,7 @@ fn every_link_leads_somewhere_in_an_export_of_each_plan() {
 
 #[test]
 fn every_link_leads_somewhere_in_an_export_of_one_week_or_one_exercise() {
-    let course = course();
+    let course = real_course();
     let week = check(&course, &course.outline().plans[1].weeks[1].exercises);
     let order = [
         "(docs/book/two-generals.md)",

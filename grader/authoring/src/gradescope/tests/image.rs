@@ -167,9 +167,7 @@ fn set_times(folder: &Path, seconds: impl Fn(Duration) -> u64) {
 /// Both outputs of a command that must succeed.
 fn run(mut command: Command, what: &str) -> String {
     let began = Instant::now();
-    let output = command.output().unwrap();
-    let log = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
-    assert!(output.status.success(), "{what} failed:\n{log}");
+    let log = crate::fixtures::run(&mut command);
     println!("{what} took {:.0?}", began.elapsed());
     log
 }

@@ -3,8 +3,9 @@
 use std::path::Path;
 
 use super::{fit, splice};
+use crate::fixtures::{assert_messages, tree};
 use crate::mutant::Mutant;
-use rules::source::{Files, SourceTree};
+use rules::source::SourceTree;
 
 const ROOT: &str = "\
 use std::collections::{BTreeMap, HashMap};
@@ -47,9 +48,7 @@ pub trait Store {
 const WIRE: &str = "pub fn read() -> u64 {\n    4\n}\n\nmod frame {\n    pub fn end() -> u64 {\n        5\n    }\n}\n";
 
 fn reference() -> SourceTree {
-    let files = [("src/lib.rs", ROOT), ("src/wire.rs", WIRE)];
-    let files = files.map(|(path, text)| (path.to_owned(), text.to_owned()));
-    SourceTree::parse(&Files::from(files)).unwrap()
+    tree(&[("src/lib.rs", ROOT), ("src/wire.rs", WIRE)])
 }
 
 fn mutant(header: &str, items: &str) -> Mutant {
@@ -74,11 +73,7 @@ fn check_fits(header: &str, items: &str, from: &str, to: &str, body_only: bool) 
 
 fn check_misfits(header: &str, items: &str, expect: &[&str]) {
     let misfits = fit(&mutant(header, items), &reference()).expect_err("it must not fit");
-    let told: Vec<_> = misfits.iter().map(ToString::to_string).collect();
-    assert_eq!(told.len(), expect.len(), "{told:#?}");
-    for (told, part) in told.iter().zip(expect) {
-        assert!(told.contains(part), "{told}\nlacks\n{part}");
-    }
+    assert_messages(&misfits, expect);
 }
 
 #[test]

@@ -4,14 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use quote::ToTokens;
 
-use crate::syntax::name_of;
+use crate::syntax::{Modules, is_public, modules_of, name_of, resolve};
 use rules::source::{SourceTree, imports};
 
 /// Re-exports of re-exports are followed this far.
 const DEEPEST: usize = 8;
 
 type ModulePath = Vec<String>;
-type Items<'a> = BTreeMap<ModulePath, &'a [syn::Item]>;
 
 pub(super) struct Interface {
     pub(super) crate_name: String,
@@ -23,11 +22,8 @@ pub(super) struct Interface {
 
 impl Interface {
     pub(super) fn of(reference: &SourceTree, crate_name: &str) -> Self {
-        let mut items = Items::new();
-        for file in reference.files() {
-            add_items(&mut items, file.module.clone(), &file.ast.items);
-        }
-        let types = items.values().copied().flatten().filter_map(declaration);
+        let items = modules_of(reference);
+        let types = items.values().flatten().copied().filter_map(declaration);
         let mut interface = Self {
             crate_name: crate_name.to_owned(),
             modules: BTreeMap::new(),
@@ -52,12 +48,12 @@ impl Interface {
     }
 
     /// Notes the public items of `module` as those of the path `public`.
-    fn export(&mut self, items: &Items<'_>, module: &[String], public: &[String], depth: usize) {
+    fn export(&mut self, items: &Modules<'_>, module: &[String], public: &[String], depth: usize) {
         let Some(own) = items.get(module).filter(|_| depth < DEEPEST) else {
             return;
         };
         let mut exports = Vec::new();
-        for item in *own {
+        for item in own {
             match item {
                 syn::Item::Use(item) if is_public(&item.vis) => {
                     let all = imports(&item.tree).into_iter();
@@ -84,35 +80,6 @@ impl Interface {
             self.export(items, &target, &path, depth + 1);
         }
     }
-}
-
-pub(super) fn is_public(visibility: &syn::Visibility) -> bool {
-    matches!(visibility, syn::Visibility::Public(_))
-}
-
-fn add_items<'a>(all: &mut Items<'a>, module: ModulePath, items: &'a [syn::Item]) {
-    for item in items {
-        if let syn::Item::Mod(inner) = item
-            && let Some((_, items)) = &inner.content
-        {
-            add_items(all, resolve(&module, vec![inner.ident.to_string()]), items);
-        }
-    }
-    all.insert(module, items);
-}
-
-/// The path from the crate's root that `segments` mean in `module`.
-fn resolve(module: &[String], segments: Vec<String>) -> ModulePath {
-    let mut path = module.to_vec();
-    for segment in segments {
-        match segment.as_str() {
-            "crate" => path.clear(),
-            "super" => drop(path.pop()),
-            "self" => {}
-            _ => path.push(segment),
-        }
-    }
-    path
 }
 
 fn declaration(item: &syn::Item) -> Option<String> {

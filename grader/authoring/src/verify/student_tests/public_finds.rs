@@ -45,12 +45,9 @@ fn find(exercise: &ExerciseUnderTest) -> Result<BTreeSet<String>, String> {
         None => rejects(exercise, &build(exercise, &mutant.files)?, 0, deadline),
     };
     let jobs = exercise.options.grading.jobs;
-    let found = parallel::run(
-        jobs,
-        &exercise.mutants,
-        || (),
-        |(), mutant, _| is_found(mutant).map(|is_found| is_found.then(|| mutant.name.clone())),
-    );
+    let found = parallel::map(jobs, &exercise.mutants, |mutant| {
+        is_found(mutant).map(|is_found| is_found.then(|| mutant.name.clone()))
+    });
     found.into_iter().filter_map(Result::transpose).collect()
 }
 

@@ -179,29 +179,24 @@ impl<'a> Suite<'a> {
         let crates =
             tests.chunk_by(|a, b| self.tests[*a].crate_index == self.tests[*b].crate_index);
         let runs = crates.flat_map(|tests| versions.iter().map(move |version| (tests, *version)));
-        let failing = parallel::run(
-            self.jobs,
-            runs,
-            || (),
-            |(), (tests, version), _| {
-                let program = self.program(self.tests[tests[0]].crate_index, version.library);
-                let Some(program) = program.filter(|_| Instant::now() < end.min(self.end)) else {
-                    return Ok(Vec::new());
-                };
-                let paths: Vec<&str> = tests
-                    .iter()
-                    .map(|it| self.tests[*it].path.as_str())
-                    .collect();
-                let failed =
-                    self.builder
-                        .libtest
-                        .failing(&program.binary, version.number, &paths)?;
-                let failed = tests
-                    .iter()
-                    .filter(|it| failed.contains(&self.tests[**it].path));
-                Ok(failed.map(|test| (*test, version)).collect())
-            },
-        );
+        let failing = parallel::map(self.jobs, runs, |(tests, version)| {
+            let program = self.program(self.tests[tests[0]].crate_index, version.library);
+            let Some(program) = program.filter(|_| Instant::now() < end.min(self.end)) else {
+                return Ok(Vec::new());
+            };
+            let paths: Vec<&str> = tests
+                .iter()
+                .map(|it| self.tests[*it].path.as_str())
+                .collect();
+            let failed = self
+                .builder
+                .libtest
+                .failing(&program.binary, version.number, &paths)?;
+            let failed = tests
+                .iter()
+                .filter(|it| failed.contains(&self.tests[**it].path));
+            Ok(failed.map(|test| (*test, version)).collect())
+        });
         let failing: Result<Vec<Vec<_>>, String> = failing.into_iter().collect();
         Ok(failing?.concat())
     }

@@ -1,13 +1,10 @@
 //! What is made of a student's files before the compiler sees them. `grader/tests/gate/students.rs` runs the rest.
 
-use std::path::Path;
-
 use super::crates::{self, TestCrate};
 use super::interface::Interface;
 use super::{pruning, refusals};
-use crate::syntax::tree;
+use crate::fixtures::{quorum_spec, tree};
 use rules::policy::Rules;
-use rules::spec::Spec;
 
 const REFERENCE: &str = "
 mod clock { pub struct Clock; pub struct View<'a>(&'a Clock); pub(crate) fn peek() {} }
@@ -17,8 +14,7 @@ pub use clock::{Clock, View};
 
 /// The crates of `files` once nothing is refused in them, and what was left out.
 fn admitted(files: &[(&str, &str)]) -> (Vec<TestCrate>, Vec<String>) {
-    let spec = Spec::load(Path::new("../tests/gate/course/spec/quorum.json")).unwrap();
-    let rules = Rules::new(&spec, []);
+    let rules = Rules::new(&quorum_spec(), []);
     let interface = Interface::of(&tree(&[("src/lib.rs", REFERENCE)]), "quorum");
     let files = files.iter().map(|&(path, text)| (path.into(), text.into()));
     let mut left_out = Vec::new();

@@ -8,9 +8,9 @@ use std::collections::BTreeSet;
 use quote::ToTokens;
 use syn::spanned::Spanned;
 
-use super::interface::{Interface, is_public};
+use super::interface::Interface;
 use super::module_files::{ModuleFile, target_of, words};
-use crate::syntax::name_of;
+use crate::syntax::{is_public, name_of};
 use rules::source::{Edit, Files, Import, apply, attributes_of, imports, is_for_tests};
 
 /// Helpers that need helpers are followed this far, which bounds the work.

@@ -78,7 +78,7 @@ impl Versions {
         let rebuilt_reference = are_some_apart.then(|| version(&exercise.sources, None));
 
         let jobs = exercise.options.grading.jobs;
-        let apart = parallel::run(jobs, &apart, || (), |(), files, _| compile(exercise, files));
+        let apart = parallel::map(jobs, &apart, |files| compile(exercise, files));
         Ok(Self {
             libraries: [Ok(folded)]
                 .into_iter()

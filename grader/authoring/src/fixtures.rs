@@ -1,0 +1,67 @@
+//! What the tests of this package share.
+
+use std::path::Path;
+use std::process::Command;
+
+use rules::source::{Files, ROOT_FILE, SourceTree};
+use rules::spec::Spec;
+use tempfile::TempDir;
+use verdict::course::Course;
+
+pub(crate) fn files(list: &[(&str, &str)]) -> Files {
+    let files = list.iter().map(|&(path, text)| (path.into(), text.into()));
+    files.collect()
+}
+
+pub(crate) fn tree(list: &[(&str, &str)]) -> SourceTree {
+    SourceTree::parse(&files(list)).unwrap()
+}
+
+/// A crate of one file.
+pub(crate) fn library(text: &str) -> SourceTree {
+    tree(&[(ROOT_FILE, text)])
+}
+
+/// Writes a file below `root`, and the folders above it.
+pub(crate) fn write(root: &Path, path: &str, text: &str) {
+    let path = root.join(path);
+    std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+    std::fs::write(path, text).unwrap();
+}
+
+pub(crate) fn folder_with(list: &[(&str, &str)]) -> TempDir {
+    let folder = tempfile::tempdir().unwrap();
+    for (path, text) in list {
+        write(folder.path(), path, text);
+    }
+    folder
+}
+
+pub(crate) fn real_course() -> Course {
+    Course::find(env!("CARGO_MANIFEST_DIR").as_ref()).unwrap()
+}
+
+/// The spec of the tiny course that `grader/tests/gate` verifies.
+pub(crate) fn quorum_spec() -> Spec {
+    Spec::load("../tests/gate/course/spec/quorum.json".as_ref()).unwrap()
+}
+
+/// Runs a command that must succeed, and returns all that it printed.
+#[track_caller]
+pub(crate) fn run(command: &mut Command) -> String {
+    let output = command.output().unwrap();
+    let log = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+    assert!(output.status.success(), "{command:?} failed:\n{log}");
+    log
+}
+
+/// There is one message for each of `parts`, and each message contains its part.
+#[track_caller]
+pub(crate) fn assert_messages(messages: &[impl ToString], parts: &[&str]) {
+    let messages = Vec::from_iter(messages.iter().map(ToString::to_string));
+    let mut pairs = messages.iter().zip(parts);
+    assert!(
+        messages.len() == parts.len() && pairs.all(|(message, part)| message.contains(part)),
+        "{messages:#?}, expected {parts:#?}"
+    );
+}
