@@ -11,7 +11,8 @@ use verdict::course::Course;
 
 use crate::browser::Browser;
 
-const MOST_BYTES: u64 = 600 << 10;
+/// Of all that a figure loads, as a server compresses it.
+const MOST_BYTES: usize = 600 << 10;
 
 #[test]
 #[ignore = "needs mdbook, Chromium, axe-core and the target wasm32-wasip1"]
@@ -149,8 +150,9 @@ impl Reader<'_> {
                 self.wait_until_idle();
             }
         }
-        let size = |file: &String| self.html.join("live").join(file).metadata().unwrap().len();
-        let bytes: u64 = loaded(&self.browser).iter().map(size).sum();
+        let size =
+            |file: &String| gzip(&std::fs::read(self.html.join("live").join(file)).unwrap()).len();
+        let bytes: usize = loaded(&self.browser).iter().map(size).sum();
         assert!(
             (1..=MOST_BYTES).contains(&bytes),
             "{exercise} loads {bytes} bytes, expected at most {MOST_BYTES}"
@@ -288,7 +290,11 @@ fn packed_module(instructions: &[u8]) -> String {
         &[0x0b],
     ]
     .concat();
-    let mut packed = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
-    packed.write_all(&module).unwrap();
-    BASE64_STANDARD.encode(packed.finish().unwrap())
+    BASE64_STANDARD.encode(gzip(&module))
+}
+
+fn gzip(bytes: &[u8]) -> Vec<u8> {
+    let mut packed = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::default());
+    packed.write_all(bytes).unwrap();
+    packed.finish().unwrap()
 }
