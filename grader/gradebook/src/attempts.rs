@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use grader::score::Verdict;
 use jiff::Timestamp;
-use rusqlite::{OptionalExtension, Transaction, params};
+use rusqlite::{OptionalExtension, Row, Transaction, params};
 
 use crate::fault::GradebookFault;
 use crate::identity::StudentKey;
@@ -108,60 +108,22 @@ impl Gradebook {
         first: StudentKey,
         last: StudentKey,
     ) -> Result<BTreeMap<StudentKey, Vec<Attempt>>, GradebookFault> {
-        let rows = self
-            .read_attempts(exercise, first, last)
-            .map_err(|error| self.fault(error))?;
+        // With `+`, SQLite searches by student and not by exercise, which all rows may share.
+        let sql = "SELECT * FROM attempt JOIN result USING (fingerprint) \
+             WHERE +attempt.exercise = ? AND student BETWEEN ? AND ? ORDER BY student, number, content";
+        let rows: Vec<Result<Attempt, GradebookFault>> =
+            self.select(sql, params![exercise, first, last], |row| {
+                match self.verdict(&row.get::<_, String>("report")?) {
+                    Ok(verdict) => attempt(row, verdict).map(Ok),
+                    Err(damaged) => Ok(Err(damaged)),
+                }
+            })?;
         let mut attempts: BTreeMap<StudentKey, Vec<Attempt>> = BTreeMap::new();
-        for row in rows {
-            let mut verdict = self.verdict(&row.report)?;
-            verdict.submission = row.label;
-            verdict.folder = row.folder;
-            verdict.ignored = serde_json::from_str(&row.ignored).unwrap_or_default();
-            attempts.entry(row.student).or_default().push(Attempt {
-                student: row.student,
-                number: row.number,
-                handed_in_at: row.times.first().copied(),
-                times: row.times,
-                late: row.late,
-                is_current: row.is_current,
-                extended_until: row.extended_until.and_then(|time| time.parse().ok()),
-                group: row.handed_in_by,
-                tests: row.tests,
-                verdict,
-            });
+        for attempt in rows {
+            let attempt = attempt?;
+            attempts.entry(attempt.student).or_default().push(attempt);
         }
         Ok(attempts)
-    }
-
-    fn read_attempts(
-        &self,
-        exercise: &str,
-        first: StudentKey,
-        last: StudentKey,
-    ) -> rusqlite::Result<Vec<Row>> {
-        // With `+`, SQLite searches by student and not by exercise, which all rows may share.
-        let mut query = self.connection.prepare_cached(
-            "SELECT student, number, handed_in_at, late, is_current, label, folder, ignored, report, times, \
-             handed_in_by, extended_until, tests FROM attempt JOIN result USING (fingerprint) \
-             WHERE +attempt.exercise = ? AND student BETWEEN ? AND ? ORDER BY student, number, content",
-        )?;
-        let rows = query.query_map(params![exercise, first, last], |row| {
-            Ok(Row {
-                student: row.get(0)?,
-                number: row.get(1)?,
-                times: times(row.get(2)?, &row.get::<_, String>(9)?),
-                late: row.get(3)?,
-                is_current: row.get(4)?,
-                label: row.get(5)?,
-                folder: row.get(6)?,
-                ignored: row.get(7)?,
-                report: row.get(8)?,
-                handed_in_by: row.get(10)?,
-                extended_until: row.get(11)?,
-                tests: row.get(12)?,
-            })
-        })?;
-        rows.collect()
     }
 
     /// The exercises that anybody has attempted or has a correction for, sorted.
@@ -170,12 +132,8 @@ impl Gradebook {
     ///
     /// The file cannot be read.
     pub fn exercises(&self) -> Result<Vec<String>, GradebookFault> {
-        self.connection
-            .prepare(
-                "SELECT exercise FROM attempt UNION SELECT exercise FROM correction ORDER BY 1",
-            )
-            .and_then(|mut query| query.query_map([], |row| row.get(0))?.collect())
-            .map_err(|error| self.fault(error))
+        let sql = "SELECT exercise FROM attempt UNION SELECT exercise FROM correction ORDER BY 1";
+        self.select(sql, [], |row| row.get(0))
     }
 
     /// Whether a group of this name has handed in.
@@ -191,20 +149,25 @@ impl Gradebook {
     }
 }
 
-/// A row as the file has it.
-struct Row {
-    student: StudentKey,
-    number: u32,
-    times: Vec<Timestamp>,
-    late: Option<bool>,
-    is_current: bool,
-    label: String,
-    folder: Option<String>,
-    ignored: String,
-    report: String,
-    handed_in_by: Option<String>,
-    extended_until: Option<String>,
-    tests: Option<String>,
+/// `verdict` is that of the result, which all who handed in the same share.
+fn attempt(row: &Row<'_>, mut verdict: Verdict) -> rusqlite::Result<Attempt> {
+    verdict.submission = row.get("label")?;
+    verdict.folder = row.get("folder")?;
+    verdict.ignored = serde_json::from_str(&row.get::<_, String>("ignored")?).unwrap_or_default();
+    let times = times(row.get("handed_in_at")?, &row.get::<_, String>("times")?);
+    let extended_until: Option<String> = row.get("extended_until")?;
+    Ok(Attempt {
+        student: row.get("student")?,
+        number: row.get("number")?,
+        handed_in_at: times.first().copied(),
+        times,
+        late: row.get("late")?,
+        is_current: row.get("is_current")?,
+        extended_until: extended_until.and_then(|time| time.parse().ok()),
+        group: row.get("handed_in_by")?,
+        tests: row.get("tests")?,
+        verdict,
+    })
 }
 
 /// All times of an attempt, in order. The first format had only the first.

@@ -77,21 +77,15 @@ impl Gradebook {
         &self,
         exercise: &str,
     ) -> Result<BTreeMap<StudentKey, Correction>, GradebookFault> {
-        let read = || -> rusqlite::Result<BTreeMap<StudentKey, Correction>> {
-            let mut query = self.connection.prepare_cached(
-                "SELECT student, points, reason, made_at FROM correction WHERE exercise = ?",
-            )?;
-            let rows = query.query_map([exercise], |row| {
-                let made_at: String = row.get(3)?;
-                let correction = Correction {
-                    points: Points::from(row.get::<_, f64>(1)?),
-                    reason: row.get(2)?,
-                    made_at: made_at.parse().unwrap_or_default(),
-                };
-                Ok((row.get(0)?, correction))
-            })?;
-            rows.collect()
-        };
-        read().map_err(|error| self.fault(error))
+        let sql = "SELECT student, points, reason, made_at FROM correction WHERE exercise = ?";
+        self.select(sql, [exercise], |row| {
+            let made_at: String = row.get(3)?;
+            let correction = Correction {
+                points: Points::from(row.get::<_, f64>(1)?),
+                reason: row.get(2)?,
+                made_at: made_at.parse().unwrap_or_default(),
+            };
+            Ok((row.get(0)?, correction))
+        })
     }
 }

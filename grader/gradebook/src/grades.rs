@@ -82,18 +82,12 @@ impl Gradebook {
         &self,
         exercise: &str,
     ) -> Result<BTreeMap<StudentKey, Vec<Points>>, GradebookFault> {
-        let read = || -> rusqlite::Result<BTreeMap<StudentKey, Vec<Points>>> {
-            let mut query = self
-                .connection
-                .prepare_cached("SELECT student, earlier, points FROM grade WHERE exercise = ?")?;
-            let rows = query.query_map([exercise], |row| {
-                let earlier: String = row.get(1)?;
-                let mut told: Vec<f64> = serde_json::from_str(&earlier).unwrap_or_default();
-                told.push(row.get(2)?);
-                Ok((row.get(0)?, told.into_iter().map(Points::from).collect()))
-            })?;
-            rows.collect()
-        };
-        read().map_err(|error| self.fault(error))
+        let sql = "SELECT student, earlier, points FROM grade WHERE exercise = ?";
+        self.select(sql, [exercise], |row| {
+            let earlier: String = row.get(1)?;
+            let mut told: Vec<f64> = serde_json::from_str(&earlier).unwrap_or_default();
+            told.push(row.get(2)?);
+            Ok((row.get(0)?, told.into_iter().map(Points::from).collect()))
+        })
     }
 }

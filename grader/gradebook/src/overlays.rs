@@ -31,11 +31,9 @@ impl Gradebook {
     ///
     /// The file cannot be read.
     pub fn overlays(&self) -> Result<BTreeMap<String, Overlay>, GradebookFault> {
-        let rows: Vec<(String, Option<String>, String, bool)> = self
-            .connection
-            .prepare("SELECT exercise, folder, files, is_used FROM overlay")
-            .and_then(|mut query| query.query_map([], |row| row.try_into())?.collect())
-            .map_err(|error| self.fault(error))?;
+        let sql = "SELECT exercise, folder, files, is_used FROM overlay";
+        let rows: Vec<(String, Option<String>, String, bool)> =
+            self.select(sql, [], |row| row.try_into())?;
         let around = self.folder();
         let overlays = rows.into_iter().map(|(exercise, folder, files, is_used)| {
             let overlay = Overlay {
@@ -84,19 +82,13 @@ impl Gradebook {
     ///
     /// The file cannot be read.
     pub fn unrecorded_overlays(&self) -> Result<BTreeMap<String, Option<PathBuf>>, GradebookFault> {
-        let read = || -> rusqlite::Result<_> {
-            let mut query = self.connection.prepare(
-                "SELECT attempt.exercise, course, max(graded_at) FROM attempt JOIN result USING (fingerprint) \
-                 WHERE attempt.exercise NOT IN (SELECT exercise FROM overlay WHERE is_used) GROUP BY 1",
-            )?;
-            let rows = query.query_map([], |row| {
-                let course: String = row.get(1)?;
-                let folder = course.split_once(IN_PROVENANCE);
-                Ok((row.get(0)?, folder.map(|(_, folder)| folder.into())))
-            })?;
-            rows.collect()
-        };
-        read().map_err(|error| self.fault(error))
+        let sql = "SELECT attempt.exercise, course, max(graded_at) FROM attempt JOIN result USING (fingerprint) \
+             WHERE attempt.exercise NOT IN (SELECT exercise FROM overlay WHERE is_used) GROUP BY 1";
+        self.select(sql, [], |row| {
+            let course: String = row.get(1)?;
+            let folder = course.split_once(IN_PROVENANCE);
+            Ok((row.get(0)?, folder.map(|(_, folder)| folder.into())))
+        })
     }
 
     fn folder(&self) -> PathBuf {

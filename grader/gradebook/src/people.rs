@@ -7,7 +7,7 @@ use rusqlite::{Connection, Transaction, params};
 
 use crate::fault::GradebookFault;
 use crate::identity::{Contradiction, Identity, Known, StudentKey, identify};
-use crate::store::Gradebook;
+use crate::store::{Gradebook, word};
 
 /// A student as the gradebook knows them.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -244,19 +244,19 @@ fn distinct(people: &[&Person]) -> (Vec<Person>, Vec<usize>) {
 fn name(step: &Transaction<'_>, key: StudentKey, person: &Person) -> rusqlite::Result<()> {
     for id in &person.ids {
         step.prepare_cached("UPDATE student_id SET is_current = 0 WHERE student = ? AND kind = ?")?
-            .execute(params![key, name_of(id.kind)])?;
+            .execute(params![key, word(id.kind)])?;
     }
     for id in &person.ids {
         if !id.kind.belongs_to_one_assignment() {
             step.prepare_cached(
                 "DELETE FROM student_id WHERE kind = ? AND text = ? AND student <> ?",
             )?
-            .execute(params![name_of(id.kind), id.text, key])?;
+            .execute(params![word(id.kind), id.text, key])?;
         }
         step.prepare_cached(
             "INSERT OR REPLACE INTO student_id (kind, text, student, is_current) VALUES (?, ?, ?, 1)",
         )?
-        .execute(params![name_of(id.kind), id.text, key])?;
+        .execute(params![word(id.kind), id.text, key])?;
     }
     Ok(())
 }
@@ -292,12 +292,6 @@ fn part(
         )?;
     }
     Ok(())
-}
-
-/// The name that a kind of id has in the file.
-fn name_of(kind: IdKind) -> String {
-    let name = serde_json::to_value(kind).expect("a kind of id is a word");
-    name.as_str().expect("a kind of id is a word").to_owned()
 }
 
 fn kind_of(name: &str) -> Option<IdKind> {

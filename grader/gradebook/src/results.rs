@@ -5,7 +5,7 @@ use grader::score::Verdict;
 use rusqlite::{OptionalExtension, Transaction, params};
 
 use crate::fault::GradebookFault;
-use crate::store::Gradebook;
+use crate::store::{Gradebook, word};
 
 /// How many results of another gradebook are in memory at a time.
 const RESULTS_AT_ONCE: usize = 100;
@@ -141,10 +141,4 @@ pub(crate) fn keep(
         insert.execute(params![fingerprint, test.name, word(test.status)])?;
     }
     Ok(())
-}
-
-/// The word that a value has in reports.
-fn word(value: impl serde::Serialize) -> String {
-    let word = serde_json::to_value(value).expect("an outcome is a word");
-    word.as_str().expect("an outcome is a word").to_owned()
 }

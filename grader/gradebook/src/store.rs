@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use rusqlite::{Connection, ErrorCode, Transaction, TransactionBehavior};
+use rusqlite::{Connection, ErrorCode, Params, Row, Transaction, TransactionBehavior};
 use serde::de::DeserializeOwned;
 
 use crate::fault::GradebookFault;
@@ -85,6 +85,19 @@ impl Gradebook {
         done.map_err(|error| told(path, error))
     }
 
+    /// What `read` makes of each row of a query.
+    pub(crate) fn select<T, C: FromIterator<T>>(
+        &self,
+        sql: &str,
+        parameters: impl Params,
+        read: impl FnMut(&Row<'_>) -> rusqlite::Result<T>,
+    ) -> Result<C, GradebookFault> {
+        self.connection
+            .prepare_cached(sql)
+            .and_then(|mut query| query.query_map(parameters, read)?.collect())
+            .map_err(|error| self.fault(error))
+    }
+
     /// The value in a column of JSON.
     pub(crate) fn parse<T: DeserializeOwned>(&self, json: &str) -> Result<T, GradebookFault> {
         serde_json::from_str(json).map_err(|error| GradebookFault::Damaged {
@@ -137,4 +150,10 @@ fn told(path: &Path, fault: rusqlite::Error) -> GradebookFault {
         Some(ErrorCode::DatabaseBusy | ErrorCode::DatabaseLocked) => GradebookFault::InUse(path),
         _ => GradebookFault::Sqlite { path, fault },
     }
+}
+
+/// The word that a variant has in reports and in the file.
+pub(crate) fn word(variant: impl serde::Serialize) -> String {
+    let word = serde_json::to_value(variant).expect("a variant is a word");
+    word.as_str().expect("a variant is a word").to_owned()
 }

@@ -12,7 +12,7 @@ use crate::{
     StudentKey,
 };
 
-fn person(name: &str, ids: &[(IdKind, &str)]) -> Person {
+pub(crate) fn person(name: &str, ids: &[(IdKind, &str)]) -> Person {
     Person {
         name: name.to_owned(),
         ids: ids
@@ -59,18 +59,24 @@ fn handed_in(content: &str, points: f64, time: Option<&str>) -> HandedIn {
     }
 }
 
+fn new_gradebook() -> (Gradebook, tempfile::TempDir) {
+    let folder = tempfile::tempdir().unwrap();
+    let book = Gradebook::open(&folder.path().join("class.db")).unwrap();
+    (book, folder)
+}
+
+fn record(book: &mut Gradebook, student: StudentKey, one: HandedIn) {
+    let handed_in = BTreeMap::from([(student, vec![one])]);
+    book.record(&handed_in).unwrap();
+}
+
 #[test]
 fn whoever_shares_an_id_is_one_person_also_if_that_turns_out_late() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut book = Gradebook::open(&folder.path().join("class.db")).unwrap();
+    let (mut book, _folder) = new_gradebook();
     let by_login = person("", &[(IdKind::Username, "ada")]);
     let by_mail = person("Ada Example", &[(IdKind::Email, "Ada@Example.org")]);
     let keys = book.enrol(&[by_login, by_mail]).unwrap();
-    book.record(&BTreeMap::from([(
-        keys[0],
-        vec![handed_in("a", 80.0, None)],
-    )]))
-    .unwrap();
+    record(&mut book, keys[0], handed_in("a", 80.0, None));
 
     let both = [
         (IdKind::Username, "ada"),
@@ -93,26 +99,17 @@ fn whoever_shares_an_id_is_one_person_also_if_that_turns_out_late() {
 
 #[test]
 fn the_same_again_is_the_same_attempt_and_keeps_its_first_time() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut book = Gradebook::open(&folder.path().join("class.db")).unwrap();
+    let (mut book, _folder) = new_gradebook();
     let ada = book
         .enrol(&[person("Ada", &[(IdKind::Folder, "ada")])])
         .unwrap()[0];
-    book.record(&BTreeMap::from([(
-        ada,
-        vec![handed_in("a", 50.0, Some("2026-10-05T20:00:00Z"))],
-    )]))
-    .unwrap();
-    book.record(&BTreeMap::from([(
-        ada,
-        vec![handed_in("b", 90.0, Some("2026-10-05T21:00:00Z"))],
-    )]))
-    .unwrap();
-    book.record(&BTreeMap::from([(
-        ada,
-        vec![handed_in("a", 50.0, Some("2026-10-06T09:00:00Z"))],
-    )]))
-    .unwrap();
+    for (content, points, time) in [
+        ("a", 50.0, "2026-10-05T20:00:00Z"),
+        ("b", 90.0, "2026-10-05T21:00:00Z"),
+        ("a", 50.0, "2026-10-06T09:00:00Z"),
+    ] {
+        record(&mut book, ada, handed_in(content, points, Some(time)));
+    }
 
     let attempts = &book.attempts("quorum").unwrap()[&ada];
     let seen: Vec<_> = attempts
@@ -179,8 +176,7 @@ fn what_is_no_gradebook_or_comes_from_a_later_release_is_left_alone() {
 
 #[test]
 fn only_points_that_differ_from_the_last_time_are_told() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut book = Gradebook::open(&folder.path().join("class.db")).unwrap();
+    let (mut book, _folder) = new_gradebook();
     let people = ["ada", "bob"].map(|name| person(name, &[(IdKind::Folder, name)]));
     let keys = book.enrol(&people).unwrap();
     let points = |ada, bob| {
@@ -240,10 +236,20 @@ fn attempt(number: u32, points: f64, time: Option<&str>) -> Attempt {
     }
 }
 
+fn parsed(rules: &str) -> Rules {
+    Rules::parse(rules, Path::new("class.toml")).unwrap()
+}
+
+/// The points that count for one attempt in `quorum` that has `earned` so many.
+fn points_at(rules: &str, earned: f64, time: &str) -> f64 {
+    let conditions = parsed(rules).conditions("quorum", &[]);
+    let attempts = [attempt(1, earned, Some(time))];
+    f64::from(standing(&attempts, &conditions, None).unwrap().points)
+}
+
 #[test]
 fn being_late_costs_what_the_rules_say() {
-    let rules = Rules::parse(CLASS, Path::new("class.toml")).unwrap();
-    let conditions = rules.conditions("vector-clock", &["bob@example.org"]);
+    let conditions = parsed(CLASS).conditions("vector-clock", &["bob@example.org"]);
     assert_eq!(conditions.attempt, Counting::Best);
     let points = |time| {
         let attempts = [attempt(1, 90.0, time)];
@@ -263,12 +269,7 @@ fn being_late_costs_what_the_rules_say() {
 fn a_day_late_ends_when_the_clocks_show_the_same_time_again() {
     let summer_ends =
         "time-zone = \"Europe/Berlin\"\ndue = 2026-10-24T23:59:00\n[late]\nper-day = 10";
-    let rules = Rules::parse(summer_ends, Path::new("class.toml")).unwrap();
-    let conditions = rules.conditions("quorum", &[]);
-    let points = |time| {
-        let attempts = [attempt(1, 100.0, Some(time))];
-        f64::from(standing(&attempts, &conditions, None).unwrap().points)
-    };
+    let points = |time| points_at(summer_ends, 100.0, time);
     // The 25th has 25 hours there.
     assert_eq!(points("2026-10-25T22:59:00Z"), 90.0);
     assert_eq!(points("2026-10-25T23:00:00Z"), 80.0);
@@ -279,12 +280,7 @@ fn a_day_late_ends_when_the_clocks_show_the_same_time_again() {
 fn a_deadline_includes_its_minute_and_closing_counts_days_of_the_calendar() {
     let class = "time-zone = \"Europe/Berlin\"\ndue = 2026-10-20T23:59:00\n[late]\nper-day = 1\n\
                  closes-after = \"7d\"";
-    let rules = Rules::parse(class, Path::new("class.toml")).unwrap();
-    let conditions = rules.conditions("quorum", &[]);
-    let points = |time| {
-        let attempts = [attempt(1, 100.0, Some(time))];
-        f64::from(standing(&attempts, &conditions, None).unwrap().points)
-    };
+    let points = |time| points_at(class, 100.0, time);
     assert_eq!(points("2026-10-20T21:59:30Z"), 100.0);
     assert_eq!(points("2026-10-20T22:00:00Z"), 99.0);
     // Clocks were put back on the 25th: 23:30 and 00:00 of Berlin.
@@ -295,7 +291,7 @@ fn a_deadline_includes_its_minute_and_closing_counts_days_of_the_calendar() {
 #[test]
 fn the_latest_deadline_that_fits_holds() {
     let moved = CLASS.replace("2026-10-05T23:59:00", "2026-10-19T23:59:00");
-    let rules = Rules::parse(&moved, Path::new("class.toml")).unwrap();
+    let rules = parsed(&moved);
     let due = rules.conditions("quorum", &["ada@example.org"]).due;
     let common: Timestamp = "2026-10-19T21:59:00Z".parse().unwrap();
     assert_eq!(due.unwrap().timestamp(), common);
@@ -307,8 +303,7 @@ fn what_comes_after_closing_does_not_replace_the_last_attempt() {
         attempt(1, 90.0, Some("2026-10-05T10:00:00Z")),
         attempt(2, 100.0, Some("2026-10-20T10:00:00Z")),
     ];
-    let rules = Rules::parse(CLASS, Path::new("class.toml")).unwrap();
-    let conditions = rules.conditions("quorum", &[]);
+    let conditions = parsed(CLASS).conditions("quorum", &[]);
     let standing = standing(&attempts, &conditions, None).unwrap();
     assert_eq!(
         (standing.attempt.number, f64::from(standing.points)),
@@ -318,7 +313,7 @@ fn what_comes_after_closing_does_not_replace_the_last_attempt() {
 
 #[test]
 fn an_extension_moves_the_deadline_of_its_student_and_exercise_only() {
-    let rules = Rules::parse(CLASS, Path::new("class.toml")).unwrap();
+    let rules = parsed(CLASS);
     let due = |exercise, id| rules.conditions(exercise, &[id]).due.unwrap().timestamp();
     let common: Timestamp = "2026-10-05T21:59:00Z".parse().unwrap();
     assert_eq!(due("quorum", "bob@example.org"), common);
@@ -334,7 +329,7 @@ fn the_best_attempt_counts_unless_the_rules_want_the_last() {
         attempt(1, 90.0, Some("2026-10-01T10:00:00Z")),
         attempt(2, 60.0, Some("2026-10-02T10:00:00Z")),
     ];
-    let rules = Rules::parse(CLASS, Path::new("class.toml")).unwrap();
+    let rules = parsed(CLASS);
     let number = |exercise| {
         let conditions = rules.conditions(exercise, &[]);
         standing(&attempts, &conditions, None)
@@ -347,7 +342,7 @@ fn the_best_attempt_counts_unless_the_rules_want_the_last() {
 
 #[test]
 fn a_correction_counts_whatever_the_tests_and_the_deadline_say() {
-    let rules = Rules::parse(CLASS, Path::new("class.toml")).unwrap();
+    let rules = parsed(CLASS);
     let late = [attempt(1, 20.0, Some("2026-10-09T10:00:00Z"))];
     let correction = Correction {
         points: Points::from(75.0),
@@ -363,7 +358,7 @@ fn a_correction_counts_whatever_the_tests_and_the_deadline_say() {
 
 #[test]
 fn points_come_in_steps_of_the_platforms_scale() {
-    let rules = Rules::parse(CLASS, Path::new("class.toml")).unwrap();
+    let rules = parsed(CLASS);
     let scale = rules.scale("quorum");
     assert_eq!(scale.of(100.0), 20.0);
     assert_eq!(scale.of(66.66), 13.0);
@@ -393,7 +388,7 @@ fn the_example_in_the_manual_is_understood() {
     let manual = include_str!("../../../docs/class-grading.md");
     let (_, rest) = manual.split_once("```toml\n").unwrap();
     let (example, _) = rest.split_once("```").unwrap();
-    let rules = Rules::parse(example, Path::new("class.toml")).unwrap();
+    let rules = parsed(example);
     let due = |id| rules.conditions("raft-core", &[id]).due.unwrap();
     assert!(due("ada@example.org") > due("bob@example.org"));
     assert_eq!(rules.scale("vector-clock").maximum, 20.0);
@@ -536,8 +531,7 @@ fn held(book: &Gradebook) -> Vec<(String, usize)> {
 
 #[test]
 fn a_run_without_a_list_leaves_nothing_once_there_is_one() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut book = Gradebook::open(&folder.path().join("class.db")).unwrap();
+    let (mut book, _folder) = new_gradebook();
     let nameless = [person("ada", &[(IdKind::Folder, "ada")])];
     let ada = [person("Ada Example", &[(IdKind::Email, "ada@example.org")])];
 
@@ -578,8 +572,7 @@ fn a_run_without_a_list_leaves_nothing_once_there_is_one() {
 
 #[test]
 fn a_student_who_left_a_group_loses_its_hand_ins() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut book = Gradebook::open(&folder.path().join("class.db")).unwrap();
+    let (mut book, _folder) = new_gradebook();
     let [ada, bob] =
         ["ada", "bob"].map(|name| person(name, &[(IdKind::Email, &format!("{name}@example.org"))]));
     let own = |name: &str, attempts| (name.to_owned(), attempts);
@@ -591,8 +584,7 @@ fn a_student_who_left_a_group_loses_its_hand_ins() {
 
 #[test]
 fn the_version_that_was_handed_in_last_is_the_last_attempt() {
-    let rules = Rules::parse(CLASS, Path::new("class.toml")).unwrap();
-    let conditions = rules.conditions("quorum", &[]);
+    let conditions = parsed(CLASS).conditions("quorum", &[]);
     let mut first = attempt(1, 90.0, Some("2026-10-01T10:00:00Z"));
     let second = attempt(2, 60.0, Some("2026-10-02T10:00:00Z"));
     let counts = |again: &str, first: &mut Attempt| {
@@ -611,12 +603,7 @@ fn the_version_that_was_handed_in_last_is_the_last_attempt() {
 #[test]
 fn a_penalty_can_be_a_share_of_what_was_earned() {
     let rules = "due = 2026-10-05T12:00:00Z\n[late]\nper-day = 10\nof-earned = true\nat-most = 30";
-    let rules = Rules::parse(rules, Path::new("class.toml")).unwrap();
-    let conditions = rules.conditions("quorum", &[]);
-    let points = |time| {
-        let attempts = [attempt(1, 80.0, Some(time))];
-        f64::from(standing(&attempts, &conditions, None).unwrap().points)
-    };
+    let points = |time| points_at(rules, 80.0, time);
     assert_eq!(points("2026-10-07T11:00:00Z"), 64.0); // 20% of 80
     assert_eq!(points("2026-10-25T11:00:00Z"), 56.0);
 }
@@ -624,7 +611,7 @@ fn a_penalty_can_be_a_share_of_what_was_earned() {
 #[test]
 fn late_days_are_taken_before_points_are() {
     let rules = "due = 2026-10-05T12:00:00Z\nlate-days = 3\n[late]\nper-day = 10";
-    let rules = Rules::parse(rules, Path::new("class.toml")).unwrap();
+    let rules = parsed(rules);
     let taken = |time, left| {
         let mut conditions = rules.conditions("quorum", &[]);
         assert_eq!(conditions.late_days, 3);

@@ -44,20 +44,14 @@ impl Gradebook {
         &self,
         exercise: &str,
     ) -> Result<BTreeMap<StudentKey, Ungraded>, GradebookFault> {
-        let read = || -> rusqlite::Result<_> {
-            let mut query = self
-                .connection
-                .prepare_cached("SELECT student, reason FROM ungraded WHERE exercise = ?")?;
-            let rows = query.query_map([exercise], |row| {
-                let reason: String = row.get(1)?;
-                let known = Ungraded::ALL
-                    .into_iter()
-                    .find(|known| known.outcome() == reason);
-                Ok((row.get(0)?, known.unwrap_or(Ungraded::NoVerdict)))
-            })?;
-            rows.collect()
-        };
-        read().map_err(|error| self.fault(error))
+        let sql = "SELECT student, reason FROM ungraded WHERE exercise = ?";
+        self.select(sql, [exercise], |row| {
+            let reason: String = row.get(1)?;
+            let known = Ungraded::ALL
+                .into_iter()
+                .find(|known| known.outcome() == reason);
+            Ok((row.get(0)?, known.unwrap_or(Ungraded::NoVerdict)))
+        })
     }
 
     /// Replaces what [`ungraded`](Self::ungraded) returns.

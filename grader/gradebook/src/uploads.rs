@@ -13,16 +13,9 @@ impl Gradebook {
     ///
     /// The file cannot be read.
     pub fn upload_records(&self, exercise: &str) -> Result<Records, GradebookFault> {
-        let rows: Vec<(String, String)> = self
-            .connection
-            .prepare("SELECT platform_row, record FROM upload WHERE exercise = ?")
-            .and_then(|mut query| {
-                let rows = query.query_map([exercise], |row| Ok((row.get(0)?, row.get(1)?)));
-                rows?.collect()
-            })
-            .map_err(|error| self.fault(error))?;
-        let records = rows.into_iter();
-        records
+        let sql = "SELECT platform_row, record FROM upload WHERE exercise = ?";
+        let rows: Vec<(String, String)> = self.select(sql, [exercise], |row| row.try_into())?;
+        rows.into_iter()
             .map(|(row, record)| Ok((row, self.parse(&record)?)))
             .collect()
     }

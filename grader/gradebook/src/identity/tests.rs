@@ -1,28 +1,18 @@
-use platforms::person::{Id, IdKind, Person};
+use platforms::person::IdKind;
 
 use super::{Contradiction, Identity, Known, identify};
+use crate::tests::person;
 
 const NUMBER: IdKind = IdKind::StudentNumber;
 const EMAIL: IdKind = IdKind::Email;
 const LOGIN: IdKind = IdKind::GitLogin;
 
-fn ids(ids: &[(IdKind, &str)]) -> Vec<Id> {
-    let ids = ids.iter().map(|(kind, text)| Id::new(*kind, text));
-    ids.collect()
-}
-
-fn person(name: &str, own: &[(IdKind, &str)]) -> Person {
-    Person {
-        name: name.to_owned(),
-        ids: ids(own),
-    }
-}
-
 fn known(key: i64, name: &str, own: &[(IdKind, &str)]) -> Known {
+    let ids = person(name, own).ids;
     Known {
         key,
         name: name.to_owned(),
-        ids: ids(own).into_iter().map(|id| (id, true)).collect(),
+        ids: ids.into_iter().map(|id| (id, true)).collect(),
         is_listed: true,
     }
 }

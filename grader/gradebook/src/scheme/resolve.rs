@@ -322,14 +322,18 @@ impl Group {
 
 fn check_known<'a>(
     name: &str,
-    known: impl Iterator<Item = &'a str>,
+    known: impl Iterator<Item = &'a str> + Clone,
     what: &str,
 ) -> Result<(), String> {
-    match known.min_by_key(|known| strsim::damerau_levenshtein(known, name)) {
-        Some(nearest) if nearest == name => Ok(()),
+    if known.clone().any(|known| known == name) {
+        return Ok(());
+    }
+    match grader::text::nearest(name, known) {
         Some(nearest) => Err(format!(
             "names `{name}`, which is not {what}; the nearest name is `{nearest}`"
         )),
-        None => Err(format!("names `{name}`, which is not {what}; remove it")),
+        None => Err(format!(
+            "names `{name}`, which is not {what}; correct or remove it"
+        )),
     }
 }
