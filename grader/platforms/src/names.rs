@@ -12,6 +12,11 @@ pub(crate) fn one_form(text: &str) -> String {
     text.nfkc().filter(has_width).collect()
 }
 
+/// Whether a text has digits and nothing else.
+pub(crate) fn is_number(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
 /// Whether two names can't be those of one person: no word of one is in the other, and both are names, not
 /// numbers. Some platforms write names without blanks: `exampleada` may be Ada Example.
 #[must_use]

@@ -4,7 +4,7 @@
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 
-use super::claim::{Claim, is_number};
+use super::claim::Claim;
 use super::zone::instant;
 use crate::person::IdKind;
 
@@ -15,7 +15,7 @@ const TIME: usize = 19;
 pub(super) fn read(name: &str, zone: &TimeZone) -> Option<Claim> {
     let (owner, rest) = name.split_once(ATTEMPT)?;
     let time = rest.get(..TIME)?;
-    let handed_in_at = instant(read_time(time)?, zone);
+    let handed_in_at = instant(DateTime::strptime("%Y-%m-%d-%H-%M-%S", time).ok()?, zone);
     let label = &name[..owner.len() + ATTEMPT.len() + TIME];
     // The assignment's name and the username may both hold the character between them.
     let username = owner.rsplit('_').next().unwrap_or(owner);
@@ -27,26 +27,6 @@ pub(super) fn read(name: &str, zone: &TimeZone) -> Option<Claim> {
         own_name => own_name.strip_prefix('_')?.to_owned(),
     };
     Some(claim)
-}
-
-fn read_time(text: &str) -> Option<DateTime> {
-    let mut numbers = text
-        .split('-')
-        .map(|part| is_number(part).then(|| part.parse::<i16>().ok()).flatten());
-    let mut next = || numbers.next().flatten();
-    let (year, month, day) = (next()?, next()?, next()?);
-    let (hour, minute, second) = (next()?, next()?, next()?);
-    let small = |number: i16| i8::try_from(number).ok();
-    DateTime::new(
-        year,
-        small(month)?,
-        small(day)?,
-        small(hour)?,
-        small(minute)?,
-        small(second)?,
-        0,
-    )
-    .ok()
 }
 
 /// Name and username from the first line of the text beside an attempt, whatever the language of

@@ -4,8 +4,9 @@
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 
-use super::claim::{Claim, is_number};
+use super::claim::Claim;
 use super::zone::instant;
+use crate::names::is_number;
 use crate::person::IdKind;
 
 const BETWEEN: &str = " - ";

@@ -1,7 +1,8 @@
 //! How Canvas names what it packs: `exampleada_LATE_812_99017_lib.rs`, with the user's number, then
 //! the file's; `anon_Ab12X_99017_lib.rs` if the assignment is anonymous.
 
-use super::claim::{Claim, is_number};
+use super::claim::Claim;
+use crate::names::is_number;
 use crate::person::IdKind;
 
 const LATE: &str = "LATE";

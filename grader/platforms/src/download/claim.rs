@@ -50,8 +50,3 @@ pub(super) fn person(name: &str, (kind, id): (IdKind, &str)) -> Person {
         ids: vec![Id::new(kind, id)],
     }
 }
-
-/// Whether a text is a number.
-pub(super) fn is_number(text: &str) -> bool {
-    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
-}

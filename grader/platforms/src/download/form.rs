@@ -58,7 +58,7 @@ pub(super) fn of(items: &[Item], zone: &TimeZone) -> Option<Platform> {
 pub(super) fn is_team(platform: Platform, item: &Item) -> bool {
     let has_number = || {
         let number = item.name.rsplit_once(' ').map(|(_, number)| number);
-        number.is_some_and(super::claim::is_number)
+        number.is_some_and(crate::names::is_number)
     };
     platform == Platform::Ilias && item.is_folder && has_number() && {
         let inside = item.inside().unwrap_or_default().items;

@@ -7,7 +7,8 @@ use jiff::Timestamp;
 use saphyr::{ScalarStyle, Yaml, YamlLoader};
 use saphyr_parser::Parser;
 
-use super::claim::{Claim, is_number};
+use super::claim::Claim;
+use crate::names::is_number;
 use crate::person::{Id, IdKind, Person};
 
 /// The file that tells.

@@ -1,7 +1,8 @@
 //! How ILIAS names what it packs: a folder `Example_Ada_aexample_6021` for each person, for team work
 //! inside a folder such as `Team 12`.
 
-use super::claim::{Claim, is_number};
+use super::claim::Claim;
+use crate::names::is_number;
 use crate::person::IdKind;
 
 /// What ILIAS writes in front of the names of late files, in some languages and without accents.

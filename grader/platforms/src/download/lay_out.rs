@@ -63,11 +63,7 @@ pub(super) fn lay_out(
         };
         let written = item
             .copy(most, &mut file)
-            .map_err(|cause| DownloadFault::HandInDamaged {
-                label: label.to_owned(),
-                file: name.clone(),
-                cause,
-            })?;
+            .map_err(|cause| damaged(label, name, cause))?;
         left = left
             .checked_sub(written)
             .ok_or_else(|| too_large(label, &format!("{LARGEST_MIB} MiB")))?;
@@ -117,11 +113,7 @@ fn files(label: &str, content: &Content) -> Result<Vec<(String, Item)>, Download
         }
         let inside = item
             .inside()
-            .map_err(|cause| DownloadFault::HandInDamaged {
-                label: label.to_owned(),
-                file: name.clone(),
-                cause,
-            })?;
+            .map_err(|cause| damaged(label, &name, cause))?;
         open.extend(inside.items.into_iter().map(|item| {
             let path = match &*name {
                 "" => item.name.clone(),
@@ -158,5 +150,13 @@ fn too_large(label: &str, limit: &str) -> DownloadFault {
     DownloadFault::HandInTooLarge {
         label: label.to_owned(),
         limit: limit.to_owned(),
+    }
+}
+
+fn damaged(label: &str, file: &str, cause: std::io::Error) -> DownloadFault {
+    DownloadFault::HandInDamaged {
+        label: label.to_owned(),
+        file: file.to_owned(),
+        cause,
     }
 }

@@ -2,7 +2,8 @@
 //! `Ada Example_4711_assignsubmission_file/src/lib.rs`, or the same with `_lib.rs` in place of the
 //! folder. Groups stand there like persons, with the group's number.
 
-use super::claim::{Claim, is_number};
+use super::claim::Claim;
+use crate::names::is_number;
 use crate::person::IdKind;
 
 const SUBMISSION: &str = "_assignsubmission_";

@@ -1,6 +1,7 @@
 //! Where each platform looks for a person's feedback.
 
 use super::{Feedback, Layout};
+use crate::names::is_number;
 use crate::note::is_seen;
 use crate::person::IdKind;
 
@@ -67,10 +68,6 @@ fn is_anonymous(name: &str) -> bool {
         .strip_prefix("anon_")
         .and_then(|rest| rest.split('_').next());
     code.is_some_and(|code| !is_number(code))
-}
-
-fn is_number(text: &str) -> bool {
-    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 /// A text as the name of one file or folder on every system. Moodle ignores files that begin with a dot or

@@ -7,6 +7,7 @@ use super::entry::Entry;
 use super::gradebook::{Column, choose};
 use super::moodle::USERNAME;
 use super::{Assignment, FillFault, parse_number};
+use crate::names::is_number;
 use crate::person::{Id, IdKind, Person};
 use crate::table::{Row, Table};
 
@@ -14,8 +15,7 @@ use crate::table::{Row, Table};
 fn item((at, header): (usize, &String)) -> Option<Column<'_>> {
     let (name, id) = header.rsplit_once('|')?;
     let (title, _) = name.rsplit_once('[')?;
-    let is_id = !id.is_empty() && id.bytes().all(|byte| byte.is_ascii_digit());
-    is_id.then_some(Column {
+    is_number(id).then_some(Column {
         at,
         id,
         title,

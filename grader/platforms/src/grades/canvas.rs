@@ -6,6 +6,7 @@
 use super::entry::Entry;
 use super::gradebook::{Column, choose};
 use super::{Assignment, FillFault, parse_number};
+use crate::names::is_number;
 use crate::person::{Id, IdKind, Person};
 use crate::table::{Row, Table};
 
@@ -39,9 +40,8 @@ fn section(headers: &[String]) -> Option<usize> {
 /// `Homework 1 (5512)` in its parts.
 fn assignment((at, header): (usize, &String)) -> Option<Column<'_>> {
     let (title, id) = header.strip_suffix(')')?.rsplit_once('(')?;
-    let is_id = !id.is_empty() && id.bytes().all(|byte| byte.is_ascii_digit());
     let is_total = TOTALS.iter().any(|total| header.contains(total));
-    (is_id && !is_total).then_some(Column {
+    (is_number(id) && !is_total).then_some(Column {
         at,
         id,
         title,

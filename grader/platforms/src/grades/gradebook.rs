@@ -1,6 +1,7 @@
 //! Gradebooks with one column for each assignment.
 
 use super::fault::{FillFault, listed};
+use crate::names::is_number;
 
 /// Which assignment of a gradebook is meant.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -16,7 +17,7 @@ impl Assignment {
     #[must_use]
     pub fn new(text: &str) -> Self {
         let text = text.trim();
-        if !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit()) {
+        if is_number(text) {
             Self::Id(text.to_owned())
         } else {
             Self::Title(text.to_owned())

@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
 use super::time;
-use crate::names::one_form;
+use crate::names::{is_number, one_form};
 
 /// A cell without blanks, and without what people write so that a spreadsheet keeps its zeros.
 pub(super) fn clean(text: &str) -> String {
@@ -66,10 +66,6 @@ pub(super) fn is_total(text: &str) -> bool {
 pub(super) fn is_address(text: &str) -> bool {
     let parts = text.trim().split_once('@');
     parts.is_some_and(|(name, host)| !name.is_empty() && host.contains('.') && !host.contains(' '))
-}
-
-pub(super) fn is_number(text: &str) -> bool {
-    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 /// Whether a text is what spreadsheets make of long numbers: `4.71151E+11`.

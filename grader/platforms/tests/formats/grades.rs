@@ -10,11 +10,8 @@ mod rounds;
 
 use platforms::grades::{Filled, Grade};
 use platforms::person::{Id, IdKind, Person};
-use platforms::table::Table;
 
-fn table(text: &str) -> Table {
-    Table::from_bytes(text.as_bytes()).unwrap()
-}
+use crate::table::table;
 
 fn person(name: &str, ids: &[(IdKind, &str)]) -> Person {
     let ids = ids.iter().map(|(kind, id)| Id::new(*kind, id));

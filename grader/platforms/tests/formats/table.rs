@@ -7,7 +7,7 @@ const WORKSHEET: &str = "Identifier,Full name,Grade,Feedback comments\n\
     Participant 4711,\"Example, Ada\",,\n\
     Participant 4712,Müller Example,\"12.50\",\"Said \"\"well done\"\"\nand more\"\n";
 
-fn table(text: &str) -> Table {
+pub fn table(text: &str) -> Table {
     Table::from_bytes(text.as_bytes()).expect(text)
 }
 
@@ -18,7 +18,7 @@ fn cells(table: &Table) -> Vec<Vec<String>> {
         .collect()
 }
 
-fn utf16(text: &str) -> Vec<u8> {
+pub fn utf16(text: &str) -> Vec<u8> {
     "\u{feff}"
         .encode_utf16()
         .chain(text.encode_utf16())

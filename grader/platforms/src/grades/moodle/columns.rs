@@ -10,6 +10,8 @@ use crate::table::Table;
 
 const IDENTIFIER: &str = "Identifier";
 const MODIFIED: &str = "Last modified (grade)";
+const NO_GRADE_COLUMN: &str = "it has no column for the grade that can be told from the others; \
+    set Moodle to English first";
 
 /// What Moodle calls a student number and a username.
 const STUDENT_NUMBER: [&str; 8] = [
@@ -149,9 +151,13 @@ impl Columns {
         let grade = table
             .column(&["Grade"])
             .or_else(|| maximum.map(|maximum| maximum - 1))
-            .or_else(|| changeable.map(|changeable| changeable - 1).filter(|&column| is_grade(column)))
+            .or_else(|| {
+                changeable
+                    .map(|changeable| changeable - 1)
+                    .filter(|&column| is_grade(column))
+            })
             .filter(between)
-            .ok_or_else(|| lacks("it has no column for the grade that can be told from the others; set Moodle to English first"))?;
+            .ok_or_else(|| lacks(NO_GRADE_COLUMN))?;
         let comment = match table.headers().get(modified + 1) {
             Some(_) if !is_english => Some(modified + 1),
             _ => table.column(&["Feedback comments"]),

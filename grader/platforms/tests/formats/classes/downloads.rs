@@ -1,15 +1,10 @@
 //! Downloads of whole classes, as each platform names them.
 
-use super::support::{Place, both, files_below, packed_from, write};
+use super::support::{
+    Place, both, files_below, left_aside, names_below, options, packed_from, write,
+};
 use platforms::download::{DownloadFault, HandIn, Options, Platform, open};
 use platforms::feedback::{Feedback, Layout};
-
-fn options() -> Options {
-    Options {
-        time_zone: jiff::tz::TimeZone::get("Europe/Berlin").unwrap(),
-        ..Options::default()
-    }
-}
 
 /// Who handed in, as `kind:id` for every id that the download tells.
 fn ids(hand_in: &HandIn) -> Vec<String> {
@@ -26,11 +21,16 @@ fn each_way(files: &[(&str, &str)], check: impl Fn(platforms::download::Download
     }
 }
 
-/// Checks one hand-in that consists of one `lib.rs` with `"pub fn it() {}"` in it.
+/// Checks one hand-in that consists of one `lib.rs` with `"pub fn it() {}"` in it. Its path is `label`, then `rest`.
 #[track_caller]
-fn check_one(platform: Platform, path: &str, expected: (&str, &str, Option<bool>, Option<&str>)) {
-    let (label, id, late, time) = expected;
-    each_way(&[(path, "pub fn it() {}")], |download, place| {
+fn check_one(
+    platform: Platform,
+    label: &str,
+    rest: &str,
+    expected: (&str, Option<bool>, Option<&str>),
+) {
+    let (path, (id, late, time)) = (format!("{label}{rest}"), expected);
+    each_way(&[(path.as_str(), "pub fn it() {}")], |download, place| {
         let how = format!("{path} {}", place.how);
         assert_eq!(download.platform, platform, "{how}");
         assert_eq!(download.left_aside, [], "{how}");
@@ -52,116 +52,56 @@ fn check_one(platform: Platform, path: &str, expected: (&str, &str, Option<bool>
 
 #[test]
 fn every_platform_is_known_by_the_names_that_it_gives() {
-    check_one(
-        Platform::Moodle,
-        "Ada Example_4711_assignsubmission_file/src/lib.rs",
+    let moodle = |label, rest| {
+        check_one(
+            Platform::Moodle,
+            label,
+            rest,
+            ("MoodleParticipant:4711", None, None),
+        )
+    };
+    for rest in ["/src/lib.rs", "_/lib.rs", "_lib.rs"] {
+        moodle("Ada Example_4711_assignsubmission_file", rest);
+    }
+    moodle("Teilnehmer_in_4711_assignsubmission_file", "/lib.rs");
+
+    for (label, rest, id, late) in [
         (
-            "Ada Example_4711_assignsubmission_file",
-            "MoodleParticipant:4711",
-            None,
-            None,
+            "exampleada_LATE_812",
+            "_99017_lib.rs",
+            "CanvasUser:812",
+            true,
         ),
-    );
-    check_one(
-        Platform::Moodle,
-        "Ada Example_4711_assignsubmission_file_/lib.rs",
+        ("exampleada_812", "_99017_lib-1.rs", "CanvasUser:812", false),
         (
-            "Ada Example_4711_assignsubmission_file",
-            "MoodleParticipant:4711",
-            None,
-            None,
+            "LATE_anon_Ab12X",
+            "_99017_lib.rs",
+            "Folder:anon_Ab12X",
+            true,
         ),
-    );
-    check_one(
-        Platform::Moodle,
-        "Ada Example_4711_assignsubmission_file_lib.rs",
-        (
-            "Ada Example_4711_assignsubmission_file",
-            "MoodleParticipant:4711",
-            None,
-            None,
-        ),
-    );
-    check_one(
-        Platform::Moodle,
-        "Teilnehmer_in_4711_assignsubmission_file/lib.rs",
-        (
-            "Teilnehmer_in_4711_assignsubmission_file",
-            "MoodleParticipant:4711",
-            None,
-            None,
-        ),
-    );
-    check_one(
-        Platform::Canvas,
-        "exampleada_LATE_812_99017_lib.rs",
-        ("exampleada_LATE_812", "CanvasUser:812", Some(true), None),
-    );
-    check_one(
-        Platform::Canvas,
-        "exampleada_812_99017_lib-1.rs",
-        ("exampleada_812", "CanvasUser:812", Some(false), None),
-    );
-    check_one(
-        Platform::Canvas,
-        "LATE_anon_Ab12X_99017_lib.rs",
-        ("LATE_anon_Ab12X", "Folder:anon_Ab12X", Some(true), None),
-    );
-    check_one(
-        Platform::Blackboard,
-        "HW1_aexample_attempt_2026-10-05-14-03-22_lib.rs",
-        (
-            "HW1_aexample_attempt_2026-10-05-14-03-22",
-            "Username:aexample",
-            None,
-            Some("2026-10-05T12:03:22Z"),
-        ),
-    );
-    check_one(
-        Platform::Blackboard,
-        "HW1_aexample_attempt_2026-10-05-14-03-22/src/lib.rs",
-        (
-            "HW1_aexample_attempt_2026-10-05-14-03-22",
-            "Username:aexample",
-            None,
-            Some("2026-10-05T12:03:22Z"),
-        ),
-    );
-    check_one(
-        Platform::Brightspace,
-        "13394-80551 - Ada Example - Oct 5, 2026 1203 PM - lib.rs",
-        (
-            "13394-80551 - Ada Example - Oct 5, 2026 1203 PM",
-            "Folder:13394-80551",
-            None,
-            Some("2026-10-05T10:03:00Z"),
-        ),
-    );
-    check_one(
-        Platform::Brightspace,
-        "13394-80551 - Ada - Example - Oct 5, 2026 903 AM/lib.rs",
-        (
-            "13394-80551 - Ada - Example - Oct 5, 2026 903 AM",
-            "Folder:13394-80551",
-            None,
-            Some("2026-10-05T07:03:00Z"),
-        ),
-    );
-    check_one(
-        Platform::Ilias,
-        "Example_Ada_aexample_6021/lib.rs",
-        ("Example_Ada_aexample_6021", "Username:aexample", None, None),
-    );
-    check_one(
-        Platform::Ilias,
-        "Example_Ada_aexample_6021/Late Submission - lib.rs",
-        (
-            "Example_Ada_aexample_6021",
-            "Username:aexample",
-            Some(true),
-            None,
-        ),
-    );
+    ] {
+        check_one(Platform::Canvas, label, rest, (id, Some(late), None));
+    }
+
+    for rest in ["_lib.rs", "/src/lib.rs"] {
+        let label = "HW1_aexample_attempt_2026-10-05-14-03-22";
+        let expected = ("Username:aexample", None, Some("2026-10-05T12:03:22Z"));
+        check_one(Platform::Blackboard, label, rest, expected);
+    }
+
+    let brightspace = |label, rest, time| {
+        let expected = ("Folder:13394-80551", None, Some(time));
+        check_one(Platform::Brightspace, label, rest, expected);
+    };
+    let label = "13394-80551 - Ada Example - Oct 5, 2026 1203 PM";
+    brightspace(label, " - lib.rs", "2026-10-05T10:03:00Z");
+    let label = "13394-80551 - Ada - Example - Oct 5, 2026 903 AM";
+    brightspace(label, "/lib.rs", "2026-10-05T07:03:00Z");
+
+    for (rest, late) in [("/lib.rs", None), ("/Late Submission - lib.rs", Some(true))] {
+        let expected = ("Username:aexample", late, None);
+        check_one(Platform::Ilias, "Example_Ada_aexample_6021", rest, expected);
+    }
 }
 
 #[test]
@@ -177,10 +117,7 @@ fn files_of_one_student_are_one_hand_in_under_their_own_names() {
             panic!("{}: {:#?}", place.how, download.hand_ins);
         };
         let laid_out = ada.lay_out(&place.scratch()).unwrap();
-        let names: Vec<String> = files_below(&laid_out)
-            .into_iter()
-            .map(|(name, _)| name)
-            .collect();
+        let names = names_below(&laid_out);
         assert_eq!(names, ["clock.rs", "lib.rs", "notes.pdf"], "{}", place.how);
         assert_eq!(ada.places.len(), 3);
         // An archive by itself is the path to grade, and keeps its name.
@@ -225,11 +162,7 @@ fn what_is_no_source_is_named_and_left_aside() {
     ];
     each_way(&files, |download, place| {
         assert_eq!(download.hand_ins.len(), 2, "{}", place.how);
-        let aside: Vec<String> = download
-            .left_aside
-            .iter()
-            .map(ToString::to_string)
-            .collect();
+        let aside = left_aside(&download);
         let expected = [
             "Ada Example_4711_assignsubmission_onlinetext was typed into Moodle's text field and \
              is not a source file",

@@ -3,7 +3,7 @@
 use platforms::download::{DownloadFault, Options, open};
 use tempfile::TempDir;
 
-use super::support::{files_below, packed_from, write};
+use super::support::{files_below, left_aside, names_below, packed_from, write};
 
 #[test]
 fn names_in_an_archive_never_lead_out_of_it() {
@@ -18,11 +18,7 @@ fn names_in_an_archive_never_lead_out_of_it() {
     ];
     std::fs::write(&path, packed_from(&files)).unwrap();
     let download = open(&path, &Options::default()).unwrap();
-    let aside: Vec<String> = download
-        .left_aside
-        .iter()
-        .map(ToString::to_string)
-        .collect();
+    let aside = left_aside(&download);
     let why = "has a name that leads out of the download";
     let expected = ["ada/../../outside.rs", "../outside.rs", "/outside.rs"];
     assert_eq!(aside, expected.map(|path| format!("{path} {why}")));
@@ -123,12 +119,8 @@ fn build_results_are_not_unpacked_but_modules_of_that_name_are() {
     let graded = download.hand_ins[0]
         .lay_out(&folder.path().join("scratch"))
         .unwrap();
-    let names: Vec<String> = files_below(&graded)
-        .into_iter()
-        .map(|(name, _)| name)
-        .collect();
     assert_eq!(
-        names,
+        names_below(&graded),
         ["vector-clock/src/lib.rs", "vector-clock/src/target/mod.rs"]
     );
 }

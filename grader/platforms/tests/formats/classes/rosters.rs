@@ -1,19 +1,15 @@
 //! Lists of classes, as platforms and people write them, and whose the hand-ins are by them.
 
-use super::support::{both, write};
+use super::support::{both, options, write};
 use platforms::download::{Options, open};
 use platforms::person::IdKind;
 use platforms::roster::{Attribution, Enrolled, Roster, RosterFault, attribute};
 use tempfile::TempDir;
 
-fn zone() -> jiff::tz::TimeZone {
-    jiff::tz::TimeZone::get("Europe/Berlin").unwrap()
-}
-
 fn read(content: &str) -> Result<Roster, RosterFault> {
     let folder = TempDir::new().unwrap();
     write(folder.path(), &[("list.csv", content)]);
-    Roster::read_in(&folder.path().join("list.csv"), &zone())
+    Roster::read_in(&folder.path().join("list.csv"), &options().time_zone)
 }
 
 /// Somebody as `name kind:id ...`.
@@ -179,14 +175,8 @@ fn a_list_that_cannot_be_understood_is_refused_with_the_reason() {
 fn attributed(files: &[(&str, &str)], list: &str, check: impl Fn(Attribution)) {
     let roster = read(list).unwrap();
     for place in both(files) {
-        let options = Options {
-            time_zone: zone(),
-            ..Options::default()
-        };
-        check(attribute(
-            open(&place.path, &options).unwrap(),
-            Some(&roster),
-        ));
+        let download = open(&place.path, &options()).unwrap();
+        check(attribute(download, Some(&roster)));
     }
 }
 

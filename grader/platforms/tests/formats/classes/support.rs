@@ -1,9 +1,10 @@
 //! Invented downloads, written to temporary folders.
 
-use std::fs::{self, File};
+use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
+use platforms::download::{Download, Options};
 use tempfile::TempDir;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
@@ -62,10 +63,7 @@ pub fn write(folder: &Path, files: &[(&str, &str)]) {
     for (name, content) in files {
         let path = folder.join(name);
         fs::create_dir_all(path.parent().unwrap()).unwrap();
-        File::create(path)
-            .unwrap()
-            .write_all(content.as_bytes())
-            .unwrap();
+        fs::write(path, content).unwrap();
     }
 }
 
@@ -95,4 +93,21 @@ pub fn files_below(path: &Path) -> Vec<(String, String)> {
             (name.to_string_lossy().into_owned(), content)
         })
         .collect()
+}
+
+pub fn names_below(path: &Path) -> Vec<String> {
+    let files = files_below(path).into_iter();
+    files.map(|(name, _)| name).collect()
+}
+
+pub fn left_aside(download: &Download) -> Vec<String> {
+    let aside = download.left_aside.iter();
+    aside.map(ToString::to_string).collect()
+}
+
+pub fn options() -> Options {
+    Options {
+        time_zone: jiff::tz::TimeZone::get("Europe/Berlin").unwrap(),
+        ..Options::default()
+    }
 }

@@ -5,14 +5,7 @@ use platforms::person::IdKind;
 use platforms::table::Table;
 
 use super::grade;
-
-fn utf16(text: &str) -> Vec<u8> {
-    "\u{feff}"
-        .encode_utf16()
-        .chain(text.encode_utf16())
-        .flat_map(u16::to_le_bytes)
-        .collect()
-}
+use crate::table::utf16;
 
 #[test]
 fn blackboards_column_is_known_by_its_number() {
@@ -61,12 +54,7 @@ fn brightspace_gets_ids_and_points() {
         grade(IdKind::Username, "bexample", 12.0),
     ];
     for column in [None, Some(Assignment::new("homework 1"))] {
-        let filled = fill(
-            Table::from_bytes(download.as_bytes()).unwrap(),
-            column.as_ref(),
-            &grades,
-        )
-        .unwrap();
+        let filled = fill(super::table(download), column.as_ref(), &grades).unwrap();
         let expected = "OrgDefinedId,Username,Homework 1 Points Grade <Numeric MaxPoints:10 Weight:5>,End-of-Line Indicator\r\n\
             #00123,#aexample,8.75,#\r\n\
             #00124,#bexample,12,#\r\n";

@@ -17,12 +17,9 @@ const GERMAN: &str = "ID,\"Vollständiger Name\",E-Mail-Adresse,Status,Bewertung
     Teilnehmer/in4713,\"Cy Example\",cy@example.org,\"Keine Abgabe\",,\"100,00\",Nein,-,-,\n";
 
 fn grade(name: &str, kind: IdKind, id: &str, points: f64) -> Grade {
-    Grade {
-        person: person(name, &[(kind, id)]),
-        points: Some(points),
-        previous: Vec::new(),
-        comment: None,
-    }
+    let mut grade = super::grade(kind, id, points);
+    name.clone_into(&mut grade.person.name);
+    grade
 }
 
 fn ada(points: f64) -> Grade {

@@ -234,6 +234,11 @@ fn named(updated: &Updated, part: &str) -> Option<String> {
     Some(note.people.join("; "))
 }
 
+#[track_caller]
+fn assert_named(updated: &Updated, part: &str, expected: &str) {
+    assert_eq!(named(updated, part).as_deref(), Some(expected), "{part}");
+}
+
 fn on_each_platform(test: impl Fn(Platform)) {
     for (name, kind) in [
         ("Moodle", Kind::Moodle),
@@ -260,15 +265,12 @@ fn a_zero_from_before_the_first_run_stays_until_it_is_overwritten() {
                 Kind::Canvas => "Check these zeros",
                 _ => "by hand",
             };
-            assert_eq!(named(&updated, note).unwrap(), "Ada (0 instead of 20)");
+            assert_named(&updated, note, "Ada (0 instead of 20)");
             assert_eq!(updated.kept, [(ADA, 0.0)].into());
         }
         platform.overwrite = true;
         let updated = platform.round(points(20.0, 12.0));
-        assert_eq!(
-            named(&updated, "as you asked").unwrap(),
-            "Ada (0 becomes 20)"
-        );
+        assert_named(&updated, "as you asked", "Ada (0 becomes 20)");
         platform.overwrite = false;
         platform.round(points(19.0, 11.0));
         assert_eq!(platform.points(), points(19.0, 11.0));
@@ -285,10 +287,7 @@ fn a_grade_that_is_set_back_to_an_earlier_one_stays() {
         for _ in 0..2 {
             let updated = platform.round(points(17.0, 12.0));
             assert_eq!(platform.points(), points(6.6, 12.0));
-            assert_eq!(
-                named(&updated, "by hand").unwrap(),
-                "Ada (6.6 instead of 17)"
-            );
+            assert_named(&updated, "by hand", "Ada (6.6 instead of 17)");
         }
     });
 }
@@ -322,9 +321,10 @@ fn files_that_were_never_uploaded_lose_no_grade() {
         if platform.kind == Kind::Canvas {
             // Its export looks the same as if both grades had been set back by hand.
             let updated = platform.round(points(18.0, 13.0));
-            assert_eq!(
-                named(&updated, "was not uploaded").unwrap(),
-                "Ada (7 instead of 18); Bo (12 instead of 13)"
+            assert_named(
+                &updated,
+                "was not uploaded",
+                "Ada (7 instead of 18); Bo (12 instead of 13)",
             );
             platform.overwrite = true;
         }
@@ -342,10 +342,7 @@ fn a_download_that_is_known_to_be_old_replaces_nothing() {
         platform.by_hand(ADA).points = Some(15.0);
         platform.round(points(20.0, 12.0));
         let updated = platform.fill(&old, points(20.0, 12.0));
-        assert_eq!(
-            named(&updated, "after this file was downloaded").unwrap(),
-            "Ada; Bo"
-        );
+        assert_named(&updated, "after this file was downloaded", "Ada; Bo");
         let file = text(&updated.filled);
         assert!(!file.contains("Ada") && file.contains("Cy"), "{file}");
         assert_eq!(updated.kept, [(ADA, 15.0)].into());
@@ -361,7 +358,7 @@ fn a_removed_grade_stays_removed() {
         for _ in 0..2 {
             let updated = platform.round(points(20.0, 12.0));
             assert_eq!(platform.points(), [None, Some(12.0), None]);
-            assert_eq!(named(&updated, "removed").unwrap(), "Ada");
+            assert_named(&updated, "removed", "Ada");
         }
     });
 }
@@ -388,13 +385,10 @@ fn an_edited_or_deleted_comment_stays_while_its_grade_changes() {
     moodle.by_hand(ADA).comment = COMMENT.to_owned();
     moodle.by_hand(BO).comment.clear();
     let updated = moodle.round(points(20.0, 12.0));
-    assert_eq!(
-        named(&updated, "Comments that were edited").unwrap(),
-        "Ada; Bo"
-    );
+    assert_named(&updated, "Comments that were edited", "Ada; Bo");
     assert_eq!(moodle.entries[ADA].comment, COMMENT);
     let updated = moodle.round(points(17.0, 13.0));
-    assert_eq!(named(&updated, "formatting").unwrap(), "Ada");
+    assert_named(&updated, "formatting", "Ada");
     moodle.round(points(17.0, 13.0));
     assert_eq!(moodle.points(), points(17.0, 13.0));
     assert_eq!(
@@ -431,7 +425,7 @@ fn a_withdrawn_grade_is_removed_or_named() {
         let updated = platform.round(points(20.0, 12.0));
         assert_eq!(named(&updated, "without a grade"), None);
         if platform.kind != Kind::Canvas {
-            assert_eq!(named(&updated, "withdrawn").unwrap(), "Cy (11)");
+            assert_named(&updated, "withdrawn", "Cy (11)");
             platform.by_hand(2).points = None;
         }
         assert_eq!(
@@ -475,10 +469,7 @@ fn a_reopened_attempt_is_graded_only_once_it_is_submitted() {
         updated.filled.notes
     );
     let updated = moodle.fill(&first_attempt, points(20.0, 12.0));
-    assert_eq!(
-        named(&updated, "after this file was downloaded").unwrap(),
-        "Ada"
-    );
+    assert_named(&updated, "after this file was downloaded", "Ada");
 }
 
 #[test]
@@ -514,20 +505,14 @@ fn a_late_hand_in_replaces_the_zero_of_the_missing_policy() {
     let updated = canvas.fill(&download, points(18.0, 12.0));
     canvas.upload(&updated);
     assert_eq!(canvas.points(), [Some(18.0), Some(12.0), Some(0.0)]);
-    assert_eq!(
-        named(&updated, "missing work").unwrap(),
-        "Ada (0 becomes 18)"
-    );
+    assert_named(&updated, "missing work", "Ada (0 becomes 18)");
     assert!(updated.kept.is_empty(), "{:?}", updated.kept);
 
     canvas.by_hand(ADA).points = Some(0.0);
     for _ in 0..2 {
         let updated = canvas.round(points(18.0, 12.0));
         assert_eq!(canvas.entries[ADA].points, Some(0.0));
-        assert_eq!(
-            named(&updated, "Check these zeros").unwrap(),
-            "Ada (0 instead of 18)"
-        );
+        assert_named(&updated, "Check these zeros", "Ada (0 instead of 18)");
     }
 }
 
@@ -548,10 +533,7 @@ fn a_score_stays_if_nothing_shows_that_the_missing_policy_gave_it() {
     canvas.timings[ADA] = Timing::Late;
     let updated = canvas.round(points(18.0, 12.0));
     assert_eq!(canvas.points(), points(0.0, 12.0));
-    assert_eq!(
-        named(&updated, "Check these zeros").unwrap(),
-        "Ada (0 instead of 18)"
-    );
+    assert_named(&updated, "Check these zeros", "Ada (0 instead of 18)");
 
     // Ada was on time, so her work has never been missing.
     let mut canvas = canvas_with_missing(&[ADA, CY], 0.0);
@@ -572,17 +554,11 @@ fn a_second_late_penalty_is_named_before_and_after_the_upload() {
     canvas.timings = [Timing::Penalized, Timing::Late, Timing::NotLate];
     canvas.late_deduction = 2.0;
     let updated = canvas.round(points(18.0, 12.0));
-    assert_eq!(named(&updated, "would deduct them again").unwrap(), "Ada");
+    assert_named(&updated, "would deduct them again", "Ada");
     let updated = canvas.round(points(18.0, 13.0));
     assert_eq!(canvas.points(), points(16.0, 10.0));
-    assert_eq!(
-        named(&updated, "cost twice").unwrap(),
-        "Ada (16 instead of 18)"
-    );
-    assert_eq!(
-        named(&updated, "Late, and lower").unwrap(),
-        "Bo (10 instead of 13)"
-    );
+    assert_named(&updated, "cost twice", "Ada (16 instead of 18)");
+    assert_named(&updated, "Late, and lower", "Bo (10 instead of 13)");
     (canvas.late_deduction, canvas.overwrite) = (0.0, true);
     canvas.round(points(18.0, 13.0));
     assert_eq!(canvas.points(), points(18.0, 13.0));
