@@ -286,21 +286,32 @@ fn note(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> Opti
         Some(named) if named.files != overlay.files && (is_graded || !named.files.is_empty()) => {
             named.folder.as_deref().map(not_applied)
         }
-        Some(_) if overlay.files.is_empty() && !choice.remembered.files.is_empty() => Some(format!(
-            "The overlay {} has nothing for `{name}`, which is graded without an overlay from now on.",
-            folder?.display()
-        )),
+        Some(_) if overlay.files.is_empty() && !choice.remembered.files.is_empty() => {
+            Some(format!(
+                "The overlay {} has nothing for `{name}`, which is graded without an overlay \
+                 from now on.",
+                folder?.display()
+            ))
+        }
         Some(_) => None,
-        None if overlay.is_used && folder?.is_dir() && !is_unchanged(folder?, name, overlay) => folder.map(not_applied),
+        None if overlay.is_used && folder?.is_dir() && !is_unchanged(folder?, name, overlay) => {
+            folder.map(not_applied)
+        }
         None if !is_graded => None,
-        None if !folder?.is_dir() && overlay.files.is_empty() => (!choice.remembered.is_used).then_some(format!(
-            "The overlay {} is no longer there, and had nothing for `{name}`. If it has now, name it with --overlay.",
+        None if !folder?.is_dir() && overlay.files.is_empty() => (!choice.remembered.is_used)
+            .then_some(format!(
+                "The overlay {} is no longer there, and had nothing for `{name}`. \
+                 If it has now, name it with --overlay.",
+                folder?.display()
+            )),
+        None if overlay.files.is_empty() => None,
+        None if folder?.is_dir() => Some(format!(
+            "`{name}` is graded with the overlay {}.",
             folder?.display()
         )),
-        None if overlay.files.is_empty() => None,
-        None if folder?.is_dir() => Some(format!("`{name}` is graded with the overlay {}.", folder?.display())),
         None => Some(format!(
-            "`{name}` is graded with the gradebook's copy of the overlay {}, which is no longer there.",
+            "`{name}` is graded with the gradebook's copy of the overlay {}, \
+             which is no longer there.",
             folder?.display()
         )),
     }

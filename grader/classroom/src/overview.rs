@@ -48,18 +48,9 @@ pub(crate) fn of_exercises(
 ) -> Result<Overview, GradebookFault> {
     let place = standings.iter().position(|one| one.exercise.name == asked);
     if let Some(place) = place {
-        let people = open.iter().flat_map(|question| {
-            let people = question.people.iter();
-            people.map(|person| undecided(person, &question.text))
-        });
-        let hand_ins = &mut exercises[place].hand_ins;
-        for undecided in people {
-            // An earlier hand-in of theirs counts as long as nothing is decided.
-            if hand_ins
-                .iter()
-                .all(|known| known.student != undecided.student)
-            {
-                hand_ins.push(undecided);
+        for question in open {
+            for person in &question.people {
+                add_undecided(&mut exercises[place], person, &question.text);
             }
         }
     }
@@ -113,14 +104,7 @@ fn add_ungraded(
                 Some(_) => "The last run gave no verdict; its output says why.",
                 None => continue,
             };
-            let hand_in = undecided(&student.person, remark);
-            if exercise
-                .hand_ins
-                .iter()
-                .all(|known| known.student != hand_in.student)
-            {
-                exercise.hand_ins.push(hand_in);
-            }
+            add_undecided(exercise, &student.person, remark);
         }
     }
     Ok(elsewhere)
@@ -158,8 +142,7 @@ pub(crate) fn exercise(
     })
 }
 
-/// A hand-in without a verdict, since only the instructor can say what is meant.
-fn undecided(person: &Person, why: &str) -> page::HandIn {
+fn without_verdict(person: &Person) -> page::HandIn {
     page::HandIn {
         student: key(person),
         points: None,
@@ -167,9 +150,19 @@ fn undecided(person: &Person, why: &str) -> page::HandIn {
         passed: false,
         late: None,
         correction: None,
-        remarks: vec![why.to_owned()],
+        remarks: Vec::new(),
         seconds: 0.0,
         report: String::new(),
+    }
+}
+
+/// Adds a hand-in without a verdict, unless the student has one: an earlier hand-in counts as long as nothing is decided.
+fn add_undecided(exercise: &mut page::Exercise, person: &Person, why: &str) {
+    let mut hand_in = without_verdict(person);
+    hand_in.remarks.push(why.to_owned());
+    let mut known = exercise.hand_ins.iter();
+    if known.all(|known| known.student != hand_in.student) {
+        exercise.hand_ins.push(hand_in);
     }
 }
 
@@ -177,18 +170,13 @@ fn undecided(person: &Person, why: &str) -> page::HandIn {
 fn corrected(absent: &Absent) -> Option<page::HandIn> {
     let correction = absent.correction.as_ref()?;
     Some(page::HandIn {
-        student: key(&absent.student.person),
         points: absent.grade,
-        outcome: None,
         passed: absent.passed,
-        late: None,
         correction: Some(page::Correction {
             before: None,
             reason: correction.reason.clone(),
         }),
-        remarks: Vec::new(),
-        seconds: 0.0,
-        report: String::new(),
+        ..without_verdict(&absent.student.person)
     })
 }
 

@@ -6,7 +6,7 @@
 mod attention;
 mod chart;
 mod exercise;
-mod format;
+pub(crate) mod format;
 pub(crate) mod mistakes;
 mod overview;
 mod reports;

@@ -51,10 +51,13 @@ pub(super) fn deal<'a>(
     let mut sheets = BTreeMap::new();
     for (place, student) in order {
         let mut drawn = draws(pool, open, seed, main_id(student));
-        let sheet = drawn.find(|sheet| codes.insert(sheet.code.clone())).ok_or_else(|| format!(
-            "the stories of this exercise yield only {} different sheets that fit a page; add short stories, or split the roster",
-            codes.len()
-        ))?;
+        let Some(sheet) = drawn.find(|sheet| codes.insert(sheet.code.clone())) else {
+            return Err(format!(
+                "the stories of this exercise yield only {} different sheets that fit a page; \
+                 add short stories, or split the roster",
+                codes.len()
+            ));
+        };
         sheets.insert(place, sheet);
     }
     Ok(sheets.into_values().collect())

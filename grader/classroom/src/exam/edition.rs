@@ -8,6 +8,7 @@ use platforms::person::Person;
 use super::deal::{self, Sheet};
 use super::printed::{Entry, Printed};
 use super::{Exam, ExamFault, Papers, pages};
+use crate::page::format::prose;
 
 /// So many names are listed in a note.
 const NAMED: usize = 5;
@@ -120,7 +121,7 @@ impl Edition<'_> {
             .or(entry.answers.as_ref())
             .cloned()
             .unwrap_or_default();
-        let is_asked = |it: &&OpenQuestion| half.contains(&pages::prose(&it.question).0);
+        let is_asked = |it: &&OpenQuestion| half.contains(&prose(&it.question).0);
         sheet.open = pool.open_questions.iter().find(is_asked);
         let is_gone = sheet.open.is_none() && half.contains("<p><b>3. </b>");
         if is_gone && entry.sheet.is_none() {

@@ -8,6 +8,7 @@ use spacetime::story::Narration;
 use super::deal::{Question, Sheet};
 use super::drawing::{VISUALLY_HIDDEN, event};
 use super::printed::{Entry, Frame};
+use crate::page::format::prose;
 
 pub(super) fn label(student: &Person) -> String {
     match student.ids.iter().min() {
@@ -28,11 +29,6 @@ fn frame(title: &str, top: &Markup) -> Frame {
         ),
         "</main></body></html>".to_owned(),
     )
-}
-
-/// Sets what stands between backticks as code.
-pub(super) fn prose(text: &str) -> Markup {
-    html! { @for (index, part) in text.split('`').enumerate() { @if index % 2 == 1 { code { (part) } } @else { (part) } } }
 }
 
 fn header(exercise: &str, entry: &Entry) -> Markup {

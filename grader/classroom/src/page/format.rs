@@ -1,4 +1,6 @@
-//! Numbers as a person reads them.
+//! Numbers and texts as a person reads them.
+
+use maud::{Markup, html};
 
 /// A number with at most two decimals, none where they say nothing.
 pub(super) fn number(value: f64) -> String {
@@ -34,6 +36,11 @@ pub(super) fn duration(seconds: f64) -> String {
         60..3_600 => format!("{} min {} s", whole / 60, whole % 60),
         _ => format!("{} h {} min", whole / 3_600, whole % 3_600 / 60),
     }
+}
+
+/// Sets what stands between backticks as code.
+pub(crate) fn prose(text: &str) -> Markup {
+    html! { @for (index, part) in text.split('`').enumerate() { @if index % 2 == 1 { code { (part) } } @else { (part) } } }
 }
 
 #[cfg(test)]

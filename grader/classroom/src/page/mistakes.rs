@@ -8,7 +8,7 @@ use grader::authoring::diagnosis::{story_command, story_figure};
 use grader::score::{Finding, Outcome, Verdict};
 use maud::{Markup, html};
 
-use super::format::count;
+use super::format::{count, prose};
 use super::text;
 
 const SHOWN: usize = 3;
@@ -40,8 +40,8 @@ pub(crate) fn section<'a>(verdicts: impl Iterator<Item = &'a Verdict>, folder: &
             }
             ol { @for (title, (students, finding)) in mistakes.into_iter().take(SHOWN) { li {
                 p {
-                    strong { (with_code(title)) } " (" (count(students, "student", "students")) ")"
-                    @for line in finding.message.lines() { br; (with_code(line)) }
+                    strong { (prose(&text(title))) } " (" (count(students, "student", "students")) ")"
+                    @for line in finding.message.lines() { br; (prose(&text(line))) }
                 }
                 (story(finding, folder))
             } } }
@@ -60,14 +60,6 @@ fn story(finding: &Finding, folder: &Path) -> Markup {
             } @else {
                 p { "Stories about the same section: " code { (text(command)) } }
             }
-        }
-    }
-}
-
-fn with_code(line: &str) -> Markup {
-    html! {
-        @for (index, part) in text(line).split('`').enumerate() {
-            @if index % 2 == 1 { code { (part) } } @else { (part) }
         }
     }
 }

@@ -17,24 +17,17 @@ pub(super) struct Name {
 /// A name in its own letters and in plain ones.
 type Spelt = (&'static str, &'static str);
 
-/// How a language puts a name together.
-enum Order {
-    GivenFirst,
-    /// Family name first and no space, as in Chinese.
-    FamilyFirst,
-    /// One name only.
-    Single,
-}
-
 struct Language {
-    order: Order,
+    /// Family name first and no space, as in Chinese.
+    is_family_first: bool,
     given: &'static [Spelt],
+    /// Empty where people have one name only.
     family: &'static [Spelt],
 }
 
 const LANGUAGES: &[Language] = &[
     Language {
-        order: Order::GivenFirst,
+        is_family_first: false,
         given: &[
             ("Jürgen", "juergen"),
             ("Käthe", "kaethe"),
@@ -52,7 +45,7 @@ const LANGUAGES: &[Language] = &[
         ],
     },
     Language {
-        order: Order::GivenFirst,
+        is_family_first: false,
         given: &[
             ("Siobhán", "siobhan"),
             ("Cormac", "cormac"),
@@ -68,7 +61,7 @@ const LANGUAGES: &[Language] = &[
         ],
     },
     Language {
-        order: Order::GivenFirst,
+        is_family_first: false,
         given: &[
             ("Ярослава", "yaroslava"),
             ("Тимофей", "timofey"),
@@ -84,7 +77,7 @@ const LANGUAGES: &[Language] = &[
         ],
     },
     Language {
-        order: Order::FamilyFirst,
+        is_family_first: true,
         given: &[
             ("青苇", "qingwei"),
             ("望溪", "wangxi"),
@@ -100,7 +93,7 @@ const LANGUAGES: &[Language] = &[
         ],
     },
     Language {
-        order: Order::Single,
+        is_family_first: false,
         given: &[
             ("Melatiwangi", "melatiwangi"),
             ("Suryakali", "suryakali"),
@@ -110,7 +103,7 @@ const LANGUAGES: &[Language] = &[
         family: &[],
     },
     Language {
-        order: Order::GivenFirst,
+        is_family_first: false,
         given: &[
             ("Adèle", "adele"),
             ("Jean-Loup", "jean-loup"),
@@ -126,7 +119,7 @@ const LANGUAGES: &[Language] = &[
         ],
     },
     Language {
-        order: Order::GivenFirst,
+        is_family_first: false,
         given: &[
             ("Gülnihal", "gulnihal"),
             ("Işıl", "isil"),
@@ -140,7 +133,7 @@ const LANGUAGES: &[Language] = &[
         ],
     },
     Language {
-        order: Order::GivenFirst,
+        is_family_first: false,
         given: &[
             ("Zdzisława", "zdzislawa"),
             ("Świętosław", "swietoslaw"),
@@ -154,7 +147,7 @@ const LANGUAGES: &[Language] = &[
         ],
     },
     Language {
-        order: Order::GivenFirst,
+        is_family_first: false,
         given: &[
             ("Iñaki", "inaki"),
             ("Begoña", "begona"),
@@ -168,7 +161,7 @@ const LANGUAGES: &[Language] = &[
         ],
     },
     Language {
-        order: Order::GivenFirst,
+        is_family_first: false,
         given: &[("سلمى", "salma"), ("نزار", "nizar"), ("رؤى", "ruaa")],
         family: &[
             ("وادي الزهر", "wadialzahr"),
@@ -177,7 +170,7 @@ const LANGUAGES: &[Language] = &[
         ],
     },
     Language {
-        order: Order::GivenFirst,
+        is_family_first: false,
         given: &[
             ("Θεανώ", "theano"),
             ("Λέανδρος", "leandros"),
@@ -190,7 +183,7 @@ const LANGUAGES: &[Language] = &[
         ],
     },
     Language {
-        order: Order::GivenFirst,
+        is_family_first: false,
         given: &[
             ("Thị Sen", "thisen"),
             ("Đăng Khuê", "dangkhue"),
@@ -203,7 +196,7 @@ const LANGUAGES: &[Language] = &[
         ],
     },
     Language {
-        order: Order::GivenFirst,
+        is_family_first: false,
         given: &[
             ("Wilhelmina", "wilhelmina"),
             ("Percival", "percival"),
@@ -235,7 +228,7 @@ pub(super) fn draw(place: usize, with_middle: bool, chance: &mut Chance) -> Name
     }
     let (family, plain_family) = *chance.one_of(language.family);
     let plain = vec![plain_given.to_owned(), plain_family.to_owned()];
-    if matches!(language.order, Order::FamilyFirst) {
+    if language.is_family_first {
         let full = format!("{family}{given}");
         return Name {
             sortable: full.clone(),

@@ -1,7 +1,7 @@
 //! Where the files of a download go: into a folder and, if asked for, into a zip too.
 
 use std::fs::File;
-use std::io::BufWriter;
+use std::io::{BufWriter, Write};
 use std::path::{Path, PathBuf};
 
 use jiff::civil::DateTime;
@@ -54,11 +54,8 @@ impl Shelf {
             return Ok(None);
         };
         let done = writer.finish().map_err(std::io::Error::from);
-        done.and_then(|file| {
-            file.into_inner()
-                .map_err(std::io::IntoInnerError::into_error)
-        })
-        .map_err(|error| SimulationFault::write(&path, &error))?;
+        done.and_then(|mut file| file.flush())
+            .map_err(|error| SimulationFault::write(&path, &error))?;
         Ok(Some(path))
     }
 }

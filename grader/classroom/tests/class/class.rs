@@ -11,6 +11,8 @@ use grader::course::Course;
 use grader::grade::Options;
 use grader::sandbox::Profile;
 
+use crate::two_exercises::copy;
+
 /// The exercise of the tiny course.
 pub const EXERCISE: &str = "quorum";
 const TINY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/gate/course");
@@ -58,14 +60,13 @@ impl Class {
     pub fn grade_by(&self, book: &str, rules: &Rules) -> (Run, Vec<Standings>) {
         grade(self.folder.path(), book, rules)
     }
+}
 
-    /// Replaces `from` by `to` in a file of the course.
-    pub fn change(&self, file: &str, from: &str, to: &str) {
-        let path = self.at("course").join(file);
-        let text = std::fs::read_to_string(&path).expect("the course has it");
-        assert!(text.contains(from), "{file} has no `{from}`");
-        std::fs::write(&path, text.replace(from, to)).expect("it can be written");
-    }
+/// Replaces `from` by `to` in a file.
+pub fn replace_in(path: &Path, from: &str, to: &str) {
+    let text = std::fs::read_to_string(path).expect("the course has it");
+    assert!(text.contains(from), "{} has no `{from}`", path.display());
+    std::fs::write(path, text.replace(from, to)).expect("it can be written");
 }
 
 /// Grades the class in `folder`, as [`Class::grade`] does: also for a process that knows only that.
@@ -125,23 +126,11 @@ pub fn copy_course(folder: &Path) {
         course
     });
     let recipes = |course: &Course| course.work_folder().join("recipes");
-    copy(&recipes(&FIRST), &recipes(&course_in(folder)));
+    copy(&recipes(&FIRST), &recipes(&course_in(folder)), &|text| text);
 }
 
 fn course_in(folder: &Path) -> Course {
     let root = folder.join("course");
-    copy(Path::new(TINY), &root);
+    copy(Path::new(TINY), &root, &|text| text);
     Course::find(&root).expect("it is a course")
-}
-
-fn copy(from: &Path, to: &Path) {
-    std::fs::create_dir_all(to).expect("there is room");
-    for entry in std::fs::read_dir(from).expect("it is a folder").flatten() {
-        let target = to.join(entry.file_name());
-        if entry.path().is_dir() {
-            copy(&entry.path(), &target);
-        } else {
-            std::fs::copy(entry.path(), target).expect("there is room");
-        }
-    }
 }

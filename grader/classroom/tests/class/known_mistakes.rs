@@ -9,7 +9,7 @@ use grader::course::Course;
 use grader::report::{Format, Style, render};
 use grader::score::Verdict;
 
-use crate::class::{copy_course, grade_with};
+use crate::class::{copy_course, grade_with, replace_in};
 
 const HALF: &str = "Half of the nodes counts as a majority";
 const ALL: &str = "A decision needs the votes of all nodes";
@@ -70,8 +70,7 @@ pub fn named_and_counted() {
 
     // Stored symptoms do not outlive their mutant, and a mutant that does not compile costs no point.
     let mutant = root.join("course/crates/quorum/mutants/half-is-a-majority.patch");
-    let patch = fs::read_to_string(&mutant).expect("the course has it");
-    fs::write(mutant, patch.replace("div_ceil", "missing")).expect("there is room");
+    replace_in(&mutant, "div_ceil", "missing");
     hand_in("gus", "nodes - nodes / 2", "votes > nodes / 2");
     let gus = &grade()[6];
     assert_eq!(
@@ -82,23 +81,16 @@ pub fn named_and_counted() {
 
 /// A diagnosis needs two failed tests, and the tiny course has one for each mutant.
 fn double_tests(course: &Path) {
-    let edit = |path: &str, change: &dyn Fn(String) -> String| {
-        let text = fs::read_to_string(course.join(path)).expect("the course has it");
-        fs::write(course.join(path), change(text)).expect("there is room");
-    };
     for (file, check) in [
         ("decisions", "is_decided(3, 5), true"),
         ("majorities", "majority(6), 4"),
     ] {
-        edit(&format!("crates/quorum/hidden/{file}.rs"), &|text| {
-            format!("{text}#[test]\nfn larger() {{ assert_eq!({check}); }}\n")
-        });
-        edit("spec/quorum.json", &|text| {
-            text.replace(
-                &format!("\"{file}::"),
-                &format!("\"{file}::larger\", \"{file}::"),
-            )
-        });
+        let tests = course.join(format!("crates/quorum/hidden/{file}.rs"));
+        let text = fs::read_to_string(&tests).expect("the course has it");
+        let text = format!("{text}#[test]\nfn larger() {{ assert_eq!({check}); }}\n");
+        fs::write(tests, text).expect("there is room");
+        let (test, larger) = (format!("\"{file}::"), format!("\"{file}::larger\", "));
+        replace_in(&course.join("spec/quorum.json"), &test, &(larger + &test));
     }
 }
 

@@ -88,14 +88,6 @@ impl Situation {
         std::fs::remove_dir_all(self.path("hand-ins").join(name)).expect("it is there");
     }
 
-    /// Replaces `from` by `to` in a file of the course.
-    pub fn change_course(&self, file: &str, from: &str, to: &str) {
-        let path = self.path("course").join(file);
-        let text = std::fs::read_to_string(&path).expect("the course has it");
-        assert!(text.contains(from), "{file} has no `{from}`");
-        std::fs::write(&path, text.replace(from, to)).expect("there is room");
-    }
-
     /// Gives the student with this id points by hand.
     pub fn correct(&self, id: &str, points: f64, reason: &str) {
         let mut book = self.gradebook();

@@ -2,6 +2,7 @@
 
 use std::fmt::Write;
 
+use crate::class::replace_in;
 use crate::situation::{Situation, Version};
 
 /// Each with its name.
@@ -188,11 +189,8 @@ fn earlier_tests() {
         .hand_in("bob", Version::Right);
     class.grade(&[LIST]);
     // Ada's hand-in is not in the download any more when the tests have changed.
-    class.change_course(
-        "crates/quorum/hidden/majorities.rs",
-        "//! ",
-        "//! Changed. ",
-    );
+    let tests = class.path("course/crates/quorum/hidden/majorities.rs");
+    replace_in(&tests, "//! ", "//! Changed. ");
     class.remove("ada");
     class.hand_in("ada", Version::Worse);
     let graded = class.grade(&[LIST]);

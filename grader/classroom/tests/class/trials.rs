@@ -13,7 +13,7 @@ use platforms::grades::Flavour;
 use platforms::person::{IdKind, Person};
 use rusqlite::Connection;
 
-use crate::class::{Class, EXERCISE, grade};
+use crate::class::{Class, EXERCISE, grade, replace_in};
 use crate::situations;
 
 /// Tells a process of this program to grade the class in that folder, and nothing else.
@@ -40,15 +40,11 @@ pub fn run() -> ! {
         ),
         trial(
             "everybody_on_moodle_gets_what_their_hand_in_is_worth",
-            || {
-                worth(&Class::on(Platform::Moodle, 1));
-            },
+            || worth(&Class::on(Platform::Moodle, 1)),
         ),
         trial(
             "everybody_on_canvas_gets_what_their_hand_in_is_worth",
-            || {
-                worth(&Class::on(Platform::Canvas, 4));
-            },
+            || worth(&Class::on(Platform::Canvas, 4)),
         ),
         trial("of_several_versions_the_chosen_one_is_graded", chosen),
         trial(
@@ -217,9 +213,9 @@ fn twice() {
     assert!(same[0].changes.is_empty());
 
     // Other weights: other points, but nothing runs for them.
-    let spec = format!("spec/{EXERCISE}.json");
-    class.change(&spec, "\"points\": 60", "\"points\": 30");
-    class.change(&spec, "\"points\": 40", "\"points\": 70");
+    let spec = class.at(&format!("course/spec/{EXERCISE}.json"));
+    replace_in(&spec, "\"points\": 60", "\"points\": 30");
+    replace_in(&spec, "\"points\": 40", "\"points\": 70");
     let (weighed, after) = class.grade("class.db");
     assert_eq!(weighed.ran, 0);
     let differ = before[0]
@@ -231,11 +227,8 @@ fn twice() {
     assert!(!after[0].changes.is_empty());
 
     // Another hidden test: everything runs again that can.
-    class.change(
-        &format!("crates/{EXERCISE}/hidden/decisions.rs"),
-        "#[test]",
-        "// Changed.\n#[test]",
-    );
+    let tests = class.at(&format!("course/crates/{EXERCISE}/hidden/decisions.rs"));
+    replace_in(&tests, "#[test]", "// Changed.\n#[test]");
     let (changed, _) = class.grade("class.db");
     assert_eq!(changed.ran, first.ran);
 }

@@ -23,6 +23,12 @@ fn opened(overview: &Overview) -> (Browser, tempfile::TempDir) {
     (browser, folder)
 }
 
+#[track_caller]
+fn assert_no_complaints(browser: &Browser) {
+    let complaints = browser.complaints();
+    assert!(complaints.is_empty(), "{complaints:?}");
+}
+
 #[test]
 #[ignore = "needs Chromium"]
 fn a_click_on_points_leads_to_the_report_and_nothing_is_asked_for() {
@@ -39,11 +45,7 @@ fn a_click_on_points_leads_to_the_report_and_nothing_is_asked_for() {
     let top = "document.querySelector('#s4e1').getBoundingClientRect().top / innerHeight";
     browser.wait_for(&format!("{top} >= 0 && {top} < 0.5"));
     assert_eq!(browser.requests().len(), 1, "{:?}", browser.requests());
-    assert!(
-        browser.complaints().is_empty(),
-        "{:?}",
-        browser.complaints()
-    );
+    assert_no_complaints(&browser);
 }
 
 #[test]
@@ -68,11 +70,7 @@ fn search_finds_a_name_without_its_accents_and_sorting_puts_the_best_first() {
     let points: Vec<f64> = serde_json::from_value(points).unwrap();
     assert_eq!(points.len(), 30);
     assert!(points.is_sorted_by(|one, other| one >= other), "{points:?}");
-    assert!(
-        browser.complaints().is_empty(),
-        "{:?}",
-        browser.complaints()
-    );
+    assert_no_complaints(&browser);
 }
 
 #[test]
@@ -91,11 +89,7 @@ fn a_name_stays_text() {
     );
     assert_eq!(browser.eval("document.title"), json!(HOSTILE));
     assert_eq!(browser.eval("document.scripts.length"), json!(1), "ours");
-    assert!(
-        browser.complaints().is_empty(),
-        "{:?}",
-        browser.complaints()
-    );
+    assert_no_complaints(&browser);
 }
 
 #[test]

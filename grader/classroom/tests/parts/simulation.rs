@@ -55,21 +55,10 @@ fn contents(folder: &Path) -> BTreeMap<String, Vec<u8>> {
 fn the_same_seed_writes_the_same_class_byte_for_byte() {
     let course = TwoExercises::new();
     for platform in [Platform::Moodle, Platform::Canvas] {
-        write(
-            &course,
-            &plan(5, platform, &[]),
-            &format!("first {platform:?}"),
-        );
-        write(
-            &course,
-            &plan(5, platform, &[]),
-            &format!("second {platform:?}"),
-        );
-        write(
-            &course,
-            &plan(6, platform, &[]),
-            &format!("other {platform:?}"),
-        );
+        for (name, seed) in [("first", 5), ("second", 5), ("other", 6)] {
+            let folder = format!("{name} {platform:?}");
+            write(&course, &plan(seed, platform, &[]), &folder);
+        }
         let all = |name: &str| contents(&course.path(&format!("{name} {platform:?}")));
         assert!(all("first") == all("second"), "{platform:?} differs");
         assert!(

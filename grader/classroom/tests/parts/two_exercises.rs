@@ -37,7 +37,7 @@ impl TwoExercises {
 }
 
 /// Copies a file or folder, with `change` made to each text.
-fn copy(from: &Path, to: &Path, change: &dyn Fn(String) -> String) {
+pub fn copy(from: &Path, to: &Path, change: &dyn Fn(String) -> String) {
     if from.is_file() {
         let text = std::fs::read_to_string(from).expect("the course can be read");
         std::fs::write(to, change(text)).expect("a fresh folder can be written");
