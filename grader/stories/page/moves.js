@@ -66,11 +66,10 @@ export function clickableMoves(board, { waits }) {
       buttonRow(moveButton(board, isReleased ? "Duplicate" : "Release", `release ${name}`)),
     );
   });
+  const invitation = `${board.followsStory ? "Take over at any step: click" : "Click"} a node or a message, or a link to cut it.`;
   const hasMessages = flying.length > 0 || kept.some((it) => !isFolded || !it.is_released);
   return [
-    chosen?.node !== undefined
-      ? nodeMoves(board, chosen.node)
-      : html("p", { class: "invitation" }, "Take over at any step: click a node or a message, or a link to cut it."),
+    chosen?.node !== undefined ? nodeMoves(board, chosen.node) : html("p", { class: "invitation" }, invitation),
     html(
       "div",
       { class: "heading" },

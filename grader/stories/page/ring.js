@@ -101,7 +101,7 @@ function nodeShape({ view, names, chosen, choose }, { x, y }, node) {
     ),
     isDown && svg("text", { y: 11, class: "long" }, "down"),
     hasBroken && svg("circle", { class: "badge", cx: badge.x, cy: badge.y, r: 10 }),
-    hasBroken && svg("path", { class: "badge", d: `M${badge.x - 4} ${badge.y - 4}l8 8m0 -8l-8 8` }),
+    hasBroken && svg("path", { class: "badge", d: `M${badge.x} ${badge.y - 6}v7.5m0 2v2.5` }),
   );
 }
 

@@ -7,6 +7,8 @@ import { fill, html, prose, svg } from "./dom.js";
 const MOST_ROWS = 300;
 /** From the top of a row to the middle of its first line. */
 const FIRST_LINE = 12;
+/** Less than half of the distance between two lanes on a phone. */
+const LANE_GAP = 11;
 
 /**
  * An entry as a sentence, for a screen reader.
@@ -19,7 +21,7 @@ export function spokenEntry({ event: { delivered, lost, local, waited }, changes
     .join("");
   if (delivered) return `${names[delivered[1]]} receives ${delivered[2]} from ${names[delivered[0]]}${effects}.`;
   if (lost) return `${lost[2]} from ${names[lost[0]]} to ${names[lost[1]]} is lost.`;
-  return local ? `At ${names[local[0]]}: ${local[1]}${effects}.` : `${duration(waited)} pass.`;
+  return local ? `At ${names[local[0]]}: ${local[1]}${effects}.` : `The clock moves by ${duration(waited)}.`;
 }
 
 const duration = (millis = 0) => (millis % 1000 ? `${millis} ms` : `${millis / 1000} s`);
@@ -32,35 +34,37 @@ function timelineRow({ event: { delivered, lost, local, waited }, changes, broke
     ? `${names[message[0]]} → ${names[message[1]]}${lost ? " lost:" : ""} `
     : local && `${names[local[0]]}: `;
   const effects = changes.map(
-    ({ node, fact, value }) => `${node === actor ? fact : `${fact} of ${names[node]}`} = ${value}`,
+    ({ node, fact, value }) => `${node === actor ? fact : `${fact} of ${names[node]}`}\u00a0=\u00a0${value}`,
   );
+  const owner = actor === undefined ? "now" : `now at ${names[actor]}:`;
   return html(
     "li",
     {},
     html("b", {}, subject),
-    message?.[2] ?? local?.[1] ?? `${duration(waited)} pass`,
-    effects.length > 0 && html("span", { class: "effects" }, `now ${effects.join(", ")}`),
+    message?.[2] ?? local?.[1] ?? `the clock moves by ${duration(waited)}`,
+    effects.length > 0 && html("span", { class: "effects" }, `${owner} ${effects.join(", ")}`),
     broken && html("span", { class: "broken" }, "✗ ", ...prose(broken.split(". Here,")[0])),
   );
 }
 
 /**
- * @param {"delivered" | "lost" | "flying"} fate A message that has not arrived ends between the lanes.
+ * @param {"delivered" | "lost" | "flying"} fate A lost message ends before its receiver, and one in flight has only left its sender.
  * @param {number[]} ends The coordinates of the sending, and of the arrival.
  */
 function arrow(fate, [x1, y1, x2, y2]) {
-  const share = { delivered: 1, lost: 0.7, flying: 0.5 }[fate];
-  const x = x1 + (x2 - x1) * share;
-  // A node's message to itself would be hidden by its lane.
-  const bend = x1 === x2 ? `Q${x1 + 16} ${(y1 + y2) / 2} ` : "L";
-  const angle = (Math.atan2(y2 - y1, x - x1) * 180) / Math.PI;
+  const side = x2 < x1 ? -1 : 1;
+  const x = { delivered: x2, lost: x2 - side * LANE_GAP, flying: x1 + side * LANE_GAP }[fate];
+  const y = fate === "flying" ? Math.min(y2, y1 + 2 * FIRST_LINE) : y2;
+  // The bend parts the messages of one sender early, and lifts a node's message to itself off its lane.
+  const [bendX, bendY] = [x1 === x2 ? x1 + LANE_GAP : x1 + 0.6 * (x - x1), y1 + 0.25 * (y - y1)];
+  const angle = (Math.atan2(y - bendY, x - bendX) * 180) / Math.PI;
   const tip = fate === "lost" ? "M-4 -4l8 8m0 -8l-8 8" : "M-11 -3.5L-4 0l-7 3.5";
   return svg(
     "g",
     { class: fate },
-    svg("path", { class: "shaft", d: `M${x1} ${y1}${bend}${x} ${y2}` }),
+    svg("path", { class: "shaft", d: `M${x1} ${y1}Q${bendX} ${bendY} ${x} ${y}` }),
     fate !== "flying" &&
-      svg("path", { d: tip, transform: `translate(${x} ${y2}) rotate(${fate === "lost" ? 0 : angle})` }),
+      svg("path", { d: tip, transform: `translate(${x} ${y}) rotate(${fate === "lost" ? 0 : angle})` }),
   );
 }
 
