@@ -7,7 +7,7 @@ use super::sides::{reference_side, submission_side};
 use crate::{AutoCommit, Value};
 
 #[test]
-fn documents_agree_with_the_reference() {
+fn documents_agree_with_the_reference_and_keep_concurrent_puts() {
     agree::<reference_side::Document, submission_side::Document>("documents");
 
     let (mut here, mut there) = (AutoCommit::new(), AutoCommit::new());

@@ -162,25 +162,25 @@ fn check_renumbering<V: Subject + Causal>() {
 }
 
 #[test]
-fn maps_of_sets_agree_with_the_reference() {
+fn maps_of_sets_agree_with_the_reference_and_their_values_implement_causal() {
     agree::<right::MapOfSets, found::MapOfSets>("maps_of_sets");
     check_renumbering::<found::Set>();
 }
 
 #[test]
-fn maps_of_registers_agree_with_the_reference() {
+fn maps_of_registers_agree_with_the_reference_and_their_values_implement_causal() {
     agree::<right::MapOfRegisters, found::MapOfRegisters>("maps_of_registers");
     check_renumbering::<found::Register>();
 }
 
 #[test]
-fn maps_of_counters_agree_with_the_reference() {
+fn maps_of_counters_agree_with_the_reference_and_their_values_implement_causal() {
     agree::<right::MapOfCounters, found::MapOfCounters>("maps_of_counters");
     check_renumbering::<found::Growing>();
 }
 
 #[test]
-fn maps_of_maps_agree_with_the_reference() {
+fn maps_of_maps_agree_with_the_reference_and_their_values_implement_causal() {
     agree::<right::MapOfMaps, found::MapOfMaps>("maps_of_maps");
     check_renumbering::<found::MapOfSets>();
 }

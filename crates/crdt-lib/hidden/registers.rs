@@ -7,7 +7,7 @@ use super::sides::{reference_side, submission_side};
 use crate::{Causal, MVReg, StateCrdt, VectorClock};
 
 #[test]
-fn registers_agree_with_the_reference() {
+fn registers_agree_with_the_reference_and_ignore_overwritten_writes() {
     agree::<reference_side::Register, submission_side::Register>("registers");
 
     let mut writer = MVReg::new();

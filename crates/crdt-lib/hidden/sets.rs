@@ -20,7 +20,7 @@ fn a_removal_takes_away_what_it_has_seen_in_every_state() {
 }
 
 #[test]
-fn sets_agree_with_the_reference() {
+fn sets_agree_with_the_reference_and_large_sets_merge_removals() {
     agree::<reference_side::Set, submission_side::Set>("sets");
 
     let (mut here, mut there) = (Orswot::new(), Orswot::new());
