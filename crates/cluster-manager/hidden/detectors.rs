@@ -99,7 +99,7 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 }
 
 #[test]
-fn detectors_agree_with_the_reference() {
+fn detectors_agree_with_the_reference_and_phi_follows_silence_and_mean_interval() {
     let start = Instant::now();
     testbed::compare("detectors", 240, calls, move |calls| {
         // The handout does not say whether the squares are divided by n or by n - 1.

@@ -129,7 +129,7 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 }
 
 #[test]
-fn members_agree_with_the_reference() {
+fn members_agree_with_the_reference_and_defaults_suspicions_and_large_clusters_are_right() {
     let start = Instant::now();
     testbed::compare_sides!("members", 150, calls, Members::new(start));
 
