@@ -22,7 +22,7 @@ fn configurations_agree_with_the_reference() {
 }
 
 #[test]
-fn elections_with_configurations_agree_with_the_reference() {
+fn elections_agree_with_the_reference_and_need_a_majority_of_each_configuration() {
     let mut joint = MembershipManager::new((0..600).collect());
     joint.change_to((100..700).collect());
     for (members, last) in [(None, 300), (Some(joint), 400)] {

@@ -4,9 +4,9 @@
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Progress {
     /// The paper's `nextIndex`: the next entry to send. It is a guess, which a refusal lowers.
-    pub(crate) next: u64,
+    pub(crate) next_index: u64,
     /// The paper's `matchIndex`: the last entry that the member has confirmed. It never falls within a term.
-    pub(crate) matched: u64,
-    /// Whether the logs are known to agree before `next`. Only then is an entry taken for received once it is sent.
+    pub(crate) match_index: u64,
+    /// Whether the logs are known to agree before `next_index`. Only then does a sent entry count as received.
     pub(crate) is_in_step: bool,
 }
