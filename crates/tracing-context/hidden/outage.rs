@@ -10,7 +10,7 @@ use super::exporting::{reference_side, submission_side, with_outages};
 use super::{end_all, numbers, others_get_their_turn, tracer};
 
 #[test]
-fn outages_pass_as_with_the_reference() {
+fn outages_pass_as_with_the_reference_and_failed_batches_are_kept() {
     let calls = || with_outages(true);
     testbed::compare_sides!("outages", 30, calls, Service::default());
     let backend = Backend::new();

@@ -93,7 +93,7 @@ fn agree_with_the_reference(name: &str, shown: Shown) {
 }
 
 #[test]
-fn traces_are_sampled_as_by_the_reference() {
+fn traces_are_sampled_as_by_the_reference_and_links_do_not_override_the_sampler() {
     agree_with_the_reference("sampling", Shown::Decisions);
     let tracer = Tracer::new("test", Arc::new(AlwaysOffSampler), Backend::new());
     let root = tracer

@@ -200,7 +200,7 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 }
 
 #[test]
-fn spans_record_what_those_of_the_reference_do() {
+fn spans_record_what_those_of_the_reference_do_and_large_spans_lose_nothing() {
     testbed::compare_sides!("spans", 120, calls, Service::default());
     let backend = Backend::new();
     let (tracer, long) = (tracer(backend.clone()), "é".repeat(40_000));

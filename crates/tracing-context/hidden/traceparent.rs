@@ -53,7 +53,7 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 }
 
 #[test]
-fn traceparents_are_read_and_written_as_by_the_reference() {
+fn traceparents_agree_with_the_reference_and_malformed_ones_are_rejected() {
     testbed::compare_sides!("traceparent", 150, calls, Contexts);
     for valid in [
         parent_header("01"),
