@@ -203,7 +203,7 @@ impl Side<Change> for World {
 }
 
 #[test]
-fn topics_and_counts_are_those_of_the_reference() {
+fn defaults_topics_and_counts_are_those_of_the_reference_even_with_many_topics() {
     let (found, right) = (
         BrokerConfig::default(),
         super::reference::BrokerConfig::default(),

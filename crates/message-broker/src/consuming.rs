@@ -58,8 +58,8 @@ impl MessageBroker {
         let (member, cursors) = find(&mut self.groups, group_id)?.member(consumer_id)?;
         let (places, topics, config) = (&member.assigned, &self.topics, &self.config);
         let overdue = |cursor: &Cursor| cursor.overdue(now, timeout);
-        let graves = time_out(cursors, places, topics, config, overdue);
-        self.bury(group_id, graves, now);
+        let dead_letters = time_out(cursors, places, topics, config, overdue);
+        self.store_dead_letters(group_id, dead_letters, now);
         Ok(())
     }
 
@@ -74,7 +74,7 @@ impl MessageBroker {
         let group = find(&mut self.groups, group_id)?;
         let commit = group.semantics == DeliverySemantics::AtMostOnce;
         let (member, cursors) = group.member(consumer_id)?;
-        let held = cursors.in_hand(&member.assigned);
+        let held = cursors.in_flight(&member.assigned);
         let room = self.config.max_unacked_messages.saturating_sub(held);
         if room == 0 && !commit {
             return Err(BrokerError::TooManyUnacked);

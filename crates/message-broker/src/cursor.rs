@@ -29,7 +29,7 @@ pub(crate) struct Cursor {
     /// How often which message has failed.
     failures: BTreeMap<Offset, u32>,
     /// Dead letters that the commit has not passed yet.
-    buried: BTreeSet<Offset>,
+    dead_lettered: BTreeSet<Offset>,
 }
 
 /// What one poll delivered: from `first` to where the next delivery begins.
@@ -48,12 +48,15 @@ impl Cursor {
     }
 
     /// How many messages are in flight.
-    pub(crate) fn in_hand(&self) -> usize {
-        let buried = match self.buried.is_empty() {
+    pub(crate) fn in_flight(&self) -> usize {
+        let dead_lettered = match self.dead_lettered.is_empty() {
             true => 0,
-            false => self.buried.range(self.unacked..self.position).count(),
+            false => self
+                .dead_lettered
+                .range(self.unacked..self.position)
+                .count(),
         };
-        (self.position - self.unacked) as usize - buried
+        (self.position - self.unacked) as usize - dead_lettered
     }
 
     /// The topic was deleted, and with it all that the group knew of this partition.
@@ -69,14 +72,14 @@ impl Cursor {
     /// Starts again at `offset`, or behind the dead letters there, with nothing in flight.
     pub(crate) fn move_to(&mut self, offset: Offset) {
         self.deliveries.clear();
-        self.position = self.behind_buried(offset);
+        self.position = self.skip_dead_lettered(offset);
         self.unacked = self.position;
     }
 
     /// Follows the log, from which retention may have dropped what came next or was in flight.
     pub(crate) fn catch_up(&mut self, first: Offset) {
         if self.unacked < first {
-            self.unacked = self.behind_buried(first);
+            self.unacked = self.skip_dead_lettered(first);
             self.position = self.position.max(self.unacked);
             self.forget_deliveries();
         }
@@ -84,7 +87,7 @@ impl Cursor {
 
     /// Counts the message at the position as served. The position never stands on a dead letter.
     pub(crate) fn advance(&mut self) {
-        self.position = self.behind_buried(self.position + 1);
+        self.position = self.skip_dead_lettered(self.position + 1);
     }
 
     /// Notes when the messages from `first` to the position were delivered.
@@ -94,7 +97,7 @@ impl Cursor {
 
     /// Everything below `next` is done. A commit never goes back.
     pub(crate) fn commit(&mut self, next: Offset) {
-        let next = self.behind_buried(next);
+        let next = self.skip_dead_lettered(next);
         self.committed = self.committed.max(Some(next));
         self.forget_failures(next);
         if self.unacked < next {
@@ -116,16 +119,16 @@ impl Cursor {
         if offset < self.position {
             return Ok(());
         }
-        Err(self.not_in_hand(offset))
+        Err(self.not_in_flight(offset))
     }
 
     /// Whether this very offset is in flight.
-    pub(crate) fn check_in_hand(&self, offset: Offset) -> Result<(), BrokerError> {
-        let in_hand = (self.unacked..self.position).contains(&offset);
-        if in_hand && !self.buried.contains(&offset) {
+    pub(crate) fn check_in_flight(&self, offset: Offset) -> Result<(), BrokerError> {
+        let in_flight = (self.unacked..self.position).contains(&offset);
+        if in_flight && !self.dead_lettered.contains(&offset) {
             return Ok(());
         }
-        Err(self.not_in_hand(offset))
+        Err(self.not_in_flight(offset))
     }
 
     /// Whether a commit may name this offset.
@@ -140,7 +143,7 @@ impl Cursor {
         })
     }
 
-    fn not_in_hand(&self, offset: Offset) -> BrokerError {
+    fn not_in_flight(&self, offset: Offset) -> BrokerError {
         BrokerError::InvalidOffset {
             requested: offset,
             min: self.unacked,
@@ -156,7 +159,7 @@ impl Cursor {
     }
 
     /// The first message in flight, if there is one.
-    pub(crate) fn first_in_hand(&self) -> Option<Offset> {
+    pub(crate) fn first_in_flight(&self) -> Option<Offset> {
         (self.unacked < self.position).then_some(self.unacked)
     }
 
@@ -171,7 +174,7 @@ impl Cursor {
         if limit == 0 || failed < limit {
             return None;
         }
-        self.bury(offset);
+        self.mark_dead_lettered(offset);
         Some(failed)
     }
 
@@ -186,17 +189,17 @@ impl Cursor {
 
     /// A dead letter counts as acknowledged. If something before it is still in flight, the commit
     /// passes it later.
-    fn bury(&mut self, offset: Offset) {
-        self.buried.insert(offset);
-        self.position = self.behind_buried(self.position);
+    fn mark_dead_lettered(&mut self, offset: Offset) {
+        self.dead_lettered.insert(offset);
+        self.position = self.skip_dead_lettered(self.position);
         if offset == self.unacked {
             self.commit(offset + 1);
         }
     }
 
     /// The first offset from here on that is no dead letter.
-    fn behind_buried(&self, mut offset: Offset) -> Offset {
-        while self.buried.contains(&offset) {
+    fn skip_dead_lettered(&self, mut offset: Offset) -> Offset {
+        while self.dead_lettered.contains(&offset) {
             offset += 1;
         }
         offset
@@ -207,8 +210,8 @@ impl Cursor {
         if !self.failures.is_empty() {
             self.failures = self.failures.split_off(&next);
         }
-        if !self.buried.is_empty() {
-            self.buried = self.buried.split_off(&next);
+        if !self.dead_lettered.is_empty() {
+            self.dead_lettered = self.dead_lettered.split_off(&next);
         }
     }
 

@@ -44,8 +44,8 @@ impl Cursors {
     }
 
     /// How many messages are in flight of these partitions.
-    pub(crate) fn in_hand(&self, places: &[Place]) -> usize {
+    pub(crate) fn in_flight(&self, places: &[Place]) -> usize {
         let cursor = |&(slot, partition): &Place| &self.topics[slot][partition as usize];
-        places.iter().map(|place| cursor(place).in_hand()).sum()
+        places.iter().map(|place| cursor(place).in_flight()).sum()
     }
 }

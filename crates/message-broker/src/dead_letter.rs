@@ -12,7 +12,7 @@ pub(crate) const NACK: &str = "nack";
 const TIMEOUT: &str = "timeout";
 
 /// A message that a group has given up.
-pub(crate) struct Grave {
+pub(crate) struct DeadLetter {
     pub(crate) place: Place,
     pub(crate) offset: Offset,
     pub(crate) attempts: u32,
@@ -37,14 +37,14 @@ pub(crate) fn time_out(
     topics: &Topics,
     config: &BrokerConfig,
     which: impl Fn(&Cursor) -> Option<Offset>,
-) -> Vec<Grave> {
-    let mut graves = Vec::new();
+) -> Vec<DeadLetter> {
+    let mut dead_letters = Vec::new();
     for &place in places {
         let cursor = cursors.at(place);
         cursor.catch_up(topics.log(place).first());
         if let Some(offset) = which(cursor) {
             let failed = cursor.fail(offset, config.attempts_in(topics.at(place.0)));
-            graves.extend(failed.map(|attempts| Grave {
+            dead_letters.extend(failed.map(|attempts| DeadLetter {
                 place,
                 offset,
                 attempts,
@@ -52,21 +52,26 @@ pub(crate) fn time_out(
             }));
         }
     }
-    graves
+    dead_letters
 }
 
 impl MessageBroker {
     /// Copies the messages into the dead letter topics, which are created where they are missing.
     ///
     /// A dead letter is stored whatever its id and size: refused, it would be lost.
-    pub(crate) fn bury(&mut self, group_id: &ConsumerGroupId, graves: Vec<Grave>, now: Instant) {
-        for grave in graves {
-            let topic = self.topics.at(grave.place.0);
+    pub(crate) fn store_dead_letters(
+        &mut self,
+        group_id: &ConsumerGroupId,
+        dead_letters: Vec<DeadLetter>,
+        now: Instant,
+    ) {
+        for dead_letter in dead_letters {
+            let topic = self.topics.at(dead_letter.place.0);
             let name = format!("{}{}", topic.config.name, self.config.dead_letter_suffix);
-            let Some(message) = self.topics.log(grave.place).get(grave.offset) else {
+            let Some(message) = self.topics.log(dead_letter.place).get(dead_letter.offset) else {
                 continue;
             };
-            let letter = letter(message, topic, group_id, &grave);
+            let letter = letter(message, topic, group_id, &dead_letter);
             // That it exists already is fine.
             let _ = self.create_topic(TopicConfig {
                 name: name.clone(),
@@ -82,15 +87,15 @@ impl MessageBroker {
 }
 
 /// The message, with headers that say where it comes from and what happened.
-fn letter(message: &Message, topic: &Topic, group_id: &str, grave: &Grave) -> Message {
+fn letter(message: &Message, topic: &Topic, group_id: &str, dead_letter: &DeadLetter) -> Message {
     let mut letter = message.clone();
     let headers = [
         ("dead-letter-topic", topic.config.name.clone()),
-        ("dead-letter-partition", grave.place.1.to_string()),
-        ("dead-letter-offset", grave.offset.to_string()),
+        ("dead-letter-partition", dead_letter.place.1.to_string()),
+        ("dead-letter-offset", dead_letter.offset.to_string()),
         ("dead-letter-group", group_id.to_string()),
-        ("dead-letter-reason", grave.reason.to_string()),
-        ("dead-letter-attempts", grave.attempts.to_string()),
+        ("dead-letter-reason", dead_letter.reason.to_string()),
+        ("dead-letter-attempts", dead_letter.attempts.to_string()),
     ];
     let headers = headers
         .into_iter()

@@ -214,8 +214,8 @@ impl MessageBroker {
                 .collect();
             let (topics, config) = (&self.topics, &self.config);
             let cursors = &mut group.cursors;
-            let graves = time_out(cursors, &held, topics, config, Cursor::first_in_hand);
-            self.bury(group_id, graves, now);
+            let dead_letters = time_out(cursors, &held, topics, config, Cursor::first_in_flight);
+            self.store_dead_letters(group_id, dead_letters, now);
             self.rebalance(group_id)?;
         }
         find(&mut self.groups, group_id)
