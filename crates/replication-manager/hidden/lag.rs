@@ -3,7 +3,7 @@ use super::{Cluster, LATE, Link, Run as _, check, config, record};
 use crate::{ReplicationConfig, ReplicationError, ReplicationMode};
 
 #[test]
-fn lags_agree_with_the_reference() {
+fn lags_agree_with_the_reference_and_applied_lsn_moves_before_a_write_returns() {
     agree("lags", Topic::Lags, &[Some(0)], Scope::Everything);
     testbed::paused_runtime!().run(async {
         let primary = Cluster::three(ReplicationMode::SemiSync).await.node(1);
@@ -23,7 +23,7 @@ fn lag_times_agree_with_the_reference() {
 }
 
 #[test]
-fn writes_are_refused_at_the_lag_of_the_reference() {
+fn writes_are_refused_at_the_lag_of_the_reference_but_semi_sync_writes_have_no_limit() {
     agree("lag limits", Topic::LagLimit, &[Some(0)], Scope::Everything);
     testbed::paused_runtime!().run(waiting_writes_have_no_limit());
 }

@@ -191,7 +191,7 @@ async fn a_replica_that_restarts_is_reached_over_tcp_again() {
 }
 
 #[test]
-fn appends_leave_the_log_of_the_reference() {
+fn appends_leave_the_log_of_the_reference_and_truncate_a_long_log() {
     agree("appends", Topic::Log);
     testbed::paused_runtime!().run(truncate_a_long_log());
 }

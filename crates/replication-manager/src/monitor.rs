@@ -17,7 +17,7 @@ impl Node {
     pub(crate) async fn exchange(&self, peer: NodeId) -> Result<HeartbeatReply, ReplicationError> {
         let (request, acknowledged) = self.heartbeat_to(peer).await;
         let call = self.client.heartbeat(peer, request);
-        let reply = self.call(peer, self.patience(), call).await?;
+        let reply = self.call(peer, self.rpc_timeout(), call).await?;
         self.observe(peer, &reply, acknowledged).await?;
         Ok(reply)
     }

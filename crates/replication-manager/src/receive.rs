@@ -17,7 +17,11 @@ impl Node {
     pub(crate) async fn on_append(&self, request: AppendRequest) -> AppendReply {
         let mut state = self.state.lock().await;
         let stale = request.epoch < state.epoch || !self.config.is_voter(request.primary);
-        if stale || !self.heed(&mut state, request.primary, request.epoch).await {
+        if stale
+            || !self
+                .follow_primary(&mut state, request.primary, request.epoch)
+                .await
+        {
             let lsn = state.log.last_lsn();
             return AppendReply {
                 epoch: state.epoch,
@@ -50,7 +54,7 @@ impl Node {
     async fn learn(&self, state: &mut State, request: &HeartbeatRequest) {
         let sender = request.node_id;
         if request.role == NodeRole::Primary && request.epoch >= state.epoch {
-            self.heed(state, sender, request.epoch).await;
+            self.follow_primary(state, sender, request.epoch).await;
         } else {
             self.see_epoch(state, request.epoch).await;
         }
@@ -67,7 +71,7 @@ impl Node {
     }
 
     /// Follows an elected primary whose epoch is not old; false if this node is one itself.
-    async fn heed(&self, state: &mut State, primary: NodeId, epoch: Epoch) -> bool {
+    async fn follow_primary(&self, state: &mut State, primary: NodeId, epoch: Epoch) -> bool {
         self.see_epoch(state, epoch).await;
         self.meet_primary(state, primary).await.is_ok()
     }
