@@ -78,7 +78,8 @@ mod tests {
     #[test]
     fn every_drawing_of_the_course_has_its_description() {
         let course = Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap();
-        let mut pages = contents::pages(&course, Edition::Students).unwrap();
+        let mut pages =
+            contents::pages(&course, Edition::Students, &crate::book::Live::default()).unwrap();
         let faults = super::describe(&mut pages, course.root()).unwrap();
         assert!(faults.is_empty(), "{faults:#?}");
         assert!(pages["failed-runs.md"].contains("of the same term.</p>\n\n```text\n"));
