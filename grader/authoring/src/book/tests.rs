@@ -297,3 +297,20 @@ fn exactly_the_codes_of_the_syllabus_have_names() {
         );
     }
 }
+
+#[test]
+fn figures_run_and_hunts_have_a_page_only_where_the_book_has_them() {
+    let live = super::Live {
+        files: Files::new(),
+        hunts: BTreeMap::from([("raft-core".to_owned(), 2), ("paxos-engine".to_owned(), 0)]),
+    };
+    let book = files(&course(), Edition::Students, &live).unwrap();
+    let runs = |name| book[&format!("src/{name}-stories.md")].contains("data-cluster");
+    assert_eq!(
+        ["raft-core", "paxos-engine", "vector-clock"].map(runs),
+        [true, true, false]
+    );
+    let hunts = book.iter().filter(|(path, _)| path.ends_with("-hunts.md"));
+    let hunts = hunts.map(|(path, text)| (path.as_str(), text.matches("<figure").count()));
+    assert_eq!(Vec::from_iter(hunts), [("src/raft-core-hunts.md", 2)]);
+}
