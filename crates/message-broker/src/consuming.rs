@@ -3,12 +3,9 @@
 use std::time::{Duration, Instant};
 
 use crate::cursor::Cursor;
-use crate::dead_letter::time_out;
-use crate::grouping::find;
-use crate::topics::{Place, Topics};
-use crate::{
-    BrokerError, ConsumedMessage, ConsumerGroupId, ConsumerId, DeliverySemantics, MessageBroker,
-};
+use crate::group::{find_group, find_group_mut};
+use crate::topic::{TopicPartition, Topics, log_of};
+use crate::{BrokerError, ConsumedMessage, ConsumerGroupId, ConsumerId, MessageBroker};
 
 impl MessageBroker {
     /// Delivers the next messages of the partitions that are assigned to the consumer, at most
@@ -42,90 +39,86 @@ impl MessageBroker {
     ) -> Result<Vec<ConsumedMessage>, BrokerError> {
         let _ = timeout;
         let now = self.clock.now();
-        self.expire_members(group_id, now)?.call(consumer_id, now)?;
-        self.take_back_overdue(group_id, consumer_id, now)?;
-        self.serve(group_id, consumer_id, max_messages, now)
+        self.heartbeat(group_id, consumer_id, now)?;
+        self.fail_overdue(group_id, consumer_id, now)?;
+        let limit = self.poll_limit(group_id, consumer_id, max_messages)?;
+        self.fetch(group_id, consumer_id, limit, now)
     }
 
-    /// Partitions whose first message in flight is overdue go back to it.
-    fn take_back_overdue(
-        &mut self,
-        group_id: &ConsumerGroupId,
-        consumer_id: &ConsumerId,
-        now: Instant,
-    ) -> Result<(), BrokerError> {
-        let timeout = Duration::from_millis(self.config.ack_timeout_ms);
-        let (member, cursors) = find(&mut self.groups, group_id)?.member(consumer_id)?;
-        let (places, topics, config) = (&member.assigned, &self.topics, &self.config);
-        let overdue = |cursor: &Cursor| cursor.overdue(now, timeout);
-        let dead_letters = time_out(cursors, places, topics, config, overdue);
-        self.store_dead_letters(group_id, dead_letters, now);
-        Ok(())
-    }
-
-    /// Goes round the partitions, from the one behind that which was served last.
-    fn serve(
-        &mut self,
+    /// Flow control: how many messages this poll may deliver.
+    fn poll_limit(
+        &self,
         group_id: &ConsumerGroupId,
         consumer_id: &ConsumerId,
         max_messages: usize,
+    ) -> Result<usize, BrokerError> {
+        let group = find_group(&self.groups, group_id)?;
+        if group.commits_at_delivery() {
+            return Ok(max_messages);
+        }
+        let mut in_flight = 0;
+        for partition in &group.member(consumer_id)?.assignment {
+            in_flight += group.cursors[partition].in_flight_count();
+        }
+        match self.config.max_unacked_messages.saturating_sub(in_flight) {
+            0 => Err(BrokerError::TooManyUnacked),
+            room => Ok(max_messages.min(room)),
+        }
+    }
+
+    /// Delivers up to `limit` messages from the consumer's partitions, one partition after the other.
+    fn fetch(
+        &mut self,
+        group_id: &ConsumerGroupId,
+        consumer_id: &ConsumerId,
+        limit: usize,
         now: Instant,
     ) -> Result<Vec<ConsumedMessage>, BrokerError> {
-        let group = find(&mut self.groups, group_id)?;
-        let commit = group.semantics == DeliverySemantics::AtMostOnce;
-        let (member, cursors) = group.member(consumer_id)?;
-        let held = cursors.in_flight(&member.assigned);
-        let room = self.config.max_unacked_messages.saturating_sub(held);
-        if room == 0 && !commit {
-            return Err(BrokerError::TooManyUnacked);
-        }
-        let limit = if commit {
-            max_messages
-        } else {
-            max_messages.min(room)
-        };
+        let group = find_group_mut(&mut self.groups, group_id)?;
+        let commits_at_delivery = group.commits_at_delivery();
+        let assignment = group.member(consumer_id)?.assignment.clone();
         let mut messages = Vec::new();
-        let count = member.assigned.len();
-        let start = member.turn;
-        for at in (start..count).chain(0..start) {
-            if messages.len() == limit {
-                break;
+        let mut next_start = 0;
+        for (index, partition) in assignment.iter().enumerate() {
+            let cursor = group.cursor_mut(partition);
+            let batch = read_batch(&self.topics, partition, cursor, limit - messages.len(), now);
+            if batch.is_empty() {
+                continue;
             }
-            let place = member.assigned[at];
-            let cursor = cursors.at(place);
-            let before = messages.len();
-            read(&self.topics, place, cursor, limit, &mut messages);
-            if let Some(first) = messages.get(before).map(|message| message.offset) {
-                member.turn = (at + 1) % count;
-                match commit {
-                    true => cursor.commit(cursor.position()),
-                    false => cursor.delivered(first, now),
-                }
+            if commits_at_delivery {
+                cursor.commit(cursor.position);
             }
+            messages.extend(batch);
+            next_start = index + 1;
         }
+        // The next poll begins after the last partition that was served, so a busy one cannot starve the others.
+        let member = group.member_mut(consumer_id)?;
+        member.assignment.rotate_left(next_start);
         Ok(messages)
     }
 }
 
-/// Reads on in one partition until `messages` has `limit` of them, or the log ends.
-fn read(
+/// Delivers up to `limit` messages of one partition, from the cursor's position on.
+fn read_batch(
     topics: &Topics,
-    place: Place,
+    partition: &TopicPartition,
     cursor: &mut Cursor,
     limit: usize,
-    messages: &mut Vec<ConsumedMessage>,
-) {
-    let log = topics.log(place);
-    let topic = &topics.at(place.0).config.name;
-    while messages.len() < limit
-        && let Some(message) = log.get(cursor.position())
+    now: Instant,
+) -> Vec<ConsumedMessage> {
+    let log = log_of(topics, partition);
+    let (topic, number) = partition;
+    let mut batch = Vec::new();
+    while batch.len() < limit
+        && let Some(message) = log.get(cursor.position)
     {
-        messages.push(ConsumedMessage {
+        batch.push(ConsumedMessage {
             message: message.clone(),
             topic: topic.clone(),
-            partition: place.1,
-            offset: cursor.position(),
+            partition: *number,
+            offset: cursor.position,
         });
-        cursor.advance();
+        cursor.deliver(now);
     }
+    batch
 }

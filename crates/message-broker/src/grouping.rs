@@ -3,10 +3,9 @@
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
-use crate::cursor::Cursor;
-use crate::dead_letter::time_out;
-use crate::group::Group;
-use crate::topics::Place;
+use crate::failures::TIMEOUT;
+use crate::group::{Group, find_group, find_group_mut};
+use crate::topic::TopicPartition;
 use crate::{
     BrokerError, ConsumerGroupId, ConsumerId, DeliverySemantics, MessageBroker, Offset,
     PartitionId, TopicId,
@@ -37,19 +36,18 @@ impl MessageBroker {
         semantics: DeliverySemantics,
     ) -> Result<(), BrokerError> {
         let now = self.clock.now();
-        // That there is no such group, or member, yet is fine. A join that is refused is a call, too.
-        if let Ok(group) = self.expire_members(&group_id, now) {
-            let _ = group.call(&consumer_id, now);
-        }
-        let exists = |topic: &&TopicId| self.topics.get(topic).is_some();
-        if let Some(unknown) = topics.iter().find(|topic| !exists(topic)) {
-            return Err(BrokerError::TopicNotFound(unknown.clone()));
+        // A join renews the session of a member even if it is refused. For a new member there is nothing to renew.
+        let _ = self.heartbeat(&group_id, &consumer_id, now);
+        for topic in &topics {
+            if !self.topics.contains_key(topic) {
+                return Err(BrokerError::TopicNotFound(topic.clone()));
+            }
         }
         let group = self
             .groups
             .entry(group_id)
-            .or_insert_with(|| Group::new(semantics, now));
-        group.join(consumer_id, topics, now);
+            .or_insert_with(|| Group::new(semantics));
+        group.add_member(consumer_id, topics, now);
         group.rebalance(&self.topics);
         Ok(())
     }
@@ -77,7 +75,8 @@ impl MessageBroker {
         group_id: &ConsumerGroupId,
         consumer_id: &ConsumerId,
     ) -> Result<(), BrokerError> {
-        let group = self.expire_members(group_id, self.clock.now())?;
+        self.expire_members(group_id, self.clock.now())?;
+        let group = find_group_mut(&mut self.groups, group_id)?;
         if group.members.remove(consumer_id).is_none() {
             return Err(BrokerError::ConsumerNotRegistered(consumer_id.clone()));
         }
@@ -104,8 +103,7 @@ impl MessageBroker {
     }
 
     fn rebalance(&mut self, group_id: &ConsumerGroupId) -> Result<(), BrokerError> {
-        let group = find(&mut self.groups, group_id)?;
-        group.rebalance(&self.topics);
+        find_group_mut(&mut self.groups, group_id)?.rebalance(&self.topics);
         Ok(())
     }
 
@@ -126,10 +124,10 @@ impl MessageBroker {
         let Some(group) = self.groups.get(group_id) else {
             return offsets;
         };
-        for (slot, topic) in self.topics.iter() {
-            let name = &topic.config.name;
-            let committed = group.cursors.committed(slot);
-            offsets.extend(committed.map(|(partition, next)| ((name.clone(), partition), next)));
+        for (partition, cursor) in &group.cursors {
+            if let Some(committed) = cursor.committed {
+                offsets.insert(partition.clone(), committed);
+            }
         }
         offsets
     }
@@ -163,16 +161,10 @@ impl MessageBroker {
         group_id: &ConsumerGroupId,
         consumer_id: &ConsumerId,
     ) -> Result<Vec<(TopicId, PartitionId)>, BrokerError> {
-        let group = self.groups.get(group_id);
-        let group = group.ok_or_else(|| BrokerError::GroupNotFound(group_id.clone()))?;
-        let member = group.members.get(consumer_id);
-        let member =
-            member.ok_or_else(|| BrokerError::ConsumerNotRegistered(consumer_id.clone()))?;
-        let named =
-            |&(slot, partition): &Place| (self.topics.at(slot).config.name.clone(), partition);
-        let mut assigned: Vec<_> = member.assigned.iter().map(named).collect();
-        assigned.sort_unstable();
-        Ok(assigned)
+        let group = find_group(&self.groups, group_id)?;
+        let mut assignment = group.member(consumer_id)?.assignment.clone();
+        assignment.sort_unstable();
+        Ok(assignment)
     }
 
     /// The number of rebalances of the group so far.
@@ -192,40 +184,63 @@ impl MessageBroker {
     /// # Ok::<(), message_broker::BrokerError>(())
     /// ```
     pub fn generation(&self, group_id: &ConsumerGroupId) -> Result<u64, BrokerError> {
-        let group = self.groups.get(group_id);
-        let group = group.ok_or_else(|| BrokerError::GroupNotFound(group_id.clone()))?;
-        Ok(group.generation)
+        Ok(find_group(&self.groups, group_id)?.generation)
     }
 
-    /// Takes out the members that have not called for too long, and hands the group back. What they
-    /// held counts as overdue.
+    /// Renews the session of a member, unless it has already timed out.
+    pub(crate) fn heartbeat(
+        &mut self,
+        group_id: &ConsumerGroupId,
+        consumer_id: &ConsumerId,
+        now: Instant,
+    ) -> Result<(), BrokerError> {
+        self.expire_members(group_id, now)?;
+        let group = find_group_mut(&mut self.groups, group_id)?;
+        group.member_mut(consumer_id)?.last_heartbeat = now;
+        Ok(())
+    }
+
+    /// Removes the dead members and rebalances. In each of their partitions, the first message in flight may have caused
+    /// the crash, so it counts as failed.
     pub(crate) fn expire_members(
         &mut self,
         group_id: &ConsumerGroupId,
         now: Instant,
-    ) -> Result<&mut Group, BrokerError> {
-        let session = Duration::from_millis(self.config.session_timeout_ms);
-        let group = find(&mut self.groups, group_id)?;
-        let dead = group.remove_dead(now, session);
-        if !dead.is_empty() {
-            let held: Vec<_> = dead
-                .into_iter()
-                .flat_map(|member| member.assigned)
-                .collect();
-            let (topics, config) = (&self.topics, &self.config);
-            let cursors = &mut group.cursors;
-            let dead_letters = time_out(cursors, &held, topics, config, Cursor::first_in_flight);
-            self.store_dead_letters(group_id, dead_letters, now);
-            self.rebalance(group_id)?;
+    ) -> Result<(), BrokerError> {
+        let timeout = Duration::from_millis(self.config.session_timeout_ms);
+        let group = find_group_mut(&mut self.groups, group_id)?;
+        let dead = group.remove_dead_members(now, timeout);
+        if dead.is_empty() {
+            return Ok(());
         }
-        find(&mut self.groups, group_id)
+        let mut failed = Vec::new();
+        for partition in dead.into_iter().flat_map(|member| member.assignment) {
+            if let Some(offset) = group.cursors[&partition].first_in_flight() {
+                failed.push((partition, offset));
+            }
+        }
+        self.fail_messages(group_id, failed, TIMEOUT, now)?;
+        self.rebalance(group_id)
     }
-}
 
-pub(crate) fn find<'a>(
-    groups: &'a mut HashMap<ConsumerGroupId, Group>,
-    group_id: &ConsumerGroupId,
-) -> Result<&'a mut Group, BrokerError> {
-    let group = groups.get_mut(group_id);
-    group.ok_or_else(|| BrokerError::GroupNotFound(group_id.clone()))
+    /// Fencing: the partition must exist, and the consumer must own it in this generation.
+    pub(crate) fn check_owner(
+        &self,
+        group_id: &ConsumerGroupId,
+        consumer_id: &ConsumerId,
+        partition: &TopicPartition,
+    ) -> Result<(), BrokerError> {
+        let (name, number) = partition;
+        let Some(topic) = self.topics.get(name) else {
+            return Err(BrokerError::TopicNotFound(name.clone()));
+        };
+        if *number as usize >= topic.logs.len() {
+            return Err(BrokerError::PartitionNotFound(name.clone(), *number));
+        }
+        let member = find_group(&self.groups, group_id)?.member(consumer_id)?;
+        if !member.assignment.contains(partition) {
+            return Err(BrokerError::ConsumerNotRegistered(consumer_id.clone()));
+        }
+        Ok(())
+    }
 }

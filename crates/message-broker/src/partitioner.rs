@@ -1,17 +1,33 @@
-//! Which partition a key belongs to.
+//! Chooses the partition of a message: by the hash of its key, or round-robin if it has no key.
 
 use crate::PartitionId;
 
-/// FNV-1a with 64 bits: small, the same on every machine and in every release. The hasher of the
+#[derive(Default)]
+pub(crate) struct Partitioner {
+    /// The partition of the next message without a key.
+    next: usize,
+}
+
+impl Partitioner {
+    pub(crate) fn choose(&mut self, key: Option<&[u8]>, partitions: usize) -> PartitionId {
+        if let Some(key) = key {
+            return (fnv1a(key) % partitions as u64) as PartitionId;
+        }
+        let partition = self.next;
+        self.next = (self.next + 1) % partitions;
+        partition as PartitionId
+    }
+}
+
+/// FNV-1a with 64 bits gives the same hash on every machine and in every release. The hasher of the
 /// standard library promises neither.
 ///
 /// Source: G. Fowler, L. C. Noll, K.-P. Vo, D. Eastlake, "The FNV Non-Cryptographic Hash Algorithm".
-pub(crate) fn fnv1a(bytes: &[u8]) -> u64 {
-    let mix = |hash: u64, byte: &u8| (hash ^ u64::from(*byte)).wrapping_mul(0x0000_0100_0000_01b3);
-    bytes.iter().fold(0xcbf2_9ce4_8422_2325, mix)
-}
-
-/// The partition of a key among `partitions` of them.
-pub(crate) fn partition_of(key: &[u8], partitions: usize) -> PartitionId {
-    (fnv1a(key) % partitions as u64) as PartitionId
+fn fnv1a(bytes: &[u8]) -> u64 {
+    let mut hash: u64 = 0xcbf2_9ce4_8422_2325;
+    for &byte in bytes {
+        hash ^= u64::from(byte);
+        hash = hash.wrapping_mul(0x0000_0100_0000_01b3);
+    }
+    hash
 }

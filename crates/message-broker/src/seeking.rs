@@ -1,11 +1,16 @@
 //! Seeks: moving to another offset of a partition.
 
-use crate::cursor::Cursor;
-use crate::grouping::find;
-use crate::topics::Place;
+use crate::group::find_group_mut;
+use crate::topic::log_of;
 use crate::{
     BrokerError, ConsumerGroupId, ConsumerId, MessageBroker, Offset, PartitionId, TopicId,
 };
+
+enum Target {
+    Offset(Offset),
+    Beginning,
+    End,
+}
 
 impl MessageBroker {
     /// Makes `offset` the next one to be delivered. Nothing of the partition is in flight after that,
@@ -36,15 +41,8 @@ impl MessageBroker {
         partition: PartitionId,
         offset: Offset,
     ) -> Result<(), BrokerError> {
-        let to = |min: Offset, max: Offset| match (min..=max).contains(&offset) {
-            true => Ok(offset),
-            false => Err(BrokerError::InvalidOffset {
-                requested: offset,
-                min,
-                max,
-            }),
-        };
-        self.seek_within(group_id, consumer_id, topic, partition, to)
+        let target = Target::Offset(offset);
+        self.seek_to(group_id, consumer_id, topic, partition, target)
     }
 
     /// Makes the oldest message that is kept the next one to be delivered.
@@ -68,9 +66,7 @@ impl MessageBroker {
         topic: &TopicId,
         partition: PartitionId,
     ) -> Result<(), BrokerError> {
-        self.seek_within(group_id, consumer_id, topic, partition, |first, _| {
-            Ok(first)
-        })
+        self.seek_to(group_id, consumer_id, topic, partition, Target::Beginning)
     }
 
     /// Skips to the end, where the next message will be published.
@@ -94,38 +90,36 @@ impl MessageBroker {
         topic: &TopicId,
         partition: PartitionId,
     ) -> Result<(), BrokerError> {
-        self.seek_within(group_id, consumer_id, topic, partition, |_, end| Ok(end))
+        self.seek_to(group_id, consumer_id, topic, partition, Target::End)
     }
 
-    /// `target` is given the first offset and the end of the log.
-    fn seek_within(
+    fn seek_to(
         &mut self,
         group_id: &ConsumerGroupId,
         consumer_id: &ConsumerId,
         topic: &TopicId,
         partition: PartitionId,
-        target: impl Fn(Offset, Offset) -> Result<Offset, BrokerError>,
+        target: Target,
     ) -> Result<(), BrokerError> {
-        let now = self.clock.now();
-        self.expire_members(group_id, now)?.call(consumer_id, now)?;
-        let place = self.topics.place(topic, partition)?;
-        let log = self.topics.log(place);
-        let (first, end) = (log.first(), log.end());
-        let cursor = self.cursor(group_id, consumer_id, place)?;
-        cursor.move_to(target(first, end)?);
+        let partition = (topic.clone(), partition);
+        self.heartbeat(group_id, consumer_id, self.clock.now())?;
+        self.check_owner(group_id, consumer_id, &partition)?;
+        let log = log_of(&self.topics, &partition);
+        let (start, end) = (log.start_offset(), log.end_offset());
+        let offset = match target {
+            Target::Offset(offset) => offset,
+            Target::Beginning => start,
+            Target::End => end,
+        };
+        if !(start..=end).contains(&offset) {
+            return Err(BrokerError::InvalidOffset {
+                requested: offset,
+                min: start,
+                max: end,
+            });
+        }
+        let group = find_group_mut(&mut self.groups, group_id)?;
+        group.cursor_mut(&partition).seek(offset);
         Ok(())
-    }
-
-    /// The cursor of a partition that is assigned to the consumer, up to date with the log.
-    pub(crate) fn cursor(
-        &mut self,
-        group_id: &ConsumerGroupId,
-        consumer_id: &ConsumerId,
-        place: Place,
-    ) -> Result<&mut Cursor, BrokerError> {
-        let first = self.topics.log(place).first();
-        let cursor = find(&mut self.groups, group_id)?.assigned(consumer_id, place)?;
-        cursor.catch_up(first);
-        Ok(cursor)
     }
 }
