@@ -64,8 +64,8 @@ impl PartitionRebalancer {
         moves.into_iter().map(owned).collect()
     }
 
-    /// The node with the greatest hash gets the partition: so a new node takes its share, and no other partition
-    /// moves.
+    /// Rendezvous hashing: the node with the greatest hash gets the partition. So a new node takes its share, and no
+    /// other partition moves.
     fn draw<'a>(
         &self,
         current: &BTreeMap<u32, &'a String>,
@@ -107,7 +107,8 @@ impl PartitionRebalancer {
         }
         let partitions = current.len() as u64;
         let mut targets: BTreeMap<&String, usize> = BTreeMap::new();
-        // Who can get one of the partitions that are left after rounding down, and whether it would keep one.
+        // The nodes whose shares were rounded down get the partitions that are left. A node that has more than its
+        // target sorts first, because it can keep the extra partition, which saves a move.
         let mut rounded = Vec::new();
         for &node in nodes {
             let share = partitions * capacity(node);

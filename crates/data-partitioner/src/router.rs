@@ -2,9 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-// solution
-use crate::segments::Segments;
-// end solution
 use crate::{DynamicPartition, PartitionKey, Partitioner};
 
 /// Finds the node of a key if the number of partitions is fixed.
@@ -45,7 +42,9 @@ impl PartitionRouter {
 pub struct PartitionMap {
     // solution
     // starter: // The ranges of keys that are known, each with its partition.
-    known: Segments<Option<DynamicPartition>>,
+    /// All keys, cut into segments of neighbours that have the same newest partition, or none. A segment is stored
+    /// under its first key, and ends where the next one begins. The first one begins at `i64::MIN`.
+    pub(crate) segments: BTreeMap<i64, Option<DynamicPartition>>,
     // end solution
 }
 
@@ -59,44 +58,66 @@ impl PartitionMap {
     /// A map that knows no partition.
     pub fn new() -> Self {
         Self {
-            known: Segments::new(None),
+            segments: BTreeMap::from([(i64::MIN, None)]),
         }
     }
 
     /// Adds a partition: it replaces what is known of its keys, except where that has the same epoch or a greater
     /// one. Returns whether it replaced anything.
     pub fn learn(&mut self, partition: &DynamicPartition) -> bool {
-        let keys = partition.range_start..=partition.range_end;
+        // After these two cuts, each segment lies entirely inside the partition or entirely outside.
+        self.split_at(partition.range_start);
+        if let Some(next) = partition.range_end.checked_add(1) {
+            self.split_at(next);
+        }
         let is_older = |known: &DynamicPartition| known.epoch < partition.epoch;
-        let (mut replaced, mut is_newest) = (0, true);
-        for known in self.known.values_mut(keys.clone()) {
-            if known.as_ref().is_none_or(is_older) {
-                *known = Some(partition.clone());
-                replaced += 1;
-            } else {
-                is_newest = false;
+        let mut is_news = false;
+        for start in self.segment_starts(partition) {
+            if self.lookup(start).is_none_or(is_older) {
+                self.segments.insert(start, Some(partition.clone()));
+                self.join_at(start);
+                is_news = true;
             }
         }
-        if is_newest && replaced > 1 {
-            // Otherwise the map would keep the boundaries of all partitions that were merged.
-            self.known.join(keys);
-        }
-        replaced > 0
+        is_news
     }
 
     /// The newest partition that is known for a key, as it was learned: it may be that only some of its keys are
     /// still there.
     pub fn lookup(&self, key: i64) -> Option<&DynamicPartition> {
-        self.known.get(key).as_ref()
+        let (_, known) = self.segments.range(..=key).next_back()?;
+        known.as_ref()
     }
 
-    /// Whether this holds for all that is known of the keys of a partition.
+    /// Whether `holds` is true of the result of `lookup` for every key of `partition`.
     pub(crate) fn all_known(
         &self,
         partition: &DynamicPartition,
         holds: impl Fn(Option<&DynamicPartition>) -> bool,
     ) -> bool {
-        let keys = partition.range_start..=partition.range_end;
-        self.known.values(keys).all(|known| holds(known.as_ref()))
+        let mut starts = self.segment_starts(partition).into_iter();
+        holds(self.lookup(partition.range_start)) && starts.all(|start| holds(self.lookup(start)))
+    }
+
+    /// The keys of `partition` at which a segment begins, ascending.
+    fn segment_starts(&self, partition: &DynamicPartition) -> Vec<i64> {
+        let segments = self.segments.range(partition.range_start..);
+        let starts = segments.map(|(&start, _)| start);
+        starts
+            .take_while(|&start| start <= partition.range_end)
+            .collect()
+    }
+
+    /// Makes a segment begin at `key`.
+    fn split_at(&mut self, key: i64) {
+        self.segments.insert(key, self.lookup(key).cloned());
+    }
+
+    /// Joins the segment at `start` to the one below if both have the same partition. Otherwise the map would keep the
+    /// boundaries of all partitions that were ever merged.
+    fn join_at(&mut self, start: i64) {
+        if start > i64::MIN && self.lookup(start - 1) == self.lookup(start) {
+            self.segments.remove(&start);
+        }
     }
 }
