@@ -1,4 +1,4 @@
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::{ActorId, Causal, StateCrdt, VectorClock};
 
@@ -43,20 +43,19 @@ impl GCounter {
 impl StateCrdt for GCounter {
     fn merge(&mut self, other: &Self) {
         let actors = self.counted.keys().chain(other.counted.keys());
-        let actors: Vec<ActorId> = actors.copied().collect();
-        for actor in actors {
-            let side = |counter: &Self| {
-                let runs = counter.counted.get(&actor).cloned().unwrap_or_default();
-                (counter.clock.get(&actor), runs)
+        for actor in BTreeSet::from_iter(actors.copied()) {
+            let (behind, ahead) = if self.clock.get(&actor) <= other.clock.get(&actor) {
+                (&*self, other)
+            } else {
+                (other, &*self)
             };
-            let (mut behind, mut ahead) = (side(self), side(other));
-            if behind.0 > ahead.0 {
-                std::mem::swap(&mut behind, &mut ahead);
-            }
-            // Only the oldest increments are ever removed. The side that is behind has removed all before its first one.
-            let (seen, runs) = behind;
-            let removed = runs.first().map_or(seen, |(first, _)| first - 1);
-            let mut runs = ahead.1;
+            // A removal takes all increments that it has seen, so the removed ones are always the oldest. The side that
+            // is behind has removed those before its first run, and the side that is ahead knows all the later ones.
+            let removed = match behind.counted.get(&actor).and_then(|runs| runs.first()) {
+                Some((first, _)) => first - 1,
+                None => behind.clock.get(&actor),
+            };
+            let mut runs = ahead.counted.get(&actor).cloned().unwrap_or_default();
             runs.retain(|(_, last)| *last > removed);
             if let Some((first, _)) = runs.first_mut() {
                 *first = (removed + 1).max(*first);

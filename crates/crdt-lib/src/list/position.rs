@@ -4,157 +4,120 @@ use std::sync::Arc;
 
 use crate::clock::Dot;
 
-/// The place of an item among all items that there ever were or will be: a node in a tree.
+/// The place of an item among all items that there ever were or will be: a path from the start of the list to a node
+/// of the Fugue tree (Weidner, Kleppmann, "The Art of the Fugue", 2023).
 ///
-/// Left children come before their parent, right children after it. An item becomes the right child of the one before
-/// it, or the left child of the one after it. So all that is typed at one place, forwards or backwards, is one branch,
-/// and no other branch mixes with it (Weidner, Kleppmann, "The Art of the Fugue", 2023). A position names all its
-/// parents, so that they can be deleted and forgotten.
+/// An item becomes the right child of the one before it, or the left child of the one after it. So all that is typed at
+/// one place, forwards or backwards, is one subtree, and no other subtree mixes with it. A position names all its
+/// ancestors, so their items can be deleted and forgotten.
 #[derive(Clone)]
 pub(super) struct Position {
+    /// The insertion of the item.
+    pub(super) dot: Dot,
+    /// The run that the item is in. Items share their paths instead of copying them.
     run: Arc<Run>,
-    /// The number of its insertion, whose actor is that of the run.
-    number: u64,
 }
 
-/// Items that one actor inserted one after the other, each the right child of the one before.
+/// Items with consecutive dots of one actor, each the right child of the one before: text that was typed forwards.
+///
+/// A comparison climbs a whole run at once. If it climbed item by item, merging two texts of n letters would take
+/// on the order of n² steps.
 struct Run {
-    /// The insertion of its first item. The run that is the start of all lists has none.
-    first: Dot,
-    /// What the first item is a child of: `Less` is the left side, `Greater` the right one.
-    parent: Option<(Position, Ordering)>,
-    /// The number of runs above.
+    /// The parent of the first item. `None` is the start of the list.
+    parent: Option<Position>,
+    /// The step from the parent to the first item. It contains that item's dot, and so identifies the run.
+    step: Step,
+    /// The number of runs above this one.
     depth: usize,
+}
+
+/// How a path goes on from an item. The derived order is that of the list: left children, the item itself, right
+/// children, and children on the same side by their dots.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Step {
+    Left(Dot),
+    End,
+    Right(Dot),
 }
 
 impl Position {
     /// The position of the insertion `dot` between two neighbours, where `None` is an end of the list.
     pub(super) fn between(left: Option<&Self>, right: Option<&Self>, dot: Dot) -> Self {
-        let (parent, side) = match (left, right) {
-            // All items are below the start.
-            (None, Some(right)) => (right.clone(), Ordering::Less),
-            // The right side of `left` is taken.
-            (Some(left), Some(right)) if right.is_below(left) => (right.clone(), Ordering::Less),
-            (Some(left), _) if (left.run.first.0, left.number + 1) == dot => {
-                return Self {
-                    number: dot.1,
-                    ..left.clone()
-                };
+        let run = match (left, right) {
+            // Every item descends from the start.
+            (None, Some(_)) => Run::new(right, Step::Left(dot)),
+            (Some(left), Some(next)) if next.descends_from(left) => {
+                Run::new(right, Step::Left(dot))
             }
-            (Some(left), _) => (left.clone(), Ordering::Greater),
-            (None, None) => (Self::start(), Ordering::Greater),
+            (Some(left), _) if left.next_in_run() == dot => Arc::clone(&left.run),
+            _ => Run::new(left, Step::Right(dot)),
         };
-        let run = Run {
-            first: dot,
-            depth: parent.run.depth + 1,
-            parent: Some((parent, side)),
-        };
-        Self {
-            run: Arc::new(run),
-            number: dot.1,
+        Self { dot, run }
+    }
+
+    /// The order in the list, which is decided where the two paths diverge.
+    pub(super) fn compare(&self, other: &Self) -> Ordering {
+        // Climb until both are in the same run, and remember the step by which each path leaves that run.
+        let (mut ours, mut our_step) = (self, Step::End);
+        let (mut theirs, mut their_step) = (other, Step::End);
+        while ours.run.step != theirs.run.step {
+            match (&ours.run.parent, &theirs.run.parent) {
+                (Some(parent), _) if ours.run.depth >= theirs.run.depth => {
+                    (ours, our_step) = (parent, ours.run.step);
+                }
+                (_, Some(parent)) => (theirs, their_step) = (parent, theirs.run.step),
+                // The paths diverge at the start of the list.
+                _ => return ours.run.step.cmp(&theirs.run.step),
+            }
         }
-    }
-
-    fn start() -> Self {
-        let run = Run {
-            first: (0, 0),
-            parent: None,
-            depth: 0,
-        };
-        Self {
-            run: Arc::new(run),
-            number: 0,
+        // If one path leaves the run earlier, they diverge there, and the other one goes on along the run.
+        match ours.dot.cmp(&theirs.dot) {
+            Ordering::Less => their_step = Step::Right(ours.next_in_run()),
+            Ordering::Greater => our_step = Step::Right(theirs.next_in_run()),
+            Ordering::Equal => {}
         }
+        our_step.cmp(&their_step)
     }
 
-    /// The insertion of the item.
-    pub(super) fn dot(&self) -> Dot {
-        (self.run.first.0, self.number)
-    }
-
-    fn is_below(&self, other: &Self) -> bool {
-        let mut position = self;
-        while let Some((parent, _)) = &position.run.parent
-            && position.run.depth > other.run.depth
+    fn descends_from(&self, other: &Self) -> bool {
+        let mut ancestor = self;
+        while let Some(parent) = &ancestor.run.parent
+            && ancestor.run.depth > other.run.depth
         {
-            position = parent;
+            ancestor = parent;
         }
-        position.shares_run(other) && position.number >= other.number
+        ancestor.run.step == other.run.step && ancestor.dot >= other.dot
     }
 
-    fn shares_run(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.run, &other.run) || self.run.first == other.run.first
-    }
-}
-
-/// A position on the way from an item up to the start, and the run below it on this way.
-struct Step<'a> {
-    at: &'a Position,
-    below: Option<&'a Run>,
-}
-
-impl Step<'_> {
-    fn climb(&mut self) {
-        if let Some((parent, _)) = &self.at.run.parent {
-            self.below = Some(&self.at.run);
-            self.at = parent;
-        }
-    }
-
-    /// Where the way leads from the item `number` of this run: to a child on the left or right, or nowhere.
-    fn turn(&self, number: u64) -> (Ordering, Dot) {
-        if self.at.number > number {
-            return (Ordering::Greater, (self.at.run.first.0, number + 1));
-        }
-        let child = self
-            .below
-            .and_then(|run| Some((run.parent.as_ref()?.1, run.first)));
-        child.unwrap_or((Ordering::Equal, self.at.dot()))
+    /// The dot that continues the run after this item.
+    fn next_in_run(&self) -> Dot {
+        let (actor, number) = self.dot;
+        (actor, number + 1)
     }
 }
 
-impl Ord for Position {
-    fn cmp(&self, other: &Self) -> Ordering {
-        let [mut one, mut other] = [self, other].map(|at| Step { at, below: None });
-        while !one.at.shares_run(other.at) {
-            let depths = one.at.run.depth.cmp(&other.at.run.depth);
-            if depths.is_ge() {
-                one.climb();
-            }
-            if depths.is_le() {
-                other.climb();
-            }
-        }
-        let last_shared = one.at.number.min(other.at.number);
-        one.turn(last_shared).cmp(&other.turn(last_shared))
-    }
-}
-
-impl PartialOrd for Position {
-    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
-        Some(self.cmp(other))
-    }
-}
-
-impl PartialEq for Position {
-    fn eq(&self, other: &Self) -> bool {
-        self.dot() == other.dot()
-    }
-}
-
-impl Eq for Position {}
-
+/// Shows only the dot: a path may be thousands of runs long.
 impl fmt::Debug for Position {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.dot().fmt(f)
+        self.dot.fmt(f)
     }
 }
 
-/// Drops the parents one by one: there may be more than the stack can hold.
+impl Run {
+    fn new(parent: Option<&Position>, step: Step) -> Arc<Self> {
+        Arc::new(Self {
+            parent: parent.cloned(),
+            step,
+            depth: parent.map_or(0, |parent| parent.run.depth + 1),
+        })
+    }
+}
+
+/// Drops the ancestors in a loop. The default is recursive, and a long path would overflow the stack.
 impl Drop for Run {
     fn drop(&mut self) {
         let mut parent = self.parent.take();
-        while let Some((position, _)) = parent {
+        while let Some(position) = parent {
             parent = Arc::into_inner(position.run).and_then(|mut run| run.parent.take());
         }
     }
