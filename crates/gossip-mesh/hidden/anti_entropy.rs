@@ -39,7 +39,7 @@ fn a_death_in_a_list_is_only_a_suspicion() {
 }
 
 #[test]
-fn lists_agree_with_the_reference() {
+fn whole_lists_are_sent_as_by_the_reference_and_dead_members_are_asked() {
     agree("anti_entropy", Topic::AntiEntropy);
 
     let mut node = member(LARGE);

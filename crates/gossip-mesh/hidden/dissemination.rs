@@ -106,26 +106,28 @@ fn what_is_heard_is_passed_on() {
 
 #[test]
 fn a_tick_contacts_a_few_random_members() {
-    let config = GossipConfig {
-        fanout: 2,
-        ..GossipConfig::default()
-    };
-    let mut node = member_of(9, config);
-    hears(&mut node, 90, Alive, 0);
-    let most = (1..=60).map(|tick| {
-        hears(&mut node, 90, Dead, tick);
-        contacts(&tick_answered(&mut node)).len()
-    });
-    let most = most.max().unwrap_or_default();
-    check_eq(
-        &format!(
-            "Whether each of 60 ticks with news and a Dead member contacts at most 2 members, with \
-             fanout 2 (the greatest number is {most})"
-        ),
-        (1..=2).contains(&most),
-        true,
-        "A tick contacts at most fanout members, those that get a Ping or a SyncRequest included",
-    );
+    for fanout in [1, 2] {
+        let config = GossipConfig {
+            fanout,
+            ..GossipConfig::default()
+        };
+        let mut node = member_of(9, config);
+        hears(&mut node, 90, Alive, 0);
+        let most = (1..=60).map(|tick| {
+            hears(&mut node, 90, Dead, tick);
+            contacts(&tick_answered(&mut node)).len()
+        });
+        let most = most.max().unwrap_or_default();
+        testbed::check(
+            (1..=fanout).contains(&most),
+            &format!(
+                "The greatest number of members that one of 60 ticks contacts, with news, a Dead \
+                 member and fanout {fanout}"
+            ),
+            &most,
+            "at least 1 and at most fanout, those that get a Ping or a SyncRequest included (1.9, 1.11)",
+        );
+    }
     let with_fanout = |fanout| {
         member_of(
             61,
@@ -218,6 +220,16 @@ fn a_newer_update_replaces_the_older_one() {
         0,
         "A newer update about a member replaces the older one (1.9)",
     );
+    let copies = gossips(&actions).into_iter().map(|(_, updates)| {
+        let about_m3 = updates.iter().filter(|update| update.id.0 == "m3");
+        about_m3.count()
+    });
+    check_eq(
+        "The greatest number of updates about m3 in one Gossip after m1 has heard `m3 Alive@2`",
+        copies.max().unwrap_or_default(),
+        1,
+        "A newer update about a member replaces the older one, and is not queued beside it (1.9)",
+    );
     let new = times_told(&actions, "m3 Alive@2");
     testbed::check(
         new > 0 && new + before / 2 >= whole,
@@ -236,7 +248,7 @@ fn updates_sent_least_often_go_first() {
         max_piggyback: 1,
         ..GossipConfig::default()
     };
-    let mut node = member_of(100, config);
+    let mut node = member_of(100, config.clone());
     let mut actions = hears(&mut node, 3, Alive, 1);
     actions.extend(ticks_answered(&mut node, 5));
     let old = times_told(&actions, "m3 Alive@1");
@@ -261,6 +273,19 @@ fn updates_sent_least_often_go_first() {
         ),
         &found,
         "the new one, at least twice before the other: the updates sent least often go first (1.9)",
+    );
+
+    let mut node = member_of(100, config);
+    let updates = vec![claim(3, Alive, 1), claim(4, Alive, 1)];
+    let mut actions = node.handle_message(address(2), GossipMessage::Gossip { updates });
+    actions.extend(ticks_answered(&mut node, 6));
+    let times = ["m3 Alive@1", "m4 Alive@1"].map(|news| times_told(&actions, news));
+    testbed::check(
+        times[0].abs_diff(times[1]) <= 5,
+        "How often m1 sends each of two updates from one Gossip in 6 ticks, with fanout 2 and \
+         max_piggyback 1",
+        &times,
+        "numbers that differ by at most 5: the updates sent least often go first (1.9)",
     );
 }
 
@@ -307,7 +332,7 @@ fn a_selector_chooses_targets_and_helpers() {
 }
 
 #[test]
-fn news_agrees_with_the_reference() {
+fn news_agrees_with_the_reference_and_carries_all_metadata() {
     agree("dissemination", Topic::News);
 
     let (mut node, value) = (member(4), "é".repeat(35_000));

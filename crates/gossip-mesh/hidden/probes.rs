@@ -150,7 +150,7 @@ fn equal_inputs_give_equal_actions() {
 }
 
 #[test]
-fn probes_agree_with_the_reference() {
+fn probes_agree_with_the_reference_and_never_reuse_a_seq() {
     agree("probes", Topic::Probes);
 
     let mut node = member(3);

@@ -129,7 +129,7 @@ fn every_suspect_has_its_whole_time() {
 }
 
 #[test]
-fn suspicions_agree_with_the_reference() {
+fn suspicions_agree_with_the_reference_and_last_longer_in_larger_clusters() {
     agree("suspicion", Topic::Suspicion);
 
     for (size, digits) in [(99, 2), (100, 3), (999, 3), (1_000, 4)] {

@@ -54,7 +54,7 @@ impl GossipConfig {
     }
 
     /// How often an update is sent in a cluster of `size` before it is old news: 3 log2(size + 1),
-    /// rounded up. With 4 log10 somebody would miss one change in twenty in a cluster of six.
+    /// rounded up. With 4 log10, one change in twenty would miss a member in a cluster of six.
     pub(crate) fn retransmit_limit(&self, size: usize) -> u32 {
         RETRANSMIT_MULTIPLIER * (usize::BITS - size.leading_zeros()).max(1)
     }

@@ -7,13 +7,13 @@ use crate::member::MemberId;
 pub(crate) struct Random(u64);
 
 impl Random {
-    /// The stream of the member `id`, by FNV-1a of its name.
-    pub(crate) fn of(id: &MemberId) -> Random {
+    /// The seed is the FNV-1a hash of the id.
+    pub(crate) fn seeded_with(id: &MemberId) -> Random {
         let step = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
         Random(id.0.bytes().fold(0xcbf2_9ce4_8422_2325, step))
     }
 
-    /// A number below `bound`, which is not 0.
+    /// A number below `bound`, which must not be 0.
     pub(crate) fn below(&mut self, bound: usize) -> usize {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut mixed = self.0;

@@ -1,161 +1,111 @@
-//! Which claim counts, and what follows from it (SWIM, 4.2).
+//! The suspicion mechanism (SWIM, 4.2): recording claims about other members, and refuting claims
+//! about this one.
 
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
 use super::GossipProtocol;
-use crate::member::{Member, MemberState, MemberUpdate};
+use crate::member::{Incarnation, Member, MemberId, MemberState, MemberUpdate};
 use crate::message::GossipAction;
-use crate::slots::{ME, Slot};
 
 impl GossipProtocol {
-    /// Takes in a claim that came by gossip, and passes it on if it is news.
-    pub(super) fn learn(
-        &mut self,
-        update: MemberUpdate,
-        teller: SocketAddr,
-        actions: &mut Vec<GossipAction>,
-    ) {
-        let known = self.roster.slot(&update.id.0);
-        if known == Some(ME) {
-            self.hear_of_self(update, teller, actions);
-        } else if let Some(slot) = self.record(known, update, actions) {
-            self.queue.push(slot);
+    /// Handles a claim that came from the address `from`, and passes it on if it is news.
+    pub(super) fn handle_update(&mut self, update: &MemberUpdate, from: SocketAddr) {
+        if update.id == self.me.id {
+            self.handle_claim_about_self(update, from);
+        } else if self.record_update(update) {
+            self.queue.push(&update.id);
         }
     }
 
-    /// Records a claim about another member, `known` or not, if it counts more than what is known;
-    /// then says where.
-    pub(super) fn record(
-        &mut self,
-        known: Option<Slot>,
-        update: MemberUpdate,
-        actions: &mut Vec<GossipAction>,
-    ) -> Option<Slot> {
-        let Some(slot) = known else {
-            return self.admit(update, actions);
+    /// Records and spreads what this member has found out about another one.
+    pub(super) fn declare(&mut self, id: &MemberId, state: MemberState, incarnation: Incarnation) {
+        let update = MemberUpdate {
+            id: id.clone(),
+            state,
+            incarnation,
+            address: None,
+            metadata: None,
         };
-        let member = self.roster.at(slot);
-        if !member.yields_to(update.incarnation, update.state) {
-            return None;
+        if self.record_update(&update) {
+            self.queue.push(id);
         }
-        let old_state = member.state;
-        self.overwrite(slot, update);
-        self.follow(slot, old_state, actions);
-        Some(slot)
     }
 
-    /// A stranger becomes a member by its own word alone: an accusation or an obituary of somebody
-    /// unknown would bring the dead back into the list.
-    fn admit(&mut self, update: MemberUpdate, actions: &mut Vec<GossipAction>) -> Option<Slot> {
-        let (MemberState::Alive, Some(address)) = (update.state, update.address) else {
-            return None;
-        };
-        let member = Member {
-            id: update.id,
-            address,
-            state: update.state,
-            incarnation: update.incarnation,
-            metadata: update.metadata.unwrap_or_default(),
-            last_update: Instant::now(),
-        };
-        let slot = self.roster.insert(member, &mut self.random);
-        self.follow(slot, MemberState::Left, actions);
-        Some(slot)
-    }
-
-    fn overwrite(&mut self, slot: Slot, update: MemberUpdate) {
-        self.roster.change(slot, &mut self.random, |member| {
-            member.state = update.state;
-            member.incarnation = update.incarnation;
-            member.last_update = Instant::now();
-            if let Some(address) = update.address {
-                member.address = address;
+    /// Records a claim about another member if it is news, and returns whether it was.
+    pub(super) fn record_update(&mut self, update: &MemberUpdate) -> bool {
+        let (mut member, old_state) = match (self.peers.get(&update.id), update.address) {
+            (Some(known), _) if update.overrides(known) => (known.clone(), known.state),
+            // Only an `Alive` adds a member. An old `Dead` would bring back one that was removed.
+            (None, Some(address)) if update.state == MemberState::Alive => {
+                (Member::new(update.id.clone(), address), MemberState::Left)
             }
-            if let Some(metadata) = update.metadata {
-                member.metadata = metadata;
-            }
-        });
+            _ => return false,
+        };
+        member.apply(update);
+        self.peers.insert(member, &mut self.random);
+        self.enter_state(&update.id, old_state, update.state);
+        true
     }
 
-    /// What a new record brings about.
-    fn follow(&mut self, slot: Slot, old: MemberState, actions: &mut Vec<GossipAction>) {
-        let member = self.roster.at(slot);
-        let new = member.state;
-        if old != new {
-            actions.push(GossipAction::MembershipChange {
-                member: member.id.clone(),
-                old_state: old,
-                new_state: new,
+    /// Reports a change of state, and sets the timer of the new state. If only the incarnation has
+    /// changed, the timer starts again.
+    fn enter_state(&mut self, id: &MemberId, old_state: MemberState, new_state: MemberState) {
+        if old_state != new_state {
+            self.actions.push(GossipAction::MembershipChange {
+                member: id.clone(),
+                old_state,
+                new_state,
             });
         }
-        match new {
+        match new_state {
             MemberState::Alive => {}
-            MemberState::Suspect => actions.push(GossipAction::ScheduleTimer {
-                name: ["suspicion_", &member.id.0].concat(),
-                delay: self.config.suspicion_timeout(self.cluster_size()),
-            }),
+            MemberState::Suspect => {
+                let timeout = self.config.suspicion_timeout(self.cluster_size());
+                self.set_timer("suspicion_", id, timeout);
+            }
             MemberState::Dead | MemberState::Left => {
-                self.probes.close(slot);
-                actions.push(GossipAction::ScheduleTimer {
-                    name: ["reap_", &member.id.0].concat(),
-                    delay: Duration::from_millis(self.config.dead_retention),
-                });
+                self.probes.remove(id);
+                let retention = Duration::from_millis(self.config.dead_retention);
+                self.set_timer("reap_", id, retention);
             }
         }
     }
 
-    /// Nobody but this member itself says that it is alive, nor with what metadata. Whatever else is
-    /// said of it at its own incarnation or a later one (an earlier life's, if it has restarted) is
-    /// answered under a new incarnation.
-    pub(super) fn hear_of_self(
-        &mut self,
-        update: MemberUpdate,
-        teller: SocketAddr,
-        actions: &mut Vec<GossipAction>,
-    ) {
-        if update.incarnation < self.roster.me().incarnation || self.is_own_word(&update) {
+    /// Refutes the claim, unless it is outdated or this member's own. Even an `Alive` is refuted if
+    /// it dates from before a restart, because its address or metadata may be wrong by now.
+    fn handle_claim_about_self(&mut self, update: &MemberUpdate, from: SocketAddr) {
+        if update.incarnation < self.me.incarnation || update.matches(&self.me) {
             return;
         }
-        let left = self.has_left();
-        let me = self.roster.me_mut();
-        me.last_update = Instant::now();
-        if left {
-            me.incarnation = update.incarnation;
-            self.queue.push(ME);
+        self.me.last_update = Instant::now();
+        if self.has_left() {
+            // `Left` overrides every other state of the same incarnation.
+            self.me.incarnation = update.incarnation;
+            self.queue.push(&self.me.id);
         } else {
-            me.incarnation = update.incarnation.saturating_add(1);
-            self.announce(Some(teller), actions);
+            self.me.incarnation = update.incarnation.saturating_add(1);
+            self.announce_self(Some(from));
         }
     }
 
-    /// Whether a claim about this member is what it says of itself.
-    fn is_own_word(&self, update: &MemberUpdate) -> bool {
-        let me = self.roster.me();
-        update.incarnation == me.incarnation
-            && update.state == me.state
-            && update.address.is_none_or(|address| address == me.address)
-            && update
-                .metadata
-                .as_ref()
-                .is_none_or(|metadata| *metadata == me.metadata)
-    }
-
-    /// The suspicion was not refuted in time.
-    pub(super) fn end_suspicion(&mut self, slot: Slot, actions: &mut Vec<GossipAction>) {
-        let member = self.roster.at(slot);
-        let incarnation = member.incarnation;
-        if member.state == MemberState::Suspect && !self.has_left() {
-            self.claim(slot, MemberState::Dead, incarnation, actions);
+    /// Timers cannot be cancelled, so the member may have refuted the suspicion in the meantime.
+    pub(super) fn handle_suspicion_timeout(&mut self, id: &MemberId) {
+        if let Some(member) = self.peers.get(id)
+            && member.state == MemberState::Suspect
+            && !self.has_left()
+        {
+            self.declare(id, MemberState::Dead, member.incarnation);
         }
     }
 
-    /// The dead are forgotten after a while; by then everybody has heard of them.
-    pub(super) fn reap(&mut self, slot: Slot) {
-        let member = self.roster.at(slot);
-        if !member.state.is_live() && slot != ME {
-            self.roster.remove(slot);
-            self.queue.remove(slot);
+    /// Removes a member after `dead_retention`, unless it has come back.
+    pub(super) fn handle_reap_timeout(&mut self, id: &MemberId) {
+        if let Some(member) = self.peers.get(id)
+            && !member.state.is_live()
+        {
+            self.peers.remove(id);
+            self.queue.remove(id);
         }
     }
 }
