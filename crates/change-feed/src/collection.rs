@@ -21,22 +21,22 @@ pub trait Collection: Serialize + DeserializeOwned + Send + Sync + 'static {
 }
 
 // solution
-/// A collection whose type is not known where it is used.
-pub(crate) trait Kind: Debug + Send + Sync {
-    /// The id of a record; an error if it is none of the collection.
-    fn identify(&self, value: &Value) -> Result<String, serde_json::Error>;
+/// A [`Collection`] as a trait object, for code that has only the collection's name.
+pub(crate) trait RecordType: Debug + Send + Sync {
+    /// The id of a record, or an error if `value` is not a record of this collection.
+    fn record_id(&self, value: &Value) -> Result<String, serde_json::Error>;
 }
 
-pub(crate) struct KindOf<C>(pub(crate) PhantomData<C>);
+pub(crate) struct RecordTypeOf<C>(pub(crate) PhantomData<C>);
 
-impl<C: Collection> Debug for KindOf<C> {
+impl<C: Collection> Debug for RecordTypeOf<C> {
     fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         formatter.write_str(C::NAME)
     }
 }
 
-impl<C: Collection> Kind for KindOf<C> {
-    fn identify(&self, value: &Value) -> Result<String, serde_json::Error> {
+impl<C: Collection> RecordType for RecordTypeOf<C> {
+    fn record_id(&self, value: &Value) -> Result<String, serde_json::Error> {
         Ok(serde_json::from_value::<C>(value.clone())?.id())
     }
 }

@@ -1,4 +1,4 @@
-//! A follower at work.
+//! The follower's polling loop: it requests changes or a snapshot, applies them, and backs off after failures.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime};
@@ -8,12 +8,14 @@ use http::{Request, Response, StatusCode};
 use node_kit::Peers;
 use tokio::time::{Instant, sleep, timeout};
 
-use crate::gauges::Gauges;
+use crate::metrics::Metrics;
 use crate::progress::Progress;
-use crate::wire::{CHANGES, COPY, Change, Changes, LIMIT, Line, Record, encoded};
+use crate::wire::{
+    CHANGES_PATH, Change, Changes, MAX_CHANGES, Record, SNAPSHOT_PATH, SnapshotLine, percent_encode,
+};
 use crate::{PrkDb, ReplicationConfig};
 
-/// What went wrong, by its kind.
+/// Why a sync failed. Each text begins with the handout's name for that kind of error.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Failure {
     #[error("connection_error: {0}")]
@@ -24,33 +26,17 @@ pub(crate) enum Failure {
     Apply(String),
 }
 
-/// What a follower knows of itself.
+/// The results of the follower's requests, for health and metrics. They are not stored.
 #[derive(Debug)]
 pub(crate) struct Status {
     pub(crate) connected: bool,
     pub(crate) last_sync: i64,
     pub(crate) error_count: u64,
     pub(crate) last_error: Option<String>,
-    pub(crate) is_well: bool,
-    /// The oldest change that may be missing had this age at that moment.
-    behind: Option<(Duration, Instant)>,
-    answered: Instant,
-}
-
-impl Status {
-    pub(crate) fn lag(&self) -> Duration {
-        let behind = self.behind;
-        behind.map_or(Duration::ZERO, |(age, at)| age + at.elapsed())
-    }
-}
-
-pub(crate) struct Follower {
-    pub(crate) leader: String,
-    pub(crate) db: Arc<PrkDb>,
-    pub(crate) config: ReplicationConfig,
-    pub(crate) peers: Arc<dyn Peers>,
-    pub(crate) gauges: Arc<Gauges>,
-    pub(crate) status: Arc<Mutex<Status>>,
+    pub(crate) healthy: bool,
+    /// The age of the oldest change that may be missing, and when it had that age; `None` if the follower is up to date.
+    oldest_missing: Option<(Duration, Instant)>,
+    last_answer: Instant,
 }
 
 impl Status {
@@ -60,11 +46,25 @@ impl Status {
             last_sync: 0,
             error_count: 0,
             last_error: None,
-            is_well: false,
-            behind: None,
-            answered: Instant::now(),
+            healthy: false,
+            oldest_missing: None,
+            last_answer: Instant::now(),
         }
     }
+
+    pub(crate) fn lag(&self) -> Duration {
+        let oldest_missing = self.oldest_missing;
+        oldest_missing.map_or(Duration::ZERO, |(age, at)| age + at.elapsed())
+    }
+}
+
+pub(crate) struct Follower {
+    pub(crate) leader: String,
+    pub(crate) db: Arc<PrkDb>,
+    pub(crate) config: ReplicationConfig,
+    pub(crate) peers: Arc<dyn Peers>,
+    pub(crate) metrics: Arc<Metrics>,
+    pub(crate) status: Arc<Mutex<Status>>,
 }
 
 impl Follower {
@@ -74,68 +74,70 @@ impl Follower {
 
     pub(crate) async fn run(self) {
         let timing = &self.config.timing;
-        let mut wait = timing.backoff_base;
+        let mut backoff = timing.backoff_base;
         loop {
             let start = Instant::now();
-            let done = self.sync().await;
-            self.gauges.synced(start.elapsed(), done.is_ok());
-            match done {
+            let result = self.sync().await;
+            self.metrics.record_sync(start.elapsed(), result.is_ok());
+            match result {
                 Ok(more) => {
-                    wait = timing.backoff_base;
+                    backoff = timing.backoff_base;
                     if !more {
                         sleep(timing.follower_poll_interval).await;
                     }
                 }
                 Err(failure) => {
-                    self.note(&failure);
-                    sleep(wait).await;
-                    wait = (wait * 2).min(timing.backoff_max);
+                    self.record_failure(&failure);
+                    sleep(backoff).await;
+                    backoff = (backoff * 2).min(timing.backoff_max);
                 }
             }
         }
     }
 
-    fn note(&self, failure: &Failure) {
+    fn record_failure(&self, failure: &Failure) {
         let mut status = self.status();
         status.connected = !matches!(failure, Failure::Connection(_));
-        status.is_well = false;
+        status.healthy = false;
         status.error_count += 1;
         status.last_error = Some(failure.to_string());
-        let answered = status.answered;
-        status.behind.get_or_insert((Duration::ZERO, answered));
+        let since_last_answer = (Duration::ZERO, status.last_answer);
+        status.oldest_missing.get_or_insert(since_last_answer);
     }
 
-    /// Asks once, and applies the answer. Says whether there is more.
+    /// Requests the next changes and applies them. Returns whether the leader may have more.
     async fn sync(&self) -> Result<bool, Failure> {
         let apply = |error: crate::PrkDbError| Failure::Apply(error.to_string());
         let mut progress = self.db.tables.progress().await.map_err(apply)?;
         let mut path = format!(
-            "{CHANGES}?limit={LIMIT}&follower={}",
-            encoded(&self.config.self_node.id)
+            "{CHANGES_PATH}?limit={MAX_CHANGES}&follower={}",
+            percent_encode(&self.config.self_node.id)
         );
         if let Some(after) = &progress.last_change_id {
-            path = format!("{path}&after={}", encoded(after));
+            path = format!("{path}&after={}", percent_encode(after));
         }
         let timing = &self.config.timing;
-        let answer = self.ask(&path, timing.request_timeout).await?;
+        let answer = self.get(&path, timing.request_timeout).await?;
         if answer.status() == StatusCode::GONE {
-            self.copy(progress).await?;
-            self.succeed(None);
+            self.fetch_snapshot(progress).await?;
+            self.record_success(None);
             return Ok(true);
         }
-        let Changes { changes, more } = serde_json::from_slice(whole(&answer)?)
-            .map_err(|error| Failure::Sync(format!("the answer is no list of changes: {error}")))?;
-        let known = changes
+        let Changes { changes, more } =
+            serde_json::from_slice(success_body(&answer)?).map_err(|error| {
+                Failure::Sync(format!("the answer is not a list of changes: {error}"))
+            })?;
+        let registered = changes
             .iter()
-            .take_while(|it| self.db.tables.has(&it.record.collection));
-        let known = known.count();
-        self.apply(&changes[..known], &mut progress)?;
-        if let Some(unknown) = changes.get(known) {
-            let name = &unknown.record.collection;
-            let why = format!("the collection `{name}` is not registered here");
-            return Err(Failure::Apply(why));
+            .take_while(|it| self.db.tables.is_registered(&it.record.collection));
+        let registered = registered.count();
+        self.apply(&changes[..registered], &mut progress)?;
+        if let Some(unregistered) = changes.get(registered) {
+            let name = &unregistered.record.collection;
+            let reason = format!("the collection `{name}` is not registered here");
+            return Err(Failure::Apply(reason));
         }
-        self.succeed(changes.last().filter(|_| more));
+        self.record_success(changes.last().filter(|_| more));
         Ok(more)
     }
 
@@ -148,56 +150,59 @@ impl Follower {
         let records: Vec<Record> = changes.iter().map(|it| it.record.clone()).collect();
         let applied = self.db.tables.apply(&records, progress);
         applied.map_err(|error| Failure::Apply(error.to_string()))?;
-        self.gauges.applied(changes.len());
+        self.metrics.record_batch(changes.len());
         Ok(())
     }
 
-    /// Replaces everything by what the leader has.
-    async fn copy(&self, mut progress: Progress) -> Result<(), Failure> {
-        // It may be large.
+    /// Requests a snapshot, and replaces all records by it if it is complete.
+    async fn fetch_snapshot(&self, mut progress: Progress) -> Result<(), Failure> {
+        // A snapshot may be large, so it gets a longer timeout.
         let timing = &self.config.timing;
         let limit = timing.request_timeout.max(timing.backoff_max);
-        let answer = self.ask(COPY, limit).await?;
-        let lines = whole(&answer)?.split(|&byte| byte == b'\n');
+        let answer = self.get(SNAPSHOT_PATH, limit).await?;
+        let lines = success_body(&answer)?.split(|&byte| byte == b'\n');
         let lines = lines.filter(|line| !line.is_empty());
-        let lines: Result<Vec<Line>, _> = lines.map(serde_json::from_slice).collect();
-        let mut lines = lines.map_err(|error| Failure::Sync(format!("a bad copy: {error}")))?;
-        let Some(Line::Position { position }) = lines.pop() else {
-            return Err(Failure::Sync("the copy has no end".to_owned()));
+        let lines: Result<Vec<SnapshotLine>, _> = lines.map(serde_json::from_slice).collect();
+        let mut lines = lines
+            .map_err(|error| Failure::Sync(format!("the snapshot cannot be parsed: {error}")))?;
+        let Some(SnapshotLine::Position { position }) = lines.pop() else {
+            return Err(Failure::Sync(
+                "the snapshot does not end with a position".to_owned(),
+            ));
         };
         let records: Vec<Record> = lines
             .into_iter()
             .filter_map(|line| match line {
-                Line::Record(record) => Some(record),
-                Line::Position { .. } => None,
+                SnapshotLine::Record(record) => Some(record),
+                SnapshotLine::Position { .. } => None,
             })
             .collect();
-        if let Some(unknown) = records
+        if let Some(unregistered) = records
             .iter()
-            .find(|it| !self.db.tables.has(&it.collection))
+            .find(|it| !self.db.tables.is_registered(&it.collection))
         {
-            let name = &unknown.collection;
-            let why = format!("the collection `{name}` is not registered here");
-            return Err(Failure::Apply(why));
+            let name = &unregistered.collection;
+            let reason = format!("the collection `{name}` is not registered here");
+            return Err(Failure::Apply(reason));
         }
         progress.last_change_id = Some(position);
-        let replaced = self.db.tables.replace(&records, &progress);
-        replaced.map_err(|error| Failure::Apply(error.to_string()))
+        let installed = self.db.tables.install_snapshot(&records, &progress);
+        installed.map_err(|error| Failure::Apply(error.to_string()))
     }
 
     /// The leader has answered and the answer is applied. `last` is the last change, if there are later ones.
-    fn succeed(&self, last: Option<&Change>) {
+    fn record_success(&self, last: Option<&Change>) {
         let now = Instant::now();
         let since = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH);
         let mut status = self.status();
         status.connected = true;
-        status.is_well = true;
-        status.answered = now;
+        status.healthy = true;
+        status.last_answer = now;
         status.last_sync = since.map_or(0, |since| since.as_secs() as i64);
-        status.behind = last.map(|last| (Duration::from_millis(last.age_ms), now));
+        status.oldest_missing = last.map(|last| (Duration::from_millis(last.age_ms), now));
     }
 
-    async fn ask(&self, path: &str, limit: Duration) -> Result<Response<Bytes>, Failure> {
+    async fn get(&self, path: &str, limit: Duration) -> Result<Response<Bytes>, Failure> {
         let request = Request::get(path).body(Bytes::new());
         let request = request.map_err(|error| Failure::Sync(error.to_string()))?;
         let answer = self.peers.call(&self.leader, request);
@@ -205,18 +210,18 @@ impl Follower {
             Ok(Ok(answer)) => Ok(answer),
             Ok(Err(error)) => Err(Failure::Connection(error.to_string())),
             Err(_) => {
-                let why = format!("{} does not answer", self.leader);
-                Err(Failure::Connection(why))
+                let reason = format!("{} does not answer", self.leader);
+                Err(Failure::Connection(reason))
             }
         }
     }
 }
 
-fn whole(answer: &Response<Bytes>) -> Result<&[u8], Failure> {
+fn success_body(answer: &Response<Bytes>) -> Result<&[u8], Failure> {
     if answer.status() != StatusCode::OK {
         let text = String::from_utf8_lossy(answer.body());
-        let why = format!("the leader says {}: {text}", answer.status());
-        return Err(Failure::Sync(why));
+        let reason = format!("the leader answered {}: {text}", answer.status());
+        return Err(Failure::Sync(reason));
     }
     Ok(answer.body())
 }

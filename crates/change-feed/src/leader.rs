@@ -1,4 +1,4 @@
-//! What a leader knows of its followers.
+//! What a leader knows of its followers. Only monitoring uses it.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
@@ -6,63 +6,69 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-/// A follower that has not asked for longer is not active.
-const ACTIVE: Duration = Duration::from_secs(10);
+/// A follower is active for this long after each request.
+const ACTIVE_WINDOW: Duration = Duration::from_secs(10);
 
-/// The followers that ever asked.
+/// The followers that are configured or have ever sent a request, by id.
 #[derive(Debug, Default)]
 pub(crate) struct Followers {
-    asked: Mutex<BTreeMap<String, Asked>>,
+    states: Mutex<BTreeMap<String, FollowerState>>,
 }
 
-#[derive(Debug)]
-struct Asked {
-    /// `None`: not since this node was started.
-    at: Option<Instant>,
-    /// The number of the last change that it has.
-    known: u64,
+#[derive(Debug, Default)]
+struct FollowerState {
+    /// `None` if there was no request since this node was started.
+    last_request: Option<Instant>,
+    /// The number of the last change that the follower has confirmed.
+    confirmed: u64,
 }
 
 impl Followers {
-    /// These have nothing yet.
-    pub(crate) fn expect<'a>(followers: impl Iterator<Item = &'a String>) -> Self {
-        let expected = followers.map(|id| (id.clone(), Asked { at: None, known: 0 }));
+    /// The configured followers count as having confirmed nothing.
+    pub(crate) fn new<'a>(followers: impl Iterator<Item = &'a String>) -> Self {
+        let expected = followers.map(|id| (id.clone(), FollowerState::default()));
         Self {
-            asked: Mutex::new(expected.collect()),
+            states: Mutex::new(expected.collect()),
         }
     }
 
-    /// Notes a request. Returns whether the follower is new, or has confirmed other changes than before.
-    pub(crate) fn note(&self, follower: &str, known: u64) -> bool {
-        let at = Some(Instant::now());
-        let asked = Asked { at, known };
-        let before = self.asked().insert(follower.to_owned(), asked);
-        before.is_none_or(|before| before.at.is_none() || before.known != known)
+    /// Returns whether this is the follower's first request since the start, or its position has changed.
+    pub(crate) fn record_request(&self, follower: &str, confirmed: u64) -> bool {
+        let last_request = Some(Instant::now());
+        let state = FollowerState {
+            last_request,
+            confirmed,
+        };
+        let before = self.states().insert(follower.to_owned(), state);
+        before.is_none_or(|before| before.last_request.is_none() || before.confirmed != confirmed)
     }
 
     /// Adds a follower that sent its last request before this node was started.
-    pub(crate) fn remember(&self, follower: String, known: u64) {
-        let mut asked = self.asked();
-        let asked = asked.entry(follower).or_insert(Asked { at: None, known });
-        if asked.at.is_none() {
-            asked.known = known;
+    pub(crate) fn restore(&self, follower: String, confirmed: u64) {
+        let mut states = self.states();
+        let state = states.entry(follower).or_insert(FollowerState {
+            last_request: None,
+            confirmed,
+        });
+        if state.last_request.is_none() {
+            state.confirmed = confirmed;
         }
     }
 
     pub(crate) fn active(&self) -> usize {
-        let asked = self.asked();
-        let recent = asked.values().filter_map(|asked| asked.at);
-        recent.filter(|at| at.elapsed() <= ACTIVE).count()
+        let states = self.states();
+        let recent = states.values().filter_map(|state| state.last_request);
+        recent.filter(|at| at.elapsed() <= ACTIVE_WINDOW).count()
     }
 
-    /// How many of `last` changes the slowest one lacks.
+    /// How many of the changes up to `last` the slowest follower has not confirmed.
     pub(crate) fn drift(&self, last: u64) -> u64 {
-        let asked = self.asked();
-        let slowest = asked.values().map(|asked| asked.known).min();
+        let states = self.states();
+        let slowest = states.values().map(|state| state.confirmed).min();
         last.saturating_sub(slowest.unwrap_or(last))
     }
 
-    fn asked(&self) -> std::sync::MutexGuard<'_, BTreeMap<String, Asked>> {
-        self.asked.lock().unwrap_or_else(PoisonError::into_inner)
+    fn states(&self) -> std::sync::MutexGuard<'_, BTreeMap<String, FollowerState>> {
+        self.states.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

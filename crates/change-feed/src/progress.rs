@@ -1,9 +1,9 @@
-//! How far a follower is, as its store knows it.
+//! The stored position of a follower.
 
 use node_kit::{Store, StoreError, Writes};
 use serde::{Deserialize, Serialize};
 
-use crate::feed::{read, written};
+use crate::feed::{from_json, to_json};
 
 const POSITION: &str = "position";
 const APPLIED: &[u8] = b"applied";
@@ -19,11 +19,11 @@ impl Progress {
     /// `None` if this node has never followed.
     pub(crate) fn load(store: &dyn Store) -> Result<Option<Self>, StoreError> {
         let stored = store.get(POSITION, APPLIED)?;
-        stored.map(|bytes| read(&bytes)).transpose()
+        stored.map(|bytes| from_json(&bytes)).transpose()
     }
 
     pub(crate) fn save(&self, writes: &mut Writes) {
-        writes.put(POSITION, APPLIED, written(self));
+        writes.put(POSITION, APPLIED, to_json(self));
     }
 
     pub(crate) fn forget(writes: &mut Writes) {

@@ -1,4 +1,4 @@
-//! What the store holds: records, the outbox, and how far a follower is.
+//! The tables in the store (records, outbox and position), and the commits that change them together.
 
 mod followers;
 mod rollback;
@@ -11,32 +11,32 @@ use serde_json::Value;
 use tokio::sync::oneshot;
 
 use crate::PrkDbError;
-use crate::collection::Kind;
-use crate::feed::{Feed, read, written};
+use crate::collection::RecordType;
+use crate::feed::{Feed, from_json, to_json};
 use crate::progress::Progress;
-use crate::wire::{Changes, Line, Record};
+use crate::wire::{Changes, Record, SnapshotLine};
 
-type Waiting = (Record, oneshot::Sender<Result<(), PrkDbError>>);
+type PendingWrite = (Record, oneshot::Sender<Result<(), PrkDbError>>);
 
 const RECORDS: &str = "records";
 
 #[derive(Debug)]
 pub(crate) struct Tables {
     store: Arc<dyn Store>,
-    collections: BTreeMap<String, Box<dyn Kind>>,
+    collections: BTreeMap<String, Box<dyn RecordType>>,
     /// Held while the leader commits or takes a snapshot, so changes are numbered in the order of their commits.
     feed: tokio::sync::Mutex<Feed>,
     /// The writes for the next commit. The task that gets `feed` commits all of them (group commit).
-    waiting: Mutex<Vec<Waiting>>,
-    failed: Mutex<rollback::UndoLog>,
-    /// Set at a follower.
+    pending: Mutex<Vec<PendingWrite>>,
+    undo_log: Mutex<rollback::UndoLog>,
+    /// The leader's address, if this node is a follower.
     leader: OnceLock<String>,
 }
 
 impl Tables {
     pub(crate) fn open(
         store: Arc<dyn Store>,
-        collections: BTreeMap<String, Box<dyn Kind>>,
+        collections: BTreeMap<String, Box<dyn RecordType>>,
         outbox_limit: u64,
     ) -> Result<Self, PrkDbError> {
         let feed = Feed::open(&*store, outbox_limit)?;
@@ -44,36 +44,40 @@ impl Tables {
             store,
             collections,
             feed: tokio::sync::Mutex::new(feed),
-            waiting: Mutex::default(),
-            failed: Mutex::default(),
+            pending: Mutex::default(),
+            undo_log: Mutex::default(),
             leader: OnceLock::new(),
         })
     }
 
-    /// From now on only changes of the leader at this address count.
+    /// Makes this node a follower of `leader`: from now on, `write` is refused.
     pub(crate) fn follow(&self, leader: &str) {
         self.leader.get_or_init(|| leader.to_owned());
     }
 
-    /// The id of a record; an error if it is none of the collection.
-    pub(crate) fn identify(&self, collection: &str, value: &Value) -> Result<String, String> {
-        let kind = self.collections.get(collection).ok_or("it is unknown")?;
-        kind.identify(value).map_err(|error| error.to_string())
+    /// The id of a record, or an error if `value` is not a record of the collection.
+    pub(crate) fn record_id(&self, collection: &str, value: &Value) -> Result<String, String> {
+        let record_type = self.collections.get(collection).ok_or("it is unknown")?;
+        record_type
+            .record_id(value)
+            .map_err(|error| error.to_string())
     }
 
-    pub(crate) fn has(&self, collection: &str) -> bool {
+    pub(crate) fn is_registered(&self, collection: &str) -> bool {
         self.collections.contains_key(collection)
     }
 
     pub(crate) fn read(&self, collection: &str, key: &str) -> Result<Option<Value>, PrkDbError> {
-        if !self.has(collection) {
+        if !self.is_registered(collection) {
             return Err(PrkDbError::Unregistered(collection.to_owned()));
         }
-        let value = self.store.get(RECORDS, place(collection, key).as_bytes())?;
-        Ok(value.map(|bytes| read(&bytes)).transpose()?)
+        let value = self
+            .store
+            .get(RECORDS, store_key(collection, key).as_bytes())?;
+        Ok(value.map(|bytes| from_json(&bytes)).transpose()?)
     }
 
-    /// Sets or removes a record. Returns once that is safe.
+    /// Sets or removes a record. Returns once the commit is durable.
     pub(crate) async fn write(
         &self,
         collection: &str,
@@ -83,7 +87,7 @@ impl Tables {
         if let Some(leader) = self.leader.get() {
             return Err(PrkDbError::Follower(leader.clone()));
         }
-        if !self.has(collection) {
+        if !self.is_registered(collection) {
             return Err(PrkDbError::Unregistered(collection.to_owned()));
         }
         let record = Record {
@@ -91,12 +95,12 @@ impl Tables {
             key,
             value: value.unwrap_or_default(),
         };
-        let (answer, written) = oneshot::channel();
-        self.waiting().push((record, answer));
+        let (answer, result) = oneshot::channel();
+        self.pending().push((record, answer));
         // Concurrent writes join the same commit.
         tokio::task::yield_now().await;
         let mut feed = self.feed.lock().await;
-        let (records, answers): (Vec<_>, Vec<_>) = self.waiting().drain(..).unzip();
+        let (records, answers): (Vec<_>, Vec<_>) = self.pending().drain(..).unzip();
         if !records.is_empty() {
             let done = self.commit_or_undo(&mut feed, &records);
             for answer in answers {
@@ -106,35 +110,35 @@ impl Tables {
         }
         // The answer is there: the task that commits a record sends it before it releases `feed`.
         let lost = |_| PrkDbError::Store("the write was given up".to_owned());
-        written.await.map_err(lost)?
+        result.await.map_err(lost)?
     }
 
-    fn waiting(&self) -> std::sync::MutexGuard<'_, Vec<Waiting>> {
-        self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
+    fn pending(&self) -> std::sync::MutexGuard<'_, Vec<PendingWrite>> {
+        self.pending.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn commit(&self, feed: &mut Feed, records: &[Record]) -> Result<(), PrkDbError> {
         let mut writes = Writes::new();
-        set(records, &mut writes);
-        feed.note(records, &mut writes);
+        write_records(records, &mut writes);
+        feed.append(records, &mut writes);
         self.store.commit(writes)?;
         feed.advance(records.len() as u64);
         Ok(())
     }
 
-    /// Begins to lead: a history from elsewhere ends here.
+    /// Makes this node the leader. A former follower drops its position and starts a new feed.
     pub(crate) async fn lead(&self) -> Result<(), PrkDbError> {
         let mut feed = self.feed.lock().await;
         if Progress::load(&*self.store)?.is_some() {
             let mut writes = Writes::new();
             Progress::forget(&mut writes);
-            feed.begin(&mut writes);
+            feed.start_new(&mut writes);
             self.store.commit(writes)?;
         }
         Ok(())
     }
 
-    /// How far this node is in the history of the leader that it follows.
+    /// The position from which this node follows its leader.
     pub(crate) async fn progress(&self) -> Result<Progress, PrkDbError> {
         // A former leader sends a position of its own feed, which the new leader answers with 410.
         let own = self.feed.lock().await.position();
@@ -144,76 +148,76 @@ impl Tables {
         }))
     }
 
-    /// Applies changes of the leader, and notes how far this node is then.
+    /// Applies changes of the leader and stores the new position, in one commit.
     pub(crate) fn apply(&self, records: &[Record], progress: &Progress) -> Result<(), PrkDbError> {
         let mut writes = Writes::new();
-        set(records, &mut writes);
+        write_records(records, &mut writes);
         progress.save(&mut writes);
         Ok(self.store.commit(writes)?)
     }
 
-    /// Replaces everything by a copy.
-    pub(crate) fn replace(
+    /// Replaces all records by those of a snapshot and stores its position, in one commit.
+    pub(crate) fn install_snapshot(
         &self,
         records: &[Record],
         progress: &Progress,
     ) -> Result<(), PrkDbError> {
         let mut writes = Writes::new();
         writes.remove_range::<&[u8]>(RECORDS, ..);
-        set(records, &mut writes);
+        write_records(records, &mut writes);
         progress.save(&mut writes);
         Ok(self.store.commit(writes)?)
     }
 
-    /// What came after a change; `None` if only a copy will do. And how many changes there were.
+    /// Up to `limit` changes after a position; `None` if the follower needs a snapshot.
     pub(crate) async fn changes(
         &self,
         after: Option<&str>,
         limit: u64,
     ) -> Result<Option<Changes>, PrkDbError> {
         let feed = self.feed.lock().await;
-        Ok(feed.after(&*self.store, after, limit)?)
+        Ok(feed.changes_after(&*self.store, after, limit)?)
     }
 
-    /// The number of a change, and of the last one.
-    pub(crate) async fn numbers(&self, after: Option<&str>) -> (u64, u64) {
+    /// The number of the change `after` (0 if it is not of this feed), and the number of the last change.
+    pub(crate) async fn change_numbers(&self, after: Option<&str>) -> (u64, u64) {
         let feed = self.feed.lock().await;
-        let known = after.and_then(|id| feed.number(id));
-        (known.unwrap_or(0), feed.last())
+        let confirmed = after.and_then(|id| feed.number(id));
+        (confirmed.unwrap_or(0), feed.last())
     }
 
-    /// All records, and the change after which they were so.
-    pub(crate) async fn copy(&self) -> Result<Vec<Line>, PrkDbError> {
+    /// All records, followed by the position of the last change that they include.
+    pub(crate) async fn snapshot(&self) -> Result<Vec<SnapshotLine>, PrkDbError> {
         let feed = self.feed.lock().await;
         self.undo_failed(&feed)?;
         let records = self.store.range(RECORDS, bounds::<&[u8]>(..))?;
         let mut lines = Vec::with_capacity(records.len() + 1);
-        for (place, bytes) in records {
-            let place = String::from_utf8_lossy(&place).into_owned();
-            let (collection, key) = place.split_once('/').unwrap_or_default();
-            lines.push(Line::Record(Record {
+        for (store_key, bytes) in records {
+            let store_key = String::from_utf8_lossy(&store_key).into_owned();
+            let (collection, key) = store_key.split_once('/').unwrap_or_default();
+            lines.push(SnapshotLine::Record(Record {
                 collection: collection.to_owned(),
                 key: key.to_owned(),
-                value: read(&bytes)?,
+                value: from_json(&bytes)?,
             }));
         }
         let position = feed.id(feed.last());
-        lines.push(Line::Position { position });
+        lines.push(SnapshotLine::Position { position });
         Ok(lines)
     }
 }
 
-fn set(records: &[Record], writes: &mut Writes) {
+fn write_records(records: &[Record], writes: &mut Writes) {
     for record in records {
-        let place = place(&record.collection, &record.key);
+        let store_key = store_key(&record.collection, &record.key);
         if record.value.is_null() {
-            writes.remove(RECORDS, place);
+            writes.remove(RECORDS, store_key);
         } else {
-            writes.put(RECORDS, place, written(&record.value));
+            writes.put(RECORDS, store_key, to_json(&record.value));
         }
     }
 }
 
-fn place(collection: &str, key: &str) -> String {
+fn store_key(collection: &str, key: &str) -> String {
     format!("{collection}/{key}")
 }

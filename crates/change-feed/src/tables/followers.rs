@@ -16,14 +16,14 @@ impl Tables {
         let followers = self.store.range(FOLLOWERS, bounds::<&[u8]>(..))?;
         let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
         let followers = followers.into_iter().map(|(name, position)| {
-            let known = feed.number(&text(position));
-            (text(name), known.unwrap_or(0))
+            let confirmed = feed.number(&text(position));
+            (text(name), confirmed.unwrap_or(0))
         });
         Ok(followers.collect())
     }
 
     /// Remembers what a follower has confirmed, for the time after a restart.
-    pub(crate) fn note_follower(&self, name: &str, position: &str) -> Result<(), PrkDbError> {
+    pub(crate) fn save_follower(&self, name: &str, position: &str) -> Result<(), PrkDbError> {
         let mut writes = Writes::new();
         writes.put(FOLLOWERS, name, position);
         Ok(self.store.commit(writes)?)

@@ -5,7 +5,7 @@ use std::sync::{MutexGuard, PoisonError};
 
 use node_kit::{Writes, bounds};
 
-use super::{RECORDS, Tables, place};
+use super::{RECORDS, Tables, store_key};
 use crate::PrkDbError;
 use crate::feed::{Feed, OUTBOX};
 use crate::wire::Record;
@@ -22,14 +22,14 @@ impl Tables {
     ) -> Result<(), PrkDbError> {
         self.undo_failed(feed)?;
         let before = records.iter().map(|record| {
-            let place = place(&record.collection, &record.key);
-            let value = self.store.get(RECORDS, place.as_bytes())?;
-            Ok((place, value))
+            let store_key = store_key(&record.collection, &record.key);
+            let value = self.store.get(RECORDS, store_key.as_bytes())?;
+            Ok((store_key, value))
         });
         let before = before.collect::<Result<_, PrkDbError>>()?;
         let done = self.commit(feed, records);
         if done.is_err() {
-            *self.failed() = before;
+            *self.undo_log() = before;
             // If the store still fails, this is done before the next commit or snapshot.
             let _ = self.undo_failed(feed);
         }
@@ -38,8 +38,8 @@ impl Tables {
 
     /// Removes what a failed commit has left: a record without its change would never reach a follower.
     pub(super) fn undo_failed(&self, feed: &Feed) -> Result<(), PrkDbError> {
-        let mut failed = self.failed();
-        if failed.is_empty() {
+        let mut undo_log = self.undo_log();
+        if undo_log.is_empty() {
             return Ok(());
         }
         let first_failed = (feed.last() + 1).to_be_bytes();
@@ -47,19 +47,19 @@ impl Tables {
         if !changes.is_empty() {
             let mut writes = Writes::new();
             writes.remove_range(OUTBOX, first_failed..);
-            for (place, before) in &*failed {
+            for (store_key, before) in &*undo_log {
                 match before {
-                    Some(value) => writes.put(RECORDS, place, &value[..]),
-                    None => writes.remove(RECORDS, place),
+                    Some(value) => writes.put(RECORDS, store_key, &value[..]),
+                    None => writes.remove(RECORDS, store_key),
                 }
             }
             self.store.commit(writes)?;
         }
-        failed.clear();
+        undo_log.clear();
         Ok(())
     }
 
-    fn failed(&self) -> MutexGuard<'_, UndoLog> {
-        self.failed.lock().unwrap_or_else(PoisonError::into_inner)
+    fn undo_log(&self) -> MutexGuard<'_, UndoLog> {
+        self.undo_log.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -6,9 +6,8 @@ use prometheus::{
     Encoder, Gauge, Histogram, HistogramOpts, IntCounter, IntGauge, Opts, Registry, TextEncoder,
 };
 
-/// What is counted and shown.
 #[derive(Debug)]
-pub(crate) struct Gauges {
+pub(crate) struct Metrics {
     registry: Registry,
     changes_applied: IntCounter,
     sync_errors: IntCounter,
@@ -21,8 +20,8 @@ pub(crate) struct Gauges {
     active: IntGauge,
 }
 
-/// What is shown as it is at the moment.
-pub(crate) struct Now {
+/// The current values of the gauges, which the node computes for each scrape.
+pub(crate) struct GaugeValues {
     pub(crate) lag: f64,
     pub(crate) connected: bool,
     pub(crate) last_sync: i64,
@@ -30,8 +29,8 @@ pub(crate) struct Now {
     pub(crate) active: usize,
 }
 
-impl Gauges {
-    pub(crate) fn new(node_id: &str, leads: bool) -> Self {
+impl Metrics {
+    pub(crate) fn new(node_id: &str, is_leader: bool) -> Self {
         let registry = Registry::new();
         let name = |name: &str| format!("prkdb_replication_{name}");
         let options =
@@ -40,7 +39,7 @@ impl Gauges {
             HistogramOpts::from(options(short, help)).buckets(buckets.to_vec())
         };
         let valid = "names and labels are valid";
-        let gauges = Self {
+        let metrics = Self {
             changes_applied: IntCounter::with_opts(options(
                 "changes_applied_total",
                 "Changes applied.",
@@ -87,12 +86,12 @@ impl Gauges {
             .expect(valid),
             registry,
         };
-        gauges.register(leads);
-        gauges
+        metrics.register(is_leader);
+        metrics
     }
 
-    fn register(&self, leads: bool) {
-        let shown: Vec<Box<dyn prometheus::core::Collector>> = if leads {
+    fn register(&self, is_leader: bool) {
+        let collectors: Vec<Box<dyn prometheus::core::Collector>> = if is_leader {
             vec![
                 Box::new(self.pending.clone()),
                 Box::new(self.active.clone()),
@@ -108,31 +107,31 @@ impl Gauges {
                 Box::new(self.last_sync.clone()),
             ]
         };
-        for collector in shown {
+        for collector in collectors {
             let registered = self.registry.register(collector);
             registered.expect("each name is used once");
         }
     }
 
-    pub(crate) fn applied(&self, changes: usize) {
+    pub(crate) fn record_batch(&self, changes: usize) {
         self.changes_applied.inc_by(changes as u64);
         self.batch_size.observe(changes as f64);
     }
 
-    pub(crate) fn synced(&self, took: Duration, well: bool) {
+    pub(crate) fn record_sync(&self, took: Duration, succeeded: bool) {
         self.sync_duration.observe(took.as_secs_f64());
-        if !well {
+        if !succeeded {
             self.sync_errors.inc();
         }
     }
 
-    /// The text that Prometheus reads.
-    pub(crate) fn text(&self, now: &Now) -> String {
-        self.lag.set(now.lag);
-        self.connected.set(i64::from(now.connected));
-        self.last_sync.set(now.last_sync);
-        self.pending.set(now.pending as i64);
-        self.active.set(now.active as i64);
+    /// All metrics in the text format of Prometheus.
+    pub(crate) fn render(&self, values: &GaugeValues) -> String {
+        self.lag.set(values.lag);
+        self.connected.set(i64::from(values.connected));
+        self.last_sync.set(values.last_sync);
+        self.pending.set(values.pending as i64);
+        self.active.set(values.active as i64);
         let mut text = Vec::new();
         let encoded = TextEncoder::new().encode(&self.registry.gather(), &mut text);
         encoded.expect("memory takes whatever is written");
