@@ -1,27 +1,27 @@
-//! Moves the time of a simulation: from one instant at which something is due to the next, and only
-//! when nothing is left to do at this one.
+//! The driver of a simulation: it waits for quiescence, and then moves the time to the next deadline.
 
 use std::future::{Future, poll_fn};
 use std::pin::{Pin, pin};
 use std::task::Poll;
 
 use crate::ClockSimulator;
-use crate::activity::Activity;
 use crate::clock::TURNS;
+use crate::sync::InProgress;
 
+/// Polls `work` to its end. `busy` counts the steps that must be complete before the time moves.
 pub(crate) async fn drive<T>(
-    activity: &Activity,
+    busy: &InProgress,
     clock: &ClockSimulator,
     work: impl Future<Output = T>,
 ) -> T {
     let mut work = pin!(work);
     loop {
-        if let Some(output) = exhaust_instant(activity, clock, work.as_mut()).await {
+        if let Some(output) = run_until_quiescent(busy, clock, work.as_mut()).await {
             return output;
         }
         match clock.next_deadline() {
             Some(instant) => clock.move_to(instant),
-            // Somebody waits for something that is not time.
+            // The scenario waits for something other than the clock.
             None => tokio::select! {
                 biased;
                 output = &mut work => return output,
@@ -31,10 +31,10 @@ pub(crate) async fn drive<T>(
     }
 }
 
-/// Lets everybody do what there is to do without that the time moves; the output of `work`, if it
-/// has come to its end.
-async fn exhaust_instant<T>(
-    activity: &Activity,
+/// Lets all tasks run until nothing has happened for [`TURNS`] turns. Returns the output of `work` if it
+/// ends before that.
+async fn run_until_quiescent<T>(
+    busy: &InProgress,
     clock: &ClockSimulator,
     mut work: Pin<&mut impl Future<Output = T>>,
 ) -> Option<T> {
@@ -43,17 +43,13 @@ async fn exhaust_instant<T>(
         if let Poll::Ready(output) = poll_fn(|cx| Poll::Ready(work.as_mut().poll(cx))).await {
             return Some(output);
         }
-        if activity.is_busy() || clock.watch.is_due() {
-            // It will wake us: it waits for a check on another thread, or gives turns itself.
+        if busy.any() || clock.barrier.is_check_due() {
+            // A step or a check is in progress, and wakes this task when it can continue.
             quiet = 0;
             next_wake().await;
         } else {
-            // Who advances the clock moves it alone.
-            quiet = if clock.watch.is_advancing() {
-                0
-            } else {
-                quiet + 1
-            };
+            // A call of `advance` moves the time itself, so its turns do not count as quiet.
+            quiet = if clock.advances.any() { 0 } else { quiet + 1 };
             tokio::task::yield_now().await;
         }
     }

@@ -1,4 +1,4 @@
-//! What happened in one run, for its report, for the log of all runs and for whoever listens.
+//! Records the events of one run in its report and in the log of all runs, and sends them to subscribers.
 
 use std::sync::Mutex;
 use std::time::Duration;
@@ -39,11 +39,11 @@ impl<'a> Journal<'a> {
         };
         lock(&self.events).push(event.clone());
         lock(&self.world.log).push(event.clone());
-        // Nobody has to listen.
-        let _ = self.world.listeners.send(event);
+        // Sending fails only if there is no subscriber.
+        let _ = self.world.subscribers.send(event);
     }
 
-    /// The events so far, which a report takes with it.
+    /// Moves the events out, for the report.
     pub(crate) fn take_events(&self) -> Vec<ChaosEvent> {
         std::mem::take(&mut *lock(&self.events))
     }

@@ -5,7 +5,7 @@ use std::f64::consts::TAU;
 use std::time::Duration;
 
 use crate::clock::scaled;
-use crate::rng::Stream;
+use crate::rng::Address;
 use crate::{DropRule, LatencyConfig, LatencyRule, NetworkConfig, NetworkPartition, NodeId};
 
 /// To which links a rule applies.
@@ -15,34 +15,44 @@ pub(crate) enum Scope {
         to: Option<NodeId>,
     },
     /// Every link that begins or ends at one of these: the scope of a fault.
-    Around(Vec<NodeId>),
+    Nodes(Vec<NodeId>),
 }
 
 impl Scope {
-    fn holds(&self, from: &NodeId, to: &NodeId) -> bool {
+    fn matches(&self, from: &NodeId, to: &NodeId) -> bool {
         match self {
-            Scope::Link { from: of, to: at } => {
-                of.as_ref().is_none_or(|of| of == from) && at.as_ref().is_none_or(|at| at == to)
+            Scope::Link {
+                from: sender,
+                to: receiver,
+            } => {
+                sender.as_ref().is_none_or(|sender| sender == from)
+                    && receiver.as_ref().is_none_or(|receiver| receiver == to)
             }
-            Scope::Around(nodes) => nodes.contains(from) || nodes.contains(to),
+            Scope::Nodes(nodes) => nodes.contains(from) || nodes.contains(to),
         }
     }
 }
 
 pub(crate) enum Effect {
-    Delay { latency: LatencyConfig, share: f64 },
-    Loss { dropped: f64, corrupted: f64 },
+    Delay {
+        latency: LatencyConfig,
+        probability: f64,
+    },
+    Loss {
+        drop_rate: f64,
+        corrupt_rate: f64,
+    },
 }
 
-/// A rule; `key` addresses its random choices, and is what a fault is revoked by.
 pub(crate) struct Rule {
+    /// Part of the address of its random choices. The rule of a fault has the key of the fault.
     pub(crate) key: u64,
     pub(crate) scope: Scope,
     pub(crate) effect: Effect,
 }
 
 impl Rule {
-    pub(crate) fn of_latency(key: u64, rule: LatencyRule) -> Self {
+    pub(crate) fn from_latency_rule(key: u64, rule: LatencyRule) -> Self {
         Rule {
             key,
             scope: Scope::Link {
@@ -51,12 +61,12 @@ impl Rule {
             },
             effect: Effect::Delay {
                 latency: rule.latency,
-                share: rule.probability,
+                probability: rule.probability,
             },
         }
     }
 
-    pub(crate) fn of_loss(key: u64, rule: DropRule) -> Self {
+    pub(crate) fn from_drop_rule(key: u64, rule: DropRule) -> Self {
         Rule {
             key,
             scope: Scope::Link {
@@ -64,23 +74,22 @@ impl Rule {
                 to: rule.to,
             },
             effect: Effect::Loss {
-                dropped: rule.drop_rate,
-                corrupted: rule.corrupt_rate,
+                drop_rate: rule.drop_rate,
+                corrupt_rate: rule.corrupt_rate,
             },
         }
     }
 }
 
-/// A partition that is in place.
-pub(crate) struct Cut {
-    /// Of the fault that made it, if one did.
+pub(crate) struct ActivePartition {
+    /// The key of the fault that made it; `None` if it comes from `NetworkSimulator::partition`.
     pub(crate) key: Option<u64>,
     pub(crate) partition: NetworkPartition,
-    /// By the simulated clock.
+    /// Its end, in simulated time.
     pub(crate) until: Option<Duration>,
 }
 
-impl Cut {
+impl ActivePartition {
     pub(crate) fn is_over(&self, now: Duration) -> bool {
         self.until.is_some_and(|until| now >= until)
     }
@@ -97,9 +106,9 @@ pub(crate) struct Link {
 
 #[derive(Default)]
 pub(crate) struct Links {
-    pub(crate) cuts: Vec<Cut>,
+    pub(crate) partitions: Vec<ActivePartition>,
     pub(crate) rules: Vec<Rule>,
-    /// Without those of faults.
+    /// Does not count the rules of faults, so that a fault shifts no key of a later rule.
     rules_added: u64,
     pub(crate) links: HashMap<(NodeId, NodeId), Link>,
 }
@@ -108,15 +117,15 @@ impl Links {
     pub(crate) fn is_cut(&self, from: &NodeId, to: &NodeId, now: Duration) -> bool {
         from != to
             && self
-                .cuts
+                .partitions
                 .iter()
-                .any(|cut| !cut.is_over(now) && cut.partition.cuts(from, to))
+                .any(|active| !active.is_over(now) && active.partition.cuts(from, to))
     }
 
     /// A key for a rule that no fault made.
     pub(crate) fn next_key(&mut self) -> u64 {
         self.rules_added += 1;
-        Stream::new(0).named("rule").child(self.rules_added).key()
+        Address::new(0).named("rule").child(self.rules_added).key()
     }
 
     fn rules_for<'a>(
@@ -126,14 +135,14 @@ impl Links {
     ) -> impl Iterator<Item = &'a Rule> + 'a {
         self.rules
             .iter()
-            .filter(move |rule| rule.scope.holds(from, to))
+            .filter(move |rule| rule.scope.matches(from, to))
     }
 
-    /// How long the message whose choices these are is under way.
+    /// The latency of the message with this address.
     pub(crate) fn latency(
         &self,
         config: &NetworkConfig,
-        choices: Stream,
+        address: Address,
         from: &NodeId,
         to: &NodeId,
     ) -> Duration {
@@ -142,64 +151,66 @@ impl Links {
         }
         let jitter = scaled(
             config.jitter.saturating_mul(2),
-            choices.named("jitter").unit(),
+            address.named("jitter").unit(),
         );
         let base = config.base_latency.saturating_add(jitter);
         let base = base.saturating_sub(config.jitter);
         self.rules_for(from, to).fold(base, |sum, rule| {
-            sum.saturating_add(delay(rule, choices.child(rule.key)))
+            sum.saturating_add(delay(rule, address.child(rule.key)))
         })
     }
 
     pub(crate) fn is_dropped(
         &self,
         config: &NetworkConfig,
-        choices: Stream,
+        address: Address,
         from: &NodeId,
         to: &NodeId,
     ) -> bool {
-        choices.named("loss").happens(config.base_drop_rate)
+        address.named("loss").happens(config.base_drop_rate)
             || self.rules_for(from, to).any(|rule| match rule.effect {
-                Effect::Loss { dropped, .. } => {
-                    choices.child(rule.key).named("drop").happens(dropped)
+                Effect::Loss { drop_rate, .. } => {
+                    address.child(rule.key).named("drop").happens(drop_rate)
                 }
                 Effect::Delay { .. } => false,
             })
     }
 
-    pub(crate) fn is_corrupted(&self, choices: Stream, from: &NodeId, to: &NodeId) -> bool {
+    pub(crate) fn is_corrupted(&self, address: Address, from: &NodeId, to: &NodeId) -> bool {
         self.rules_for(from, to).any(|rule| match rule.effect {
-            Effect::Loss { corrupted, .. } => {
-                choices.child(rule.key).named("corrupt").happens(corrupted)
-            }
+            Effect::Loss { corrupt_rate, .. } => address
+                .child(rule.key)
+                .named("corrupt")
+                .happens(corrupt_rate),
             Effect::Delay { .. } => false,
         })
     }
 }
 
-/// What one rule adds.
-fn delay(rule: &Rule, choices: Stream) -> Duration {
+/// The latency that one rule adds.
+fn delay(rule: &Rule, address: Address) -> Duration {
     match &rule.effect {
-        Effect::Delay { latency, share } if choices.named("applies").happens(*share) => {
-            sample(latency, choices)
-        }
+        Effect::Delay {
+            latency,
+            probability,
+        } if address.named("applies").happens(*probability) => sample(latency, address),
         _ => Duration::ZERO,
     }
 }
 
-fn sample(latency: &LatencyConfig, choices: Stream) -> Duration {
-    let first = choices.child(1).unit();
+fn sample(latency: &LatencyConfig, address: Address) -> Duration {
+    let first = address.child(1).unit();
     match *latency {
         LatencyConfig::Fixed(time) => time,
         LatencyConfig::Uniform { min, max } => min + scaled(max.saturating_sub(min), first),
         LatencyConfig::Normal { mean, std_dev } => {
-            // Box and Muller 1958; 1 - u is never 0.
+            // The Box-Muller transform. `1.0 - first` is never 0, so its logarithm is finite.
             let radius = (-2.0 * (1.0 - first).ln()).sqrt();
-            let deviation = radius * (TAU * choices.child(2).unit()).cos();
+            let deviation = radius * (TAU * address.child(2).unit()).cos();
             mean.saturating_add(scaled(std_dev, deviation.max(0.0)))
                 .saturating_sub(scaled(std_dev, (-deviation).max(0.0)))
         }
-        // By inverting its distribution function.
+        // Inverse transform sampling.
         LatencyConfig::Exponential { mean } => scaled(mean, -(1.0 - first).ln()),
     }
 }

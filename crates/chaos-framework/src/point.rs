@@ -1,19 +1,16 @@
-//! One failpoint: its counters, its condition, and what its next hit leads to.
+//! One registered failpoint: its counters, its condition, and the effect of its next hit.
 
 use std::cell::RefCell;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Mutex, OnceLock};
+use std::sync::Arc;
+use std::time::Duration;
 
 use tokio::time::Instant;
 
-use crate::program::{Choices, Outcome, Program};
-use crate::rng::Stream;
-use crate::sync::lock;
-use crate::{Failpoint, FailpointAction, FailpointCondition};
+use crate::rng::Address;
+use crate::{Failpoint, FailpointAction, FailpointCondition, FailpointError};
 
 // solution
 thread_local! {
-    /// What this thread calls itself.
     static THREAD_NAME: RefCell<String> = const { RefCell::new(String::new()) };
 }
 // end solution
@@ -22,113 +19,121 @@ pub(crate) fn name_thread(name: &str) {
     THREAD_NAME.set(name.to_string());
 }
 
-/// A registered failpoint.
-pub(crate) struct Point {
-    pub(crate) name: String,
-    pub(crate) hits: AtomicU64,
-    off: AtomicBool,
-    state: Mutex<State>,
-    /// Another one of the same hash.
-    pub(crate) next: OnceLock<Box<Point>>,
+/// What a hit does. The registry carries it out after it has released its lock.
+pub(crate) enum Effect {
+    Fail(FailpointError),
+    Sleep(Duration),
+    Call(Arc<dyn Fn() -> Result<(), String> + Send + Sync>),
 }
 
-struct State {
-    given: Failpoint,
-    triggered: u32,
-    program: Program,
+pub(crate) struct Point {
+    failpoint: Failpoint,
+    /// A copy of the failpoint's action that hits use up: counted actions count down, and sequences
+    /// get shorter.
+    remaining: FailpointAction,
+    pub(crate) hits: u64,
+    /// How many hits had an effect. `Failpoint::count` limits this number.
+    pub(crate) triggered: u32,
 }
 
 impl Point {
-    /// One that does nothing yet.
-    pub(crate) fn new(name: &str) -> Self {
+    pub(crate) fn new(failpoint: Failpoint) -> Self {
         Point {
-            name: name.to_string(),
-            hits: AtomicU64::new(0),
-            off: AtomicBool::new(true),
-            state: Mutex::new(State {
-                triggered: 0,
-                program: Program::Off,
-                given: Failpoint {
-                    name: name.to_string(),
-                    action: FailpointAction::Off,
-                    condition: None,
-                    count: None,
-                },
-            }),
-            next: OnceLock::new(),
+            remaining: failpoint.action.clone(),
+            failpoint,
+            hits: 0,
+            triggered: 0,
         }
     }
 
-    pub(crate) fn replace(&self, given: Failpoint) {
-        let mut state = lock(&self.state);
-        self.off.store(
-            matches!(given.action, FailpointAction::Off),
-            Ordering::Release,
-        );
-        self.hits.store(0, Ordering::Release);
-        state.given = given;
-        state.restart();
+    pub(crate) fn set(&mut self, action: FailpointAction) {
+        self.failpoint.action = action;
+        self.restart_action();
     }
 
-    pub(crate) fn set(&self, action: FailpointAction) {
-        let mut state = lock(&self.state);
-        self.off
-            .store(matches!(action, FailpointAction::Off), Ordering::Release);
-        state.given.action = action;
-        state.restart();
+    pub(crate) fn reset(&mut self) {
+        self.hits = 0;
+        self.restart_action();
     }
 
-    pub(crate) fn reset(&self) {
-        let mut state = lock(&self.state);
-        self.hits.store(0, Ordering::Release);
-        state.restart();
-    }
-
-    /// Counts the hit, and says what it leads to.
-    pub(crate) fn hit(&self, seed: u64) -> Option<Outcome> {
-        if self.off.load(Ordering::Acquire) {
-            self.hits.fetch_add(1, Ordering::AcqRel);
-            return None;
-        }
-        // The number is taken under the lock: hits act in the order of their numbers.
-        let mut state = lock(&self.state);
-        let number = self.hits.fetch_add(1, Ordering::AcqRel) + 1;
-        state.next(seed, number)
-    }
-}
-
-impl State {
-    fn restart(&mut self) {
+    fn restart_action(&mut self) {
         self.triggered = 0;
-        self.program = Program::new(&self.given.action);
+        self.remaining = self.failpoint.action.clone();
     }
 
-    fn next(&mut self, seed: u64, hit: u64) -> Option<Outcome> {
-        if self.given.count.is_some_and(|most| self.triggered >= most) {
+    /// Counts a hit, and returns its effect; `None` if the hit passes.
+    pub(crate) fn hit(&mut self, seed: u64) -> Option<Effect> {
+        self.hits += 1;
+        let Failpoint {
+            name,
+            condition,
+            count,
+            ..
+        } = &self.failpoint;
+        if count.is_some_and(|limit| self.triggered >= limit) {
             return None;
         }
-        let stream = Stream::new(seed).named("failpoint").named(&self.given.name);
-        let mut choices = Choices::new(stream.child(hit));
-        let condition = self.given.condition.as_ref();
-        if !condition.is_none_or(|condition| holds(condition, hit, &mut choices)) {
+        // Probabilities can be nested, so each draw of a hit has an address of its own.
+        let address = Address::new(seed)
+            .named("failpoint")
+            .named(name)
+            .child(self.hits);
+        let mut draws = 0;
+        let mut happens = |probability| {
+            draws += 1;
+            address.child(draws).happens(probability)
+        };
+        if let Some(condition) = condition
+            && !holds(condition, self.hits, &mut happens)
+        {
             return None;
         }
-        let outcome = self.program.next(&mut choices)?;
+        let effect = next_effect(&mut self.remaining, &mut happens)?;
         self.triggered += 1;
-        Some(outcome)
+        Some(effect)
     }
 }
 
-fn holds(condition: &FailpointCondition, hit: u64, choices: &mut Choices) -> bool {
+fn holds(condition: &FailpointCondition, hit: u64, happens: &mut dyn FnMut(f64) -> bool) -> bool {
     match condition {
         FailpointCondition::Always => true,
         FailpointCondition::OnThread(name) => THREAD_NAME.with_borrow(|own| own == name),
-        FailpointCondition::WithProbability(share) => choices.happens(*share),
+        FailpointCondition::WithProbability(share) => happens(*share),
         FailpointCondition::AfterCount(hits) => hit > u64::from(*hits),
         FailpointCondition::BeforeCount(hits) => hit <= u64::from(*hits),
         FailpointCondition::TimeWindow { start, end } => {
             let now = Instant::now().into_std();
             *start <= now && now < *end
         }
+    }
+}
+
+/// Takes the effect of one hit out of `action`.
+fn next_effect(
+    action: &mut FailpointAction,
+    happens: &mut dyn FnMut(f64) -> bool,
+) -> Option<Effect> {
+    match action {
+        FailpointAction::Off => None,
+        FailpointAction::Return(text) => {
+            Some(Effect::Fail(FailpointError::Triggered(text.clone())))
+        }
+        FailpointAction::Panic(text) => Some(Effect::Fail(FailpointError::Panic(text.clone()))),
+        FailpointAction::Sleep(time) => Some(Effect::Sleep(*time)),
+        FailpointAction::Callback(call) => Some(Effect::Call(Arc::clone(call))),
+        FailpointAction::Probability { percent, action } => {
+            let chosen = happens(f64::from(*percent) / 100.0);
+            if chosen {
+                next_effect(action, happens)
+            } else {
+                None
+            }
+        }
+        FailpointAction::CountedAction { remaining, action } => {
+            *remaining = remaining.checked_sub(1)?;
+            next_effect(action, happens)
+        }
+        FailpointAction::Sequence(actions) if actions.is_empty() => None,
+        FailpointAction::Sequence(actions) => next_effect(&mut actions.remove(0), happens),
     }
 }

@@ -1,26 +1,28 @@
-//! Random numbers that are addressed, not queued: the n-th choice of a link, a failpoint or a fault
-//! depends on the seed, its name and n, and on nobody else's choices.
+//! A counter-based random generator. Each number is a hash of its address, such as "seed 42, the link
+//! from a to b, message 2", so no choice depends on how many others were made before it.
 
+/// 2^64 divided by the golden ratio: an odd number with well-mixed bits.
 const GOLDEN: u64 = 0x9E37_79B9_7F4A_7C15;
 
-/// The place of one choice, or of a family of them.
+/// The hash of a path of names and numbers that begins with the seed. Drawing twice from one address
+/// gives the same number, so each choice extends the path with `named` or `child`.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Stream(u64);
+pub(crate) struct Address(u64);
 
-impl Stream {
+impl Address {
     pub(crate) fn new(seed: u64) -> Self {
-        Stream(mix(seed))
+        Address(mix(seed))
     }
 
-    /// The streams of two names have nothing in common.
     pub(crate) fn named(self, name: &str) -> Self {
         self.child(hash_text(name))
     }
 
     pub(crate) fn child(self, number: u64) -> Self {
-        Stream(mix(join(self.0, number)))
+        Address(mix(combine(self.0, number)))
     }
 
+    /// A number that identifies this address.
     pub(crate) fn key(self) -> u64 {
         self.0
     }
@@ -44,32 +46,26 @@ impl Stream {
 
 /// The finaliser of SplitMix64 (Steele, Lea, Flood 2014).
 fn mix(value: u64) -> u64 {
-    let rounds = [
-        (30, 0xBF58_476D_1CE4_E5B9),
-        (27, 0x94D0_49BB_1331_11EB),
-        (31, 1),
-    ];
-    rounds
-        .into_iter()
-        .fold(value.wrapping_add(GOLDEN), |value, (shift, factor)| {
-            (value ^ (value >> shift)).wrapping_mul(factor)
-        })
+    let value = value.wrapping_add(GOLDEN);
+    let value = (value ^ (value >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
+    let value = (value ^ (value >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
+    value ^ (value >> 31)
 }
 
-/// What both of them are known by. One step and no more: [`mix`] sees to the rest.
-#[inline]
-fn join(hash: u64, word: u64) -> u64 {
+/// Adds a word to a hash. The result is only weakly mixed, so it goes through [`mix`] before it is used.
+fn combine(hash: u64, word: u64) -> u64 {
     (hash.rotate_left(23) ^ word).wrapping_mul(GOLDEN)
 }
 
-/// Eight bytes a step: names are looked up on paths that must cost nothing.
-#[inline]
-pub(crate) fn hash_text(text: &str) -> u64 {
+/// The standard library's hasher may change between releases of Rust, and with it the run of each seed.
+fn hash_text(text: &str) -> u64 {
     let (words, rest) = text.as_bytes().as_chunks::<8>();
     let mut last = [0; 8];
     last[..rest.len()].copy_from_slice(rest);
     // The length tells "a" from "a\0".
     let length = text.len() as u64;
     let words = words.iter().chain([&last]);
-    words.fold(length, |hash, word| join(hash, u64::from_le_bytes(*word)))
+    words.fold(length, |hash, word| {
+        combine(hash, u64::from_le_bytes(*word))
+    })
 }

@@ -1,4 +1,4 @@
-//! One run of one scenario.
+//! One run of one scenario: the interpreter of its steps, and the checks of the invariants.
 
 use std::collections::BTreeSet;
 use std::future::{Future, poll_fn};
@@ -10,13 +10,12 @@ use std::time::Duration;
 
 use tokio::sync::Notify;
 
-use crate::activity::Activity;
 use crate::clock::give_turns;
 use crate::drive::drive;
 use crate::faults::Faults;
-use crate::invariant::check_apart;
+use crate::invariant::check_on_blocking_thread;
 use crate::journal::Journal;
-use crate::sync::lock;
+use crate::sync::{InProgress, lock};
 use crate::validate::validate;
 use crate::world::World;
 use crate::{
@@ -25,44 +24,45 @@ use crate::{
 };
 
 /// How many steps a run may take, each round of a loop counting as one more.
-const MOST_STEPS: u64 = 100_000;
+const MAX_STEPS: u64 = 100_000;
 /// How often invariants are checked in real time while nothing else happens.
-const WATCH: Duration = Duration::from_millis(10);
+const CHECK_INTERVAL: Duration = Duration::from_millis(10);
 
 type Steps<'a> = Pin<Box<dyn Future<Output = Result<(), ChaosError>> + Send + 'a>>;
 
-/// How much later than planned a branch is, because real timers round up: its next wait is so much
-/// shorter.
-type Late = Duration;
+/// How far a branch is behind its schedule, because real timers round up. Its next wait is shorter by
+/// this much, so that the errors do not add up.
+type Lag = Duration;
 
-/// What a run has to know. Its branches take turns: what one step does, and the checks that follow,
-/// is not mixed with what another one does.
 pub(crate) struct Run<'a> {
     world: &'a World,
     journal: Journal<'a>,
-    activity: Activity,
+    /// The calls that hold `step_lock` or wait for it. The driver does not move the time while there is one.
+    busy: InProgress,
     /// Whether invariants are checked throughout.
-    watched: bool,
-    turn: tokio::sync::Mutex<()>,
+    monitored: bool,
+    /// Held for the effect of a step and the checks after it, so that no other branch comes between them.
+    step_lock: tokio::sync::Mutex<()>,
     steps: AtomicU64,
     faults: Mutex<Faults>,
     faults_changed: Notify,
+    /// The names of the invariants whose last check failed.
     violated: Mutex<BTreeSet<String>>,
     violations: Mutex<Vec<InvariantViolation>>,
 }
 
 impl<'a> Run<'a> {
     pub(crate) fn new(world: &'a World) -> Self {
-        let watched = world.config.check_invariants && !lock(&world.invariants).is_empty();
-        if watched && world.config.mode == SimulationMode::Simulated {
-            world.clock.watch.begin();
+        let monitored = world.config.check_invariants && !lock(&world.invariants).is_empty();
+        if monitored && world.config.mode == SimulationMode::Simulated {
+            world.clock.barrier.begin();
         }
         Run {
             world,
             journal: Journal::new(world),
-            activity: Activity::default(),
-            watched,
-            turn: tokio::sync::Mutex::default(),
+            busy: InProgress::default(),
+            monitored,
+            step_lock: tokio::sync::Mutex::default(),
             steps: AtomicU64::new(0),
             faults: Mutex::default(),
             faults_changed: Notify::new(),
@@ -76,9 +76,9 @@ impl<'a> Run<'a> {
         self.journal
             .log(ChaosEventType::ScenarioStarted, &scenario.name);
         let result = match self.world.config.mode {
-            SimulationMode::RealTime => self.play(scenario).await,
+            SimulationMode::RealTime => self.interpret(scenario).await,
             SimulationMode::Simulated => {
-                drive(&self.activity, &self.world.clock, self.play(scenario)).await
+                drive(&self.busy, &self.world.clock, self.interpret(scenario)).await
             }
         };
         self.end_faults();
@@ -96,47 +96,47 @@ impl<'a> Run<'a> {
         })
     }
 
-    /// The steps, beside them what ends faults and what watches the invariants. A fault whose time
-    /// is over ends before the steps of that instant: hence the order.
-    async fn play(&self, scenario: &ChaosScenario) -> Result<(), ChaosError> {
-        self.take_turn(|| ()).await;
-        let mut late = Late::ZERO;
+    /// Runs the steps, while faults expire and invariants are monitored. The order of the branches matters:
+    /// a fault that expires at an instant ends before the steps of that instant.
+    async fn interpret(&self, scenario: &ChaosScenario) -> Result<(), ChaosError> {
+        self.apply_and_check(|| ()).await;
+        let mut lag = Lag::ZERO;
         tokio::select! {
             biased;
             () = self.expire_faults() => Ok(()),
-            result = self.steps(&scenario.steps, &mut late) => result,
-            () = self.watch() => Ok(()),
+            result = self.steps(&scenario.steps, &mut lag) => result,
+            () = self.monitor() => Ok(()),
         }
     }
 
-    fn steps<'s>(&'s self, steps: &'s [ChaosStep], late: &'s mut Late) -> Steps<'s> {
+    fn steps<'s>(&'s self, steps: &'s [ChaosStep], lag: &'s mut Lag) -> Steps<'s> {
         Box::pin(async move {
             for step in steps {
-                self.step(step, late).await?;
+                self.step(step, lag).await?;
             }
             Ok(())
         })
     }
 
-    async fn step(&self, step: &ChaosStep, late: &mut Late) -> Result<(), ChaosError> {
+    async fn step(&self, step: &ChaosStep, lag: &mut Lag) -> Result<(), ChaosError> {
         self.count_step()?;
         match step {
             ChaosStep::Wait(time) => {
-                self.wait(*time, late).await;
-                self.finish(format!("wait {time:?}"), || ()).await;
+                self.wait(*time, lag).await;
+                self.complete_step(format!("wait {time:?}"), || ()).await;
             }
             ChaosStep::InjectFault(spec) => {
-                let words = format!("inject {}", spec.id);
-                self.finish(words, || self.inject(spec)).await;
+                let details = format!("inject {}", spec.id);
+                self.complete_step(details, || self.inject(spec)).await;
             }
             ChaosStep::RemoveFault(id) => {
-                self.finish(format!("remove {id}"), || self.remove(id))
+                self.complete_step(format!("remove {id}"), || self.remove(id))
                     .await;
             }
             ChaosStep::CheckInvariant(name) => self.check_step(name).await,
             ChaosStep::Action(name) => {
-                self.act(name).await?;
-                self.finish(format!("action {name}"), || ()).await;
+                self.run_action(name).await?;
+                self.complete_step(format!("action {name}"), || ()).await;
             }
             ChaosStep::If {
                 condition,
@@ -144,25 +144,25 @@ impl<'a> Run<'a> {
                 else_,
             } => {
                 let branch = if self.holds(condition) { then } else { else_ };
-                self.steps(branch, late).await?;
+                self.steps(branch, lag).await?;
             }
-            ChaosStep::Loop { count, steps } => self.repeat(*count, steps, late).await?,
-            ChaosStep::Parallel(branches) => self.at_once(branches, late).await?,
+            ChaosStep::Loop { count, steps } => self.repeat(*count, steps, lag).await?,
+            ChaosStep::Parallel(branches) => self.parallel(branches, lag).await?,
         }
         Ok(())
     }
 
-    async fn wait(&self, time: Duration, late: &mut Late) {
+    async fn wait(&self, time: Duration, lag: &mut Lag) {
         let clock = &self.world.clock;
-        let planned = clock.current().saturating_add(time).saturating_sub(*late);
+        let planned = clock.current().saturating_add(time).saturating_sub(*lag);
         clock.sleep_until(planned).await;
         if self.world.config.mode == SimulationMode::RealTime {
-            *late = clock.current().saturating_sub(planned);
+            *lag = clock.current().saturating_sub(planned);
         }
     }
 
     fn count_step(&self) -> Result<(), ChaosError> {
-        if self.steps.fetch_add(1, Ordering::AcqRel) >= MOST_STEPS {
+        if self.steps.fetch_add(1, Ordering::AcqRel) >= MAX_STEPS {
             return Err(ChaosError::Timeout);
         }
         Ok(())
@@ -172,26 +172,26 @@ impl<'a> Run<'a> {
         &self,
         count: u32,
         steps: &[ChaosStep],
-        late: &mut Late,
+        lag: &mut Lag,
     ) -> Result<(), ChaosError> {
         for _ in 0..count {
             self.count_step()?;
-            self.steps(steps, late).await?;
+            self.steps(steps, lag).await?;
         }
         Ok(())
     }
 
-    /// All branches, in their order at each instant.
-    async fn at_once(&self, branches: &[ChaosStep], late: &mut Late) -> Result<(), ChaosError> {
-        let mut lates = vec![*late; branches.len()];
+    /// Polls the branches in a fixed order, so that every run is the same. The first error drops the others.
+    async fn parallel(&self, branches: &[ChaosStep], lag: &mut Lag) -> Result<(), ChaosError> {
+        let mut lags = vec![*lag; branches.len()];
         let mut last = 0;
-        let mut open: Vec<Option<Steps<'_>>> = branches
+        let mut running: Vec<Option<Steps<'_>>> = branches
             .iter()
-            .zip(&mut lates)
-            .map(|(step, late)| Some(self.steps(std::slice::from_ref(step), late)))
+            .zip(&mut lags)
+            .map(|(step, lag)| Some(self.steps(std::slice::from_ref(step), lag)))
             .collect();
         let result = poll_fn(|cx| {
-            for (at, branch) in open.iter_mut().enumerate() {
+            for (at, branch) in running.iter_mut().enumerate() {
                 let Some(steps) = branch else { continue };
                 match steps.as_mut().poll(cx) {
                     Poll::Pending => {}
@@ -199,16 +199,16 @@ impl<'a> Run<'a> {
                     Poll::Ready(Err(error)) => return Poll::Ready(Err(error)),
                 }
             }
-            if open.iter().all(Option::is_none) {
+            if running.iter().all(Option::is_none) {
                 Poll::Ready(Ok(()))
             } else {
                 Poll::Pending
             }
         })
         .await;
-        drop(open);
-        // What follows, follows the branch that was the last.
-        *late = lates.get(last).copied().unwrap_or(*late);
+        drop(running);
+        // The next step inherits the lag of the branch that ended last.
+        *lag = lags.get(last).copied().unwrap_or(*lag);
         result
     }
 
@@ -217,7 +217,7 @@ impl<'a> Run<'a> {
         condition.is_some_and(|holds| holds())
     }
 
-    async fn act(&self, name: &str) -> Result<(), ChaosError> {
+    async fn run_action(&self, name: &str) -> Result<(), ChaosError> {
         let action = lock(&self.world.actions).get(name).cloned();
         let Some(action) = action else {
             return Err(ChaosError::Internal(format!("action {name} is gone")));
@@ -227,23 +227,23 @@ impl<'a> Run<'a> {
             .map_err(|error| ChaosError::ScenarioFailed(format!("action {name}: {error}")))
     }
 
-    /// A step that takes no time: what it does, its event, and the checks.
-    async fn finish(&self, words: String, effect: impl FnOnce()) {
-        self.take_turn(|| {
+    /// Applies a step's effect, records its event, and checks the invariants.
+    async fn complete_step(&self, details: String, effect: impl FnOnce()) {
+        self.apply_and_check(|| {
             effect();
-            self.journal.log(ChaosEventType::StepExecuted, &words);
+            self.journal.log(ChaosEventType::StepExecuted, &details);
         })
         .await;
     }
 
-    async fn take_turn(&self, effect: impl FnOnce()) {
-        let (_busy, _turn) = (self.activity.busy(), self.turn.lock().await);
+    async fn apply_and_check(&self, effect: impl FnOnce()) {
+        let (_busy, _lock) = (self.busy.enter(), self.step_lock.lock().await);
         effect();
         self.check_all().await;
     }
 
     async fn check_step(&self, name: &str) {
-        let (_busy, _turn) = (self.activity.busy(), self.turn.lock().await);
+        let (_busy, _lock) = (self.busy.enter(), self.step_lock.lock().await);
         self.check_one(name).await;
         self.journal.log(ChaosEventType::InvariantChecked, name);
         self.journal
@@ -269,7 +269,6 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// A run leaves nothing behind.
     fn end_faults(&self) {
         let active = lock(&self.faults).ids();
         active.iter().for_each(|id| self.remove(id));
@@ -285,7 +284,7 @@ impl<'a> Run<'a> {
             tokio::select! {
                 biased;
                 () = self.world.clock.sleep_until(next) => {
-                    self.take_turn(|| self.remove_expired()).await;
+                    self.apply_and_check(|| self.remove_expired()).await;
                 }
                 () = self.faults_changed.notified() => {}
             }
@@ -298,19 +297,19 @@ impl<'a> Run<'a> {
     }
 
     /// Checks the invariants whenever the time has moved; in real time, every few milliseconds.
-    async fn watch(&self) {
-        if !self.watched {
+    async fn monitor(&self) {
+        if !self.monitored {
             return std::future::pending().await;
         }
-        let moves = &self.world.clock.watch;
+        let barrier = &self.world.clock.barrier;
         loop {
             match self.world.config.mode {
-                SimulationMode::RealTime => tokio::time::sleep(WATCH).await,
-                SimulationMode::Simulated => moves.until_moved().await,
+                SimulationMode::RealTime => tokio::time::sleep(CHECK_INTERVAL).await,
+                SimulationMode::Simulated => barrier.wait_for_move().await,
             }
-            let made = moves.moves();
-            self.take_turn(|| ()).await;
-            moves.judged_up_to(made);
+            let moves = barrier.moves();
+            self.apply_and_check(|| ()).await;
+            barrier.record_check(moves);
         }
     }
 
@@ -320,7 +319,7 @@ impl<'a> Run<'a> {
             return;
         }
         if self.world.config.mode == SimulationMode::Simulated {
-            // What happens at this instant is done before it is judged.
+            // Let the other tasks finish their work of this instant first.
             give_turns().await;
         }
         for name in names {
@@ -328,11 +327,11 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// Checks one invariant, and records that it does not hold if it held before.
+    /// Checks one invariant. A failure is a new violation only if the previous check did not fail.
     async fn check_one(&self, name: &str) {
         let invariant = lock(&self.world.invariants).get(name).cloned();
         let Some(invariant) = invariant else { return };
-        match check_apart(name, invariant).await {
+        match check_on_blocking_thread(name, invariant).await {
             Ok(()) => {
                 lock(&self.violated).remove(name);
             }
@@ -348,9 +347,9 @@ impl<'a> Run<'a> {
 }
 
 impl Drop for Run<'_> {
-    /// Also a run that is given up in the middle leaves nothing behind.
+    /// A cancelled run never reaches the end of `report`, so its faults end here.
     fn drop(&mut self) {
         self.end_faults();
-        self.world.clock.watch.end();
+        self.world.clock.barrier.end();
     }
 }

@@ -1,8 +1,33 @@
-//! Locks that cannot be broken.
+//! Small tools for state that tasks share.
 
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// Locks a mutex of which nobody holds a broken state: no code panics under it.
+/// Locks a mutex, also a poisoned one: no update in this crate can panic halfway.
 pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Counts the calls that are in progress. A call counts until its guard is dropped, so the count stays
+/// right when a future is cancelled.
+#[derive(Default)]
+pub(crate) struct InProgress(AtomicU32);
+
+pub(crate) struct InProgressGuard<'a>(&'a AtomicU32);
+
+impl InProgress {
+    pub(crate) fn enter(&self) -> InProgressGuard<'_> {
+        self.0.fetch_add(1, Ordering::AcqRel);
+        InProgressGuard(&self.0)
+    }
+
+    pub(crate) fn any(&self) -> bool {
+        self.0.load(Ordering::Acquire) > 0
+    }
+}
+
+impl Drop for InProgressGuard<'_> {
+    fn drop(&mut self) {
+        self.0.fetch_sub(1, Ordering::AcqRel);
+    }
 }

@@ -1,4 +1,4 @@
-//! Whether a scenario can be run at all: nothing is done if it cannot.
+//! Validates a scenario before its first step.
 
 use crate::sync::lock;
 use crate::world::World;
@@ -6,7 +6,7 @@ use crate::{ChaosError, ChaosStep, FaultSpec, FaultTarget, FaultType};
 
 /// # Errors
 ///
-/// The first thing, in the order of the steps, that is not there or makes no sense.
+/// The first unknown name or invalid value, in the order of the steps.
 pub(crate) fn validate(world: &World, steps: &[ChaosStep]) -> Result<(), ChaosError> {
     Validator { world }
         .steps(steps)
@@ -27,21 +27,21 @@ impl Validator<'_> {
         match step {
             ChaosStep::Wait(_) | ChaosStep::RemoveFault(_) => Ok(()),
             ChaosStep::InjectFault(spec) => self.fault(spec),
-            ChaosStep::CheckInvariant(name) => known(
+            ChaosStep::CheckInvariant(name) => require_known(
                 lock(&world.invariants).contains_key(name),
                 "invariant",
                 name,
             ),
             ChaosStep::Action(name) => {
-                known(lock(&world.actions).contains_key(name), "action", name)
+                require_known(lock(&world.actions).contains_key(name), "action", name)
             }
             ChaosStep::If {
                 condition,
                 then,
                 else_,
             } => {
-                let there = lock(&world.conditions).contains_key(condition);
-                known(there, "condition", condition)?;
+                let is_known = lock(&world.conditions).contains_key(condition);
+                require_known(is_known, "condition", condition)?;
                 self.steps(then)?;
                 self.steps(else_)
             }
@@ -50,21 +50,21 @@ impl Validator<'_> {
     }
 
     fn fault(&self, spec: &FaultSpec) -> Result<(), String> {
-        share(spec.probability, "probability", &spec.id)?;
+        require_share(spec.probability, "probability", &spec.id)?;
         match spec.fault_type {
-            FaultType::NetworkDrop(rate) => share(rate, "drop rate", &spec.id)?,
-            FaultType::CpuThrottle(left) => share(left, "processor share", &spec.id)?,
+            FaultType::NetworkDrop(rate) => require_share(rate, "drop rate", &spec.id)?,
+            FaultType::CpuThrottle(left) => require_share(left, "processor share", &spec.id)?,
             _ => {}
         }
         let nodes = lock(&self.world.nodes);
         let hits = match &spec.target {
             FaultTarget::Node(id) => {
-                known(nodes.contains_key(id), "node", id)?;
+                require_known(nodes.contains_key(id), "node", id)?;
                 1
             }
             FaultTarget::Nodes(ids) => {
                 ids.iter()
-                    .try_for_each(|id| known(nodes.contains_key(id), "node", id))?;
+                    .try_for_each(|id| require_known(nodes.contains_key(id), "node", id))?;
                 ids.len()
             }
             FaultTarget::Random { count } => nodes.len().min(*count),
@@ -77,15 +77,15 @@ impl Validator<'_> {
     }
 }
 
-fn known(there: bool, kind: &str, name: &str) -> Result<(), String> {
-    if there {
+fn require_known(is_known: bool, kind: &str, name: &str) -> Result<(), String> {
+    if is_known {
         Ok(())
     } else {
         Err(format!("unknown {kind}: {name}"))
     }
 }
 
-fn share(value: f64, what: &str, fault: &str) -> Result<(), String> {
+fn require_share(value: f64, what: &str, fault: &str) -> Result<(), String> {
     if (0.0..=1.0).contains(&value) {
         return Ok(());
     }

@@ -1,6 +1,4 @@
-//! What scenarios run on: the parts that a runner was given, and what was registered since.
-//!
-//! The runner fills it; a run, its faults and its checks read it. So none of them needs the runner.
+//! What scenarios run on: the parts that a runner was given, and everything that was registered with it.
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -15,7 +13,7 @@ use crate::{
 };
 
 /// How many events a subscriber may be behind before it misses some.
-const EVENTS_KEPT: usize = 4096;
+const SUBSCRIBER_CAPACITY: usize = 4096;
 
 type BoxFuture<T> = Pin<Box<dyn Future<Output = T> + Send>>;
 pub(crate) type Action = Arc<dyn Fn() -> BoxFuture<Result<(), String>> + Send + Sync>;
@@ -32,11 +30,11 @@ pub(crate) struct World {
     pub(crate) nodes: Mutex<BTreeMap<NodeId, SimNode>>,
     /// The events of all runs.
     pub(crate) log: Mutex<Vec<ChaosEvent>>,
-    pub(crate) listeners: broadcast::Sender<ChaosEvent>,
+    pub(crate) subscribers: broadcast::Sender<ChaosEvent>,
 }
 
 impl World {
-    /// One seed for all, and one clock, which in simulated mode nothing moves but a run.
+    /// Shares the seed and the clock with the network and the failpoints.
     pub(crate) fn new(
         config: ChaosConfig,
         network: Arc<NetworkSimulator>,
@@ -59,7 +57,7 @@ impl World {
             conditions: Mutex::default(),
             nodes: Mutex::default(),
             log: Mutex::default(),
-            listeners: broadcast::Sender::new(EVENTS_KEPT),
+            subscribers: broadcast::Sender::new(SUBSCRIBER_CAPACITY),
         }
     }
 }
