@@ -2,7 +2,8 @@ use std::sync::Arc;
 
 use tokio::time::{Duration, Instant};
 
-use super::messages::{Topic, agree};
+use super::calls::Topic;
+use super::messages::agree;
 use super::{
     Cluster, ELECTION, HEARTBEAT, Link, Must, Watch, append, check, config, heartbeat_from,
     log_entry, record, response,

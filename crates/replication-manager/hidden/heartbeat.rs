@@ -4,7 +4,8 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::{Duration, Instant};
 
-use super::messages::{Topic, agree};
+use super::calls::Topic;
+use super::messages::agree;
 use super::{
     Cluster, ELECTION, HEARTBEAT, Link, Must, append, check, config, log_entry, own_address,
     record, response, texts,

@@ -6,6 +6,7 @@
 // generated: modules
 mod auto_failover;
 mod board;
+mod calls;
 mod candidacy;
 mod cluster;
 mod create;
@@ -21,6 +22,7 @@ mod nodes;
 mod quorum;
 mod replicate_async;
 mod replicate_sync;
+mod script;
 mod split_brain;
 // end generated
 

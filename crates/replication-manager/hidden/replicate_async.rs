@@ -1,7 +1,8 @@
 use tokio::time::{Duration, Instant};
 
+use super::calls::Topic;
 use super::leading::{self, Scope};
-use super::messages::{Topic, agree};
+use super::messages::agree;
 use super::{
     Cluster, HEARTBEAT, Link, Must, PATIENCE, Run as _, append, check, config, heartbeat_from,
     log_entry, own_address, record, texts,

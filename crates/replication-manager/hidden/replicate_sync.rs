@@ -1,7 +1,8 @@
 use tokio::time::Duration;
 
+use super::calls::Topic;
 use super::leading::{self, Scope};
-use super::messages::{Topic, agree};
+use super::messages::agree;
 use super::{
     Cluster, ELECTION, HEARTBEAT, LATE, LATENCY, Link, Must, Run as _, SYNC, append, check, config,
     heartbeat_from, log_entry, record, texts,

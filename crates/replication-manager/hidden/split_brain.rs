@@ -2,7 +2,8 @@ use std::sync::Arc;
 
 use tokio::time::sleep;
 
-use super::messages::{Topic, agree};
+use super::calls::Topic;
+use super::messages::agree;
 use super::{
     Cluster, ELECTION, HEARTBEAT, LATE, LATENCY, Link, Must, Watch, append, check, config,
     heartbeat_from, log_entry, record, response,
