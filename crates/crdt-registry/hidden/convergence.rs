@@ -177,6 +177,18 @@ fn maps_show_the_last_write_to_each_key_that_they_have_seen() {
         );
     }
 
+    let [mut first, mut last] = ["a", "c"].map(|replica| map(replica, 5));
+    first.remove(&7);
+    last.remove(&7);
+    first.merge(&last);
+    check_both_ways(
+        "a after merging c, which both removed 7, and b, which inserted 7:1, all at the same time",
+        [&first, &filled("b", 5, &[(7, 1)])],
+        pairs,
+        "{}",
+        "at equal times the greater replica wins, also between two removals (1.6, 1.12)",
+    );
+
     let old = filled(
         "a",
         0,
