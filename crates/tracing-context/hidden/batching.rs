@@ -92,6 +92,10 @@ fn full_batches_are_exported_without_a_flush() {
         numbers(0..17),
         FLUSH,
     );
+    // The tracer's thread has been idle for a while, so the next full batch has to wake it.
+    end_all(&tracer, 17..21);
+    let rule = "a full batch is exported without a flush, also after a time without one (1.11)";
+    backend.await_spans(21, rule);
 }
 
 #[test]

@@ -1,10 +1,7 @@
-//! How long a batch that failed waits until the tracer's thread offers it again: longer after every
-//! failure, up to a bound, and not as long as everybody else's. A receiver may ask for more (OTLP,
-//! "OTLP/HTTP Throttling" and "OTLP/HTTP Connection").
+//! Exponential backoff with jitter: how long the worker waits before it retries a failed batch. A
+//! receiver may ask for a longer pause (OTLP, "OTLP/HTTP Throttling" and "OTLP/HTTP Connection").
 
 use std::time::{Duration, Instant};
-
-use crate::random;
 
 /// The longest pause after the first failure: short, since the buffer fills up meanwhile.
 const FIRST: Duration = Duration::from_secs(1);
@@ -28,9 +25,10 @@ impl Backoff {
     /// Begins the next pause, which lasts at least as long as the receiver has asked for.
     pub(crate) fn fail(&mut self, asked: Duration) {
         let asked = asked.min(GRANTED);
-        let play = longest(self.failures) / 2;
-        let least = asked.max(play);
-        let jitter = Duration::from_nanos(random::next_u64() % (play.as_nanos() as u64));
+        let half = longest(self.failures) / 2;
+        let least = asked.max(half);
+        // The jitter keeps the services that saw the same outage from retrying all at once.
+        let jitter = rand::random_range(Duration::ZERO..half);
         let now = Instant::now();
         self.failures = self.failures.saturating_add(1);
         self.until = Some(now + least + jitter);

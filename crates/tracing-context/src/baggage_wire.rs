@@ -1,29 +1,37 @@
 //! Baggage as text (W3C Baggage, section 3.3).
 
-use crate::baggage_entry::Entry;
-use crate::header::trimmed;
+use crate::header::trim_ows;
+use crate::id::parse_hex;
 
 /// The most bytes that are sent.
 const BYTES_MAX: usize = 8192;
 /// The most entries that such a header can have: `a=,` is the shortest.
 pub(crate) const ENTRIES_MAX: usize = BYTES_MAX / 3;
 
-/// Whether `text` is a token (RFC 9110, section 5.6.2).
-pub(crate) fn is_token(text: &str) -> bool {
-    let fits = |byte: u8| byte.is_ascii_alphanumeric() || b"!#$%&'*+-.^_`|~".contains(&byte);
-    !text.is_empty() && text.bytes().all(fits)
+/// A member of the list. All keys are tokens, and values are stored decoded.
+#[derive(Debug, Clone)]
+pub(crate) struct Entry {
+    pub(crate) key: String,
+    pub(crate) value: String,
+    pub(crate) properties: Vec<(String, Option<String>)>,
 }
 
-/// Whether `byte` may stand in a value as it is: printable ASCII but `"` `,` `;` `\` and the space.
-fn is_octet(byte: u8) -> bool {
+/// Whether `text` is a token (RFC 9110, section 5.6.2).
+pub(crate) fn is_token(text: &str) -> bool {
+    let is_tchar = |byte: u8| byte.is_ascii_alphanumeric() || b"!#$%&'*+-.^_`|~".contains(&byte);
+    !text.is_empty() && text.bytes().all(is_tchar)
+}
+
+/// Whether a value may contain `byte` unencoded: printable ASCII except `"` `,` `;` `\` and the space.
+fn is_baggage_octet(byte: u8) -> bool {
     matches!(byte, b'!'..=b'~') && !b"\",;\\".contains(&byte)
 }
 
-/// Reads one member of the list; `None` if any of it is not valid.
-pub(crate) fn read(member: &str) -> Option<Entry> {
+/// Parses `key=value;property;…`. Returns `None` if any part is malformed.
+pub(crate) fn parse_member(member: &str) -> Option<Entry> {
     let mut parts = member.split(';');
-    let (key, value) = pair(parts.next()?)?;
-    let properties = parts.map(property).collect::<Option<_>>()?;
+    let (key, value) = parse_pair(parts.next()?)?;
+    let properties = parts.map(parse_pair).collect::<Option<_>>()?;
     Some(Entry {
         key,
         value: value?,
@@ -31,80 +39,75 @@ pub(crate) fn read(member: &str) -> Option<Entry> {
     })
 }
 
-fn property(text: &str) -> Option<(String, Option<String>)> {
-    pair(text)
-}
-
-/// A key and its value, if there is a `=` after it.
-fn pair(text: &str) -> Option<(String, Option<String>)> {
+/// Parses `key=value`, or a key alone.
+fn parse_pair(text: &str) -> Option<(String, Option<String>)> {
     let (key, value) = match text.split_once('=') {
-        Some((key, value)) => (key, Some(decoded(trimmed(value))?)),
+        Some((key, value)) => (key, Some(percent_decode(trim_ows(value))?)),
         None => (text, None),
     };
-    let key = trimmed(key);
+    let key = trim_ows(key);
     is_token(key).then(|| (key.to_owned(), value))
 }
 
-/// Undoes the percent encoding. What is no UTF-8 becomes U+FFFD, and a `%` without two digits
-/// stands for itself. `None` if there is a byte that must not be in a value.
-fn decoded(value: &str) -> Option<String> {
-    let mut bytes = Vec::with_capacity(value.len());
-    let mut rest = value.as_bytes();
-    while let [byte, tail @ ..] = rest {
-        let encoded = escape(rest);
-        bytes.push(encoded.unwrap_or(*byte));
-        rest = if encoded.is_some() { &rest[3..] } else { tail };
-        if !is_octet(*byte) {
-            return None;
-        }
+/// Invalid UTF-8 becomes U+FFFD, and a `%` without two digits stands for itself. Returns `None` if
+/// `value` contains a byte that should have been encoded.
+fn percent_decode(value: &str) -> Option<String> {
+    if !value.bytes().all(is_baggage_octet) {
+        return None;
+    }
+    // The value is ASCII from here on, so no slice can split a character.
+    let mut bytes = Vec::new();
+    let mut rest = value;
+    while let Some(first) = rest.bytes().next() {
+        let (byte, length) = match parse_escape(rest) {
+            Some(byte) => (byte, 3),
+            None => (first, 1),
+        };
+        bytes.push(byte);
+        rest = &rest[length..];
     }
     Some(String::from_utf8_lossy(&bytes).into_owned())
 }
 
-/// The byte that `text` begins with in percent encoding.
-fn escape(text: &[u8]) -> Option<u8> {
-    let &[b'%', high, low, ..] = text else {
-        return None;
-    };
-    let digit = |byte: u8| char::from(byte).to_digit(16);
-    u8::try_from(digit(high)? << 4 | digit(low)?).ok()
+/// The encoded byte, if `text` begins with an escape such as `%2C`.
+fn parse_escape(text: &str) -> Option<u8> {
+    let digits = text.strip_prefix('%')?.get(..2)?;
+    Some(parse_hex(&digits.to_ascii_lowercase(), 2)? as u8)
 }
 
-/// The entries as a header, as many as may be sent.
-pub(crate) fn write(entries: &[Entry]) -> String {
+/// The header for these entries, without those that do not fit.
+pub(crate) fn format_list(entries: &[Entry]) -> String {
     let mut header = String::new();
     for entry in entries {
-        let member = member(entry);
-        let comma = usize::from(!header.is_empty());
-        if header.len() + comma + member.len() <= BYTES_MAX {
-            header.push_str(&","[..comma]);
+        let separator = if header.is_empty() { "" } else { "," };
+        let member = format!("{separator}{}", format_member(entry));
+        if header.len() + member.len() <= BYTES_MAX {
             header.push_str(&member);
         }
     }
     header
 }
 
-fn member(entry: &Entry) -> String {
-    let mut text = format!("{}=", entry.key);
-    encode(&entry.value, &mut text);
+fn format_member(entry: &Entry) -> String {
+    let mut parts = vec![format!("{}={}", entry.key, percent_encode(&entry.value))];
     for (key, value) in &entry.properties {
-        text.push(';');
-        text.push_str(key);
-        if let Some(value) = value {
-            text.push('=');
-            encode(value, &mut text);
-        }
+        parts.push(match value {
+            Some(value) => format!("{key}={}", percent_encode(value)),
+            None => key.clone(),
+        });
     }
-    text
+    parts.join(";")
 }
 
-/// Percent encoding of what must not stand in a value, and of the `%` itself.
-fn encode(value: &str, into: &mut String) {
+/// Encodes the bytes that a value must not contain, and the `%` itself.
+fn percent_encode(value: &str) -> String {
+    let mut encoded = String::new();
     for byte in value.bytes() {
-        if is_octet(byte) && byte != b'%' {
-            into.push(char::from(byte));
+        if is_baggage_octet(byte) && byte != b'%' {
+            encoded.push(char::from(byte));
         } else {
-            into.push_str(&format!("%{byte:02X}"));
+            encoded.push_str(&format!("%{byte:02X}"));
         }
     }
+    encoded
 }

@@ -1,7 +1,5 @@
 //! The headers of a carrier: names in upper or lower case, perhaps repeated.
 
-use std::borrow::Cow;
-
 /// Something with headers, such as a request or a message.
 ///
 /// ```
@@ -35,42 +33,15 @@ pub trait Carrier {
     fn keys(&self) -> Vec<&str>;
 }
 
-/// The values of the headers `name`, in order. A name that the carrier lists and does not know is
-/// none.
-fn values<'a>(
-    carrier: &'a dyn Carrier,
-    keys: &[&str],
-    name: &str,
-) -> impl Iterator<Item = &'a str> {
-    let names = keys.iter().copied();
-    let spellings = names.filter(move |key| key.eq_ignore_ascii_case(name));
-    spellings.filter_map(move |key| carrier.get(key))
+/// The values of all headers called `name`, in upper or lower case, in the carrier's order. If the
+/// header is a list, they are joined with commas to form one list (RFC 9110, section 5.3).
+pub(crate) fn values<'a>(carrier: &'a dyn Carrier, name: &str) -> Vec<&'a str> {
+    let keys = carrier.keys().into_iter();
+    let matching = keys.filter(|key| key.eq_ignore_ascii_case(name));
+    matching.filter_map(|key| carrier.get(key)).collect()
 }
 
-/// The value of a header that must not come twice.
-pub(crate) fn single<'a>(carrier: &'a dyn Carrier, keys: &[&str], name: &str) -> Option<&'a str> {
-    let mut values = values(carrier, keys, name);
-    let value = values.next()?;
-    values.next().is_none().then(|| trimmed(value))
-}
-
-/// The value of a header that is a list: all fields of that name, in order (RFC 9110, 5.3).
-pub(crate) fn list<'a>(
-    carrier: &'a dyn Carrier,
-    keys: &[&str],
-    name: &str,
-) -> Option<Cow<'a, str>> {
-    let mut values = values(carrier, keys, name);
-    let mut value = Cow::Borrowed(values.next()?);
-    for more in values {
-        let value = value.to_mut();
-        value.push(',');
-        value.push_str(more);
-    }
-    Some(value)
-}
-
-/// Without the optional white space of RFC 9110, section 5.6.3.
-pub(crate) fn trimmed(text: &str) -> &str {
+/// Removes optional white space, which the grammars call OWS (RFC 9110, section 5.6.3).
+pub(crate) fn trim_ows(text: &str) -> &str {
     text.trim_matches([' ', '\t'])
 }
