@@ -1,5 +1,9 @@
 //! Chord's table of shortcuts, to compare it with Kademlia's.
 
+// solution
+use std::collections::BTreeMap;
+// end solution
+
 use crate::NodeId;
 
 /// The nodes of Chord's ring that one node knows.
@@ -7,8 +11,8 @@ use crate::NodeId;
 pub struct FingerTable {
     // solution
     local: NodeId,
-    /// The nodes with their distances, the nearest first.
-    fingers: Vec<(NodeId, NodeId)>,
+    /// The fingers by their clockwise distance from `local`. A node that is the finger for several i occurs once.
+    fingers: BTreeMap<NodeId, NodeId>,
     // end solution
 }
 
@@ -16,16 +20,12 @@ impl FingerTable {
     /// The fingers of `local` on a ring of these nodes.
     pub fn new(local: NodeId, nodes: &[NodeId]) -> Self {
         let with_distance = |node: &NodeId| (clockwise(&local, node), *node);
-        let mut others: Vec<(NodeId, NodeId)> = nodes.iter().map(with_distance).collect();
-        others.sort();
-        let mut fingers: Vec<(NodeId, NodeId)> = Vec::new();
-        let mut reached = 256;
-        for (distance, node) in others {
-            // The first node at least 2^i away is the first one with a distance of more than i bits.
-            let zeros = distance.common_prefix_length(&NodeId([0; 32]));
-            if zeros < reached {
-                fingers.push((distance, node));
-                reached = zeros;
+        let ring: BTreeMap<NodeId, NodeId> = nodes.iter().map(with_distance).collect();
+        let mut fingers = BTreeMap::new();
+        for i in 0..256 {
+            // Finger i is the first node that is at least 2^i away.
+            if let Some((distance, node)) = ring.range(power_of_two(i)..).next() {
+                fingers.insert(*distance, *node);
             }
         }
         Self { local, fingers }
@@ -33,18 +33,25 @@ impl FingerTable {
 
     /// The next node on the way to the owner of `key`.
     pub fn next_hop(&self, key: &NodeId) -> NodeId {
-        let distance = clockwise(&self.local, key);
-        if distance == NodeId([0; 32]) {
+        if *key == self.local {
             return self.local;
         }
-        let before = self.fingers.iter().rfind(|finger| finger.0 <= distance);
-        let next = before.or(self.fingers.first());
-        next.map_or(self.local, |finger| finger.1)
+        let distance = clockwise(&self.local, key);
+        let preceding = self.fingers.range(..=distance).next_back();
+        // If all fingers are past the key, the successor owns it.
+        let next = preceding.or(self.fingers.first_key_value());
+        next.map_or(self.local, |(_, node)| *node)
     }
 }
 
 // solution
-/// The way from one id up to another one, modulo 2^256.
+fn power_of_two(exponent: usize) -> NodeId {
+    let mut bytes = [0; 32];
+    bytes[31 - exponent / 8] = 1 << (exponent % 8);
+    NodeId(bytes)
+}
+
+/// The clockwise distance on the ring: `to - from` modulo 2^256.
 fn clockwise(from: &NodeId, to: &NodeId) -> NodeId {
     let mut distance = [0; 32];
     let mut borrow = false;

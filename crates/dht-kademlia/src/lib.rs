@@ -19,6 +19,7 @@
 //! - No task runs in the background. The caller has to call `check_oldest` and `republish`, and the transport sets the
 //!   timeouts.
 //! - Ids are free to choose, so an attacker with k ids next to a key can hide that key.
+//! - `closest` sorts the whole routing table for every request. The table has only O(k log n) entries.
 //!
 //! # Reading order
 //!

@@ -12,13 +12,19 @@ enum State {
     Silent,
 }
 
-/// A search for the k nodes nearest to a target.
+struct Candidate {
+    node: NodeAddr,
+    state: State,
+}
+
+/// The paper's node lookup: a search for the k nodes nearest to a target.
 pub(crate) struct Lookup {
     local_id: NodeId,
     target: NodeId,
     k: usize,
-    /// All nodes that the lookup has heard of, by their distance to the target.
-    nodes: BTreeMap<NodeId, (NodeAddr, State)>,
+    /// Every node that the lookup has heard of, by its distance to the target. None is ever removed: a far
+    /// candidate may have to replace a silent one, and a silent one must not be asked again.
+    candidates: BTreeMap<NodeId, Candidate>,
 }
 
 impl Lookup {
@@ -27,59 +33,61 @@ impl Lookup {
             local_id,
             target,
             k,
-            nodes: BTreeMap::new(),
+            candidates: BTreeMap::new(),
         };
-        lookup.hear_of(known);
+        lookup.add_candidates(known);
         lookup
     }
 
-    fn hear_of(&mut self, nodes: impl IntoIterator<Item = NodeAddr>) {
+    fn add_candidates(&mut self, nodes: impl IntoIterator<Item = NodeAddr>) {
         for node in nodes {
             if node.id != self.local_id {
                 let distance = node.id.xor_distance(&self.target);
-                self.nodes.entry(distance).or_insert((node, State::New));
+                let state = State::New;
+                let candidate = Candidate { node, state };
+                self.candidates.entry(distance).or_insert(candidate);
             }
         }
     }
 
-    /// The k nearest nodes, without those that are silent.
-    fn nearest(&self) -> impl Iterator<Item = &(NodeAddr, State)> {
-        let nodes = self.nodes.values();
-        nodes.filter(|node| node.1 != State::Silent).take(self.k)
+    /// The k nearest candidates that are not silent.
+    fn nearest(&self) -> impl Iterator<Item = &Candidate> {
+        let candidates = self.candidates.values();
+        candidates.filter(|c| c.state != State::Silent).take(self.k)
     }
 
-    /// The next node to ask: the nearest one that was not asked. `None` if all k nearest were.
-    pub(crate) fn next(&mut self) -> Option<NodeAddr> {
-        let next = self.nearest().find(|node| node.1 == State::New)?.0.clone();
-        self.set(&next.id, State::Asked);
+    /// Picks the nearest candidate that has not been asked. Returns `None` if all of the k nearest have been.
+    pub(crate) fn next_to_ask(&mut self) -> Option<NodeAddr> {
+        let next = self.nearest().find(|c| c.state == State::New)?.node.clone();
+        self.set_state(&next.id, State::Asked);
         Some(next)
     }
 
-    /// Records that a node named these others. More than k are not taken: a liar could name thousands.
+    /// Records that a node named these others. Only the first k count: a liar could name thousands.
     pub(crate) fn on_answer(&mut self, from: &NodeId, nodes: Vec<NodeAddr>) {
-        self.set(from, State::Answered);
-        self.hear_of(nodes.into_iter().take(self.k));
+        self.set_state(from, State::Answered);
+        self.add_candidates(nodes.into_iter().take(self.k));
     }
 
     /// Records that a node does not answer.
     pub(crate) fn on_silence(&mut self, from: &NodeId) {
-        self.set(from, State::Silent);
+        self.set_state(from, State::Silent);
     }
 
-    fn set(&mut self, id: &NodeId, state: State) {
-        let node = self.nodes.get_mut(&id.xor_distance(&self.target));
-        node.expect("only nodes of the lookup are asked").1 = state;
+    fn set_state(&mut self, id: &NodeId, state: State) {
+        let candidate = self.candidates.get_mut(&id.xor_distance(&self.target));
+        candidate.expect("only candidates are asked").state = state;
     }
 
-    /// Whether all of the k nearest nodes have answered.
+    /// Whether all of the k nearest candidates have answered.
     pub(crate) fn is_complete(&self) -> bool {
-        self.nearest().all(|node| node.1 == State::Answered)
+        self.nearest().all(|c| c.state == State::Answered)
     }
 
     /// All nodes that have answered, the nearest first.
     pub(crate) fn answered(self) -> Vec<NodeAddr> {
-        let nodes = self.nodes.into_values();
-        let answered = nodes.filter(|node| node.1 == State::Answered);
-        answered.map(|node| node.0).collect()
+        let candidates = self.candidates.into_values();
+        let answered = candidates.filter(|c| c.state == State::Answered);
+        answered.map(|c| c.node).collect()
     }
 }

@@ -69,6 +69,7 @@ impl KademliaNode {
         let nearest = self.find_and_add(self.id).await;
         let nearest = nearest.first().ok_or(DhtError::BootstrapFailed)?;
         for bucket in 0..self.routing_table.bucket_index(&nearest.id) {
+            // Refresh the bucket: flipping bit i of the local id gives an id in bucket i.
             let mut target = self.id;
             target.0[bucket / 8] ^= 0x80 >> (bucket % 8);
             self.find_and_add(target).await;
@@ -92,6 +93,7 @@ impl KademliaNode {
         if nearest.is_empty() && !is_alone {
             return Err(no_answer());
         }
+        // If the local node is among the k nearest, it holds one of the k copies.
         let distance = self.id.xor_distance(&target);
         let is_nearer = |node: &NodeAddr| node.id.xor_distance(&target) < distance;
         let is_near = nearest.iter().filter(|node| is_nearer(node)).count() < self.k;
@@ -182,6 +184,7 @@ impl KademliaNode {
         let request = KademliaMessage::FindValue { key: *key };
         let found = self.search(key.to_node_id(), request, is_valid).await;
         match (&found.value, found.answered.first()) {
+            // Cache the value along the path, at the nearest node that answered without it.
             (Some(value), Some(nearest)) => {
                 self.store(nearest, *key, value).await;
             }
@@ -198,13 +201,15 @@ impl KademliaNode {
         request: KademliaMessage,
         is_valid: impl Fn(&[u8]) -> bool,
     ) -> Found {
+        use KademliaMessage::{FindNode, FindValue, NodesFound, ValueFound, ValueNotFound};
+
         let known = self.routing_table.all_nodes();
         let mut lookup = Lookup::new(self.id, target, self.k, known);
         let mut open = FuturesUnordered::new();
         let mut value = None;
         while !lookup.is_complete() {
             while open.len() < self.alpha
-                && let Some(node) = lookup.next()
+                && let Some(node) = lookup.next_to_ask()
             {
                 let reply = self.transport.call(&node, request.clone());
                 open.push(async move { (node.id, reply.await) });
@@ -213,20 +218,15 @@ impl KademliaNode {
                 break;
             };
             match (&request, answer) {
-                (KademliaMessage::FindNode { .. }, Some(KademliaMessage::NodesFound { nodes })) => {
-                    lookup.on_answer(&from, nodes);
+                (FindNode { .. }, Some(NodesFound { nodes })) => lookup.on_answer(&from, nodes),
+                (FindValue { .. }, Some(ValueNotFound { closer_nodes })) => {
+                    lookup.on_answer(&from, closer_nodes);
                 }
-                (
-                    KademliaMessage::FindValue { .. },
-                    Some(KademliaMessage::ValueNotFound { closer_nodes }),
-                ) => lookup.on_answer(&from, closer_nodes),
-                (
-                    KademliaMessage::FindValue { .. },
-                    Some(KademliaMessage::ValueFound { value: found }),
-                ) if is_valid(&found) => {
+                (FindValue { .. }, Some(ValueFound { value: found })) if is_valid(&found) => {
                     value = Some(found);
                     break;
                 }
+                // A timeout, an answer of the wrong kind, or an invalid value.
                 _ => lookup.on_silence(&from),
             }
         }

@@ -7,9 +7,9 @@ use crate::{KBucket, NodeAddr, NodeId};
 pub struct RoutingTable {
     // solution
     local_id: NodeId,
-    /// Bucket i has the nodes that share exactly i leading bits with `local_id`. Empty buckets at the end are left out.
+    /// 256 buckets. Bucket i has the nodes that share exactly i leading bits with `local_id`. The paper
+    /// numbers its buckets from the other end.
     buckets: Vec<KBucket>,
-    k: usize,
     // end solution
 }
 
@@ -18,8 +18,7 @@ impl RoutingTable {
     pub fn new(local_id: NodeId, k: usize) -> Self {
         Self {
             local_id,
-            buckets: Vec::new(),
-            k,
+            buckets: (0..256).map(|_| KBucket::new(k)).collect(),
         }
     }
 
@@ -30,35 +29,18 @@ impl RoutingTable {
 
     /// Adds a node to its bucket, unless it is the local one.
     pub fn add(&mut self, node: NodeAddr) {
-        let index = self.bucket_index(&node.id);
-        if index == 256 {
-            return;
+        if node.id != self.local_id {
+            let index = self.bucket_index(&node.id);
+            self.buckets[index].add(node);
         }
-        while self.buckets.len() <= index {
-            self.buckets.push(KBucket::new(self.k));
-        }
-        self.buckets[index].add(node);
     }
 
     /// The nearest known nodes, at most `count`, the nearest first.
     pub fn closest(&self, target: &NodeId, count: usize) -> Vec<NodeAddr> {
-        // Where both ids differ, the bucket is nearer to the target than all later ones; where they agree,
-        // it is farther away.
-        let distance = self.local_id.xor_distance(target);
-        let buckets = 0..self.buckets.len();
-        let nearer = buckets.clone().filter(|bit| distance.bit_at(*bit));
-        let farther = buckets.rev().filter(|bit| !distance.bit_at(*bit));
-        let mut closest = Vec::new();
-        for index in nearer.chain(farther) {
-            if closest.len() >= count {
-                break;
-            }
-            let mut nodes: Vec<&NodeAddr> = self.buckets[index].nodes().iter().collect();
-            nodes.sort_by_cached_key(|node| node.id.xor_distance(target));
-            nodes.truncate(count - closest.len());
-            closest.extend(nodes.into_iter().cloned());
-        }
-        closest
+        let mut nodes = self.all_nodes();
+        nodes.sort_by_key(|node| node.id.xor_distance(target));
+        nodes.truncate(count);
+        nodes
     }
 
     /// All known nodes, in any order.
