@@ -10,8 +10,9 @@ use rules::source::Files;
 const TARGET: &str = "wasm32-wasip1";
 
 /// Small, and with the checks of a build for the terminal, so that a story has the same outcome in both.
-const PROFILE: [&str; 8] = [
+const PROFILE: [&str; 10] = [
     "opt-level='s'",
+    "codegen-units=1",
     "strip=true",
     // `.cargo/config.toml` says why macros must not be stripped.
     "build-override.strip='none'",
@@ -21,6 +22,7 @@ const PROFILE: [&str; 8] = [
     // No story uses these, so optimising them would only take time.
     "package.proptest.opt-level=0",
     "package.rand.opt-level=0",
+    "package.regex-syntax.opt-level=0",
 ];
 
 #[derive(Debug, thiserror::Error)]
