@@ -85,7 +85,7 @@ fn unpack(course: &Course, exercise: &str, settings: &Settings, to: &Path) -> Pa
 /// Finds all members, their targets and their dependencies in the course.
 const LOAD: &[&str] = &["metadata", "--no-deps", "--format-version=1"];
 /// And resolves the dependencies in registries, which must not change the lock file.
-const RESOLVE_LOCKED: &[&str] = &["update", "--workspace", "--locked"];
+const RESOLVE_LOCKED: &[&str] = &["tree", "--locked", "--package=xtask", "--depth=0"];
 
 #[track_caller]
 fn assert_cargo_succeeds(arguments: &[&str], source: &Path, exercise: &str) {
