@@ -75,7 +75,7 @@ impl Cluster {
                     .arg(format!("--listen-peer-urls={peer}"))
                     .arg(format!("--initial-advertise-peer-urls={peer}"))
                     .arg(format!("--initial-cluster={}", members.join(",")))
-                    .arg("--log-level=fatal")
+                    .args(["--logger=zap", "--log-level=fatal"])
                     .arg("--data-dir")
                     .arg(folder.join(format!("etcd{index}"))),
             )
