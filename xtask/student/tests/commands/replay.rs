@@ -109,8 +109,13 @@ fn gdb_finds_a_hang_and_an_endless_recursion_and_stops_at_a_breakpoint() {
     let workspace = Workspace::with(|it| it.author(SPEC, |spec| spec.replace("200000", "3000")));
     workspace.solve("while nodes == 4 {} 2");
     // The interrupt may find the loop at an instruction that the debug information gives to the function's first line.
-    let parts = ["does not return within 3s", "nodes.rs:", ", in `majority`"];
-    workspace.run(REPLAY).expect(1, &parts);
+    let hang = workspace.run(REPLAY);
+    let line = if hang.text.contains("nodes.rs:1,") {
+        "nodes.rs:1, in `majority`"
+    } else {
+        "nodes.rs:2, in `majority`"
+    };
+    hang.expect(1, &["does not return within 3s", line]);
     workspace.solve("majority(nodes) + 1");
     workspace
         .run(REPLAY)
