@@ -182,7 +182,7 @@ fn maps_show_the_last_write_to_each_key_that_they_have_seen() {
     last.remove(&7);
     first.merge(&last);
     check_both_ways(
-        "a after merging c, which both removed 7, and b, which inserted 7:1, all at the same time",
+        "a, which removed 7 and merged the removal of 7 by c, and b, which inserted 7:1 (all three wrote at time 5)",
         [&first, &filled("b", 5, &[(7, 1)])],
         pairs,
         "{}",
