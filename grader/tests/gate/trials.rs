@@ -19,6 +19,7 @@ pub fn run() -> ! {
         an_exercise_that_there_is_not,
         the_result_of_generated_mutants_is_kept,
         a_test_that_ends_late_still_kills_a_mutant,
+        a_public_test_that_hangs_rejects_a_mutant,
         a_mutant_of_the_released_form_is_still_tried,
         a_mutant_that_does_not_compile_keeps_no_other_from_being_tried,
         a_mutant_that_cannot_be_read_keeps_no_other_from_being_tried,
@@ -63,6 +64,19 @@ fn keeps_no_other_from_being_tried(change: Change) {
 fn a_test_that_ends_late_still_kills_a_mutant() {
     let late = "{ std::thread::sleep(std::time::Duration::from_millis(2_500)); nodes }.max(";
     assert_keeps_every_law(&Tiny::with(&[(WAITS_FOR_ALL, "nodes.max(", late)]).verify(1));
+}
+
+fn a_public_test_that_hangs_rejects_a_mutant() {
+    let hang = "{ while nodes == 1_001 { std::thread::park(); } nodes.div_ceil(2) }";
+    let public = "crates/quorum/public/first_steps.rs";
+    let report = Tiny::with(&[
+        (HALF_WILL_DO, "nodes.div_ceil(2)", hang),
+        (public, "majority(3), 2", "majority(1_001), 501"),
+    ])
+    .verify(1);
+    let counts = &report.exercises[0].counts;
+    let found = (counts.killed, counts.unseen_by_public);
+    assert_eq!(found, (2, 1), "{}", verify::render(&report));
 }
 
 /// Adds a mutant as version 0.1.0 had them.

@@ -4,7 +4,7 @@
 
 use super::outcome::Outcome;
 use super::report::{Breach, ExerciseReport, Law};
-use super::second_run::{run_once, run_to_the_end};
+use super::second_run::{passes_in_time, run_once, run_to_the_end};
 use super::under_test::{ExerciseUnderTest, HANDOUT, PUBLIC, PreparedMutant};
 use crate::mutant::DiesBy;
 use rules::source::{Files, Place};
@@ -283,30 +283,19 @@ fn check(
         .tests
         .iter()
         .filter(|test| test.suite == HIDDEN && mutant.killed_by.contains(&test.name));
-    // Of the public tests it counts only whether one fails, so they share a process.
-    let public = ready.wholes.iter().filter(|all| all.suite == PUBLIC);
-    let cases: Vec<Case> = named
-        .chain(public)
-        .map(|test| exercise.kit.case(test, number))
-        .collect();
-    let mut alive = false;
-    let mut seen = false;
-    let results = match mutant.dies_by {
+    let cases: Vec<Case> = named.map(|test| exercise.kit.case(test, number)).collect();
+    let mut results = match mutant.dies_by {
         DiesBy::Timeout => run_once(exercise, ready, &cases, outcome),
         DiesBy::Assertion | DiesBy::Panic => run_to_the_end(exercise, ready, &cases, outcome),
     };
-    for (case, result) in cases.iter().zip(results) {
-        if case.test.suite == PUBLIC {
-            seen |= result.status != Status::Passed;
-        } else if dies(mutant.dies_by, &result) {
-            continue;
-        } else {
-            alive = true;
-            outcome.breaches.push(survival(mutant, &result));
-        }
-    }
+    results.retain(|result| !dies(mutant.dies_by, result));
+    let survivals = results.iter().map(|result| survival(mutant, result));
+    outcome.breaches.extend(survivals);
+    // Of the public tests it counts only whether one fails, so they share a process.
+    let seen = (ready.wholes.iter().filter(|all| all.suite == PUBLIC))
+        .any(|all| !passes_in_time(exercise, ready, &exercise.kit.case(all, number), outcome));
     outcome.counts.tried += 1;
-    outcome.counts.killed += usize::from(!alive);
+    outcome.counts.killed += usize::from(results.is_empty());
     outcome.counts.unseen_by_public += usize::from(!seen);
     outcome
         .seen_at_home

@@ -1,5 +1,5 @@
 //! Running what is known to end, on a machine that may be busy: a test that times out gets a second
-//! run with a later deadline before its result counts.
+//! run with a later deadline before its result counts, unless the machine turns out not to be busy.
 
 use super::outcome::Outcome;
 use super::under_test::ExerciseUnderTest;
@@ -26,6 +26,33 @@ pub(super) fn run_to_the_end(
         }
     }
     results
+}
+
+/// Whether `case`, in which its mutant may well hang, passes. A second run of a hang takes long, so the reference shows first whether
+/// the machine is too busy: if it needs at most a third of the deadline, the timeout counts.
+pub(super) fn passes_in_time(
+    exercise: &ExerciseUnderTest,
+    ready: &TestBinary,
+    case: &Case,
+    outcome: &mut Outcome,
+) -> bool {
+    let mut status = |mutant, deadline| {
+        let case = Case {
+            mutant,
+            deadline,
+            ..case.clone()
+        };
+        let result = run_once(exercise, ready, &[case], outcome).pop();
+        result.map(|result| result.status)
+    };
+    let mut result = status(case.mutant, case.deadline);
+    // A mutant with a binary of its own has the number 0, and no reference beside it.
+    if result == Some(Status::TimedOut)
+        && (case.mutant == 0 || status(0, case.deadline / 3) != Some(Status::Passed))
+    {
+        result = status(case.mutant, case.deadline * SECOND_DEADLINE);
+    }
+    result == Some(Status::Passed)
 }
 
 /// Runs cases that have timed out, with a later deadline.
