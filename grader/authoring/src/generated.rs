@@ -174,13 +174,16 @@ fn modules(folder: &Path) -> String {
         .iter()
         .flat_map(|path| rules::text::read(path))
         .collect();
+    let calls = |name, end| {
+        let rests = texts.iter().flat_map(move |text| text.split(name).skip(1));
+        rests.filter_map(move |rest| rest.split(end).next())
+    };
+    let calls: Vec<&str> = calls("include!(", ')')
+        .chain(calls("sides!(", ';'))
+        .collect();
     let is_included = |name: &String| {
         let file = format!("\"{name}.rs\"");
-        let names_it = |rest: &str| rest.split(';').next().is_some_and(|it| it.contains(&file));
-        texts.iter().any(|text| {
-            text.contains(&format!("include!({file})"))
-                || text.split("sides!(").skip(1).any(names_it)
-        })
+        calls.iter().any(|call| call.contains(&file))
     };
     let mut names: Vec<String> = files
         .iter()

@@ -82,13 +82,14 @@ impl Browser {
     /// The same for an address, which must differ from the present one by more than its fragment.
     pub fn visit(&mut self, url: &str) {
         self.call("Page.setLifecycleEventsEnabled", json!({ "enabled": true }));
+        let earlier = self.events.len();
         let navigation = self.call("Page.navigate", json!({ "url": url }));
         // The blank page before it may report its own load late.
         let is_loaded = |event: &Value| {
             event["params"]["name"] == "load"
                 && event["params"]["loaderId"] == navigation["loaderId"]
         };
-        while !self.events.iter().any(is_loaded) {
+        while !self.events[earlier..].iter().any(is_loaded) {
             let event = self.read();
             self.events.push(event);
         }
