@@ -249,7 +249,8 @@ fn root_manifest(course: &Path) -> Result<String, Box<dyn Error>> {
         }
     }
     Ok(format!(
-        "{manifest}\n[profile.dev]\ndebug = false\nincremental = false\ncodegen-units = 1\n"
+        "{manifest}\n[profile.dev]\ndebug = false\nincremental = false\ncodegen-units = 1\n\
+         package.'*'.debug-assertions = false\n"
     ))
 }
 
