@@ -1,5 +1,5 @@
 //! Running what is known to end, on a machine that may be busy: a test that times out gets a second
-//! run with a later deadline before its result counts, unless the machine turns out not to be busy.
+//! run with a later deadline before its result counts. The public tests on a mutant are a special case, since it may hang in them.
 
 use super::outcome::Outcome;
 use super::under_test::ExerciseUnderTest;
@@ -28,8 +28,8 @@ pub(super) fn run_to_the_end(
     results
 }
 
-/// Whether `case`, in which its mutant may well hang, passes. A second run of a hang takes long, so the reference shows first whether
-/// the machine is too busy: if it needs at most a third of the deadline, the timeout counts.
+/// Whether a mutant passes `case`. If the mutant hangs, a second run only wastes time. So after a timeout the reference runs first:
+/// if it needs at most a third of the deadline, the machine is not too busy, and the timeout counts.
 pub(super) fn passes_in_time(
     exercise: &ExerciseUnderTest,
     ready: &TestBinary,
