@@ -77,6 +77,20 @@ impl Engine {
         Sent::Lost(cause)
     }
 
+    /// When a message arrives that is due `at`. On an ordered link, later messages wait behind it.
+    pub(crate) fn keep_order(&mut self, from: NodeId, to: NodeId, at: Time) -> Time {
+        self.in_order(&self.network_of(from, to), (from, to), at)
+    }
+
+    /// Every message in flight arrives within the network's longest delay.
+    pub(crate) fn hasten_messages(&mut self) {
+        let latest = self.now.after(self.network.delay_max_us);
+        self.queue.hasten_messages(latest);
+        for last in self.arrivals.iter_mut().flatten() {
+            *last = latest.min(*last);
+        }
+    }
+
     fn in_order(&mut self, network: &Network, (from, to): (NodeId, NodeId), at: Time) -> Time {
         if !network.in_order {
             return at;

@@ -1,5 +1,6 @@
 //! The simulation as a whole: its verbs, and planted bugs that it has to find and shrink.
 
+mod campaign;
 mod chaos;
 mod election;
 mod exhaust;

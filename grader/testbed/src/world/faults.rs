@@ -158,6 +158,7 @@ impl<P: Process> World<P> {
     /// script set stay as they are.
     pub fn calm(&mut self) -> Check {
         self.begin()?;
+        self.stop_injecting();
         self.engine.reliable();
         self.lose_nothing();
         self.heal();

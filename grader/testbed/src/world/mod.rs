@@ -3,6 +3,7 @@
 mod answer;
 mod faults;
 mod host;
+mod inject;
 mod look;
 mod manual;
 mod rules;
@@ -16,6 +17,7 @@ use crate::cause::Cause;
 use crate::engine::{Engine, Sent, Settings};
 use crate::event::What;
 use crate::failure::{Broken, Check};
+use crate::injection::Injector;
 use crate::process::{Boot, Effect, Effects, NodeId, Process, Setting};
 use crate::queue::{Tag, Ticket};
 use crate::slab::Slab;
@@ -23,6 +25,7 @@ use crate::time::Time;
 
 pub use answer::Answer;
 use host::{Host, Pending};
+pub use inject::FaultLimits;
 pub use manual::Envelope;
 use rules::{Filter, Rules};
 
@@ -52,6 +55,7 @@ pub struct World<P: Process> {
     is_acting: bool,
     /// The number of a step at which the scenario is interrupted.
     stop_before: Option<u64>,
+    injecting: Option<(Injector, FaultLimits<P>)>,
 }
 
 impl<P: Process> World<P> {
@@ -73,6 +77,7 @@ impl<P: Process> World<P> {
             begun: false,
             is_acting: false,
             stop_before: None,
+            injecting: None,
         }
     }
 
@@ -157,7 +162,9 @@ impl<P: Process> World<P> {
             Pending::Begins(index) => self.begin_planned(index),
             Pending::Ends(index) => self.end_planned(index),
         }
-        self.check_rules()
+        self.check_rules()?;
+        self.inject_into_nodes(node);
+        Ok(())
     }
 
     pub(crate) fn begin_step(&mut self, node: Option<NodeId>, at: Time) -> Check {
@@ -268,7 +275,7 @@ impl<P: Process> World<P> {
             Sent::Underway { .. } if self.is_filtered(from, to, &message) => {
                 self.engine.lose(from, Cause::Filter)
             }
-            sent => sent,
+            sent => self.inject_into_message((from, to), &message, sent),
         };
         match sent {
             Sent::Lost(cause) => self.tell_lost(from, to, &message, (self.engine.now, cause)),

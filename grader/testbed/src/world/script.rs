@@ -100,7 +100,9 @@ impl<P: Process> World<P> {
         self.begin()?;
         self.begin_step(Some(id), self.engine.now)?;
         self.hand_in(id, input);
-        self.check_rules()
+        self.check_rules()?;
+        self.inject_into_nodes(id);
+        Ok(())
     }
 
     /// Hands `input` to the node `id` after that time; in an exhaustive exploration, at any time.

@@ -1,0 +1,107 @@
+//! The runs of one scenario: a sweep and random faults, in turns.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use super::run::{Run, Scenario};
+use crate::injection::{Fault, Plan, RandomFaults, StepName, Strike, UNTIL_THE_END};
+use crate::random::Random;
+
+/// Random runs for each run of the sweep. Most defects need several faults.
+const RANDOM_RUNS_PER_SWEEP_RUN: u64 = 2;
+
+pub(super) struct Search<'a> {
+    scenario: &'a Scenario<'a>,
+    random: Random,
+    /// The seed and the steps of the calm run that is being swept.
+    calm_seed: u64,
+    calm_steps: Vec<(StepName, Vec<Fault>)>,
+    /// The single faults that the sweep has yet to try.
+    untried: Vec<Strike>,
+    calm_runs: u64,
+    sweep_runs: u64,
+    random_runs: u64,
+    pub(super) injected: BTreeMap<Fault, u64>,
+    pub(super) failure: Option<String>,
+}
+
+impl<'a> Search<'a> {
+    pub(super) fn new(scenario: &'a Scenario<'a>) -> Self {
+        Self {
+            scenario,
+            random: Random::of(scenario.name),
+            calm_seed: 0,
+            calm_steps: Vec::new(),
+            untried: Vec::new(),
+            calm_runs: 0,
+            sweep_runs: 0,
+            random_runs: 0,
+            injected: BTreeMap::new(),
+            failure: None,
+        }
+    }
+
+    pub(super) fn runs(&self) -> u64 {
+        self.calm_runs + self.sweep_runs + self.random_runs
+    }
+
+    pub(super) fn make_next_run(&mut self) {
+        let run = if self.random_runs < RANDOM_RUNS_PER_SWEEP_RUN * self.sweep_runs {
+            self.random_runs += 1;
+            let faults = RandomFaults::new(self.random.next(), &self.calm_steps);
+            self.scenario.run(self.random.next(), Plan::Random(faults))
+        } else if let Some(strike) = self.untried.pop() {
+            self.sweep_runs += 1;
+            let plan = Plan::Listed(vec![strike]);
+            self.scenario.run(self.calm_seed, plan)
+        } else {
+            self.begin_sweep()
+        };
+        for strike in &run.history.strikes {
+            *self.injected.entry(strike.fault).or_default() += 1;
+        }
+        if run.result.is_err() {
+            self.failure = Some(self.scenario.shrink_and_report(run));
+        }
+    }
+
+    /// Makes a calm run, and plans every possible fault at each of its steps: once to the end, and once for a random time.
+    fn begin_sweep(&mut self) -> Run {
+        self.calm_runs += 1;
+        self.calm_seed = self.random.next();
+        let run = self.scenario.run(self.calm_seed, Plan::Listed(Vec::new()));
+        self.calm_steps.clone_from(&run.history.steps);
+        for &(step, ref possible) in &self.calm_steps {
+            for &fault in possible {
+                let seeds = [UNTIL_THE_END, self.random.next() >> 32];
+                // A loss has no duration.
+                let variants = if fault == Fault::Loss { 1 } else { 2 };
+                let strikes = seeds.map(|seed| Strike { step, fault, seed });
+                self.untried.extend(&strikes[..variants]);
+            }
+        }
+        // Shuffled, so that a sweep that is cut short has still sampled the whole run.
+        for last in (1..self.untried.len()).rev() {
+            self.untried.swap(last, self.random.below(last + 1));
+        }
+        run
+    }
+}
+
+impl fmt::Display for Search<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let complete = self.calm_runs - u64::from(!self.untried.is_empty());
+        write!(
+            f,
+            "{}: {} runs, {} with random faults and {} with one ({complete} complete sweeps, {} runs left of the next); injected:",
+            self.scenario.name,
+            self.runs(),
+            self.random_runs,
+            self.sweep_runs,
+            self.untried.len(),
+        )?;
+        let counts = self.injected.iter();
+        let counts: Vec<_> = counts.map(|(it, count)| format!(" {it} {count}")).collect();
+        f.write_str(&counts.join(","))
+    }
+}

@@ -1,0 +1,232 @@
+//! A world in a campaign: every message and every step of a node is an occasion for a fault.
+
+use std::time::Duration;
+
+use super::World;
+use super::host::Pending;
+use crate::cause::Cause;
+use crate::engine::{Phase, Sent};
+use crate::fault::{FaultKind, PlannedFault};
+use crate::injection::{Fault, Injection, Injector};
+use crate::process::{NodeId, Process};
+use crate::time::{micros, ms};
+
+const MESSAGE_FAULTS: [Fault; 3] = [Fault::Loss, Fault::Delay, Fault::Duplication];
+const NODE_FAULTS: [Fault; 6] = [
+    Fault::Crash,
+    Fault::DiskLoss,
+    Fault::Pause,
+    Fault::Partition,
+    Fault::ClockJump,
+    Fault::ClockDrift,
+];
+
+/// Longer than any run, so that only [`World::calm`] ends the fault.
+const UNTIL_CALM: Duration = Duration::from_secs(365 * 24 * 3_600);
+
+type Condition<P> = Box<dyn Fn(&World<P>, NodeId, Fault) -> bool>;
+
+/// The limits that a handout sets for its faults.
+pub struct FaultLimits<P: Process> {
+    longest: Duration,
+    longest_delay: Option<Duration>,
+    drift_ppm: u32,
+    condition: Condition<P>,
+}
+
+impl<P: Process> FaultLimits<P> {
+    /// A fault or a delay lasts between 1 ms and `longest`, or else until [`World::calm`]. A clock jumps by as much at most.
+    #[must_use]
+    pub fn lasting_up_to(longest: Duration) -> Self {
+        Self {
+            longest,
+            longest_delay: None,
+            drift_ppm: 100_000,
+            condition: Box::new(|_, _, _| true),
+        }
+    }
+
+    /// For a synchronous network: no message and no copy is later than this.
+    #[must_use]
+    pub fn delays_up_to(mut self, longest: Duration) -> Self {
+        self.longest_delay = Some(longest);
+        self
+    }
+
+    /// How many millionths a clock drifts at most. The default is a tenth.
+    #[must_use]
+    pub fn drift_up_to(mut self, ppm: u32) -> Self {
+        self.drift_ppm = ppm;
+        self
+    }
+
+    /// A fault is possible only while `condition` allows it for the node, or for the sender of the message.
+    #[must_use]
+    pub fn only_if(
+        mut self,
+        condition: impl Fn(&World<P>, NodeId, Fault) -> bool + 'static,
+    ) -> Self {
+        self.condition = Box::new(condition);
+        self
+    }
+
+    fn lasting(&self, injection: &mut Injection) -> Duration {
+        injection.lasting(ms(1), self.longest).unwrap_or(UNTIL_CALM)
+    }
+
+    fn delay(&self, injection: &mut Injection) -> Duration {
+        match self.longest_delay {
+            Some(longest) => injection.duration(longest.min(ms(1)), longest),
+            None => self.lasting(injection),
+        }
+    }
+}
+
+impl<P: Process> World<P> {
+    /// From now on, and until [`World::calm`], `injector` decides over each message, and over the nodes after each step.
+    ///
+    /// The world injects loss, delay, duplication, partition, crash, disk loss, pause, clock jump and clock drift, as far as the
+    /// handout lists them. A late message arrives even if its sender has crashed or lost its disk since.
+    pub fn inject(&mut self, injector: &Injector, limits: FaultLimits<P>) {
+        self.injecting = Some((injector.clone(), limits));
+    }
+
+    /// The messages that are still late arrive as if they were sent now.
+    pub(super) fn stop_injecting(&mut self) {
+        if let Some((injector, _)) = self.injecting.take() {
+            injector.stop();
+            injector.note(format_args!("at {:?}, the faults end", self.now()));
+            self.engine.hasten_messages();
+        }
+    }
+
+    fn possible_faults(&self, node: NodeId, faults: &[Fault]) -> Vec<Fault> {
+        let Some((injector, limits)) = &self.injecting else {
+            return Vec::new();
+        };
+        let mut faults = faults.to_vec();
+        faults.retain(|fault| injector.allows(*fault) && (limits.condition)(self, node, *fault));
+        faults
+    }
+
+    pub(super) fn inject_into_message(
+        &mut self,
+        (from, to): (NodeId, NodeId),
+        message: &P::Message,
+        sent: Sent,
+    ) -> Sent {
+        let (Some((injector, limits)), &Sent::Underway { tag, at, copy_at }) =
+            (&self.injecting, &sent)
+        else {
+            return sent;
+        };
+        if from == to {
+            return sent;
+        }
+        let Some(mut injection) = injector.at_key(
+            from << 16 | to,
+            &format_args!("at {:?}, {message:?} from {from} to {to}", self.now()),
+            &self.possible_faults(from, &MESSAGE_FAULTS),
+        ) else {
+            return sent;
+        };
+        if injection.fault == Fault::Loss {
+            return self.engine.lose(from, Cause::Network);
+        }
+        let delay = limits.delay(&mut injection);
+        note_duration(injector, delay);
+        let late = at.after(micros(delay));
+        let (at, copy_at) = match injection.fault {
+            Fault::Delay => (self.engine.keep_order(from, to, late), copy_at),
+            _ => (at, Some(late)),
+        };
+        Sent::Underway { tag, at, copy_at }
+    }
+
+    /// The node that has just made a step may be hit. So may the others, in turns, since an idle node makes no steps.
+    pub(super) fn inject_into_nodes(&mut self, stepped: NodeId) {
+        if self.injecting.is_some() && stepped != 0 {
+            self.inject_into_node(stepped);
+            let other = self.steps() % self.engine.nodes() + 1;
+            if other != stepped {
+                self.inject_into_node(other);
+            }
+        }
+    }
+
+    fn inject_into_node(&mut self, node: NodeId) {
+        let Some((injector, limits)) = self.injecting.as_ref().filter(|_| self.is_up(node)) else {
+            return;
+        };
+        let Some(mut injection) = injector.at_key(
+            node,
+            &format_args!("at {:?}, node {node}", self.now()),
+            &self.possible_faults(node, &NODE_FAULTS),
+        ) else {
+            return;
+        };
+        let lasting = limits.lasting(&mut injection);
+        note_duration(injector, lasting);
+        let sign = [1, -1][injection.below(2)];
+        let kind = match injection.fault {
+            Fault::Crash | Fault::DiskLoss => FaultKind::Crash(node),
+            Fault::Pause => FaultKind::Pause(node),
+            Fault::Partition => self.draw_partition(node, injector, &mut injection),
+            Fault::ClockJump => {
+                let jump = injection.duration(ms(1), limits.longest);
+                FaultKind::Skew(node, sign * jump.as_millis() as i64)
+            }
+            _ => {
+                let ppm = injection.below(limits.drift_ppm as usize + 1);
+                FaultKind::Drift(node, sign * ppm as i64)
+            }
+        };
+        self.begin_injected(kind, lasting);
+        if injection.fault == Fault::DiskLoss {
+            self.wipe(node);
+        }
+    }
+
+    /// Most often the node is cut off alone. A link fails in one direction only where any message may be lost.
+    fn draw_partition(
+        &self,
+        node: NodeId,
+        injector: &Injector,
+        injection: &mut Injection,
+    ) -> FaultKind {
+        let mut side = Vec::from_iter(self.ids().filter(|id| *id != node));
+        let other = side.get(injection.below(side.len().max(1))).copied();
+        let kind = match (injection.below(4), other) {
+            (0, Some(other)) if injector.allows(Fault::Loss) => FaultKind::Cut(node, other),
+            (1, Some(other)) => {
+                side.retain(|id| *id != other && injection.below(2) == 0);
+                side.push(node);
+                FaultKind::Partition(side)
+            }
+            _ => FaultKind::Partition(vec![node]),
+        };
+        injector.note(format_args!("  {kind:?}"));
+        kind
+    }
+
+    fn begin_injected(&mut self, kind: FaultKind, lasting: Duration) {
+        let index = self.engine.plan.len() as u32;
+        let fault = PlannedFault {
+            index,
+            begins: self.now(),
+            ends: self.now() + lasting,
+            kind,
+        };
+        self.engine.plan.push((fault, Phase::Waiting));
+        self.begin_planned(index);
+        let tag = self.engine.local_tag(0);
+        self.schedule(tag, self.after(lasting), Pending::Ends(index));
+    }
+}
+
+fn note_duration(injector: &Injector, time: Duration) {
+    match time {
+        UNTIL_CALM => injector.note("  until the faults end"),
+        time => injector.note(format_args!("  for {time:?}")),
+    }
+}
