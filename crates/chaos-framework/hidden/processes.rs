@@ -50,6 +50,17 @@ async fn a_crashed_node_does_nothing() {
         &[down, up, up],
         "all operations of a crashed node fail, and succeed again when the fault is over",
     );
+    let node = lab.node("a").await;
+    let _ = node.write("file", b"kept").await;
+    let _ = node.allocate(10);
+    lab.run(scenario().inject(crash("a", 100)).wait(ms(200)))
+        .await;
+    testbed::check_eq(
+        "memory_used() and the file of a node that has allocated 10 bytes, written `kept` and crashed",
+        (node.memory_used(), node.read("file").await.ok().flatten()),
+        (0, Some(b"kept".to_vec())),
+        "a crash frees the memory and keeps the files (1.7)",
+    );
 }
 
 #[tokio::test]
