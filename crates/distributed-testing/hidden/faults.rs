@@ -172,6 +172,19 @@ fn each_hit_of_a_run_fails_once() {
         hits,
         "it counts all hits (1.9)",
     );
+    let result = fail_each_hit(|registry| {
+        let database = DatabaseService::new(registry.clone());
+        let _ = database.write("a", "0");
+        let _ = database.write_all(&many_pairs());
+        let _ = ["a", "b", "c"].map(|key| database.read(key));
+        Ok(())
+    });
+    check_eq(
+        "`fail_each_hit` of a `write`, a `write_all` of 301 pairs with repeated keys, and three reads",
+        result,
+        Ok(305),
+        "each pair and each read is a hit (1.9)",
+    );
 }
 
 #[test]
@@ -223,35 +236,41 @@ fn half_a_write_is_found() {
     );
 }
 
+/// 301 pairs with repeated keys.
+fn many_pairs() -> Vec<(&'static str, &'static str)> {
+    let mut pairs = [("a", "1"), ("b", "2")].repeat(150);
+    pairs.push(("c", "3"));
+    pairs
+}
+
 #[test]
 fn a_fault_in_the_middle_of_a_write_leaves_nothing_behind() {
-    let result = fail_each_hit(|registry| {
+    let mut reads = Vec::new();
+    let mut write_and_read = |registry: &FailPointRegistry| {
         let database = DatabaseService::new(registry.clone());
         let old = database.write("a", "0").map_or("", |()| "0");
-        let pairs = [("a", "1"), ("b", "2")].repeat(150);
-        let written = database
-            .write_all(&[&pairs[..], &[("c", "3")]].concat())
-            .is_ok();
-        // The reads are hit too: what cannot be read says nothing.
-        let expected = if written {
-            ["1", "2", "3"]
-        } else {
-            [old, "", ""]
+        let written = database.write_all(&many_pairs());
+        let expected = match written {
+            Ok(()) => ["1", "2", "3"],
+            Err(_) => [old, "", ""],
         };
         for (key, expected) in ["a", "b", "c"].into_iter().zip(expected) {
-            if let Ok(value) = database.read(key)
-                && value != expected
-            {
-                return Err(format!("{key} is {value:?}, expected {expected:?}"));
+            // The reads are hit too: what cannot be read says nothing.
+            if let Ok(value) = database.read(key) {
+                reads.push((key, written.is_ok(), value, expected));
             }
         }
         Ok(())
-    });
-    let rule = "each pair and each read is a hit, and no fault leaves half a write (1.9)";
-    check_eq(
-        "`fail_each_hit` of a `write`, a `write_all` of 301 pairs with repeated keys, and three reads",
-        result,
-        Ok(305),
-        rule,
-    );
+    };
+    let _ = write_and_read(&FailPointRegistry::new());
+    let _ = fail_each_hit(write_and_read);
+    for (key, is_written, value, expected) in reads {
+        let outcome = if is_written { "succeeded" } else { "failed" };
+        check_eq(
+            &format!("read({key:?}) after a `write_all` of 301 pairs has {outcome}"),
+            value.as_str(),
+            expected,
+            "no fault leaves half a write (1.9)",
+        );
+    }
 }

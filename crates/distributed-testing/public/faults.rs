@@ -1,6 +1,6 @@
 //! Each hit of a fail point fails once.
 
-use crate::fail_each_hit;
+use crate::{DatabaseService, fail_each_hit};
 
 /// Section 1.9.
 #[test]
@@ -15,5 +15,25 @@ fn fail_each_hit_runs_a_test_once_for_each_hit() {
         (hits, runs),
         (Ok(2), 3),
         "expected two hits and three runs: one run without a fault, and one for each hit"
+    );
+}
+
+/// Section 1.9.
+#[test]
+fn a_write_that_fails_stores_nothing() {
+    let result = fail_each_hit(|registry| {
+        let database = DatabaseService::new(registry.clone());
+        let written = database.write_all(&[("ann", "70"), ("ben", "30")]);
+        match database.read("ann") {
+            Ok(balance) if written.is_err() && !balance.is_empty() => {
+                Err(format!("the write has failed, but ann has {balance}"))
+            }
+            _ => Ok(()),
+        }
+    });
+    assert_eq!(
+        result,
+        Ok(3),
+        "expected two hits of the write and one of the read, and that no fault leaves half a write"
     );
 }
