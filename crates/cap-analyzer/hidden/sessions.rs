@@ -164,7 +164,9 @@ struct Knowledge {
     written: BTreeMap<String, Version>,
     /// Its writes that a node has stored, also those without an answer.
     stored: BTreeMap<String, Version>,
-    /// With the causes of what it has read.
+    /// What it has read, with the causes of that.
+    learnt: BTreeMap<String, Version>,
+    /// What it has learnt or written.
     all: BTreeMap<String, Version>,
 }
 
@@ -242,8 +244,10 @@ impl Clients {
                 };
                 let knowledge = self.known.entry(client).or_default();
                 raise(&mut knowledge.read, key, version);
+                raise(&mut knowledge.learnt, key, version);
                 raise(&mut knowledge.all, key, version);
                 for (key, &version) in self.causes.get(value).into_iter().flatten() {
+                    raise(&mut knowledge.learnt, key, version);
                     raise(&mut knowledge.all, key, version);
                 }
             }
@@ -312,7 +316,36 @@ fn a_client_reads_no_older_state_than_it_has_seen() {
         older_breach,
     );
     check_rule("own session", 60, || cut_off(Client::Own), older_breach);
+    let last_read = || few_guarantees(reads(&[Client::Ada, Client::Bob], &[Session, Causal]));
+    check_rule("few guarantees", 400, last_read, older_breach);
     long_sessions_forget_nothing();
+}
+
+/// Ada may have written or read the photo, which node 3 has missed. She comments, and Bob reads the comment. Then one of
+/// them makes a `last` call at node 3. Their sessions have any guarantees, since most promises hold without them.
+fn few_guarantees(last: Vec<Call>) -> BoxedStrategy<Vec<Call>> {
+    let (ada, bob) = (Client::Ada, Client::Bob);
+    let ada_reads = |key| only(key, reads(&[ada], &[Eventual]));
+    one_of_each(vec![
+        vec![Call::New {
+            nodes: 3,
+            classification: AP,
+            quorums: None,
+        }],
+        new_sessions()[..8].to_vec(),
+        new_sessions()[8..].to_vec(),
+        vec![Call::Cut(vec![3])],
+        // After two writes, a version that node 3 chooses by itself is too old.
+        vec![Call::write(Client::Own, "photo")],
+        only("photo", writes(&[ada, Client::Own])),
+        [ada_reads("photo"), ada_reads("answer")].concat(),
+        vec![Call::Reconnect],
+        vec![Call::write(ada, "comment")],
+        only("comment", reads(&[bob], &[Eventual, Causal])),
+        vec![Call::Cut(vec![3]), Call::Reconnect],
+        vec![Call::ClientAt(3)],
+        only("photo", last),
+    ])
 }
 
 fn long_sessions_forget_nothing() {
@@ -373,7 +406,7 @@ fn lost_breach(clients: &mut Clients, made: &Made<'_>) -> Option<BrokenRule> {
         let seen = if knowledge.guarantees.monotonic_writes {
             &knowledge.all
         } else {
-            &knowledge.read
+            &knowledge.learnt
         };
         let floor = stored.max(seen.get(key)).copied();
         let rule = match stored == floor.as_ref() {
@@ -414,6 +447,8 @@ fn half_a_write_does_not_win_over_a_later_one() {
         || prop_oneof![3 => unfinished_calls(), 1 => moving_calls(), 1 => stories()],
         lost_breach,
     );
+    let last_write = || few_guarantees(writes(&[Client::Ada, Client::Bob]));
+    check_rule("few guarantees, writing", 200, last_write, lost_breach);
 }
 
 /// Ada comments on her photo, changes it while node 3 is cut off, and writes about that. Bob answers, and another

@@ -290,7 +290,14 @@ async fn a_session_restricts_strong_reads_too() {
 #[tokio::test]
 async fn a_session_follows_causes_from_client_to_client() {
     for level in [Eventual, Session, Causal, Sequential, Linearizable] {
-        let (mut system, mut ann, mut bob) = (CapSimulator::new(3, CP), client(), client());
+        // Causes are passed on whatever the guarantees of a session.
+        let none = SessionGuarantees {
+            read_your_writes: false,
+            monotonic_reads: false,
+            monotonic_writes: false,
+        };
+        let [mut ann, mut bob] = [none; 2].map(ClientSession::new);
+        let mut system = CapSimulator::new(3, CP);
         write(&mut system, &mut ann, "photo", "old").await;
         write(&mut system, &mut ann, "comment", "look!").await;
         system.network().cut([3]);
