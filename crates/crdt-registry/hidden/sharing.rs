@@ -59,6 +59,7 @@ fn handles_are_merged_like_what_is_behind_them() {
         "{1, 2, 3}",
         rule,
     );
+    merge_during_an_update(1);
 }
 
 /// Whether a merge into `handles[into]` holds the lock of one handle while it waits for that of `handles[busy]`.
@@ -117,9 +118,9 @@ impl CRDT for Interrupted {
     }
 }
 
-#[test]
-fn an_update_during_a_merge_is_not_lost() {
-    for busy in [0, 1].repeat(ROUNDS / 2) {
+/// The first of two handles merges the second, while another thread updates the one that is `busy`.
+fn merge_during_an_update(busy: usize) {
+    for _ in 0..ROUNDS / 2 {
         let turn = Handover::default();
         let handles = [1, 2].map(|value| Shared::new(set(&value.to_string(), &[value])));
         let slow_update = |set: &mut ORSet<u32>| {
@@ -139,7 +140,11 @@ fn an_update_during_a_merge_is_not_lost() {
             "`update` holds the lock, and a merge waits for it (1.14)",
         );
     }
+}
 
+#[test]
+fn an_update_during_a_merge_is_not_lost() {
+    merge_during_an_update(0);
     for _ in 0..ROUNDS {
         let turn = Arc::new(Handover::default());
         let state = || {

@@ -1,11 +1,12 @@
-//! Clones that write in several threads at once.
+//! Clones and handles that write in several threads at once.
 
 use std::collections::HashSet;
-use std::sync::{Arc, Barrier};
+use std::sync::mpsc::{Receiver, Sender, channel};
+use std::sync::{Arc, Barrier, Mutex};
 use std::thread;
 use std::time::Duration;
 
-use crate::{Clock, LWWRegister, ManualClock, ORSet};
+use crate::{CRDT, Clock, LWWRegister, ManualClock, ORSet, Shared};
 
 /// Runs `draw` on eight threads, and counts the numbers that were drawn before.
 fn repeats(draw: impl Fn() -> Vec<u64> + Sync) -> usize {
@@ -73,5 +74,50 @@ fn clones_in_threads_use_different_tags() {
         0,
         "repeated tags when clones insert in eight threads: reading and raising the counter should \
          be one step"
+    );
+}
+
+/// A list whose merge gives another thread time for an update.
+#[derive(Clone)]
+struct SlowList {
+    items: Vec<&'static str>,
+    is_merging: Sender<()>,
+    is_updated: Arc<Mutex<Receiver<()>>>,
+}
+
+impl CRDT for SlowList {
+    fn merge(&mut self, other: &Self) {
+        let _ = self.is_merging.send(());
+        // This wait times out if the update has to wait for the merge, as it should.
+        let is_updated = self.is_updated.lock().expect("no thread should panic");
+        let _ = is_updated.recv_timeout(Duration::from_millis(200));
+        self.items.extend(&other.items);
+    }
+}
+
+/// Section 1.14.
+#[test]
+fn a_merge_of_handles_keeps_a_concurrent_update() {
+    let ((is_merging, merging), (updated, is_updated)) = (channel(), channel());
+    let is_updated = Arc::new(Mutex::new(is_updated));
+    let [ours, theirs] = ["milk", "tea"].map(|item| {
+        Shared::new(SlowList {
+            items: vec![item],
+            is_merging: is_merging.clone(),
+            is_updated: is_updated.clone(),
+        })
+    });
+    thread::scope(|scope| {
+        scope.spawn(|| ours.clone().merge(&theirs));
+        let _ = merging.recv_timeout(Duration::from_secs(1));
+        ours.update(|list| list.items.push("eggs"));
+        let _ = updated.send(());
+    });
+    let mut items = ours.read(|list| list.items.clone());
+    items.sort_unstable();
+    assert_eq!(
+        items,
+        ["eggs", "milk", "tea"],
+        "a list with milk merged one with tea, while another thread added eggs; nothing should be lost"
     );
 }
