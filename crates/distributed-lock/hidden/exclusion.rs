@@ -37,6 +37,18 @@ fn a_held_lock_is_refused_to_everybody() {
             "a refusal changes nothing",
         );
     }
+    let promised = desk.renew("gate", "bob", gate, Some(60_000));
+    if promised == "until 69000 ms" {
+        desk.renew("gate", "bob", gate, Some(1_000));
+        desk.pass(30_000);
+        check(
+            "whether alice is granted gate at 39,000 ms; bob has renewed it until 69,000 ms, and then \
+             an older renewal of his by 1,000 ms has arrived",
+            desk.ask("gate", "alice", 10_000).is_ok(),
+            false,
+            "the holder relies on the end that it was told, so no renewal ends a lease earlier (1.3)",
+        );
+    }
     check_random_requests(Rule::OneHolder);
     let mut locks = names(LOCK_COUNT);
     locks.retain(|lock| desk.ask(lock, "alice", 10_000).is_ok());

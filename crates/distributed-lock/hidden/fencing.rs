@@ -71,12 +71,13 @@ fn each_grant_has_a_greater_token_than_all_before_it() {
         desk.acquire("a", "bob", 10_000),
         "the next grant of a lock that was free for 3,000 s",
     );
-    for _ in 0..testbed::MANY {
+    for session in 0..testbed::MANY {
+        let carol = format!("carol {session}");
         rises(
-            desk.acquire("c", "carol", 10_000),
+            desk.acquire("c", &carol, 10_000),
             "a grant after the end of a session",
         );
-        desk.end_session("carol");
+        desk.end_session(&carol);
         desk.pass(10_000);
         desk.tick();
     }

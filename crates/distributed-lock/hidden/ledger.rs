@@ -125,7 +125,7 @@ impl Ledger {
             _ if kind == DropGuard => {}
             0 => lock = LOCKS[random.below(2)],
             1 => client = CLIENTS[random.below(3)],
-            2 => token = [0, token + 1][random.below(2)],
+            2 => token = [0, token + 1, token + (1 << 32)][random.below(3)],
             _ => {}
         }
         let before = LOCKS.map(|lock| self.lease(lock));

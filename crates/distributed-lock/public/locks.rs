@@ -267,6 +267,24 @@ fn only_the_current_grant_releases_or_renews() {
 
 /// Section 1.3.
 #[test]
+fn a_late_renewal_does_not_cut_a_lease_short() {
+    let (mut service, clock) = service();
+    let (door, alice) = ("door".to_string(), "alice".to_string());
+    let token = grant(&mut service, "alice");
+    for seconds in [60, 10] {
+        let renewed = service.renew(&door, &alice, token, Some(Duration::from_secs(seconds)));
+        renewed.expect("the holder should be able to renew in time");
+    }
+    clock.advance(Duration::from_secs(59));
+    assert!(
+        !gets(&mut service, "door", "bob"),
+        "bob asks after 59 s: expected a refusal, since alice was promised 60 s before her older \
+         renewal by 10 s arrived"
+    );
+}
+
+/// Section 1.3.
+#[test]
 fn no_clean_up_ends_a_renewed_lease_or_resets_the_tokens() {
     let (mut service, clock) = service();
     let (door, alice) = ("door".to_string(), "alice".to_string());

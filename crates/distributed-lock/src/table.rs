@@ -1,7 +1,7 @@
 //! All locks of a service, and the rules for them. Nothing here reads a clock: the time is an
 //! argument.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
 
 use crate::deadlines::Deadlines;
@@ -24,6 +24,9 @@ pub(crate) struct Table {
     locks: HashMap<LockId, Lock>,
     /// The token of the last grant of any lock. It only grows, even when locks are forgotten.
     last_token: u64,
+    /// The clients that have ended their session. They are never forgotten, since a repeat may arrive
+    /// at any later time.
+    ended_sessions: HashSet<ClientId>,
 
     /// The end of each lease that is neither released nor recorded as expired.
     expiries: Deadlines,
@@ -60,6 +63,7 @@ impl Table {
             renewal_margin: config.renewal_margin.clamp(0.0, MAX_RENEWAL_MARGIN),
             locks: HashMap::new(),
             last_token: 0,
+            ended_sessions: HashSet::new(),
             expiries: Deadlines::default(),
             removals: Deadlines::default(),
             warnings: Deadlines::default(),
@@ -145,6 +149,10 @@ impl Table {
 
     /// Releases all locks that the client holds, and returns their ids.
     pub(crate) fn end_session(&mut self, client_id: &ClientId, now: Instant) -> Vec<LockId> {
+        // The request has no token. A repeat must not free what the client has acquired since.
+        if !self.ended_sessions.insert(client_id.clone()) {
+            return Vec::new();
+        }
         let held: Vec<LockId> = self
             .locks
             .iter()
