@@ -69,6 +69,7 @@ fn values(cluster: &LeaderlessCluster) -> Option<(Vec<String>, VersionVector)> {
 fn a_read_finds_each_acknowledged_write_and_none_goes_back() {
     check_histories(Rule::ReadsFindWrites);
     a_large_cluster_repairs_what_it_reads();
+    a_sloppy_write_needs_w_nodes();
     for (n, r, w) in [3, 4]
         .into_iter()
         .flat_map(|n| quorums(n).map(move |(r, w)| (n, r, w)))
@@ -87,6 +88,23 @@ fn a_read_finds_each_acknowledged_write_and_none_goes_back() {
                     read_twice((n, r, w), value, writer, reader);
                 }
             }
+        }
+    }
+}
+
+fn a_sloppy_write_needs_w_nodes() {
+    for w in [2, 3] {
+        let cluster = LeaderlessCluster::new(3, 2, w).with_sloppy_quorum();
+        NODES.iter().for_each(|node| cluster.add_node(node));
+        for answering in (0..1_u32 << NODES.len()).filter(|set| (set.count_ones() as usize) < w) {
+            only(&cluster, NODES.len(), answering);
+            let written = block_on(cluster.put("tea", Some("1"), &VersionVector::new(), time(0)));
+            let done = format!(
+                "a sloppy quorum with n = 3, w = {w} and the nodes {NODES:?}: `put` while only [{}] answer",
+                names(answering)
+            );
+            let rule = "an error: W nodes must have the write or a hint for it (1.6, 1.7)";
+            check(written.is_err(), &done, &written, rule);
         }
     }
 }

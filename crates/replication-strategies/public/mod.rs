@@ -2,5 +2,6 @@
 
 // generated: modules
 mod leaderless;
+mod single_leader;
 mod syllabus;
 // end generated
