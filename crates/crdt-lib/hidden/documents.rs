@@ -7,8 +7,13 @@ use super::sides::{reference_side, submission_side};
 use crate::{AutoCommit, Value};
 
 #[test]
-fn documents_agree_with_the_reference_and_keep_concurrent_puts() {
+fn documents_agree_with_the_reference() {
     agree::<reference_side::Document, submission_side::Document>("documents");
+}
+
+#[test]
+fn a_put_stays_until_another_has_seen_it() {
+    agree::<reference_side::Puts, submission_side::Puts>("puts");
 
     let (mut here, mut there) = (AutoCommit::new(), AutoCommit::new());
     let keys = || (0..1_100).map(|key| key.to_string());

@@ -76,6 +76,28 @@ where
     S: Subject + found::Elements + 'static,
 {
     agree::<right::Content<R>, found::Content<S>>(test);
+    check_insert_of_an_empty_value::<S>();
+}
+
+#[track_caller]
+fn check_insert_of_an_empty_value<S: Subject + found::Elements>() {
+    let (mut here, mut there) = (S::start(1), S::start(2));
+    here.change(Change::Add(0), 1);
+    there.merge_with(&here);
+    here.change(Change::InsertEmpty(0), 1);
+    let before_the_merge = here.elements();
+    here.merge_with(&there);
+    there.merge_with(&here);
+    check_eq(
+        &format!(
+            "replica 0 {}, replica 1 merges it, and replica 0 {}: the content of replica 0, and of both after they merge",
+            S::describe(Change::Add(0)),
+            S::describe(Change::InsertEmpty(0))
+        ),
+        [before_the_merge, here.elements(), there.elements()],
+        Default::default(),
+        "`insert` replaces the value of a key, and so removes all that it has seen of it (1.7)",
+    );
 }
 
 #[test]

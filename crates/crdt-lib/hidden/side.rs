@@ -401,6 +401,38 @@ impl Subject for AutoCommit {
     }
 }
 
+/// A document of which only counts which values it has, and not their order.
+#[derive(Clone)]
+pub struct Puts(AutoCommit);
+
+impl Subject for Puts {
+    const RULE: &'static str = "each put that no other has seen, once (1.3, 1.10)";
+    const CHANGES: &'static [fn(u8) -> Change] = AutoCommit::CHANGES;
+
+    fn describe(change: Change) -> String {
+        AutoCommit::describe(change)
+    }
+
+    fn start(actor: u64) -> Self {
+        Self(AutoCommit::start(actor))
+    }
+
+    fn change(&mut self, change: Change, actor: u64) {
+        self.0.change(change, actor);
+    }
+
+    fn merge_with(&mut self, other: &Self) {
+        self.0.merge(&other.0);
+    }
+
+    fn show(&self) -> String {
+        braces(KEYS.iter().flat_map(|key| {
+            let values = self.0.get_all(key).into_iter();
+            values.map(move |value| format!("{value:?} under {key:?}"))
+        }))
+    }
+}
+
 pub type Growing = GCounter;
 pub type GrowingSet = GSet<u8>;
 pub type Register = MVReg<u8>;
