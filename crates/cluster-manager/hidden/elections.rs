@@ -7,7 +7,8 @@ use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, 
 use testbed::{Difference, Step};
 
 /// The nodes of a cluster. Each of them may be down.
-const NODES: [u64; 5] = [0, 1, 5, 1 << 32, 1 << 63];
+const NODES: [u64; 5] = [0, 1, 5, 1 << 32, GREATEST];
+const GREATEST: u64 = 1 << 63;
 /// More messages than this mean that an election does not end.
 const MOST_MESSAGES: usize = 2_000;
 
@@ -102,6 +103,8 @@ struct Cluster<N> {
     has_begun: bool,
     times_out_early: bool,
     events: Vec<Event>,
+    /// The message for the first node that has made itself a second leader.
+    second_leader: Option<String>,
 }
 
 /// `with_peers` gets the other nodes only, and not in the order of their ids.
@@ -121,6 +124,7 @@ impl<N: Node> Cluster<N> {
             has_begun: false,
             times_out_early,
             events: Vec::new(),
+            second_leader: None,
         };
         new.set_peers(&NODES);
         new
@@ -169,20 +173,46 @@ impl<N: Node> Cluster<N> {
         from == to && !self.is_ring && !self.times_out_early
     }
 
+    /// Delivers all but the late messages, and their answers. Returns whether they came to an end.
+    fn deliver_all(&mut self) -> bool {
+        (0..=MOST_MESSAGES).any(|_| {
+            let next = self.mail.iter().position(|mail| !self.is_late(mail));
+            next.map(|index| self.deliver(index)).is_none()
+        })
+    }
+
+    fn leads(&self, id: u64) -> bool {
+        self.nodes.get(&id).is_some_and(|node| node.leader().1)
+    }
+
+    /// As `act`, but the node must not become a leader beside `greater`, which has answered in time.
+    fn act_below(&mut self, greater: u64, id: u64, input: &Input) -> bool {
+        let was_leader = self.leads(id);
+        let has_sent = self.act(id, input);
+        let is_rival = id < greater && self.leads(greater) && self.is_connected(id, greater);
+        if is_rival && !was_leader && self.leads(id) && self.second_leader.is_none() {
+            self.second_leader = Some(format!(
+                "after {input} of node {id}, is_leader() is true at nodes {id} and {greater}, expected only at node \
+                 {greater}, which is alive and has answered in time: all nodes that can reach each other follow one leader \
+                 (1.4)\n{}",
+                self.last_events()
+            ));
+        }
+        has_sent
+    }
+
     /// Delivers messages and timeouts until no node sends anything; the late messages only `to_the_end`.
     fn settle(&mut self, to_the_end: bool) {
-        let mut delivered = 0;
+        if !self.deliver_all() {
+            return;
+        }
         for _ in 0..10 {
             let mut is_over = true;
             for id in NODES {
-                while let Some(index) = self.mail.iter().position(|mail| !self.is_late(mail)) {
-                    if delivered == MOST_MESSAGES {
-                        return;
-                    }
-                    self.deliver(index);
-                    delivered += 1;
+                is_over &= self.is_ring || !self.act_below(GREATEST, id, &Input::Timeout);
+                if !self.deliver_all() {
+                    return;
                 }
-                is_over &= self.is_ring || !self.act(id, &Input::Timeout);
             }
             if is_over && (!to_the_end || self.mail.is_empty()) {
                 return;
@@ -223,7 +253,11 @@ impl<N: Node> Cluster<N> {
                 self.nodes.remove(node);
                 self.events
                     .push(Event::Fault(format!("node {node} is down")));
-                self.mail.retain(|(from, to, _)| from != node && to != node);
+                // Only one node notices the crash, so no node may hear of the crashed one afterwards.
+                let announcement = Message::Coordinator { leader: *node };
+                self.mail.retain(|(from, to, message)| {
+                    from != node && to != node && *message != announcement
+                });
                 self.change_ring();
                 let alive = self.nodes.keys().copied();
                 let near: Vec<u64> = alive.filter(|&id| self.is_connected(id, *node)).collect();
@@ -259,27 +293,50 @@ impl<N: Node> Cluster<N> {
 
     /// The message for a node that does not follow the greatest one that it can reach.
     fn wrong_leader(&self) -> Option<String> {
+        if self.second_leader.is_some() {
+            return self.second_leader.clone();
+        }
         self.nodes.iter().find_map(|(&id, node)| {
             let reached = self.nodes.keys().copied();
             let greatest = reached.filter(|&other| self.is_connected(id, other)).max();
-            let leader = node.leader().0;
-            (leader != greatest).then(|| {
-                let algorithm = if self.is_ring { "Ring" } else { "Bully" };
+            let (leader, leads) = node.leader();
+            (leader != greatest || leads && greatest != Some(id)).then(|| {
                 let mut when = "when all messages and timeouts have arrived".to_owned();
                 if leader.is_none() || !self.mail.is_empty() {
                     when = testbed::no_progress(when);
                 }
                 format!(
-                    "{when}, leader() of node {id} is {leader:?}, expected \
-                     {greatest:?}: all nodes that can reach each other follow the one with the greatest id (1.4)\n\
-                     The last events, with {algorithm}, without calls of on_timeout that sent nothing:{}",
-                    last_lines(self.events.iter().map(|event| match event {
-                        Event::Input(id, input) => format!("node {id}: {input}"),
-                        Event::Fault(text) => text.clone(),
-                    }))
+                    "{when}, leader() of node {id} is {leader:?} and is_leader() is {leads}, expected the leader \
+                     {greatest:?}: all nodes that can reach each other follow the one with the greatest id (1.4)\n{}",
+                    self.last_events()
                 )
             })
         })
+    }
+
+    /// The message for a node of a settled cluster that still sends `Election`.
+    fn endless_election(&mut self) -> Option<String> {
+        for id in NODES {
+            self.act(id, &Input::Timeout);
+        }
+        let is_question = |mail: &&(u64, u64, Message)| matches!(mail.2, Message::Election { .. });
+        let (id, ..) = self.mail.iter().find(is_question)?;
+        Some(format!(
+            "after ten rounds of timeouts without a fault, node {id} still sends `Election`, expected no further election: an \
+             election ends when a leader is known (1.7)\n{}",
+            self.last_events()
+        ))
+    }
+
+    fn last_events(&self) -> String {
+        let algorithm = if self.is_ring { "Ring" } else { "Bully" };
+        let lines = last_lines(self.events.iter().map(|event| match event {
+            Event::Input(id, input) => format!("node {id}: {input}"),
+            Event::Fault(text) => text.clone(),
+        }));
+        format!(
+            "The last events, with {algorithm}, without calls of on_timeout that sent nothing:{lines}"
+        )
     }
 }
 
@@ -305,6 +362,9 @@ struct Pair<const ONLY_GREATER: bool> {
     /// peers, started an election or sent the result.
     is_open: bool,
     is_alone: bool,
+    /// Whether the submission may be defending itself against a late announcement. The handout accepts any defence, so the
+    /// reference no longer says what this node does. The tests of the guarantee judge it.
+    is_free: bool,
     inputs: Vec<Input>,
     /// The message for the first difference.
     difference: Option<String>,
@@ -312,7 +372,7 @@ struct Pair<const ONLY_GREATER: bool> {
 
 impl<const ONLY_GREATER: bool> Pair<ONLY_GREATER> {
     fn differ(&mut self, input: &Input, found: &str, expected: &str) {
-        if self.difference.is_none() {
+        if self.difference.is_none() && !self.is_free {
             let (id, rule) = (self.id, self.rule(input));
             let inputs = last_lines(self.inputs.iter().map(Input::to_string));
             self.difference = Some(format!(
@@ -323,6 +383,21 @@ impl<const ONLY_GREATER: bool> Pair<ONLY_GREATER> {
 
     fn is_electing(&self) -> bool {
         self.reference.clone().handle(&Input::Timeout) != Some(Vec::new())
+    }
+
+    /// Whether a defence against late announcements may act on this input, and whether it may do so without a visible sign.
+    fn may_defend(&self, input: &Input) -> (bool, bool) {
+        match input {
+            Input::Timeout => (!self.is_electing(), false),
+            Input::Message {
+                message: Message::Coordinator { leader },
+                ..
+            } if *leader > self.id => {
+                let known = self.reference.leader().0;
+                (true, known.is_some_and(|known| known != *leader))
+            }
+            _ => (false, false),
+        }
     }
 
     fn rule(&self, input: &Input) -> &'static str {
@@ -368,12 +443,14 @@ impl<const ONLY_GREATER: bool> Node for Pair<ONLY_GREATER> {
             submission: Node::new(id, is_ring),
             is_open: false,
             is_alone: false,
+            is_free: false,
             inputs: Vec::new(),
             difference: None,
         }
     }
 
     fn handle(&mut self, input: &Input) -> Answer {
+        let (may_defend, may_defend_silently) = self.may_defend(input);
         let right = match input {
             Input::Message {
                 message: Message::Ok { from },
@@ -406,10 +483,12 @@ impl<const ONLY_GREATER: bool> Node for Pair<ONLY_GREATER> {
             (Input::Peers(_) | Input::Start, _) if self.is_ring => true,
             _ => !self.is_ring && self.is_electing(),
         };
+        let leaders = [self.submission.leader(), self.reference.leader()];
+        let has_sent = found.as_ref().is_some_and(|messages| !messages.is_empty());
+        self.is_free |= may_defend_silently || may_defend && (has_sent || leaders[0] != leaders[1]);
         if !is_answer_open && found != right {
             self.differ(input, &format!("returns {}", show(&found)), &show(&right));
         }
-        let leaders = [self.submission.leader(), self.reference.leader()];
         if !self.is_open && leaders[0] != leaders[1] {
             let [found, right] = leaders
                 .map(|(leader, leads)| format!("leader() {leader:?} and is_leader() {leads}"));
@@ -506,16 +585,26 @@ fn elections_agree_with_the_reference() {
     testbed::compare("ring elections", 150, calls, |calls| {
         compare_nodes::<false>(calls, true)
     });
+    check_when_settled("elections end", false, Cluster::endless_election);
 }
 
 /// Fails unless all nodes follow the greatest one that they can reach, whenever all messages have arrived.
 fn one_leader(name: &str, is_ring: bool) {
+    check_when_settled(name, is_ring, |cluster| cluster.wrong_leader());
+}
+
+/// Fails if `fault` returns a message when all messages and timeouts have arrived.
+fn check_when_settled(
+    name: &str,
+    is_ring: bool,
+    fault: fn(&mut Cluster<submission_side::Elector>) -> Option<String>,
+) {
     testbed::compare(name, 150, calls, move |calls| {
         let mut cluster = Cluster::<submission_side::Elector>::new(is_ring, false);
         first_fault(&[&calls[0].0[..], &[Call::Settle]].concat(), |call| {
             cluster.apply(call);
             let is_settled = matches!(call, Call::Settle) && cluster.has_begun;
-            is_settled.then(|| cluster.wrong_leader()).flatten()
+            is_settled.then(|| fault(&mut cluster)).flatten()
         })
     });
 }
@@ -565,6 +654,38 @@ fn the_greatest_that_lives_leads_whoever_begins() {
             },
         );
     }
+    one_leader_after(
+        false,
+        "the greatest node is down, and the second greatest wins just before the timeout of node 0",
+        |cluster| {
+            cluster.nodes.remove(&GREATEST);
+            cluster.start(0);
+            cluster.deliver_all();
+            cluster.act(1 << 32, &Input::Timeout);
+            cluster.act_below(1 << 32, 0, &Input::Timeout);
+        },
+    );
+    one_leader_after(
+        false,
+        "node 0 and the greatest node start an election at the same time",
+        |cluster| {
+            cluster.start(0);
+            cluster.start(GREATEST);
+        },
+    );
+    one_leader_after(
+        false,
+        "the greatest node returns, and then the second greatest gets its own `Coordinator`",
+        |cluster| {
+            cluster.nodes.remove(&GREATEST);
+            cluster.start(0);
+            cluster.apply(&Call::Restart(GREATEST));
+            cluster.settle(false);
+            let (from, leader) = (1 << 32, 1 << 32);
+            let message = Message::Coordinator { leader };
+            cluster.act_below(GREATEST, from, &Input::Message { from, message });
+        },
+    );
     for crashes in [1, 300] {
         one_leader_after(
             false,

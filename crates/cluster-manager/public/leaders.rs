@@ -62,7 +62,10 @@ fn the_next_bully_replaces_a_crashed_leader() {
     );
     cluster.0.remove(&NodeId(4));
     cluster.run(1, LeaderElection::start_election);
-    cluster.run(3, LeaderElection::on_timeout);
+    // A node may ask once more before it accepts a smaller leader.
+    for at in [3, 2, 1].repeat(3) {
+        cluster.run(at, LeaderElection::on_timeout);
+    }
     assert_eq!(
         cluster.leaders(),
         [Some(3); 3],

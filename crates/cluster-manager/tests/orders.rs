@@ -1,5 +1,5 @@
-//! Elections in every order in which messages may arrive, as long as each link keeps its own. The hidden tests deliver
-//! all messages in the order in which they were sent.
+//! Elections in every order in which messages may arrive, as long as each link keeps its own. The hidden tests try
+//! only some of these orders.
 
 use std::hash::{Hash, Hasher};
 
