@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tokio::time::Instant;
+use tokio::time::{Instant, timeout};
 
 use super::fixture::{A, AGENT, B, C, agent, cluster};
 use super::http::secs;
@@ -62,6 +62,76 @@ async fn check_failure<T, E: std::fmt::Debug>(
         &took,
         &format!("{seconds} s (1.5)"),
     );
+}
+
+fn web_1() -> ConsulServiceConfig {
+    ConsulServiceConfig {
+        name: "web".into(),
+        id: "web-1".into(),
+        address: "10.0.0.1".into(),
+        port: 80,
+        tags: Vec::new(),
+        check: None,
+    }
+}
+
+/// Which error `call` returns, and when, is left to the other tests.
+async fn check_no_success<T: std::fmt::Debug, E: std::fmt::Debug>(
+    name: &str,
+    mode: Mode,
+    call: impl Future<Output = Result<T, E>>,
+) {
+    if let Ok(result) = timeout(secs(10), call).await {
+        let action = format!("`{name}` when the server {mode}");
+        let expected = "an error: a failure never looks like a success (1.5)";
+        check(result.is_err(), &action, &result, expected);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_failure_is_never_a_success() {
+    for mode in [
+        Mode::Down,
+        Mode::Silent,
+        Mode::Status(503),
+        Mode::Status(403),
+    ] {
+        let (_, network, client) = cluster(&[A, B]);
+        let client = client.with_timeout(secs(2));
+        let registry = EtcdServiceRegistry::new(client.clone(), "/services");
+        network.set(A, mode);
+        network.set(B, mode);
+        check_no_success("put", mode, client.put("key", "value")).await;
+        check_no_success("put_with_lease", mode, client.put_with_lease("key", "", 1)).await;
+        check_no_success("get", mode, client.get("key")).await;
+        check_no_success("get_prefix", mode, client.get_prefix("key")).await;
+        check_no_success("keep_alive", mode, client.keep_alive(1)).await;
+        check_no_success("revoke_lease", mode, client.revoke_lease(1)).await;
+        check_no_success("register", mode, registry.register("web", "10.0.0.1:80")).await;
+        check_no_success("discover", mode, registry.discover("web")).await;
+
+        let (_, network, client) = agent();
+        network.set(AGENT, mode);
+        check_no_success("register_service", mode, client.register_service(web_1())).await;
+        check_no_success(
+            "deregister_service",
+            mode,
+            client.deregister_service("web-1"),
+        )
+        .await;
+        check_no_success("healthy_services", mode, client.healthy_services("web")).await;
+        check_no_success("kv_get", mode, client.kv_get("key")).await;
+        // `Ok(false)` at least claims no write.
+        let stored = async {
+            client
+                .kv_put("key", b"value")
+                .await
+                .ok()
+                .filter(|&it| it)
+                .ok_or(())
+        };
+        check_no_success("kv_put", mode, stored).await;
+    }
 }
 
 #[tokio::test(start_paused = true)]
@@ -126,15 +196,7 @@ async fn each_failure_of_consul_is_its_error_in_each_call() {
         );
         // These two calls need nothing from the body.
         if matches!(mode, Mode::Down | Mode::Silent | Mode::Status(_)) {
-            let config = ConsulServiceConfig {
-                name: "web".into(),
-                id: "web-1".into(),
-                address: "10.0.0.1".into(),
-                port: 80,
-                tags: Vec::new(),
-                check: None,
-            };
-            check_failure("register_service", mode, client.register_service(config)).await;
+            check_failure("register_service", mode, client.register_service(web_1())).await;
             check_failure(
                 "deregister_service",
                 mode,

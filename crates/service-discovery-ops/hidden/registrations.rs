@@ -215,6 +215,59 @@ async fn a_key_exists_while_it_is_wanted_whichever_request_fails() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_late_request_of_a_failed_call_spares_the_next_registration() {
+    for (call, path) in [
+        ("register", "/v3/kv/put"),
+        ("deregister", "/v3/lease/revoke"),
+    ] {
+        for (has_outage, leaves) in [(false, false), (false, true), (true, false), (true, true)] {
+            let (etcd, network, client) = cluster(&[A]);
+            let registry = EtcdServiceRegistry::new(client, "/services");
+            if call == "deregister" {
+                registry.register("web", ONE).await.expect_ok("`register`");
+            }
+            network.set_once(path, Mode::Late(16));
+            let failing_call = async {
+                match call {
+                    "register" => registry.register("web", ONE).await,
+                    _ => registry.deregister("web", ONE).await,
+                }
+            };
+            let outage = async {
+                sleep(secs(4)).await;
+                network.set(A, if has_outage { Mode::Down } else { Mode::Up });
+                sleep(secs(3)).await;
+                network.set(A, Mode::Up);
+            };
+            let _ = tokio::join!(within(60, call, failing_call), outage);
+            let again = within(60, "`register`", registry.register("web", ONE)).await;
+            again.expect_ok("a `register` after a call that has timed out");
+            let deletions = etcd.deletions();
+            let situation = format!(
+                "when a `{call}` timed out at second 5{}, a `register` then succeeded, and the first call's {path} arrived at second 16",
+                if has_outage {
+                    " in an outage of 3 s"
+                } else {
+                    ""
+                }
+            );
+            sleep(secs(if leaves { 12 } else { 45 })).await;
+            let rule = "an instance stays registered from a successful `register` until `deregister` (1.6)";
+            check_kept(&etcd, &situation, 1, deletions, rule);
+            if leaves {
+                registry
+                    .deregister("web", ONE)
+                    .await
+                    .expect_ok("`deregister`");
+                let action =
+                    format!("whether the key exists after a successful `deregister`, {situation}");
+                check_eq(&action, etcd.has(KEY_ONE), false, rule);
+            }
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn deregistration_is_immediate_and_spares_the_other_instance() {
     let (etcd, _, registry) = two_instances().await;
     check_eq(
@@ -281,6 +334,20 @@ async fn short_outages_cost_no_registration() {
             check_kept(&etcd, &situation, 2, 0, rule);
         }
     }
+    let (etcd, network, _registry) = two_instances().await;
+    network.fail_slowly();
+    network.set_path("/v3/lease/keepalive", Mode::Status(503));
+    sleep(secs(25)).await;
+    network.set_path("/v3/lease/keepalive", Mode::Up);
+    sleep(secs(20)).await;
+    let situation = "when only the keep-alives failed, for the first 25 s of a TTL of 30 s";
+    check_kept(
+        &etcd,
+        situation,
+        2,
+        0,
+        "repeat a failed renewal within 1 s (1.6)",
+    );
 }
 
 #[tokio::test(start_paused = true)]

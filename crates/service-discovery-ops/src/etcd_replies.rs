@@ -30,6 +30,26 @@ pub(crate) struct KeyValue {
     pub(crate) mod_revision: i64,
 }
 
+/// The answer to a transaction that either puts a key or reads it.
+#[derive(Deserialize)]
+pub(crate) struct TxnReply {
+    #[serde(default)]
+    pub(crate) succeeded: bool,
+    pub(crate) responses: [TxnResponse; 1],
+}
+
+#[derive(Deserialize)]
+pub(crate) struct TxnResponse {
+    #[serde(default)]
+    pub(crate) response_range: TxnRange,
+}
+
+#[derive(Default, Deserialize)]
+pub(crate) struct TxnRange {
+    #[serde(default)]
+    pub(crate) kvs: Vec<KeyValue>,
+}
+
 #[derive(Deserialize)]
 pub(crate) struct GrantReply {
     #[serde(rename = "ID", deserialize_with = "number")]
