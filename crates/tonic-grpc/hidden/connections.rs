@@ -1,5 +1,6 @@
 //! Criterion "connections": servers that are missing, that stop and that come back.
 
+use std::future::pending;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::time::Duration;
@@ -7,7 +8,7 @@ use std::time::Duration;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 
-use super::methods::{Answering, Call, METHODS, answering, user};
+use super::methods::{Answering, Call, METHODS, Method, answering, user};
 use super::network::{Network, free_address};
 use super::{check, check_eq};
 use crate::{Code, Response, Server, Status, UserServiceClient};
@@ -128,6 +129,49 @@ async fn a_call_that_failed_is_not_repeated() {
             calls.load(Ordering::Relaxed),
             1,
             "the caller decides whether to repeat a call, since the first attempt may have created a user (1.7)",
+        );
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn one_call_creates_at_most_one_user() {
+    for (end, outcome) in [
+        (0, "the service answers `Unavailable`"),
+        (1, "the service answers `Aborted`"),
+        (2, "the connection breaks, and the server is back at once"),
+        (3, "the deadline passes"),
+    ] {
+        let network = Network::default();
+        let calls = Arc::new(AtomicU32::new(0));
+        let serve = || {
+            let calls = calls.clone();
+            network.serve_bytes(move |_, _| {
+                calls.fetch_add(1, Ordering::Relaxed);
+                async move {
+                    match end {
+                        0 => Err(tonic::Status::unavailable("busy")),
+                        1 => Err(tonic::Status::aborted("busy")),
+                        _ => pending().await,
+                    }
+                }
+            });
+        };
+        serve();
+        let client = network.client();
+        let call = Call::within(Method::CreateUser, 60 * SECOND).make(&client);
+        let crash = async {
+            sleep(SECOND).await;
+            if end == 2 {
+                network.crash();
+                serve();
+            }
+        };
+        let _ = tokio::join!(timeout(600 * SECOND, call), crash);
+        check_eq(
+            &format!("calls that reach the server for one `create_user`, if {outcome}"),
+            calls.load(Ordering::Relaxed),
+            1,
+            "the client never repeats a call, since the first attempt may have created a user (1.7)",
         );
     }
 }

@@ -1,0 +1,268 @@
+//! The fault campaign: callers share a client, while its server is slow, refuses, crashes and restarts.
+
+#[path = "../hidden/methods.rs"]
+#[allow(dead_code, reason = "the hidden tests use more of it")]
+mod methods;
+#[path = "../hidden/network.rs"]
+#[allow(dead_code, reason = "the hidden tests use more of it")]
+mod network;
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use testbed::campaign::{Campaign, Fault, Injector};
+use testbed::{Random, lock, ms};
+use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream, ReadHalf, WriteHalf, duplex, split};
+use tokio::time::{Instant, sleep, timeout};
+use tokio_stream::StreamExt;
+use tonic_grpc::*;
+
+use methods::{Call, Method, answering};
+use network::Network;
+
+type Outcome = Result<User, (Code, String)>;
+
+struct System {
+    faults: Injector,
+    network: Network,
+    log: Mutex<Log>,
+}
+
+#[derive(Default)]
+struct Log {
+    /// The calls that have reached a service, by name, with what the service has returned.
+    executions: BTreeMap<String, Option<Outcome>>,
+    /// By id, with the number of the start of the server that created them.
+    users: BTreeMap<String, (User, usize)>,
+    starts: usize,
+    /// Whether a server has crashed or a connection was broken.
+    has_broken: bool,
+    violation: Option<String>,
+}
+
+#[test]
+fn a_client_and_its_server_survive_their_faults() {
+    Campaign::new(include_str!("../README.md"))
+        .scenario("two callers", 100, |faults| {
+            testbed::paused_runtime!().block_on(two_callers(faults))
+        })
+        .run();
+}
+
+async fn two_callers(faults: &Injector) -> Result<(), String> {
+    let mut random = Random::from_seed(faults.seed());
+    let system = Arc::new(System {
+        faults: faults.clone(),
+        network: Network::default(),
+        log: Mutex::default(),
+    });
+    system.start_server();
+    let client = system.network.client();
+    let work = async |caller: &str, mut random: Random| {
+        for number in 0..4 {
+            sleep(ms(random.below(100) as u64)).await;
+            let name = format!("{caller}{number}");
+            let mut users = Vec::from_iter(lock(&system.log).users.values().cloned());
+            // Ids are random, so their order would differ when a run is repeated.
+            users.sort_by_key(|(user, _)| user.name.clone());
+            let mut call = match users.get(random.below(2 * users.len() + 1)) {
+                Some((user, _)) => Call::new(Method::GetUser, &user.id),
+                None => Call::new(Method::CreateUser, &name),
+            };
+            call.timeout = [None, Some(ms(30)), Some(ms(2_000))][random.below(3)];
+            let call = system.check_call(&client, &name, call);
+            match faults.at(format_args!("call {name}"), &[Fault::Cancellation]) {
+                Some(mut fault) => {
+                    let patience = fault.duration(ms(1), ms(1_000));
+                    timeout(patience, call).await.unwrap_or(Ok(false))?
+                }
+                None => call.await?,
+            };
+        }
+        Ok::<(), String>(())
+    };
+    let [a, b] = [(); 2].map(|()| Random::from_seed(random.next()));
+    let release = async {
+        if random.below(2) == 0 {
+            sleep(ms(random.below(300) as u64)).await;
+            system.start_server();
+        }
+        Ok(())
+    };
+    tokio::try_join!(work("a", a), work("b", b), release)?;
+
+    faults.stop();
+    sleep(Duration::from_secs(600)).await;
+    let last = Call::new(Method::CreateUser, "last");
+    if !system.check_call(&client, "last", last).await? {
+        return Err(
+            "a call failed after all faults, expected the same client to work (1.7)".into(),
+        );
+    }
+    lock(&system.log).violation.take().map_or(Ok(()), Err)
+}
+
+impl System {
+    /// Makes a call, checks its result against what the service has done, and returns whether it succeeded.
+    async fn check_call(
+        &self,
+        client: &UserServiceClient,
+        name: &str,
+        mut call: Call,
+    ) -> Result<bool, String> {
+        call.metadata.insert("call", name);
+        let (started, deadline) = (Instant::now(), call.timeout.unwrap_or(testbed::LONG));
+        let action = format!("{name}, {:?} within {:?}", call.method, call.timeout);
+        let Ok(result) = timeout(deadline + ms(2), call.make(client)).await else {
+            return Err(format!("{action}: it still runs, expected an end (1.6)"));
+        };
+        let (result, took) = (outcome(result.map(Response::into_inner)), started.elapsed());
+        self.faults.note(format_args!("{action}: {result:?}"));
+        let log = lock(&self.log);
+        let executed = log.executions.get(name);
+        let is_explained = match &result {
+            _ if executed.is_some_and(|it| it.as_ref() == Some(&result)) => true,
+            Err((Code::DeadlineExceeded, _)) => took >= deadline,
+            // A graceful shutdown refuses only calls that it has not begun.
+            Err((Code::Unavailable, _)) => log.has_broken || (log.starts > 1 && executed.is_none()),
+            _ => false,
+        };
+        is_explained.then_some(result.is_ok()).ok_or(format!(
+            "{action}: got {result:?} after {took:?}, while the service returned {executed:?}; expected that, \
+             `DeadlineExceeded` at the deadline, or `Unavailable` without a connection (1.11)"
+        ))
+    }
+
+    /// Starts a server without users. One that is still running gets no more connections, and so shuts down.
+    fn start_server(self: &Arc<Self>) {
+        lock(&self.log).starts += 1;
+        let (start, users) = (lock(&self.log).starts, Arc::new(UserServiceServer::new()));
+        let system = Arc::clone(self);
+        let service = answering(move |call| Arc::clone(&system).serve(users.clone(), start, call));
+        let system = Arc::clone(self);
+        let incoming = self.network.listen().map(move |near| {
+            let (far, server) = duplex(1 << 16);
+            let (system, near, far) = (Arc::clone(&system), split(near?), split(far));
+            tokio::spawn(async move {
+                tokio::try_join!(
+                    system.relay("bytes travel to the server", near.0, far.1),
+                    system.relay("bytes travel to the client", far.0, near.1)
+                )
+            });
+            Ok(server)
+        });
+        let server = Server::builder().add_service(service);
+        tokio::spawn(server.serve_with_incoming_shutdown(incoming, std::future::pending()));
+    }
+
+    async fn serve(
+        self: Arc<Self>,
+        users: Arc<UserServiceServer>,
+        start: usize,
+        call: Call,
+    ) -> Result<Response<User>, Status> {
+        let name = call.metadata.get("call").cloned().unwrap_or_default();
+        let earlier = lock(&self.log).executions.insert(name.clone(), None);
+        if earlier.is_some() {
+            self.report(format!(
+                "{name} has reached a service twice, expected at most once (1.7)"
+            ));
+        }
+        let step = format!("the service works on {name}");
+        let result = match self.faults.at(step, &[Fault::Delay, Fault::Refusal]) {
+            Some(mut it) if it.fault == Fault::Refusal => {
+                let codes = [Code::Cancelled, Code::Unavailable, Code::DeadlineExceeded];
+                Err(Status::new(codes[it.below(3)], "Timeout expired"))
+            }
+            delay => {
+                let result = self.execute(&users, start, call).await;
+                sleep(delay.map_or(ms(20), |mut it| it.duration(ms(20), ms(10_000)))).await;
+                result
+            }
+        };
+        let returned = Some(outcome(result.clone()));
+        lock(&self.log).executions.insert(name, returned);
+        result.map(Response::new)
+    }
+
+    async fn execute(
+        &self,
+        users: &UserServiceServer,
+        start: usize,
+        Call {
+            method,
+            text,
+            email,
+            ..
+        }: Call,
+    ) -> Result<User, Status> {
+        if method == Method::CreateUser {
+            let request = Request::new(CreateUserRequest { name: text, email });
+            let user = users.create_user(request).await?.into_inner().user;
+            let entry = (user.clone(), start);
+            let other = lock(&self.log).users.insert(user.id.clone(), entry);
+            if let Some((other, _)) = other {
+                self.report(format!(
+                    "{user:?} has the id of {other:?}, expected its own (1.9)"
+                ));
+            }
+            return Ok(user);
+        }
+        let (user, created_by) = lock(&self.log).users[&text].clone();
+        let request = Request::new(GetUserRequest { user_id: text });
+        let found = users.get_user(request).await;
+        let found = found.map(|it| it.into_inner().user.unwrap_or_default());
+        let expected = (created_by == start).then_some(&user);
+        if found.as_ref().ok() != expected {
+            self.report(format!(
+                "`get_user` found {found:?}, expected {expected:?} (1.9)"
+            ));
+        }
+        found
+    }
+
+    /// Carries one direction of a connection. An error breaks the connection.
+    async fn relay(
+        self: &Arc<Self>,
+        step: &str,
+        mut from: ReadHalf<DuplexStream>,
+        mut to: WriteHalf<DuplexStream>,
+    ) -> Result<(), Fault> {
+        let mut buffer = [0; 1_024];
+        while let Ok(length @ 1..) = from.read(&mut buffer).await {
+            let mut bytes = &buffer[..length];
+            let possible = [Fault::Delay, Fault::Disconnection, Fault::Crash];
+            if let Some(mut injection) = self.faults.at(step, &possible) {
+                let (arrived, rest) = bytes.split_at(injection.below(length));
+                let _ = to.write_all(arrived).await;
+                bytes = rest;
+                let time = injection.duration(ms(1), ms(10_000));
+                if injection.fault == Fault::Crash {
+                    self.network.crash();
+                    let system = Arc::clone(self);
+                    tokio::spawn(async move {
+                        sleep(time).await;
+                        system.start_server();
+                    });
+                }
+                if injection.fault != Fault::Delay {
+                    lock(&self.log).has_broken = true;
+                    return Err(injection.fault);
+                }
+                sleep(time).await;
+            }
+            let _ = to.write_all(bytes).await;
+        }
+        let _ = to.shutdown().await;
+        Ok(())
+    }
+
+    fn report(&self, violation: String) {
+        lock(&self.log).violation.get_or_insert(violation);
+    }
+}
+
+fn outcome(result: Result<User, Status>) -> Outcome {
+    result.map_err(|status| (status.code(), status.message().to_owned()))
+}
