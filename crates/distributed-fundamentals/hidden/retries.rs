@@ -218,8 +218,8 @@ impl Transport for Refuses {
 
 #[tokio::test(start_paused = true)]
 async fn who_fails_together_does_not_return_together() {
-    // The second base is above `max_backoff`.
-    for backoff_base_ms in [1_000, 8_000] {
+    // The second base is above `max_backoff`. A caller may use its id both as seed and as first key.
+    for (backoff_base_ms, first_key) in [(1_000, "0"), (8_000, "0"), (1_000, "the seed")] {
         let (mut returns, mut calls) = (Vec::new(), Vec::new());
         for seed in 0..100 {
             let retries = PartialFailureHandler {
@@ -239,7 +239,8 @@ async fn who_fails_together_does_not_return_together() {
             );
             returns.push(start.elapsed().as_millis());
             let start = Instant::now();
-            let mut caller = Caller::new(Arc::new(Refuses), retries, RetryBudget::new(10), 0);
+            let key = if first_key == "0" { 0 } else { seed };
+            let mut caller = Caller::new(Arc::new(Refuses), retries, RetryBudget::new(10), key);
             let result = caller.call(b"tea", Duration::from_secs(60)).await;
             check(
                 result == Err(CallError::NotDone),
@@ -261,7 +262,7 @@ async fn who_fails_together_does_not_return_together() {
             check(
                 equal <= 75,
                 &format!(
-                    "the most pauses of {what} within 20 ms of each other, for the seeds 0 to 99 and a backoff of 1 s"
+                    "the most pauses of {what} within 20 ms of each other, for the seeds 0 to 99 and a backoff of 1 s, with {first_key} as `first_key`"
                 ),
                 &equal,
                 "at most 75: each pause is a random time from half of `backoff` to the whole, drawn with `seed` (1.4)",

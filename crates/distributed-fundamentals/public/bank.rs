@@ -49,6 +49,14 @@ fn a_lost_response_does_not_charge_twice() {
         repeated, receipt,
         "the repeated request should get the first response again"
     );
+    bank.handle(&Request {
+        body: b"charge 10.00".to_vec(),
+        ..charge(7)
+    });
+    assert_eq!(
+        bank.charges, 1,
+        "the key alone identifies a payment, so a retry with a reworded body should not run `act`"
+    );
 }
 
 /// Section 1.5.
