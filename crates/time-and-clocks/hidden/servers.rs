@@ -9,8 +9,8 @@ use super::world::{Forgery, Reply, WRAPAROUND, World};
 use super::{check, outside};
 use crate::{NTPClient, NTPError};
 
-/// By how many seconds right bounds may differ: the handout does not say when during a request the age
-/// of its sample begins.
+/// By how many seconds right bounds may differ: the age of a sample may count from its request or from
+/// its reply.
 const GROWTH: f64 = 1e-3;
 
 #[derive(Clone)]
@@ -179,9 +179,38 @@ fn check_first_bounds(replies: &[Reply], situation: &str) {
     );
 }
 
+/// Commit wait would confirm a write while other nodes still give out earlier times.
+fn check_that_the_future_has_not_passed() {
+    let world = World::new(7.0);
+    let mut client = NTPClient::new(vec!["0".to_owned()], world.clone(), world.clone());
+    let check_after = |client: &NTPClient, situation: &str| {
+        let has_passed = client.has_passed(world.in_seconds(GROWTH));
+        check(
+            !has_passed,
+            &format!("has_passed() of the true time plus 1 ms, {situation}"),
+            &has_passed,
+            "false: only a time before the earliest possible one has passed (1.3, 1.4)",
+        );
+    };
+    check_after(&client, "before the first sync, with a clock 7 s ahead");
+    world.now().replies = vec![Reply::Slow {
+        there: 1.0,
+        back: 0.0,
+    }];
+    let _ = world.sync(client.sync());
+    check_after(&client, "after a request that was delayed by 1 s");
+    world.now().drift_ppm = 14.0;
+    world.pass(1e6);
+    check_after(
+        &client,
+        "when the clock has then gained 14 ppm for 1,000,000 s",
+    );
+}
+
 #[test]
 fn the_bounds_hold_the_truth_and_grow_with_time() {
     check_first_bounds(&[Reply::Right], "after the reply of a right server");
+    check_that_the_future_has_not_passed();
     let reply = || prop_oneof![2 => Just(Reply::Right), 2 => slow(), 1 => Just(Reply::Missing), 1 => invalid()];
     let call = move || {
         let drift = select(vec![14.0, -14.0]).prop_map(Call::Drift);

@@ -51,6 +51,7 @@ fn a_receipt_is_later_than_the_event_before_it() {
         (at(1300, 5), at(1300, 6)),
         (at(1300, 9), at(1300, 10)),
         (at(1301, 0), at(1301, 1)),
+        (at(1300, u32::MAX), at(1301, 0)),
     ] {
         // The wall clock is behind the last event, or has just reached it.
         for wall_ms in [1000, 1300] {
@@ -94,9 +95,13 @@ fn a_wrong_clock_cannot_drag_this_one_along() {
         Err(TooFarAhead(at(1800, 0))),
         "1,800 is 800 ms ahead of the wall clock, and `max_ahead` is 500 ms"
     );
+    assert!(
+        clock.receive(at(1 << 63, 0)).is_err(),
+        "a message from 2^63 ms should be refused too"
+    );
     assert_eq!(
         clock.now().wall_ms,
         1400,
-        "the refused message should not have moved the clock"
+        "the refused messages should not have moved the clock"
     );
 }
