@@ -450,7 +450,7 @@ const YES: Plan = Plan {
     decision: AT_ONCE,
 };
 
-/// Makes the calls of the cases that are too large to draw at random.
+/// Makes the calls of the cases that are too large, or too rare, to draw at random.
 fn check_large_cases(check: fn(&mut Option<Cluster>, &Call) -> Result<(), BrokenRule>) {
     let new = |participants, seconds| Call::New {
         participants,
@@ -492,6 +492,23 @@ fn check_large_cases(check: fn(&mut Option<Cluster>, &Call) -> Result<(), Broken
                 found(2_100, TwoPCPhase::Commit),
                 found(100, TwoPCPhase::Prepare),
                 resume(true, AT_ONCE),
+            ],
+        ),
+        (
+            "a log that fails at the Abort of its second transaction",
+            vec![
+                new(2, 1),
+                found(1, TwoPCPhase::Commit),
+                Call::Found {
+                    transactions: 1,
+                    last: TwoPCPhase::Prepare,
+                    abort_cannot_be_logged: true,
+                },
+                found(1, TwoPCPhase::Commit),
+                found(1, TwoPCPhase::Abort),
+                found(1, TwoPCPhase::Prepare),
+                resume(true, AT_ONCE),
+                resume(false, AT_ONCE),
             ],
         ),
         (

@@ -36,7 +36,7 @@ enum Input {
     },
 }
 
-/// The participant that crashes with the coordinator, or 3 for none, and how each survivor ends.
+/// The participant that crashes with the coordinator, or 3 for none, and how each survivor ends, then that participant.
 type Crash = (usize, Vec<ThreePCState>);
 
 impl Transaction {
@@ -83,8 +83,8 @@ impl Transaction {
         }
     }
 
-    /// The coordinator crashes now, and perhaps one participant with it. Returns a crash after which the survivors do
-    /// not agree.
+    /// The coordinator crashes now, and perhaps one participant with it. That one restarts once the survivors have
+    /// decided, and asks them. Returns a crash after which the participants do not agree.
     fn disagreement(&self) -> Option<Crash> {
         for dead in 0..=3 {
             let alive = || (0..3).filter(|&at| at != dead);
@@ -95,7 +95,12 @@ impl Transaction {
                 participant.on_timeout(&others);
                 participant.state()
             };
-            let ends: Vec<_> = alive().map(end).collect();
+            let mut ends: Vec<_> = alive().map(end).collect();
+            if let Some(&state) = self.states.get(dead) {
+                let mut restarted = ThreePhaseParticipant::restore(state);
+                restarted.on_timeout(&ends);
+                ends.push(restarted.state());
+            }
             let is_final = |state: &&ThreePCState| matches!(state, Committed | Aborted);
             let outcome = self.states.iter().find(is_final).unwrap_or(&ends[0]);
             if !is_final(&outcome) || ends.iter().any(|end| end != outcome) {
@@ -109,8 +114,13 @@ impl Transaction {
         let Some((dead, ends)) = self.disagreement() else {
             return Ok(());
         };
+        let restarted = match ends.get(2).filter(|_| dead < 3) {
+            Some(end) => format!("; participant {dead} restarts, asks them, and ends as {end:?}"),
+            None => String::new(),
+        };
+        let ends = &ends[..if dead < 3 { 2 } else { 3 }];
         Err(format!(
-            "{} when the participants are {:?}, and the survivors end as {ends:?}, expected one outcome: \
+            "{} when the participants are {:?}, and the survivors end as {ends:?}{restarted}, expected one outcome: \
              the one that a participant had before, if any had one",
             crash_text(dead),
             self.states
@@ -153,7 +163,7 @@ fn picture(start: Transaction, steps: &[(Input, Transaction)]) -> Recording {
         run.mark(participant(dead));
     }
     run.fault(crash_text(dead));
-    for (at, end) in (0..3).filter(|&at| at != dead).zip(ends) {
+    for (at, end) in (0..3).filter(|&at| at != dead).chain([dead]).zip(ends) {
         run.step(participant(at), "on_timeout");
         run.set_state(participant(at), format!("{end:?}"));
         run.mark(participant(at));

@@ -10,7 +10,10 @@ fn survivors_decide_by_what_they_can_see() {
         (Ready, vec![Ready], Aborted),
         (Ready, vec![PreCommitted], Committed),
         (PreCommitted, vec![Ready], Committed),
-        // The same two participants, with a partition between them.
+        // A participant restarts after the others have decided.
+        (PreCommitted, vec![Aborted], Aborted),
+        (Ready, vec![Committed], Committed),
+        // Two participants with a partition between them.
         (Ready, vec![], Aborted),
         (PreCommitted, vec![], Committed),
     ] {
