@@ -120,11 +120,12 @@ impl Run {
                     "{got}, expected that it waits: lease {other} holds it"
                 ));
             }
-            for &(_, other, old) in earlier
-                .iter()
-                .filter(|it| it.0 == resource && !only_essential)
-            {
-                if token < old || (token == old) != (other == lease) {
+            for &(_, other, old) in earlier.iter().filter(|it| it.0 == resource) {
+                let is_wrong = match other == lease {
+                    true => token != old && !only_essential,
+                    false => token <= old,
+                };
+                if is_wrong {
                     return Err(format!(
                         "{got} after lease {other} got {old}, expected a greater token for a new holder, and the same for the same"
                     ));
@@ -195,7 +196,7 @@ async fn run(calls: &[Call], only_essential: bool) -> Result<(), Difference> {
     Ok(())
 }
 
-/// With `only_essential`, just that there is one holder, and that a waiting call follows it.
+/// With `only_essential`, just that there is one holder, and that a waiting call follows it with a greater token.
 #[track_caller]
 pub(crate) fn check_holders(only_essential: bool) {
     let calls = move || {

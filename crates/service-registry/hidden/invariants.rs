@@ -44,22 +44,27 @@ impl Snapshot {
         changes
     }
 
-    /// Whether the key certainly differs from `target`.
-    fn differs(&self, key: &str, target: Target) -> bool {
-        match (self.keys.get(key), target) {
-            (Some(kv), Target::Version(version)) => kv.version != version,
-            (Some(kv), Target::CreateRevision(revision)) => kv.create_revision != revision,
-            (Some(kv), Target::ModRevision(revision)) => kv.mod_revision != revision,
-            (Some(kv), Target::Value(value)) => kv.value != bytes(value),
-            (
-                None,
-                Target::Version(number)
-                | Target::CreateRevision(number)
-                | Target::ModRevision(number),
-            ) => number != 0,
-            (None, Target::Value(value)) => !value.is_empty(),
-            (_, Target::Lease(_)) => false,
-        }
+    /// Whether a comparison holds in this state; `None` for leases, and for the order of two values.
+    fn holds(&self, &(key, target, relation): &(&str, Target, Relation)) -> Option<bool> {
+        let kv = self.keys.get(key);
+        let order = match (target, kv) {
+            (Target::Version(other), _) => kv.map_or(0, |kv| kv.version).cmp(&other),
+            (Target::CreateRevision(other), _) => kv.map_or(0, |kv| kv.create_revision).cmp(&other),
+            (Target::ModRevision(other), _) => kv.map_or(0, |kv| kv.mod_revision).cmp(&other),
+            (Target::Value(_), None) => return Some(false),
+            (Target::Value(other), Some(kv))
+                if matches!(relation, Relation::Equal | Relation::NotEqual) =>
+            {
+                kv.value.cmp(&bytes(other))
+            }
+            _ => return None,
+        };
+        Some(match relation {
+            Relation::Equal => order.is_eq(),
+            Relation::Greater => order.is_gt(),
+            Relation::Less => order.is_lt(),
+            Relation::NotEqual => order.is_ne(),
+        })
     }
 }
 
@@ -149,17 +154,17 @@ impl Observer {
                 "the transaction was {what} and wrote {changes:?} in {revisions} revisions, expected all in one, or nothing if it is refused (1.5)"
             ));
         }
-        for (key, target, relation) in compare {
-            if outcome == Some(true)
-                && matches!(relation, Relation::Equal)
-                && before.differs(key, *target)
-            {
-                return Err(format!(
-                    "`succeeded` is true, expected false: {key:?} did not have {target:?} (1.5)"
-                ));
+        let broken = compare.iter().find(|it| before.holds(it) == Some(false));
+        let all_hold = compare.iter().all(|it| before.holds(it) == Some(true));
+        match (outcome, broken) {
+            (Some(true), Some(broken)) => Err(format!(
+                "`succeeded` is true, expected false: {broken:?} did not hold (1.5)"
+            )),
+            (Some(false), _) if all_hold => {
+                Err("`succeeded` is false, expected true: all comparisons held (1.5)".into())
             }
+            _ => Ok(()),
         }
-        Ok(())
     }
 
     async fn check_leases(

@@ -129,13 +129,16 @@ async fn check_ends_in_time() {
     }
     let registry = registry();
     let (shared, mut count) = (lease(&registry, 10).await, 0);
+    let revoked = lease(&registry, 600).await;
     for key in many() {
         put_with(&registry, &key.to_string(), shared).await;
         count += 1;
     }
     for key in 0..300 {
         put_with(&registry, &format!("own{key}"), lease(&registry, 10).await).await;
+        put_with(&registry, &format!("revoked{key}"), revoked).await;
     }
+    let _ = registry.lease_revoke(revoked).await;
     sleep(ms(11_100)).await;
     let all = GetOptions {
         prefix: true,
@@ -146,7 +149,7 @@ async fn check_ends_in_time() {
         .await
         .map_or(0, |found| found.kvs.len());
     let done = format!(
-        "the keys that are left when a lease with {count} keys and 300 with one have ended together"
+        "the keys that are left when a lease with 300 keys was revoked, and one with {count} keys and 300 with one have ended together"
     );
     check_eq(&done, left, 0, rule);
 }

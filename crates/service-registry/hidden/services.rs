@@ -103,6 +103,14 @@ async fn a_name_with_a_slash_is_refused() {
             "`Internal`: two services could share a key (1.8)",
         );
     }
+    let refused = registry.deregister_service("1", "a/web").await;
+    let done = "`deregister_service` of `1` in `a/web`";
+    check(
+        refused.is_err(),
+        done,
+        &refused,
+        "an error: the service is in `a` (1.8)",
+    );
     let found = registry.discover("web", "a").await.map(|found| found.len());
     check_eq(
         "the instances after these calls",

@@ -156,6 +156,15 @@ async fn a_slow_watcher_ends_and_delays_no_other() {
     let done = "what a watcher finds that has not read for 100 writes, `event_buffer_size` 10";
     let rule = "the first 10 to 20 numbers without a gap, then `None` (1.6)";
     check(is_start && (10..=20).contains(&got.len()), done, &got, rule);
+
+    let mut late = super::prepared("watch", registry.watch("key", from(Some(1))).await);
+    numbers(&mut late, 99).await;
+    for _ in 0..100 {
+        put(&registry, "key", "0").await;
+    }
+    let waiting = numbers(&mut late, u64::MAX).await.len();
+    let done = "the responses that wait after 100 writes, `event_buffer_size` 10, for a watcher that had read a history of 100";
+    check(waiting <= 20, done, &waiting, "20 at most (1.6)");
 }
 
 #[tokio::test(start_paused = true)]
@@ -319,6 +328,7 @@ async fn watchers_are_limited_and_a_dropped_one_frees_its_place() {
 #[test]
 fn a_watcher_gets_every_change() {
     testbed::paused_runtime!().block_on(check_many_events());
+    testbed::paused_runtime!().block_on(check_compacted_revision());
     check_invariant(Topic::Watches, || {
         let call = prop_oneof![
             6 => puts(2).prop_map(Call::Op),
@@ -333,6 +343,34 @@ fn a_watcher_gets_every_change() {
         ];
         lists(call, 20).prop_map(|calls| [vec![Call::Grant(60)], calls].concat())
     });
+}
+
+/// A watcher may start at the oldest revision that is left, and gets its events.
+async fn check_compacted_revision() {
+    let registry = registry();
+    for expected in ["a=1", "a deleted"] {
+        match expected {
+            "a=1" => drop(put(&registry, "a", "1").await),
+            _ => drop(super::prepared("delete", registry.delete("a", false).await)),
+        }
+        let revision = registry.current_revision().await;
+        put(&registry, "b", "1").await;
+        let _ = registry.compact(revision).await;
+        // A refusal is a mistake of 1.4, but leaves no gap.
+        if let Ok(mut watch) = registry.watch("", from(Some(revision))).await
+            && let Ok(response @ Some(_)) = tokio::time::timeout(seconds(60), watch.next()).await
+        {
+            let done = format!(
+                "the first response of a watcher from revision {revision}, after `compact({revision})`"
+            );
+            check_eq(
+                &done,
+                events(response.as_ref()).as_str(),
+                expected,
+                "each change, from `start_revision` on (1.6)",
+            );
+        }
+    }
 }
 
 /// A long history, a long silence and a large revision. The client goes on whenever its watcher ends.

@@ -1,0 +1,372 @@
+//! A registry under the faults of the handout, in virtual time. Instances register, take turns with a lock, and count
+//! in a shared key, while a client keeps a copy of their keys through a watch.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::future::pending;
+use std::pin::Pin;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use service_registry::{
+    Compare, CompareResult, CompareTarget, GetOptions, HealthCheckDef, LeaseId, Prober, PutOptions,
+    RegistryConfig, RegistryError, Revision, ServiceRegistration, ServiceRegistry, ServiceStatus,
+    Transaction, TxnOp, WatchEvent, WatchOptions,
+};
+use testbed::campaign::Fault::{Cancellation, Crash, Delay, Loss, Pause, Refusal};
+use testbed::campaign::{Campaign, Injector};
+use testbed::{Random, lock, ms, paused_runtime};
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep, timeout};
+
+/// The timeout of each `Ttl` check. The lease of a service lasts three times as long.
+const HEARTBEAT: Duration = Duration::from_secs(2);
+const TTL: Duration = Duration::from_secs(6);
+/// How much later than its TTL a lease may end (1.7).
+const GRACE: Duration = Duration::from_millis(1010);
+const LONGEST_PAUSE: Duration = Duration::from_secs(20);
+const ROUNDS: usize = 3;
+
+type Check = Result<(), String>;
+/// The `mod_revision` and the version of each key below `/app/`.
+type Keys = BTreeMap<String, (Revision, u64)>;
+
+struct FaultyProber(Injector);
+
+impl Prober for FaultyProber {
+    fn probe<'a>(
+        &'a self,
+        _: &'a HealthCheckDef,
+    ) -> Pin<Box<dyn Future<Output = bool> + Send + 'a>> {
+        let fault = self.0.at("a health check", &[Loss, Delay, Refusal]);
+        Box::pin(async move {
+            match fault {
+                Some(fault) if fault.fault == Refusal => return false,
+                Some(fault) if fault.fault == Loss => pending().await,
+                Some(mut fault) => sleep(fault.duration(ms(100), LONGEST_PAUSE)).await,
+                None => {}
+            }
+            true
+        })
+    }
+}
+
+/// What the clients were told.
+#[derive(Default)]
+struct Promises {
+    /// When each lease that has a key is due to end.
+    ends: BTreeMap<LeaseId, Instant>,
+    /// The leases whose clients are paused or have crashed, and renew nothing.
+    silent: BTreeSet<LeaseId>,
+    /// The latest holder of the lock, and its token.
+    holder: Option<(LeaseId, Revision)>,
+    increments: u64,
+    finished_instances: usize,
+    copy: Keys,
+}
+
+struct Run {
+    registry: ServiceRegistry,
+    faults: Injector,
+    promises: Mutex<Promises>,
+}
+
+fn failed(error: RegistryError) -> String {
+    format!("a call returned {error:?}, expected Ok")
+}
+
+impl Run {
+    async fn list(&self, revision: Option<Revision>) -> Result<(Keys, Revision), RegistryError> {
+        let options = GetOptions {
+            prefix: true,
+            revision,
+            ..GetOptions::default()
+        };
+        let found = self.registry.get("/app/", options).await?;
+        let keys = found
+            .kvs
+            .into_iter()
+            .map(|kv| (kv.key, (kv.mod_revision, kv.version)));
+        Ok((keys.collect(), found.revision))
+    }
+
+    fn end(&self, lease: LeaseId) -> Instant {
+        lock(&self.promises).ends[&lease]
+    }
+
+    /// Registers an instance, and puts another key under its lease.
+    async fn register(&self, id: String) -> Result<LeaseId, String> {
+        let probe = HealthCheckDef::Tcp {
+            address: id.clone(),
+            timeout: ms(500),
+        };
+        let registration = ServiceRegistration {
+            id,
+            name: "web".into(),
+            namespace: "shop".into(),
+            address: "127.0.0.1".into(),
+            port: 80,
+            tags: Vec::new(),
+            metadata: Default::default(),
+            health_checks: vec![probe, HealthCheckDef::Ttl { timeout: HEARTBEAT }],
+            weight: 1,
+        };
+        let lease = self
+            .registry
+            .register_service(registration)
+            .await
+            .map_err(failed)?;
+        let options = PutOptions {
+            lease: Some(lease),
+            ..PutOptions::default()
+        };
+        let key = format!("/app/{lease}");
+        self.registry
+            .put(&key, Vec::new(), options)
+            .await
+            .map_err(failed)?;
+        lock(&self.promises)
+            .ends
+            .insert(lease, Instant::now() + TTL);
+        Ok(lease)
+    }
+
+    /// Perhaps pauses or crashes the client of a lease. Returns whether it goes on.
+    async fn survives(&self, step: &str, lease: LeaseId) -> bool {
+        let Some(mut fault) = self.faults.at(step, &[Crash, Pause]) else {
+            return true;
+        };
+        lock(&self.promises).silent.insert(lease);
+        sleep(fault.duration(ms(500), LONGEST_PAUSE)).await;
+        fault.fault == Pause && lock(&self.promises).silent.remove(&lease)
+    }
+
+    fn check_new_holder(&self, lease: LeaseId, token: Revision) -> Check {
+        self.faults.note(format_args!(
+            "lease {lease} holds the lock with token {token}"
+        ));
+        let before = lock(&self.promises).holder.replace((lease, token));
+        match before {
+            _ if self.end(lease) + GRACE < Instant::now() => Err(format!(
+                "lease {lease} has ended but got the lock, expected an error (1.10)"
+            )),
+            Some((other, _)) if Instant::now() < self.end(other) => Err(format!(
+                "lease {lease} got the lock, expected it to wait for lease {other} (1.10)"
+            )),
+            Some((_, old)) if token <= old => Err(format!(
+                "lease {lease} got the token {token}, expected more than {old} (1.10)"
+            )),
+            _ => Ok(()),
+        }
+    }
+
+    async fn read_counter(&self) -> Result<(u64, Revision), String> {
+        let found = self
+            .registry
+            .get("/app/counter", GetOptions::default())
+            .await;
+        let kv = found.map_err(failed)?.kvs.remove(0);
+        Ok((kv.value.len() as u64, kv.mod_revision))
+    }
+
+    /// Takes the lock, adds one byte to the counter by compare-and-swap, and leaves.
+    async fn take_turn(&self, lease: LeaseId, work: Duration) -> Check {
+        if !self.survives("before `lock`", lease).await {
+            return Ok(());
+        }
+        let fault = self.faults.at("call `lock`", &[Cancellation]);
+        let patience = fault.map_or(ms(3_600_000), |mut it| it.duration(ms(1), TTL));
+        match timeout(patience, self.registry.lock("counter", lease)).await {
+            Ok(Ok(token)) => self.check_new_holder(lease, token)?,
+            Ok(Err(_)) if self.end(lease) <= Instant::now() => return Ok(()),
+            Ok(Err(error)) => return Err(failed(error)),
+            // The lease lives on, so it would keep the lock if the dropped call took it.
+            Err(_) => return Ok(()),
+        }
+        let (count, revision) = self.read_counter().await?;
+        sleep(work).await;
+        if !self.survives("with the lock", lease).await {
+            return Ok(());
+        }
+        let key = "/app/counter".to_owned();
+        let txn = Transaction {
+            compare: vec![Compare {
+                key: key.clone(),
+                target: CompareTarget::ModRevision(revision),
+                result: CompareResult::Equal,
+            }],
+            success: vec![TxnOp::Put {
+                key,
+                value: vec![0; count as usize + 1],
+                options: PutOptions::default(),
+            }],
+            failure: Vec::new(),
+        };
+        let succeeded = self.registry.txn(txn).await.map_err(failed)?.succeeded;
+        lock(&self.promises).increments += u64::from(succeeded);
+        if self.registry.lease_revoke(lease).await.is_ok() {
+            lock(&self.promises).ends.insert(lease, Instant::now());
+        }
+        Ok(())
+    }
+
+    async fn instance(self: Arc<Self>, number: usize, mut random: Random) -> Check {
+        for round in 0..ROUNDS {
+            let lease = self.register(format!("{number}-{round}")).await?;
+            self.take_turn(lease, ms([1, 700, 2500][random.below(3)]))
+                .await?;
+        }
+        lock(&self.promises).finished_instances += 1;
+        Ok(())
+    }
+
+    /// Checks the key of each lease, and renews the leases whose clients run.
+    async fn check_and_renew_leases(&self) -> Check {
+        let (keys, _) = self.list(None).await.map_err(failed)?;
+        let (now, ends) = (Instant::now(), lock(&self.promises).ends.clone());
+        for (lease, end) in ends {
+            let exists = keys.contains_key(&format!("/app/{lease}"));
+            if (now < end && !exists) || (end + GRACE < now && exists) {
+                return Err(format!(
+                    "the key of lease {lease} exists: {exists}; expected it to live as long as the lease (1.7)"
+                ));
+            }
+            let renews = exists && !lock(&self.promises).silent.contains(&lease);
+            if renews && self.registry.lease_keepalive(lease).await.is_ok() {
+                lock(&self.promises).ends.insert(lease, now + TTL);
+            }
+        }
+        Ok(())
+    }
+
+    /// Lists and watches. After each response, the copy must be the registry's state at that revision.
+    async fn keep_copy(self: Arc<Self>) -> Check {
+        let (mut copy, mut revision) = self.list(None).await.map_err(failed)?;
+        loop {
+            lock(&self.promises).copy.clone_from(&copy);
+            let options = WatchOptions {
+                start_revision: Some(revision + 1),
+                prefix: true,
+                prev_kv: false,
+                filters: Vec::new(),
+            };
+            let mut watch = match self.registry.watch("/app/", options).await {
+                Err(RegistryError::RevisionCompacted { .. }) => {
+                    (copy, revision) = self.list(None).await.map_err(failed)?;
+                    continue;
+                }
+                watch => watch.map_err(failed)?,
+            };
+            loop {
+                let mut patience = ms(3_600_000);
+                match self.faults.at("call `next`", &[Pause, Cancellation]) {
+                    Some(mut fault) if fault.fault == Pause => {
+                        sleep(fault.duration(ms(500), LONGEST_PAUSE)).await
+                    }
+                    Some(mut fault) => patience = fault.duration(ms(1), ms(500)),
+                    None => {}
+                }
+                let response = match timeout(patience, watch.next()).await {
+                    Ok(Some(response)) => response,
+                    Ok(None) => break,
+                    Err(_) => continue,
+                };
+                let mut fits = response.revision > revision;
+                for event in response.events.clone() {
+                    fits &= match event {
+                        WatchEvent::Put(kv) => {
+                            let old = copy.insert(kv.key, (kv.mod_revision, kv.version));
+                            kv.version == old.map_or(0, |it| it.1) + 1
+                        }
+                        WatchEvent::Delete { key, .. } => copy.remove(&key).is_some(),
+                    };
+                }
+                let state = self.list(Some(response.revision)).await;
+                if !fits || state.is_ok_and(|(keys, _)| keys != copy) {
+                    return Err(format!(
+                        "after revision {revision}, the watcher got {response:?}, expected the next change (1.6)"
+                    ));
+                }
+                revision = response.revision;
+                lock(&self.promises).copy.clone_from(&copy);
+            }
+        }
+    }
+
+    async fn check_end(&self, instances: usize) -> Check {
+        let ((count, _), (keys, _)) = (
+            self.read_counter().await?,
+            self.list(None).await.map_err(failed)?,
+        );
+        let found = self
+            .registry
+            .discover("web", "shop")
+            .await
+            .map_err(failed)?;
+        let statuses = Vec::from_iter(found.iter().map(|it| it.status));
+        let promises = lock(&self.promises);
+        let alive = promises.ends.values().filter(|end| Instant::now() < **end);
+        let got = (promises.finished_instances, count, &promises.copy, statuses);
+        let expected = (
+            instances,
+            promises.increments,
+            &keys,
+            vec![ServiceStatus::Passing; alive.count()],
+        );
+        (got == expected).then_some(()).ok_or(format!(
+            "after the faults, (instances that had their turns, counter, the watcher's copy, health) is {got:?}, expected {expected:?}"
+        ))
+    }
+}
+
+async fn run(faults: &Injector) -> Check {
+    let mut random = Random::from_seed(faults.seed());
+    let config = match random.below(3) {
+        0 => RegistryConfig::default(),
+        _ => RegistryConfig {
+            max_watchers_per_key: 100,
+            event_buffer_size: 1 + random.below(3),
+            compaction_interval_secs: [1, 5][random.below(2)],
+            revision_retention_secs: [0, 3, 60][random.below(3)],
+            min_lease_ttl_secs: 1,
+            health_check_interval_secs: 3,
+        },
+    };
+    let run = Arc::new(Run {
+        registry: ServiceRegistry::with_prober(config, Arc::new(FaultyProber(faults.clone()))),
+        faults: faults.clone(),
+        promises: Mutex::default(),
+    });
+    let first = run
+        .registry
+        .put("/app/counter", Vec::new(), PutOptions::default());
+    first.await.map_err(failed)?;
+    let (instances, mut clients) = (2 + random.below(2), JoinSet::new());
+    clients.spawn(run.clone().keep_copy());
+    for number in 0..instances {
+        clients.spawn(
+            run.clone()
+                .instance(number, Random::from_seed(random.next())),
+        );
+    }
+    // After the faults, there is time for the longest pause, all turns, and a health check.
+    for second in 0..90 {
+        if second == 25 {
+            faults.stop();
+        }
+        run.check_and_renew_leases().await?;
+        sleep(ms(1000)).await;
+        while let Some(result) = clients.try_join_next() {
+            result.expect("no panic in a client")?;
+        }
+    }
+    run.check_end(instances).await
+}
+
+#[test]
+fn the_registry_survives_the_faults_of_the_handout() {
+    Campaign::new(include_str!("../README.md"))
+        .scenario("turns with a lock", 100, |faults| {
+            paused_runtime!().block_on(run(faults))
+        })
+        .run();
+}
