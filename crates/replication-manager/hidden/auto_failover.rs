@@ -179,6 +179,7 @@ async fn a_low_priority_waits_longer_and_an_observer_never_takes_over() {
 async fn a_node_that_is_behind_asks_the_better_one_to_stand() {
     let cluster = Cluster::of(&[100, 90, 80], ReplicationMode::SemiSync).await;
     cluster.board.part(&[1], &[2, 3], Link::Cut);
+    cluster.follow_once(2).await;
     let entries = vec![log_entry(1, 1, "a")];
     cluster
         .node(3)

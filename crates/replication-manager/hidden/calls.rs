@@ -186,5 +186,23 @@ pub(super) fn calls(topic: Topic) -> BoxedStrategy<Vec<Calls>> {
             prop_oneof![1 => new_primary, 1 => append, 3 => beat, 3 => replica, 2 => wait].boxed()
         }
     };
-    vec(call, 1..12).prop_map(|calls| vec![Calls(calls)])
+    // A node that has not followed a primary yet need not vote (1.7).
+    let opening = [
+        Call::Append {
+            primary: 0,
+            writes: 0,
+            last: 0,
+            count: 0,
+            gap: false,
+            to: vec![NODE],
+        },
+        Call::Heartbeat {
+            primary: 0,
+            to: vec![NODE],
+        },
+        Call::Wait(ELECTION),
+    ];
+    let opening = opening.into_iter().filter(|_| topic == Topic::Votes);
+    let opening = Vec::from_iter(opening);
+    vec(call, 1..12).prop_map(move |calls| vec![Calls([opening.clone(), calls].concat())])
 }

@@ -142,6 +142,39 @@ impl ReplicationClient for Plain {
 }
 
 #[tokio::test(start_paused = true)]
+async fn without_epochs_a_node_acknowledges_only_what_it_holds() {
+    let entries = Vec::from_iter((1..=3).map(|lsn| log_entry(1, lsn, "a")));
+    for (prev, entries) in [((0, 0), entries), ((1, 3), Vec::new())] {
+        let (client, count) = (Plain::default(), entries.len());
+        let reply = client
+            .append(NodeId(2), append((1, 1), prev, entries))
+            .await;
+        let taken = client.taken.lock().unwrap().clone();
+        let done = format!(
+            "the default append() of {count} entries after LSN {}, to an empty node that then holds {taken:?}",
+            prev.1
+        );
+        let is_accepted = matches!(&reply, Ok(reply) if reply.accepted);
+        let rule = "no acceptance unless the node holds LSN 1 to 3 (1.12)";
+        check(
+            !is_accepted || (1..=3).all(|lsn| taken.contains(&lsn)),
+            &done,
+            &reply,
+            rule,
+        );
+    }
+    let cluster = Cluster::of(&[100, 90, 80], ReplicationMode::SemiSync).await;
+    let outcome = cluster.node(2).apply(record(2, "b")).await;
+    let rule = "an error: Ok would acknowledge LSN 1 too (1.5, 1.6)";
+    check(
+        outcome.is_err(),
+        "apply(LSN 2) on an empty replica",
+        &outcome,
+        rule,
+    );
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_client_of_three_methods_is_enough() {
     let client = Arc::new(Plain::default());
     let config = config(1, &[100, 90], ReplicationMode::SemiSync);

@@ -56,7 +56,9 @@ impl Node {
             verdict = self.meet_primary(&mut state, peer).await;
         }
         let mut applied = reply.response.applied_lsn;
-        if acknowledged.is_some_and(|held| applied < held) {
+        // A peer that has restarted reports less than it acknowledged, unless a late append of an old epoch has filled its log.
+        let differs = state.log.epoch_at(applied) != Some(reply.last_epoch);
+        if acknowledged.is_some_and(|held| applied < held || differs) {
             state.forget_progress(peer);
             self.notify();
         } else {

@@ -1,0 +1,280 @@
+//! A cluster under the faults of the handout, in virtual time. Clients write at every primary, and an operator moves the lead.
+
+mod network;
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+
+use network::{Network, Node};
+use replication_manager::{
+    Epoch, Lsn, NodeConfig, NodeId, NodeRole, ReplicationConfig, ReplicationMode, WalRecord,
+};
+use testbed::campaign::{Campaign, Injector};
+use testbed::{Random, lock, ms, paused_runtime};
+use tokio::time::{Instant, sleep};
+
+/// What a node shows of itself.
+#[derive(Debug)]
+struct View {
+    role: NodeRole,
+    is_elected: bool,
+    epoch: Epoch,
+    log: Vec<String>,
+}
+
+/// A record that no failover may lose, and the epoch in which it was acknowledged.
+#[derive(Debug)]
+struct Acknowledged {
+    lsn: usize,
+    text: String,
+    epoch: Epoch,
+}
+
+struct Cluster {
+    network: Arc<Network>,
+    acknowledged: Mutex<Vec<Acknowledged>>,
+}
+
+fn draw_config(random: &mut Random) -> ReplicationConfig {
+    let shapes: [&[u32]; 8] = [
+        &[100, 90, 80],
+        &[100, 90, 80],
+        &[100, 90, 80],
+        &[5, 5, 5],
+        &[1, 0, 3, 2],
+        &[100, 90],
+        &[4, 3, 2, 1],
+        &[100, 90, 80, 70, 60],
+    ];
+    let nodes = (1..).zip(shapes[random.below(shapes.len())]);
+    let nodes = nodes.map(|(id, &priority)| NodeConfig {
+        id: NodeId(id),
+        address: String::new(),
+        priority,
+    });
+    let modes = [
+        ReplicationMode::SemiSync,
+        ReplicationMode::Synchronous,
+        ReplicationMode::Asynchronous,
+    ];
+    ReplicationConfig {
+        node_id: NodeId(1),
+        nodes: nodes.collect(),
+        mode: modes[random.below(modes.len())],
+        heartbeat_interval: ms(100),
+        election_timeout: ms([500, 500, 200][random.below(3)]),
+        max_lag_bytes: 1 << 20,
+        sync_timeout: ms([5000, 300][random.below(2)]),
+    }
+}
+
+fn elected(views: &BTreeMap<NodeId, View>) -> Option<(&NodeId, &View)> {
+    let elected = views.iter().filter(|(_, view)| view.is_elected);
+    elected.max_by_key(|(_, view)| view.epoch)
+}
+
+impl Cluster {
+    fn running(&self) -> BTreeMap<NodeId, Node> {
+        self.network.state().running.clone()
+    }
+
+    /// Looks at the running nodes, and checks the rules that always hold.
+    async fn look(&self) -> Result<BTreeMap<NodeId, View>, String> {
+        let mut views = BTreeMap::new();
+        for (id, node) in self.running() {
+            let records = node.records_from(Lsn(1)).await.into_iter();
+            let view = View {
+                role: node.role().await,
+                is_elected: node.is_confirmed().await,
+                epoch: node.epoch().await,
+                log: records
+                    .map(|it| String::from_utf8_lossy(&it.data).into_owned())
+                    .collect(),
+            };
+            views.insert(id, view);
+        }
+        let mut state = self.network.state();
+        for (id, view) in views.iter().filter(|(_, view)| view.is_elected) {
+            state.primaries.entry(view.epoch).or_default().insert(*id);
+            let is_lost = |it: &&Acknowledged| {
+                it.epoch <= view.epoch && view.log.get(it.lsn - 1) != Some(&it.text)
+            };
+            if let Some(lost) = lock(&self.acknowledged).iter().find(is_lost) {
+                return Err(format!(
+                    "node {} is {view:?}, expected its log to have {lost:?} (1.5)",
+                    id.0
+                ));
+            }
+        }
+        match state.primaries.iter().find(|(_, nodes)| nodes.len() > 1) {
+            Some((epoch, nodes)) => Err(format!(
+                "{epoch:?} has the primaries {nodes:?}, expected one at most (1.4)"
+            )),
+            None => Ok(views),
+        }
+    }
+
+    /// Restarts the nodes whose time has come, as far as the handout allows it. Returns whether none is down.
+    async fn restart(
+        &self,
+        views: &BTreeMap<NodeId, View>,
+        is_due: impl Fn(Instant) -> bool,
+    ) -> bool {
+        let voters = self.network.voters();
+        let has_caught_up = |view: &View| {
+            elected(views).is_some_and(|(_, primary)| {
+                view.epoch == primary.epoch
+                    && view.role != NodeRole::Candidate
+                    && view.log.starts_with(&primary.log)
+            })
+        };
+        let down = {
+            let mut state = self.network.state();
+            state
+                .failed
+                .retain(|id| !views.get(id).is_some_and(has_caught_up));
+            state.down.clone()
+        };
+        let is_settled = voters
+            .iter()
+            .filter_map(|id| views.get(id))
+            .all(has_caught_up);
+        for (id, earliest) in down {
+            if is_due(earliest) && (is_settled || !voters.contains(&id)) {
+                self.network.start(id).await;
+            }
+        }
+        self.network.state().down.is_empty()
+    }
+
+    /// Writes the next record in one of three ways, and notes it if the result promises that it stays.
+    async fn write(self: Arc<Self>, id: NodeId, node: Node, text: String, way: usize) -> bool {
+        let (life, lsn) = (self.network.life(id), Lsn(node.current_lsn().await.0 + 1));
+        let record = WalRecord {
+            lsn,
+            data: text.clone().into(),
+            timestamp: 0,
+        };
+        let mode = self.network.config.mode;
+        let (mut result, mut waits) = match way {
+            0 => (node.replicate_sync(record).await, true),
+            _ => (
+                node.replicate(record).await,
+                mode != ReplicationMode::Asynchronous,
+            ),
+        };
+        waits &= mode == ReplicationMode::Synchronous || self.network.voters().len() <= 3;
+        if way == 2 && result.is_ok() && !waits {
+            (result, waits) = (node.wait_for_sync(lsn).await, true);
+        }
+        let epoch = node.epoch().await;
+        self.network.note(format_args!(
+            "node {} in {epoch:?} writes {text:?} at {lsn:?}: {result:?}",
+            id.0
+        ));
+        if waits && result.is_ok() && self.network.life(id) == life {
+            let lsn = lsn.0 as usize;
+            lock(&self.acknowledged).push(Acknowledged { lsn, text, epoch });
+        }
+        result.is_ok()
+    }
+
+    /// Waits for `condition`, but for ten election timeouts at most (1.8).
+    async fn until(
+        &self,
+        expected: &str,
+        condition: impl AsyncFn(&BTreeMap<NodeId, View>) -> bool,
+    ) -> Result<BTreeMap<NodeId, View>, String> {
+        let limit = self.network.config.election_timeout * 10;
+        let end = Instant::now() + limit;
+        loop {
+            let views = self.look().await?;
+            if condition(&views).await {
+                return Ok(views);
+            }
+            if Instant::now() >= end {
+                return Err(format!(
+                    "after {limit:?} without faults, the nodes are {views:#?}, expected {expected}"
+                ));
+            }
+            sleep(ms(50)).await;
+        }
+    }
+}
+
+async fn run(faults: &Injector) -> Result<(), String> {
+    let mut random = Random::from_seed(faults.seed());
+    let network = Network::new(draw_config(&mut random), faults);
+    let cluster = Arc::new(Cluster {
+        network: network.clone(),
+        acknowledged: Mutex::default(),
+    });
+    network.note(format_args!("{:?}", network.config));
+    let ids = Vec::from_iter(network.config.nodes.iter().map(|it| it.id));
+    for &id in &ids {
+        network.start(id).await;
+    }
+    let steps_per_write = [1, 3, 10][random.below(3)];
+    for step in 0..30 {
+        network.disturb("time passes", &ids);
+        let views = cluster.look().await?;
+        cluster
+            .restart(&views, |earliest| earliest <= Instant::now())
+            .await;
+        let (writes, way) = (random.below(steps_per_write) == 0, random.below(3));
+        let (command, target) = (random.below(25), ids[random.below(ids.len())]);
+        for (id, node) in cluster.running() {
+            let is_primary = node.is_primary().await;
+            if is_primary && writes {
+                let text = format!("{step} at {}", id.0);
+                tokio::spawn(cluster.clone().write(id, node.clone(), text, way));
+            }
+            match command {
+                0 if is_primary => drop(tokio::spawn(async move { node.demote().await })),
+                1 if id == target => drop(tokio::spawn(async move { node.promote().await })),
+                2 if id == target => drop(tokio::spawn(async move { node.start_election().await })),
+                _ => {}
+            }
+        }
+        sleep(ms([2, 30, 100, 250][random.below(4)])).await;
+    }
+
+    network.calm();
+    cluster
+        .until("a primary (1.8)", async |views| elected(views).is_some())
+        .await?;
+    let all_run = async |views: &BTreeMap<_, _>| cluster.restart(views, |_| true).await;
+    cluster
+        .until("the primary's log on each voter (1.6)", all_run)
+        .await?;
+    network.deliver_late_messages();
+    // A primary that has just lost its majority has stepped down by then (1.9).
+    sleep(network.config.election_timeout + ms(200)).await;
+    let agree = async |views: &BTreeMap<NodeId, View>| {
+        elected(views)
+            .is_some_and(|(_, primary)| views.values().all(|it| it.log.starts_with(&primary.log)))
+    };
+    let views = cluster
+        .until("the primary's log on each node (1.6)", agree)
+        .await?;
+    let (&id, _) = elected(&views).expect("the nodes agree with a primary");
+    let write = cluster
+        .clone()
+        .write(id, cluster.running()[&id].clone(), "last".into(), 0);
+    if !write.await {
+        return Err("a write without faults has failed, expected Ok (1.5)".into());
+    }
+    cluster
+        .until("the last record on each node (1.6)", agree)
+        .await
+        .map(drop)
+}
+
+#[test]
+fn a_cluster_survives_the_faults_of_the_handout() {
+    Campaign::new(include_str!("../../README.md"))
+        .scenario("writes and failovers", 30, |faults| {
+            paused_runtime!().block_on(run(faults))
+        })
+        .run();
+}
