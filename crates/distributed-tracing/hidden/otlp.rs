@@ -6,10 +6,10 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use tonic::Code;
 
 use super::collector::{Answer, Collector, text_of};
-use super::fixture::names;
+use super::fixture::{end_spans, names};
 use super::waiting::{Background, HOUR, eventually, let_threads_run};
 use super::{check, check_eq, check_text};
-use crate::{OtlpExporter, RetryPolicy, Span, SpanExporter, SpanStatus, TraceId};
+use crate::{OtlpExporter, RetryPolicy, Span, SpanExporter, SpanStatus, TraceId, TracerProvider};
 
 fn exporter(endpoint: &str, timeout: Duration) -> Arc<OtlpExporter> {
     let policy = RetryPolicy {
@@ -135,6 +135,44 @@ fn the_same_batch_is_sent_again_after_unavailable_but_not_after_a_refusal() {
         &arrived.len(),
         "all of the first batch, once (1.9)",
     );
+}
+
+#[test]
+fn a_span_counts_as_exported_only_if_the_collector_has_it() {
+    let answers = [
+        Answer::Refuse(Code::InvalidArgument),
+        Answer::Refuse(Code::Unavailable),
+        Answer::Never,
+    ];
+    for answer in answers.map(Some).into_iter().chain([None]) {
+        let mut collector = Collector::not_started();
+        if let Some(answer) = answer {
+            collector.always(answer);
+            collector.start();
+        }
+        let exporter = OtlpExporter::new(&collector.endpoint).with_retry(RetryPolicy {
+            timeout: Duration::from_millis(50),
+            ..RetryPolicy::default()
+        });
+        let provider = TracerProvider::builder().with_exporter(exporter).build();
+        end_spans(&provider, 0..2);
+        let rule = "`export` is `Ok` only after the collector has confirmed the batch, so each lost span is counted (1.7, 1.9)";
+        let counts = Background::start(move || provider.shutdown(Duration::from_millis(500)));
+        let counts = counts.result("`shutdown`", "it returns after its timeout (1.8)");
+        let how = match answer {
+            Some(Answer::Refuse(code)) => format!("always answers `{code:?}`"),
+            Some(_) => "never answers".to_owned(),
+            None => "does not listen".to_owned(),
+        };
+        check_eq(
+            &format!(
+                "`exported` after a shutdown, if 2 spans went to an `OtlpExporter` whose collector {how}"
+            ),
+            counts.first().map(|stats| stats.exported),
+            Some(0),
+            rule,
+        );
+    }
 }
 
 #[test]
