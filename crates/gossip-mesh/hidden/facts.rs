@@ -422,9 +422,14 @@ impl Step<'_> {
         }
         // The answer to a list has what the list lacks, and other news may go with any change.
         let is_settled = matches!(self.input, Input::Gossip { .. }) && self.before == self.state;
+        let Some(claim) = claims.iter().find(|claim| claim.id == "m1") else {
+            return Ok(false);
+        };
+        let tells_only_sender = self.outputs.gossips().all(|(to, _)| to == *from);
         ensure!(
-            !is_settled || told.is_empty() || claims.iter().all(|claim| claim.id != "m1"),
-            "m1 answers with {told:?}, expected no answer: the claim is refuted already, or m1 made it (1.8)"
+            !is_settled || told.is_empty() || claim.state != Word::Alive && tells_only_sender,
+            "m1 spreads {told:?} again, expected no answer, or for an accusation one to its sender alone: the \
+             claim is refuted already, or m1 made it (1.8)"
         );
         Ok(false)
     }
@@ -498,7 +503,7 @@ impl Step<'_> {
                 ));
             };
             ensure!(
-                claim.has_rank_of(record),
+                claim.passes_on(record),
                 "m1 sends `{claim:?}`, expected `{record:?}`: a newer update replaces the older one (1.9)"
             );
             ensure!(

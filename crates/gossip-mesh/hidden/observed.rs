@@ -51,6 +51,12 @@ impl Claim {
     pub(super) fn has_rank_of(&self, other: &Claim) -> bool {
         (self.incarnation, self.state) == (other.incarnation, other.state)
     }
+
+    /// Whether this update passes on `record`. A `Dead` may be sent as `Suspect`.
+    pub(super) fn passes_on(&self, record: &Claim) -> bool {
+        let is_weakened = (self.state, record.state) == (Word::Suspect, Word::Dead);
+        self.has_rank_of(record) || is_weakened && self.incarnation == record.incarnation
+    }
 }
 
 impl fmt::Debug for Claim {

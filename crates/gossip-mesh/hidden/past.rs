@@ -69,6 +69,12 @@ impl Past {
         let ids = before.members.iter().map(|member| &member.id);
         self.removed
             .extend(ids.filter(|id| state.get(id).is_none()).cloned());
+        // A member that has to refute a claim may have been cut off, and may drop the news of deaths.
+        let is_claim = matches!(input, Input::Gossip { .. } | Input::Sync { .. });
+        if is_claim && before.get("m1") != state.get("m1") {
+            self.unsent
+                .retain(|id| state.get(id).is_none_or(|it| it.state != Word::Dead));
+        }
         // A member that is alone has to keep only the news about itself.
         let is_alone = state.live_others().count() == 0;
         self.unsent
@@ -79,7 +85,7 @@ impl Past {
     pub(super) fn note_messages(&mut self, input: &Input, state: &State, outputs: &Outputs) {
         for (to, claims) in outputs.gossips() {
             for claim in claims {
-                if !state.get(&claim.id).is_some_and(|it| it.has_rank_of(claim)) {
+                if !state.get(&claim.id).is_some_and(|it| claim.passes_on(it)) {
                     continue;
                 }
                 self.unsent.remove(&claim.id);

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use std::net::SocketAddr;
 
 use super::GossipProtocol;
-use crate::member::{Member, MemberId, MemberState, MemberUpdate};
+use crate::member::{Member, MemberId, MemberState, MemberUpdate, dead_as_suspect};
 use crate::message::GossipMessage;
 
 impl GossipProtocol {
@@ -74,13 +74,4 @@ impl GossipProtocol {
             })
             .collect()
     }
-}
-
-/// The owner of a list may have been cut off from all the members that it lists as dead. So a
-/// `Dead` from a list counts only as a `Suspect`, which gives the member time to refute it.
-fn dead_as_suspect(mut update: MemberUpdate) -> MemberUpdate {
-    if update.state == MemberState::Dead {
-        update.state = MemberState::Suspect;
-    }
-    update
 }

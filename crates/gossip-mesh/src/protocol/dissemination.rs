@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::net::SocketAddr;
 
 use super::GossipProtocol;
-use crate::member::{Member, MemberId, MemberState, MemberUpdate};
+use crate::member::{Member, MemberId, MemberState, MemberUpdate, dead_as_suspect};
 use crate::message::GossipMessage;
 
 impl GossipProtocol {
@@ -44,7 +44,9 @@ impl GossipProtocol {
         let limit = self.config.retransmit_limit(self.cluster_size());
         let ids = self.queue.take(first, self.max_piggyback(), limit);
         let records = ids.iter().filter_map(|id| self.member(id));
-        let updates: Vec<MemberUpdate> = records.map(Member::to_update).collect();
+        let updates: Vec<MemberUpdate> = records
+            .map(|member| dead_as_suspect(member.to_update()))
+            .collect();
         if !updates.is_empty() {
             self.send(to, GossipMessage::Gossip { updates });
         }

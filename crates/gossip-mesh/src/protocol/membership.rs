@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use super::GossipProtocol;
 use crate::member::{Incarnation, Member, MemberId, MemberState, MemberUpdate};
-use crate::message::GossipAction;
+use crate::message::{GossipAction, GossipMessage};
 
 impl GossipProtocol {
     /// Handles a claim that came from the address `from`, and passes it on if it is news.
@@ -75,6 +75,11 @@ impl GossipProtocol {
     /// Refutes the claim, unless it is outdated or this member's own. Even an `Alive` is refuted if
     /// it dates from before a restart, because its address or metadata may be wrong by now.
     fn handle_claim_about_self(&mut self, update: &MemberUpdate, from: SocketAddr) {
+        if update.incarnation < self.me.incarnation && update.state != MemberState::Alive {
+            // The sender has missed the refutation, and would declare this member dead.
+            let updates = vec![self.me.to_update()];
+            self.send(from, GossipMessage::Gossip { updates });
+        }
         if update.incarnation < self.me.incarnation || update.matches(&self.me) {
             return;
         }

@@ -1,0 +1,158 @@
+//! The reference under the faults of its handout.
+
+#[allow(dead_code, reason = "the hidden tests use the rest")]
+#[path = "../simulation/mod.rs"]
+mod simulation;
+
+use std::collections::BTreeSet;
+
+use gossip_mesh::*;
+use simulation::names::id;
+use simulation::node::{Node, ROUND, Start, all_agree, cluster};
+use testbed::campaign::{Campaign, Fault, FaultLimits, Injector};
+use testbed::{Check, NodeId, Random, World, ms};
+
+#[test]
+fn the_guarantees_hold_under_the_faults_of_the_handout() {
+    Campaign::new(include_str!("../README.md"))
+        .scenario("badly connected members", 150, healthy_members_survive)
+        .scenario("faults everywhere", 150, lists_come_to_agree)
+        .run();
+}
+
+/// Only the last one or two members and their messages suffer faults. The others always answer each other.
+fn healthy_members_survive(faults: &Injector) -> Result<(), String> {
+    let size = [3, 3, 4, 5, 6][Random::from_seed(faults.seed()).below(5)];
+    let last_healthy = size - if size > 4 { 2 } else { 1 };
+    let healthy = Vec::from_iter(1..=last_healthy);
+    let others = Vec::from_iter(last_healthy + 1..=size);
+    let cluster = cluster(size, Start::ByOneSeed, GossipConfig::default());
+    cluster.run_with_faults(faults, |world| {
+        world.run_until("all members join (1.3)", ms(200 * ROUND), all_agree)?;
+        let rule = "a member that answers is not declared dead (1.5, 1.6)";
+        world.invariant(rule, move |world| {
+            let Some(observer) = world
+                .last_stepped()
+                .filter(|it| (1..=last_healthy).contains(it))
+            else {
+                return Ok(());
+            };
+            let members = world.node(observer).gossip.all_members();
+            let mut dead = members.iter().filter(|it| it.state == MemberState::Dead);
+            match dead.find(|member| number(member) <= last_healthy) {
+                Some(member) => Err(format!("m{observer} has declared {} dead", member.id.0)),
+                None => Ok(()),
+            }
+        });
+        let limits = FaultLimits::lasting_up_to(ms(20 * ROUND));
+        world.inject(
+            faults,
+            limits.only_if(move |_, node, fault| node > last_healthy && fault != Fault::Partition),
+        );
+        // The world's own partitions could separate the healthy members.
+        for _ in 0..4 {
+            let step = format_args!("{others:?} are cut off");
+            if let Some(mut injection) = faults.at(step, &[Fault::Partition]) {
+                let time = injection.duration(ms(3 * ROUND), ms(25 * ROUND));
+                faults.note(format_args!("  at {:?}, for {time:?}", world.now()));
+                world.partition(&healthy, &others);
+                world.run_for(time)?;
+                world.heal();
+            }
+            world.run_for(ms(2 * ROUND))?;
+        }
+        world.calm()?;
+        world.run_for(ms(8 * ROUND))
+    })
+}
+
+/// Members join, change their metadata, leave and return, while any of them suffers faults.
+fn lists_come_to_agree(faults: &Injector) -> Result<(), String> {
+    let mut random = Random::from_seed(faults.seed());
+    let size = 2 + random.below(4);
+    let config = match random.below(3) {
+        0 => GossipConfig::default(),
+        _ => GossipConfig {
+            indirect_probes: 1 + random.below(3),
+            suspicion_multiplier: 2 + random.below(3) as u32,
+            fanout: 1 + random.below(3),
+            max_piggyback: [1, 2, 10][random.below(3)],
+            dead_retention: [30_000, 10_000_000][random.below(2)],
+            ..GossipConfig::default()
+        },
+    };
+    faults.note(format_args!("{size} members with {config:?}"));
+    cluster(size as u64, Start::ByOneSeed, config).run_with_faults(faults, |world| {
+        let mut random = random.clone();
+        world.inject(faults, FaultLimits::lasting_up_to(ms(20 * ROUND)));
+        for round in 0..14 {
+            world.run_for(ms(ROUND))?;
+            let (member, call) = (1 + random.below(size) as u64, random.below(12));
+            if world.is_up(member) && call < 4 {
+                world.call(member, |node, fx| {
+                    let gossip = &mut node.gossip;
+                    let actions = match call {
+                        0 => gossip.leave(),
+                        _ => gossip.update_metadata("round".to_owned(), round.to_string()),
+                    };
+                    node.perform(actions, fx);
+                })?;
+                if call == 0 {
+                    world.crash(member);
+                }
+            }
+        }
+        world.calm()?;
+        await_agreement(world, "once the faults end, the lists agree (1.9, 1.11)")?;
+        world.crash(2 + random.below(size - 1) as u64);
+        await_agreement(world, "every member notices a crash (1.6)")
+    })
+}
+
+fn await_agreement(world: &mut World<Node>, rule: &str) -> Check {
+    // Time for many comparisons of lists, each with a random member.
+    for _ in 0..2_000 {
+        if lists_agree(world) {
+            break;
+        }
+        world.run_for(ms(ROUND))?;
+    }
+    world.expect(rule, lists_agree)
+}
+
+/// Whether each member lists exactly the running members of its group as live, each as that member lists itself.
+fn lists_agree(world: &World<Node>) -> bool {
+    world.nodes().all(|(observer, node)| {
+        let live = node.gossip.alive_members();
+        let is_current = |member: &&Member| {
+            let owner = &world.node(number(member)).gossip;
+            member.state == MemberState::Alive
+                && owner.get_metadata(&member.id) == Some(&member.metadata)
+        };
+        BTreeSet::from_iter(live.iter().map(|it| number(it))) == group_of(world, observer)
+            && live.iter().all(is_current)
+    })
+}
+
+/// The running members that can still find `member`. The handout lets groups stay apart that have forgotten each other.
+fn group_of(world: &World<Node>, member: NodeId) -> BTreeSet<NodeId> {
+    let knows = |one: NodeId, other: NodeId| {
+        let gossip = &world.node(one).gossip;
+        let is_kept = |it: &&Member| it.id == id(other as u16) && it.state != MemberState::Left;
+        gossip.all_members().iter().any(is_kept) || other == 1 && gossip.cluster_size() == 1
+    };
+    let (mut group, mut unvisited) = (BTreeSet::from([member]), vec![member]);
+    while let Some(one) = unvisited.pop() {
+        for (other, _) in world.nodes() {
+            if !group.contains(&other) && (knows(one, other) || knows(other, one)) {
+                group.insert(other);
+                unvisited.push(other);
+            }
+        }
+    }
+    group
+}
+
+fn number(member: &Member) -> NodeId {
+    member.address.port().into()
+}
