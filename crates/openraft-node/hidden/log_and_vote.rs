@@ -8,7 +8,7 @@ use testbed::strategy::{BoxedStrategy, Just, Strategy, any, edge, prop_oneof, ve
 use testbed::{MANY, check, check_eq, lock};
 
 use super::calls::LogCall as Call;
-use super::sides::submission_side::{TestDisk, log_id};
+use super::sides::submission_side::{TestDisk, is_purged, log_id, purge, store_snapshot};
 use super::sides::{reference_side, submission_side};
 use crate::{MemStorage, TypeConfig};
 
@@ -86,8 +86,6 @@ async fn a_full_disk_stores_nothing_and_says_so() {
     );
     let stored = storage.truncate(log_id(1, 0)).await;
     check(stored.is_err(), "truncate on a full disk", &stored, rule);
-    let stored = storage.purge(log_id(1, 0)).await;
-    check(stored.is_err(), "purge on a full disk", &stored, rule);
     let stored = storage.save_committed(Some(log_id(1, 1))).await;
     check(
         stored.is_err() || kept.is_none(),
@@ -102,6 +100,14 @@ async fn a_full_disk_stores_nothing_and_says_so() {
         &opened,
         "`Err`: with an empty storage the node would vote again (1.3)",
     );
+
+    let disk = disk.after_crash();
+    let mut storage = MemStorage::open(disk.clone()).expect("the storage wrote this disk");
+    store_snapshot(&storage, log_id(1, 0)).await;
+    disk.fill();
+    let stored = storage.purge(log_id(1, 0)).await;
+    let is_truthful = stored.is_err() || is_purged(&disk, log_id(1, 0)).await;
+    check(is_truthful, "purge on a full disk", &stored, rule);
 }
 
 #[tokio::test]
@@ -180,7 +186,7 @@ async fn a_long_log_has_no_hole_after_a_crash_at_any_write() {
         }));
         let done = match call {
             "truncate" => storage.truncate(log_id(1, many / 2)).await,
-            _ => storage.purge(log_id(1, many / 2 - 9)).await,
+            _ => purge(&mut storage, &disk, log_id(1, many / 2 - 9)).await,
         };
         done.expect("the disk works");
         let crashes = std::mem::take(&mut *lock(&crashes));

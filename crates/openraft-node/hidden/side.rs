@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::io;
 use std::ops::RangeBounds;
+use std::pin::pin;
 use std::sync::{Arc, Mutex};
 
 use openraft::storage::{RaftLogStorage, RaftLogStorageExt, RaftStateMachine};
@@ -12,6 +13,7 @@ use openraft::{
 };
 use testbed::{Side, View, lock};
 use tokio::runtime::Runtime;
+use tokio::time::{Duration, timeout};
 
 use super::super::calls::{KEYS, LogCall, Op, StateCall};
 
@@ -76,6 +78,50 @@ impl api::Disk for TestDisk {
 
 pub(crate) fn log_id(term: u64, index: u64) -> LogId<u64> {
     LogId::new(CommittedLeaderId::new(term, 1), index)
+}
+
+/// Stores a snapshot that ends with `last`.
+pub(crate) async fn store_snapshot(storage: &api::MemStorage, last: LogId<u64>) {
+    let mut machine = api::KvStateMachine::open(storage.clone()).expect("the disk works");
+    let entry = Entry {
+        log_id: last,
+        payload: EntryPayload::Blank,
+    };
+    machine.apply([entry]).await.expect("blanks can be applied");
+    let mut builder = machine.get_snapshot_builder().await;
+    builder.build_snapshot().await.expect("the disk works");
+}
+
+/// Whether a restart finds the log purged up to `last`.
+pub(crate) async fn is_purged(disk: &TestDisk, last: LogId<u64>) -> bool {
+    let mut opened =
+        api::MemStorage::open(disk.after_crash()).expect("the storage wrote this disk");
+    let state = opened.get_log_state().await.expect("the disk works");
+    state.last_purged_log_id == Some(last)
+}
+
+/// A purge may wait for the snapshot that covers its entries, or be stored with it (1.4). Only then does it get one, so that
+/// these tests otherwise need no state machine.
+pub(crate) async fn purge(
+    storage: &mut api::MemStorage,
+    disk: &TestDisk,
+    last: LogId<u64>,
+) -> Result<(), api::StorageError> {
+    let clone = storage.clone();
+    let mut purging = pin!(storage.purge(last));
+    let early = timeout(Duration::from_secs(1), &mut purging).await;
+    match early {
+        Ok(Ok(())) if is_purged(disk, last).await => Ok(()),
+        Ok(result) => {
+            result?;
+            store_snapshot(&clone, last).await;
+            Ok(())
+        }
+        Err(_) => {
+            store_snapshot(&clone, last).await;
+            purging.await
+        }
+    }
 }
 
 fn place(id: Option<LogId<u64>>) -> String {
@@ -176,7 +222,8 @@ impl Log {
                 let term = self.entries.get(&upto).copied().unwrap_or(self.term);
                 self.entries = self.entries.split_off(&(upto + 1));
                 self.next = self.next.max(upto + 1);
-                self.runtime.block_on(storage.purge(log_id(term, upto)))
+                self.runtime
+                    .block_on(purge(storage, &self.disk, log_id(term, upto)))
             }
             LogCall::Restart => {
                 self.disk = self.disk.after_crash();

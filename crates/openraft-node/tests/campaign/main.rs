@@ -1,0 +1,260 @@
+//! The fault campaign: clients write and read while an operator changes the members, on paused time.
+
+mod cluster;
+mod network;
+mod register;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use openraft::SnapshotPolicy;
+use openraft_node::{Config, REQUEST_TIMEOUT, RaftError, RaftNode};
+use testbed::campaign::{Campaign, Fault, Injector};
+use testbed::{Random, ms};
+use tokio::time::{Instant, sleep, timeout};
+
+use cluster::{Cluster, member};
+use register::Register;
+
+/// No client or operator begins a call later than this.
+const WORKLOAD: Duration = Duration::from_secs(2);
+/// How long the cluster may take to recover once the faults have ended.
+const PATIENCE: Duration = Duration::from_secs(30);
+const RETRY_AFTER: Duration = Duration::from_millis(40);
+
+#[test]
+fn the_store_keeps_its_guarantees() {
+    let with = |has_rival| {
+        move |faults: &Injector| testbed::paused_runtime!().block_on(run(faults, has_rival))
+    };
+    Campaign::new(include_str!("../../README.md"))
+        .scenario("one operator", 24, with(false))
+        .scenario("two operators", 4, with(true))
+        .run();
+}
+
+async fn run(faults: &Injector, has_rival: bool) -> Result<(), String> {
+    let mut random = Random::from_seed(faults.seed());
+    let founders = [1, 2, 3, 3, 3, 4][random.below(6)];
+    let cluster = Cluster::start(faults, founders + 1, &config(&mut random));
+    let result = tokio::select! {
+        biased;
+        violation = cluster.violation() => Err(violation),
+        result = use_and_check(&cluster, founders, has_rival, random) => result,
+    };
+    cluster.forget_nodes();
+    result
+}
+
+/// With the defaults, no run is long enough for a snapshot.
+fn config(random: &mut Random) -> Config {
+    let default = Config::default();
+    if random.below(5) == 0 {
+        return default;
+    }
+    Config {
+        snapshot_policy: SnapshotPolicy::LogsSinceLast([2, 4, 8][random.below(3)]),
+        max_in_snapshot_log_to_keep: [0, 0, 2][random.below(3)],
+        snapshot_max_chunk_size: [8, default.snapshot_max_chunk_size][random.below(2)],
+        max_payload_entries: [2, default.max_payload_entries][random.below(2)],
+        ..default
+    }
+}
+
+async fn use_and_check(
+    cluster: &Arc<Cluster>,
+    founders: u64,
+    has_rival: bool,
+    mut random: Random,
+) -> Result<(), String> {
+    let registers = ["a", "b"].map(Register::new);
+    let mut split = || Random::from_seed(random.next());
+    tokio::try_join!(
+        client(cluster, &registers[0], true, split()),
+        client(cluster, &registers[1], true, split()),
+        client(cluster, &registers[0], false, split()),
+        operator(cluster, founders, has_rival, split()),
+    )?;
+    cluster.end_faults();
+    initialize(cluster, founders).await;
+
+    let voters = until(cluster, "a write succeeds (1.7)", async |leader| {
+        let is_done = registers[1].write(cluster, leader, false).await?;
+        Ok(is_done.then(|| leader.metrics().membership))
+    })
+    .await?;
+    let all_agree = "all voters have applied the leader's log (1.7)";
+    until(cluster, all_agree, async |leader| {
+        let all = leader.metrics();
+        let has_all = |id| {
+            let node = cluster.node(id);
+            node.is_some_and(|node| node.metrics().last_applied == all.last_log_index)
+        };
+        Ok(all.membership.iter().copied().all(has_all).then_some(()))
+    })
+    .await?;
+
+    // Only a leader shows its state, so one voter becomes the whole cluster.
+    let mut last = voters[random.below(voters.len())];
+    until(
+        cluster,
+        "the only voter serves reads (1.8)",
+        async |leader| {
+            let metrics = leader.metrics();
+            if !metrics.membership.contains(&last) {
+                last = metrics.membership[0];
+            }
+            let mut is_done = metrics.id == last && metrics.membership == [last];
+            for register in &registers {
+                is_done &= register.read(cluster, leader).await?;
+            }
+            if !is_done {
+                in_time("change_membership", leader.change_membership(vec![last]))
+                    .await?
+                    .ok();
+            }
+            Ok(is_done.then_some(()))
+        },
+    )
+    .await
+}
+
+/// Makes calls at any node that believes that it leads, until six have succeeded.
+async fn client(
+    cluster: &Cluster,
+    register: &Register,
+    is_writer: bool,
+    mut random: Random,
+) -> Result<(), String> {
+    let mut successes = 0;
+    while successes < 6 && cluster.elapsed() < WORKLOAD {
+        sleep(ms(1 + random.below(30) as u64)).await;
+        let Some(leader) = cluster.any_leader(&mut random) else {
+            continue;
+        };
+        let call = async {
+            match random.below(5) {
+                kind @ 0..4 if is_writer => register.write(cluster, &leader, kind == 0).await,
+                _ => register.read(cluster, &leader).await,
+            }
+        };
+        let is_done = unless_cancelled(cluster, "a client", call).await;
+        successes += usize::from(is_done.transpose()? == Some(true));
+    }
+    Ok(())
+}
+
+/// Forms the cluster, adds a node, and makes it a voter, perhaps in place of others.
+async fn operator(
+    cluster: &Cluster,
+    founders: u64,
+    has_rival: bool,
+    mut random: Random,
+) -> Result<(), String> {
+    let _ = timeout(WORKLOAD, initialize(cluster, founders)).await;
+    let joiner = founders + 1;
+    let mut voters = Vec::from_iter((1..=founders).filter(|_| random.below(3) > 0));
+    let may_remove_leader = 2 * voters.len() as u64 > founders;
+    voters.push(joiner);
+    let (mut has_log, mut were_all_refused) = (false, true);
+    while cluster.elapsed() < WORKLOAD {
+        sleep(ms(1 + random.below(80) as u64)).await;
+        let Some(leader) = cluster.any_leader(&mut random) else {
+            continue;
+        };
+        if !has_log {
+            let added = in_time("add_learner", leader.add_learner(member(joiner))).await?;
+            cluster.note(format_args!("add_learner({joiner}): {added:?}"));
+            has_log = added.is_ok();
+            continue;
+        }
+        // The limit of section 1.8.
+        let mut voters = voters.clone();
+        voters.extend((!may_remove_leader).then(|| leader.metrics().id));
+        let change = in_time(
+            "change_membership",
+            leader.change_membership(voters.clone()),
+        );
+        if has_rival {
+            tokio::spawn(rival(leader.clone(), joiner));
+        }
+        let changed = unless_cancelled(cluster, "the operator", change).await;
+        let changed = changed.transpose()?;
+        cluster.note(format_args!("change_membership({voters:?}): {changed:?}"));
+        were_all_refused &= matches!(changed, Some(Err(RaftError::Refused(_))));
+        if were_all_refused && leader.metrics().membership.contains(&joiner) {
+            return Err(format!(
+                "change_membership({voters:?}) returned {changed:?}, yet node {joiner} has a vote; expected that a refused \
+                 call has changed nothing (1.8)"
+            ));
+        }
+        if changed == Some(Ok(())) {
+            break;
+        }
+    }
+    Ok(())
+}
+
+/// A second operator, who repeats `add_learner` as fast as it is refused, for three milliseconds.
+async fn rival(leader: RaftNode, learner: u64) {
+    for attempt in 0..60 {
+        if attempt % 20 == 0 {
+            sleep(ms(1)).await;
+        }
+        let added = leader.add_learner(member(learner)).await;
+        if !matches!(added, Err(RaftError::Refused(_))) {
+            return;
+        }
+    }
+}
+
+/// Repeats `initialize` until node 1 has taken it, or says that it has done so before.
+async fn initialize(cluster: &Cluster, founders: u64) {
+    for _ in 0..1_000 {
+        sleep(ms(5)).await;
+        if let Some(node) = cluster.node(1)
+            && let Ok(()) | Err(RaftError::Refused(_)) =
+                node.initialize((1..=founders).map(member).collect()).await
+        {
+            return;
+        }
+    }
+}
+
+async fn unless_cancelled<T>(
+    cluster: &Cluster,
+    caller: &str,
+    call: impl Future<Output = T>,
+) -> Option<T> {
+    let step = format_args!("a call of {caller}");
+    match cluster.faults.at(step, &[Fault::Cancellation]) {
+        Some(mut fault) => timeout(ms(fault.below(4) as u64), call).await.ok(),
+        None => Some(call.await),
+    }
+}
+
+async fn in_time<T>(name: &str, call: impl Future<Output = T>) -> Result<T, String> {
+    let result = timeout(REQUEST_TIMEOUT + ms(100), call).await;
+    result.map_err(|_| format!("{name} has not returned, expected a result after 2 s (1.6, 1.8)"))
+}
+
+/// Tries `attempt` at a leader until it returns a value.
+async fn until<T>(
+    cluster: &Cluster,
+    expected: &str,
+    mut attempt: impl AsyncFnMut(&RaftNode) -> Result<Option<T>, String>,
+) -> Result<T, String> {
+    let (began, mut random) = (Instant::now(), Random::from_seed(cluster.faults.seed()));
+    while began.elapsed() < PATIENCE {
+        if let Some(leader) = cluster.any_leader(&mut random)
+            && let Some(value) = attempt(&leader).await?
+        {
+            return Ok(value);
+        }
+        sleep(RETRY_AFTER).await;
+    }
+    let nodes = cluster.describe();
+    Err(format!(
+        "expected that {expected}, but after {PATIENCE:?} without faults:\n{nodes}"
+    ))
+}
