@@ -8,8 +8,8 @@ use super::{
 
 #[test]
 fn a_member_votes_once_per_term() {
-    // Also for member 0: no id means "none".
-    for (first, second) in [(2, 3), (0, 3), (3, 0), (1, 1 + (1 << 32))] {
+    // No id means "none".
+    for (first, second) in [(2, 3), (0, 3), (3, 0), (1, 1 + (1 << 32)), (u64::MAX, 3)] {
         let mut node = first_of(&[7, first, second]);
         let mut answers = Vec::new();
         for (term, asking) in [(1, first), (1, second), (2, second), (2, first)] {

@@ -162,7 +162,7 @@ fn a_heartbeat_frees_no_vote() {
 /// Section 1.5.
 #[test]
 fn a_vote_is_spent_until_the_next_term() {
-    for (first, second) in [(2, 3), (0, 3), (1 << 32, 0)] {
+    for (first, second) in [(2, 3), (0, 3), (1 << 32, 0), (u64::MAX, 3)] {
         let mut node = member_in(vec![1, first, second], 1);
         node.on_election_timeout();
         let mut grants = |term, id| node.handle_request_vote(ask(term, id)).0.vote_granted;
