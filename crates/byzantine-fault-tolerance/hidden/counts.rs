@@ -5,7 +5,11 @@ use std::fmt::{self, Debug, Formatter};
 use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 use testbed::{check, check_eq};
 
-use crate::{PbftReplica, max_faults_for_nodes, minimum_nodes_for_faults};
+use super::drafts::{STATE, checkpoints, commit};
+use crate::{
+    Checkpoint, PbftMessage, PbftReplica, ViewChangeManager, accepted_result, max_faults_for_nodes,
+    minimum_nodes_for_faults,
+};
 
 testbed::sides!("counts_side.rs");
 
@@ -68,6 +72,57 @@ fn any_two_quorums_share_a_correct_replica() {
             ),
         );
     }
+}
+
+#[test]
+fn too_few_replicas_decide_nothing() {
+    let request = PbftMessage::Request {
+        client_id: 1,
+        operation: Vec::new(),
+        timestamp: 5,
+    };
+    let reply = |replica_id, client_id, timestamp, result| PbftMessage::Reply {
+        view: 0,
+        timestamp,
+        client_id,
+        replica_id,
+        result: vec![result],
+    };
+    for (total, faults) in [(4, 1), (7, 2)] {
+        let mut replies = Vec::from_iter((0..2 * faults).map(|id| reply(id / 2, 1, 5, 9)));
+        replies.extend([reply(total, 1, 5, 9), reply(3, 2, 5, 9), reply(3, 1, 4, 9)]);
+        let too_few = accepted_result(&request, &replies, total as u32);
+        let replies = Vec::from_iter((0..=faults).map(|id| reply(id, 1, 5, 9)));
+        let enough = accepted_result(&request, &replies, total as u32);
+        let action = format!(
+            "whether a client of {total} replicas accepts a result that {faults} have sent twice, beside replies to other \
+             requests and one of replica {total}; and one that {} have sent",
+            faults + 1
+        );
+        let accepts = [too_few.is_some(), enough.is_some()];
+        let rule = "f replicas may lie (1.3)";
+        super::check_steps(&action, accepts, [false, true], rule);
+    }
+
+    let mut manager = ViewChangeManager::new(3);
+    for (view, id) in [(1, 0), (1, 0), (1, 1), (2, 2)] {
+        manager.request_view_change(view, id);
+    }
+    let action = "complete_view_change(1) with a quorum of 3, after replica 0 has asked twice, replica 1 once, and replica 2 \
+                  for view 2";
+    let rule = "each replica counts once, for its view (1.3)";
+    check_eq(action, manager.complete_view_change(1), false, rule);
+
+    let mut replica = PbftReplica::new(1, 4);
+    commit(&mut replica, 1);
+    replica.execute();
+    let mut votes = checkpoints(1, [2, 2, 4].into_iter());
+    votes.extend([replica.checkpoint(STATE), Checkpoint::signed(1, [2; 32], 3)]);
+    let is_stable = votes.iter().any(|it| replica.on_checkpoint(it));
+    let action = "whether a checkpoint of one of 4 replicas is stable, with an equal one of replica 2 that arrives twice, one \
+                  of replica 4, and a different one of replica 3";
+    let rule = "a quorum must have sent an equal one (1.4)";
+    check_eq(action, is_stable, false, rule);
 }
 
 #[test]

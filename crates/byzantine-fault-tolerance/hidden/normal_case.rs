@@ -17,6 +17,49 @@ fn requests_are_executed_in_order() {
 }
 
 #[test]
+fn no_request_is_skipped_or_repeated() {
+    for has_checkpoint in [false, true] {
+        let mut replica = PbftReplica::new(1, 4);
+        commit(&mut replica, 2);
+        let action = "execute() when only sequence number 2 is committed";
+        let rule = "it waits for sequence number 1 (1.4)";
+        check_eq(action, replica.execute(), vec![], rule);
+        commit(&mut replica, 1);
+        let action = "execute() when the sequence numbers 2 and then 1 are committed";
+        let expected = vec![(1, request(1)), (2, request(2))];
+        let rule = "all committed requests, in order (1.4)";
+        check_eq(action, replica.execute(), expected, rule);
+        if has_checkpoint {
+            replica.on_checkpoint(&replica.checkpoint(STATE));
+            for checkpoint in checkpoints(2, [2, 3].into_iter()) {
+                replica.on_checkpoint(&checkpoint);
+            }
+        }
+        for (kind, from) in [
+            (Kind::PrePrepare, 0),
+            (Kind::Prepare, 2),
+            (Kind::Prepare, 3),
+            (Kind::Commit, 2),
+            (Kind::Commit, 3),
+        ] {
+            let mut again = Draft::new(kind, 0, 1, from);
+            again.seq = 3;
+            again.deliver(&mut replica);
+        }
+        let when = if has_checkpoint {
+            ", after a stable checkpoint"
+        } else {
+            ""
+        };
+        let action = format!(
+            "execute() when the first request is committed again as sequence number 3{when}"
+        );
+        let rule = "its timestamp was executed (1.4)";
+        check_eq(&action, replica.execute(), vec![], rule);
+    }
+}
+
+#[test]
 fn commits_and_checkpoints_are_counted_as_by_the_reference() {
     testbed::compare_sides!("committed", 140, normal_calls, OneReplica::default());
 }

@@ -1,0 +1,314 @@
+//! PBFT with the caller that the handout describes: timers that double, checkpoints, and clients that wait for their replies.
+
+use std::collections::BTreeMap;
+
+use byzantine_fault_tolerance::*;
+use testbed::campaign::Injector;
+
+use crate::network::Network;
+
+const CLIENTS: u64 = 2;
+const FAULTY_TIME: u64 = 36;
+const FIRST_TIMEOUT: u64 = 6;
+/// Views that fail without a fault have a faulty primary, or began too far apart. Neither lasts.
+const LAST_VIEW: u64 = 24;
+
+#[derive(Clone)]
+enum Message {
+    Pbft(PbftMessage),
+    Checkpoint(Checkpoint),
+}
+
+struct Server {
+    replica: PbftReplica,
+    /// The state machine: all executed requests with their sequence numbers.
+    executed: Vec<(u64, PbftMessage)>,
+    /// The last view that it has asked for or entered.
+    view: u64,
+    deadline: u64,
+}
+
+struct Run<'a> {
+    network: Network<'a, Message>,
+    servers: Vec<Server>,
+    /// The request that each client is waiting for. All replicas know it.
+    pending: BTreeMap<u64, PbftMessage>,
+    requests: Vec<PbftMessage>,
+    replies: Vec<PbftMessage>,
+    has_checkpoints: bool,
+    /// After the last fault, the faulty replicas are silent.
+    is_calm: bool,
+}
+
+impl Run<'_> {
+    fn server(&mut self, id: u64) -> &mut Server {
+        &mut self.servers[id as usize]
+    }
+
+    fn restart_timer(&mut self, id: u64, view: u64) {
+        let now = self.network.now;
+        let server = self.server(id);
+        server.view = server.view.max(view);
+        server.deadline = now + (FIRST_TIMEOUT << server.view);
+    }
+
+    fn broadcast(&mut self, from: u64, message: Message) {
+        if let Message::Pbft(PbftMessage::ViewChange { new_view, .. }) = message {
+            let note = format_args!("replica {from} asks for view {new_view}");
+            self.network.faults.note(note);
+            self.restart_timer(from, new_view);
+        }
+        if !(self.is_calm && self.network.faulty.contains(&from)) {
+            let mut forgery = self.network.forges(from, "sends a message");
+            for to in self.network.ids().filter(|to| *to != from) {
+                let mut messages = vec![message.clone()];
+                if let Some(forgery) = &mut forgery
+                    && forgery.below(3) > 0
+                {
+                    messages = self.forge(from, &message, forgery.below(60));
+                }
+                for message in messages {
+                    self.network.send(from, to, message);
+                }
+            }
+        }
+        self.receive(from, message);
+    }
+
+    /// What a faulty replica sends in place of `message`. It has only its own key, and proposes only requests of clients.
+    fn forge(&self, id: u64, message: &Message, choice: usize) -> Vec<Message> {
+        let mut message = match message.clone() {
+            Message::Pbft(message) => message,
+            Message::Checkpoint(own) => {
+                let seq = own.seq + choice as u64 % 3;
+                return vec![Message::Checkpoint(Checkpoint::signed(seq, [0; 32], id))];
+            }
+        };
+        let other = self.requests[choice % self.requests.len()].request_bytes();
+        let other = other.unwrap_or_default();
+        let other_digest = digest(&other);
+        match &mut message {
+            PbftMessage::PrePrepare {
+                digest, request, ..
+            } => (*digest, *request) = (other_digest, other),
+            PbftMessage::Prepare { digest, .. } | PbftMessage::Commit { digest, .. } => {
+                *digest = other_digest;
+            }
+            // It hides all that it has prepared, or a part of the proof.
+            PbftMessage::ViewChange { prepared, .. } => prepared.truncate(choice % 3),
+            PbftMessage::NewView { pre_prepares, .. } => pre_prepares.truncate(choice % 3),
+            _ => {}
+        }
+        let mut messages = vec![message];
+        if let Some((view, seq, digest)) = messages[0].ballot() {
+            // It supports its lie with votes, also in the names of the others.
+            for replica_id in self.network.ids() {
+                messages.push(PbftMessage::Prepare {
+                    view,
+                    seq,
+                    digest,
+                    replica_id,
+                    signature: Vec::new(),
+                });
+                messages.push(PbftMessage::Commit {
+                    view,
+                    seq,
+                    digest,
+                    replica_id,
+                    signature: Vec::new(),
+                });
+            }
+        }
+        Vec::from_iter(messages.into_iter().map(|it| Message::Pbft(it.signed(id))))
+    }
+
+    fn receive(&mut self, id: u64, message: Message) {
+        let replica = &mut self.server(id).replica;
+        let view = replica.view();
+        let answers = match &message {
+            Message::Checkpoint(checkpoint) => {
+                replica.on_checkpoint(checkpoint);
+                Vec::new()
+            }
+            Message::Pbft(it) => match it {
+                PbftMessage::Request { .. } => Vec::from_iter(replica.on_request(it)),
+                PbftMessage::PrePrepare { .. } => Vec::from_iter(replica.on_pre_prepare(it)),
+                PbftMessage::Prepare { .. } => Vec::from_iter(replica.on_prepare(it)),
+                PbftMessage::ViewChange { .. } => Vec::from_iter(replica.on_view_change(it)),
+                PbftMessage::NewView { .. } => replica.on_new_view(it),
+                _ => {
+                    replica.on_commit(it);
+                    Vec::new()
+                }
+            },
+        };
+        let entered = Some(replica.view()).filter(|now| *now > view);
+        for answer in answers {
+            self.broadcast(id, Message::Pbft(answer));
+        }
+        if let Some(view) = entered {
+            self.restart_timer(id, view);
+            for request in self.pending.clone().into_values() {
+                self.receive(id, Message::Pbft(request));
+            }
+        }
+        self.execute(id);
+    }
+
+    fn execute(&mut self, id: u64) {
+        let batch = self.server(id).replica.execute();
+        let Some(&(last, _)) = batch.last() else {
+            return;
+        };
+        for (seq, request) in batch {
+            let note = format_args!("replica {id} executes {seq}: {request:?}");
+            self.network.faults.note(note);
+            if let PbftMessage::Request {
+                client_id,
+                timestamp,
+                ..
+            } = request
+            {
+                let lies = self.network.forges(id, "replies").is_some();
+                self.replies.push(PbftMessage::Reply {
+                    view: 0,
+                    timestamp,
+                    client_id,
+                    replica_id: id,
+                    result: vec![if lies { 0 } else { seq as u8 }],
+                });
+            }
+            self.server(id).executed.push((seq, request));
+        }
+        self.restart_timer(id, 0);
+        if self.has_checkpoints && last % 2 == 0 {
+            let server = self.server(id);
+            let state = digest(format!("{:?}", server.executed).as_bytes());
+            let checkpoint = server.replica.checkpoint(state);
+            self.broadcast(id, Message::Checkpoint(checkpoint));
+        }
+    }
+
+    /// A client that has its result sends the next request.
+    fn serve_clients(&mut self, may_begin: bool) -> Result<(), String> {
+        for client_id in 0..CLIENTS {
+            if let Some(request) = self.pending.get(&client_id)
+                && let Some(result) =
+                    accepted_result(request, &self.replies, self.network.total as u32)
+            {
+                let is_source = |(seq, it): &(u64, _)| it == request && result == [*seq as u8];
+                if !self
+                    .correct_servers()
+                    .any(|it| it.executed.iter().any(is_source))
+                {
+                    return Err(format!(
+                        "the client of {request:?} accepts {result:?}, expected the result of a correct replica (1.3)"
+                    ));
+                }
+                self.pending.remove(&client_id);
+            }
+            if may_begin && !self.pending.contains_key(&client_id) {
+                let request = PbftMessage::Request {
+                    client_id,
+                    operation: Vec::new(),
+                    timestamp: self.requests.len() as u64,
+                };
+                self.requests.push(request.clone());
+                self.pending.insert(client_id, request.clone());
+                for id in self.network.ids() {
+                    self.receive(id, Message::Pbft(request.clone()));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn correct_servers(&self) -> impl Iterator<Item = &Server> {
+        let ids = self.network.correct().into_iter();
+        ids.map(|id| &self.servers[id as usize])
+    }
+
+    /// Delivers the messages up to `time`, and then fires the timers that are due.
+    fn advance_to(&mut self, time: u64) {
+        while let Some((to, message)) = self.network.receive_until(time) {
+            self.receive(to, message);
+        }
+        for id in self.network.ids() {
+            let server = &mut self.servers[id as usize];
+            if server.deadline > time {
+                continue;
+            }
+            let is_done = |request: &PbftMessage| server.executed.iter().any(|it| it.1 == *request);
+            let waits = !self.pending.values().all(is_done);
+            let next = server.view + 1;
+            match waits.then(|| server.replica.start_view_change(next)) {
+                Some(Some(message)) => self.broadcast(id, Message::Pbft(message)),
+                _ => self.restart_timer(id, 0),
+            }
+        }
+    }
+
+    fn check_order(&self) -> Result<(), String> {
+        let logs = Vec::from_iter(self.correct_servers().map(|it| &it.executed));
+        let longest = logs.iter().max_by_key(|it| it.len()).expect("a replica");
+        if let Some(other) = logs.iter().find(|it| !longest.starts_with(it)) {
+            return Err(format!(
+                "two correct replicas have executed {other:?} and {longest:?}, expected one order (1.5)"
+            ));
+        }
+        let count = |request: &PbftMessage| longest.iter().filter(|it| it.1 == *request).count();
+        match self.requests.iter().find(|request| count(request) > 1) {
+            Some(request) => Err(format!(
+                "{request:?} is executed twice, expected once (1.4)"
+            )),
+            None => Ok(()),
+        }
+    }
+
+    /// Until all clients have their results. Replicas that are behind may stay there: there is no state transfer.
+    fn finish_requests(&mut self) -> Result<(), String> {
+        while !self.pending.is_empty() {
+            if self.correct_servers().any(|it| it.view > LAST_VIEW) {
+                return Err(format!(
+                    "after the last fault, views up to {LAST_VIEW} bring no result for {:?}, expected one for each (1.1)",
+                    self.pending
+                ));
+            }
+            let next_timer = self.servers.iter().map(|it| it.deadline).min();
+            self.advance_to(next_timer.unwrap_or_default());
+            self.check_order()?;
+            self.serve_clients(false)?;
+        }
+        Ok(())
+    }
+}
+
+pub(crate) fn run(faults: &Injector) -> Result<(), String> {
+    let mut network = Network::new(faults);
+    let servers = network.ids().map(|id| Server {
+        replica: PbftReplica::new(id, network.total as u32),
+        executed: Vec::new(),
+        view: 0,
+        deadline: FIRST_TIMEOUT,
+    });
+    let mut run = Run {
+        servers: servers.collect(),
+        has_checkpoints: network.random.below(3) > 0,
+        network,
+        pending: BTreeMap::new(),
+        requests: Vec::new(),
+        replies: Vec::new(),
+        is_calm: false,
+    };
+    for time in 1..FAULTY_TIME {
+        let may_begin = run.network.random.below(5) == 0;
+        run.serve_clients(may_begin)?;
+        run.advance_to(time);
+    }
+    run.check_order()?;
+    run.network.calm();
+    run.is_calm = true;
+    run.finish_requests()?;
+    run.serve_clients(true)?;
+    run.finish_requests()
+}
