@@ -12,7 +12,7 @@ use testbed::{Difference, MANY, check, check_eq, lock};
 use super::lookups::answer_with;
 use super::run;
 use super::world::submission_side::{Request, World};
-use crate::{DhtError, KademliaMessage, KademliaNode, Key, NodeAddr, NodeId};
+use crate::{Dht, DhtError, KademliaMessage, KademliaNode, Key, NodeAddr, NodeId};
 
 /// The other nodes, by the first byte of their ids.
 const MEMBERS: [u8; 9] = [0x11, 0x2F, 0x3C, 0x55, 0x78, 0x9A, 0xB1, 0xD3, 0xEE];
@@ -534,6 +534,41 @@ fn a_value_survives_the_failure_of_all_its_nodes_but_one() {
         kept.count(),
         MANY,
         "copies never expire, and each may be the last one (1.8)",
+    );
+
+    check_no_confirmed_value_is_lost();
+}
+
+fn check_no_confirmed_value_is_lost() {
+    let key = Key::from_bytes(b"a page");
+    let mut network = Network::new();
+    lock(&network.others).down = MEMBERS.to_vec();
+    let result = run(network.node.put(key, vec![1]));
+    check(
+        result.is_err(),
+        "`put` while none of nine known nodes answers",
+        &result,
+        "an error: no other node has the value, so it would not survive a single failure (1.8)",
+    );
+
+    let (mut alone, _) = node_among(0, K);
+    let result = run(alone.put(key, vec![1]));
+    check_eq(
+        "whether a node that knows no other returns `Ok` from `put`, and does not have the value",
+        result.is_ok() && !has_value(&mut alone, key, vec![1]),
+        false,
+        "such a node stores values itself (1.8)",
+    );
+
+    let mut dht = Dht::with_transport(addr(LOCAL), Arc::new(World::new(|_, _| None)));
+    for value in [b"a page".to_vec(), b"a lie".to_vec()] {
+        dht.handle_message(addr(1), KademliaMessage::Store { key, value });
+    }
+    check_eq(
+        "whether a `Dht` still has the data of a `Store`, after a `Store` of other data under the same key",
+        has_value(dht.node(), key, b"a page".to_vec()),
+        true,
+        "otherwise a single node that lies can destroy all k copies (1.8, 1.9)",
     );
 }
 

@@ -84,6 +84,13 @@ impl Lookup {
         self.nearest().all(|c| c.state == State::Answered)
     }
 
+    /// All nodes that have not been silent, the nearest first.
+    pub(crate) fn candidates(&self) -> Vec<NodeAddr> {
+        let candidates = self.candidates.values();
+        let possible = candidates.filter(|c| c.state != State::Silent);
+        possible.map(|c| c.node.clone()).collect()
+    }
+
     /// All nodes that have answered, the nearest first.
     pub(crate) fn answered(self) -> Vec<NodeAddr> {
         let candidates = self.candidates.into_values();

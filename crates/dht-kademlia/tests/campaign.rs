@@ -1,0 +1,297 @@
+//! The reference under the faults of its handout.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex};
+
+use dht_kademlia::{Dht, KademliaMessage, KademliaNode, Key, NodeAddr, NodeId, Reply, Transport};
+use testbed::campaign::{Campaign, Fault, Injector};
+use testbed::{Random, lock};
+
+#[test]
+fn the_guarantees_hold_under_the_faults_of_the_handout() {
+    Campaign::new(include_str!("../README.md"))
+        .scenario("nodes", 120, |faults| run(faults, false))
+        .scenario("content addressing", 30, |faults| run(faults, true))
+        .run();
+}
+
+enum Peer {
+    Plain(KademliaNode),
+    Hashed(Dht),
+}
+
+impl Peer {
+    fn node(&mut self) -> &mut KademliaNode {
+        match self {
+            Peer::Plain(node) => node,
+            Peer::Hashed(dht) => dht.node(),
+        }
+    }
+
+    fn handle(&mut self, from: u8, message: KademliaMessage) -> Option<KademliaMessage> {
+        match self {
+            Peer::Plain(node) => node.handle_message(addr(from), message),
+            Peer::Hashed(dht) => dht.handle_message(addr(from), message),
+        }
+    }
+}
+
+/// Nodes are known by the first byte of their ids.
+fn addr(id: u8) -> NodeAddr {
+    let addresses = Vec::new();
+    let id = NodeId([id; 32]);
+    NodeAddr { id, addresses }
+}
+
+#[derive(Default)]
+struct Network {
+    /// The running nodes, less the one that is making a call.
+    peers: BTreeMap<u8, Peer>,
+    /// `None` while the nodes join.
+    faults: Option<Injector>,
+    crashes_left: usize,
+    /// The nodes that have crashed, missed a request or lied.
+    failed: BTreeSet<u8>,
+    /// Requests that arrive after their call has ended: sender, receiver and request.
+    late: Vec<(u8, u8, KademliaMessage)>,
+}
+
+impl Network {
+    fn call(&mut self, from: u8, to: u8, request: KademliaMessage) -> Option<KademliaMessage> {
+        let peer = self.peers.get_mut(&to)?;
+        let Some(faults) = &self.faults else {
+            return peer.handle(from, request);
+        };
+        let mut possible = vec![Fault::Loss, Fault::Delay];
+        possible.extend((self.crashes_left > 0).then_some(Fault::Crash));
+        let (kind, key) = match &request {
+            KademliaMessage::FindValue { key } => ("FindValue", Some(*key)),
+            KademliaMessage::Store { key, .. } => ("Store", Some(*key)),
+            KademliaMessage::FindNode { .. } => ("FindNode", None),
+            _ => ("Ping", None),
+        };
+        let can_forge = key.is_some() && matches!(peer, Peer::Hashed(_));
+        possible.extend(can_forge.then_some(Fault::Forgery));
+        let step = format_args!("{kind} from node {from} to node {to}");
+        let Some(mut injection) = faults.at(step, &possible) else {
+            return peer.handle(from, request);
+        };
+        self.failed.insert(to);
+        match (injection.fault, key) {
+            (Fault::Delay, _) => self.late.push((from, to, request)),
+            (Fault::Crash, _) => {
+                self.crashes_left -= 1;
+                self.peers.remove(&to);
+            }
+            (Fault::Forgery, Some(key)) => {
+                let value = b"a lie".to_vec();
+                let store = KademliaMessage::Store {
+                    key,
+                    value: value.clone(),
+                };
+                let lies = self.peers.keys().map(|&victim| (to, victim, store.clone()));
+                self.late.extend(lies);
+                return Some(KademliaMessage::ValueFound { value });
+            }
+            // Only the answer is lost.
+            _ if injection.below(2) == 0 => drop(peer.handle(from, request)),
+            _ => {}
+        }
+        None
+    }
+
+    fn deliver_late_requests(&mut self) {
+        for (from, to, request) in std::mem::take(&mut self.late) {
+            if let Some(peer) = self.peers.get_mut(&to).filter(|_| from != to) {
+                peer.handle(from, request);
+            }
+        }
+    }
+}
+
+struct Connection(u8, Arc<Mutex<Network>>);
+
+impl Transport for Connection {
+    fn call(&self, to: &NodeAddr, request: KademliaMessage) -> Reply {
+        let (from, to, network) = (self.0, to.id.0[0], Arc::clone(&self.1));
+        Box::pin(async move { lock(&network).call(from, to, request) })
+    }
+}
+
+struct Cluster {
+    network: Arc<Mutex<Network>>,
+    k: usize,
+    /// With so many failed nodes, the handout promises nothing.
+    too_many: usize,
+    /// The values whose `put` has returned `Ok`. The key of each is its hash.
+    confirmed: Vec<Vec<u8>>,
+}
+
+/// Nodes and network refer to each other.
+impl Drop for Cluster {
+    fn drop(&mut self) {
+        lock(&self.network).peers.clear();
+    }
+}
+
+impl Cluster {
+    fn running(&self) -> Vec<u8> {
+        lock(&self.network).peers.keys().copied().collect()
+    }
+
+    async fn at<T>(&self, id: u8, call: impl AsyncFnOnce(&mut Peer) -> T) -> T {
+        let mut peer = lock(&self.network).peers.remove(&id).expect("it runs");
+        let result = call(&mut peer).await;
+        lock(&self.network).peers.insert(id, peer);
+        result
+    }
+
+    fn holders(&self, value: &[u8]) -> Vec<u8> {
+        let (key, value) = (Key::from_bytes(value), value.to_vec());
+        let found = Some(KademliaMessage::ValueFound { value });
+        let (ids, mut network) = (self.running(), lock(&self.network));
+        let holders = network.peers.iter_mut().filter_map(|(&id, peer)| {
+            let asker = ids.iter().copied().find(|&other| other != id)?;
+            (peer.handle(asker, KademliaMessage::FindValue { key }) == found).then_some(id)
+        });
+        holders.collect()
+    }
+
+    async fn put(&mut self, id: u8, value: Vec<u8>) -> Result<(), String> {
+        let put = async |peer: &mut Peer| {
+            let node = peer.node();
+            let result = node.put(Key::from_bytes(&value), value.clone()).await;
+            (result, node.routing_table().all_nodes())
+        };
+        let (result, mut healthy) = self.at(id, put).await;
+        let failed = lock(&self.network).failed.clone();
+        healthy.retain(|node| !failed.contains(&node.id.0[0]));
+        let (holders, expected) = (self.holders(&value), self.k.min(healthy.len() + 1));
+        if result.is_ok() && holders.len() < expected
+            || result.is_err() && failed.len() < self.too_many
+        {
+            return Err(format!(
+                "`put` at node {id} returned {result:?}, and the nodes {holders:?} have the value; expected {expected} copies, \
+                 since k is {} and only {failed:?} have failed (1.8)",
+                self.k
+            ));
+        }
+        self.confirmed.extend(result.ok().map(|()| value));
+        Ok(())
+    }
+
+    async fn get(&self, id: u8, value: &[u8]) -> Result<(), String> {
+        let key = Key::from_bytes(value);
+        let get = async |peer: &mut Peer| match peer {
+            Peer::Plain(node) => node.get(&key).await,
+            Peer::Hashed(dht) => dht.fetch(&key).await.map(Some),
+        };
+        let result = self.at(id, get).await;
+        let failed = lock(&self.network).failed.clone();
+        match &result {
+            Ok(Some(found)) if found == value => Ok(()),
+            Ok(None) | Err(_) if failed.len() >= self.too_many => Ok(()),
+            _ => Err(format!(
+                "node {id} reads {result:?}, expected {value:?}: k is {}, the nodes {:?} of {:?} have it, and {failed:?} have \
+                 failed (1.8, 1.9)",
+                self.k,
+                self.holders(value),
+                self.running()
+            )),
+        }
+    }
+}
+
+fn run(faults: &Injector, is_hashed: bool) -> Result<(), String> {
+    testbed::paused_runtime!().block_on(async {
+        let mut random = Random::from_seed(faults.seed());
+        let mut cluster = join(&mut random, is_hashed).await?;
+        lock(&cluster.network).faults = Some(faults.clone());
+        for step in 0..8 {
+            let running = cluster.running();
+            let id = running[random.below(running.len())];
+            match (random.below(8), cluster.confirmed.len()) {
+                (0..2, _) | (_, 0) => cluster.put(id, vec![step]).await?,
+                (2, _) => _ = cluster.at(id, async |it| it.node().republish().await).await,
+                (3, _) => {
+                    cluster
+                        .at(id, async |it| it.node().check_oldest().await)
+                        .await
+                }
+                (4, _) => lock(&cluster.network).deliver_late_requests(),
+                (_, count) => {
+                    cluster
+                        .get(id, &cluster.confirmed[random.below(count)])
+                        .await?
+                }
+            }
+        }
+        faults.stop();
+        recover(&mut cluster).await
+    })
+}
+
+async fn join(random: &mut Random, is_hashed: bool) -> Result<Cluster, String> {
+    let (k, alpha) = (1 + random.below(4), 1 + random.below(3));
+    let (size, mut ids) = (k + 1 + random.below(4), BTreeSet::new());
+    while ids.len() < size {
+        ids.insert(random.next() as u8);
+    }
+    let k = if is_hashed { 20 } else { k };
+    let cluster = Cluster {
+        network: Arc::default(),
+        k,
+        too_many: k.min(size - 1),
+        confirmed: Vec::new(),
+    };
+    lock(&cluster.network).crashes_left = cluster.too_many - 1;
+    for &id in &ids {
+        let transport = Arc::new(Connection(id, Arc::clone(&cluster.network)));
+        let mut peer = match is_hashed {
+            true => Peer::Hashed(Dht::with_transport(addr(id), transport)),
+            false => Peer::Plain(KademliaNode::with_transport(
+                addr(id).id,
+                transport,
+                k,
+                alpha,
+            )),
+        };
+        if let Some(&first) = cluster.running().first() {
+            let joined = peer.node().bootstrap(addr(first)).await;
+            joined.map_err(|error| format!("node {id} cannot join without a fault: {error}"))?;
+        }
+        lock(&cluster.network).peers.insert(id, peer);
+    }
+    // The traffic of a network that has been up for a while fills the buckets.
+    for (&id, peer) in &mut lock(&cluster.network).peers {
+        for &other in ids.iter().filter(|&&other| other != id) {
+            peer.handle(other, KademliaMessage::Ping);
+        }
+    }
+    Ok(cluster)
+}
+
+/// After a round of `republish`, each value that is left must survive the remaining crashes among its own nodes.
+async fn recover(cluster: &mut Cluster) -> Result<(), String> {
+    lock(&cluster.network).deliver_late_requests();
+    let may_be_lost = lock(&cluster.network).failed.len() >= cluster.too_many;
+    let mut values = cluster.confirmed.clone();
+    values.retain(|value| !may_be_lost || !cluster.holders(value).is_empty());
+    for id in cluster.running() {
+        let result = cluster.at(id, async |it| it.node().republish().await).await;
+        result
+            .map_err(|error| format!("`republish` at node {id} fails after the faults: {error}"))?;
+    }
+    let holders = values.first().map(|value| cluster.holders(value));
+    let crashes = lock(&cluster.network).crashes_left;
+    for id in holders.into_iter().flatten().take(crashes) {
+        lock(&cluster.network).peers.remove(&id);
+    }
+    lock(&cluster.network).failed.clear();
+    for id in cluster.running() {
+        for value in &values {
+            cluster.get(id, value).await?;
+        }
+    }
+    Ok(())
+}
