@@ -56,6 +56,31 @@ fn averages_agree_with_the_reference_and_allow_tiny_weights() {
     );
 }
 
+#[test]
+fn the_mean_of_the_largest_numbers_is_finite() {
+    let max = f64::MAX;
+    for (values, weights, means) in [
+        ([max, max / 2.0], [1.0, 1.0], [0.75 * max, 1.0]),
+        ([-max, max / 2.0], [1.0, 1.0], [-0.25 * max, 1.0]),
+        ([2.0, 4.0], [max, max / 2.0], [3.0, 0.75 * max]),
+    ] {
+        let [a, b] =
+            [0, 1].map(|at| AggregateGossip::with_weight(at.to_string(), values[at], weights[at]));
+        now(a.exchange(&b));
+        for node in [a, b] {
+            let found = [*now(node.estimate.read()), *now(node.weight.read())];
+            check(
+                (0..2).all(|at| (found[at] / means[at] - 1.0).abs() < 1e-9),
+                &format!(
+                    "estimate and weight after an exchange of the estimates {values:?} with the weights {weights:?}"
+                ),
+                &found,
+                &format!("{means:?}: both nodes get the means (1.6)"),
+            );
+        }
+    }
+}
+
 /// Two nodes, and a lock that another call holds while they begin an exchange.
 fn with_each_lock(mut check: impl FnMut(&[AggregateGossip; 2], Box<dyn Any + '_>)) {
     for held in 0..8 {

@@ -24,6 +24,20 @@ fn no_order_of_messages_brings_a_deleted_key_back() {
         "a deleted key does not come back (1.4)",
     );
     copies_catch_up("deleted keys", true);
+    let [owner, copy] = ["a", "b"].map(|id| ChitchatCluster::with_generation(id.into(), 1));
+    now(owner.set("x".into(), "value".into()));
+    let earlier = now(owner.state.read()).clone();
+    now(owner.delete("x", 1));
+    catch_up(&copy, &owner, ALL);
+    now(copy.merge(&earlier));
+    check_eq(
+        "x in a copy that has its deletion, after a `merge` of a state from before the deletion",
+        now(copy.node_states())
+            .get("a")
+            .and_then(|state| state.key_values.get("x")),
+        None,
+        "a deleted key does not come back (1.4)",
+    );
     for before in [0, 2_000, u64::MAX] {
         let [owner, relay, copy] =
             ["a", "b", "c"].map(|id| ChitchatCluster::with_generation(id.into(), 1));

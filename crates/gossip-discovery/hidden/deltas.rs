@@ -66,6 +66,20 @@ fn changes_of_many_nodes_arrive_in_parts() {
         let known = nodes.each_ref().map(|node| keys(&node.node_id));
         check_eq(&action, known, [3; 4], "no change is skipped (1.3)");
     }
+    let [owner, copy] = ["a", "b"].map(|id| ChitchatCluster::with_generation(id.into(), 1));
+    now(owner.set("x".into(), "old".into()));
+    now(owner.delete("x", 1));
+    now(owner.set("x".into(), "new".into()));
+    now(owner.purge(2));
+    catch_up(&copy, &owner, ALL);
+    check_eq(
+        "x in a new copy, after its owner has set it, deleted it, set it to \"new\", and called `purge`",
+        now(copy.node_states())
+            .get("a")
+            .and_then(|state| state.key_values.get("x").cloned()),
+        Some("new".to_owned()),
+        "no change is skipped (1.3), and setting a key again removes its tombstone (1.4)",
+    );
     copies_catch_up("present keys", false);
     overlaps::of_keys(Demand::Result);
     let owner = &nodes[1];

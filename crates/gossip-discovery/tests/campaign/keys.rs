@@ -1,0 +1,134 @@
+//! Nodes set, delete and purge keys, and exchange digests and deltas.
+
+use std::collections::BTreeMap;
+
+use gossip_discovery::{ChitchatCluster, Delta, Digest};
+use testbed::Random;
+use testbed::campaign::Injector;
+
+use crate::network::Network;
+use crate::poll::now;
+
+const CALM_FROM: u64 = 10;
+const DEADLINE: u64 = 200;
+
+#[derive(Clone)]
+enum Message {
+    Digest(Digest),
+    Delta(Delta),
+}
+
+/// A node's id and generation.
+type Start = (String, u64);
+
+/// The version that has deleted each key, unless its owner has set it again.
+type Deletions = BTreeMap<(Start, String), u64>;
+
+struct Node {
+    cluster: ChitchatCluster,
+    /// The greatest version that each of its copies has ever had.
+    reached: BTreeMap<Start, u64>,
+}
+
+pub fn run(faults: &Injector) -> Result<(), String> {
+    let mut random = Random::from_seed(faults.seed());
+    let (size, max_changes) = (3 + random.below(4) / 3, [1, 1, 2, 100][random.below(4)]);
+    let mut nodes = Vec::from_iter((0..size).map(|id| Node::new(id, 0)));
+    let mut network = Network::new(faults, size, CALM_FROM);
+    let mut deletions = Deletions::new();
+    while network.round < DEADLINE {
+        for id in network.next_round() {
+            nodes[id] = Node::new(id, network.round);
+        }
+        let running = network.running();
+        for &id in &running {
+            // The first node is the busiest.
+            let calls = random.below(if id == 0 { 5 } else { 2 });
+            for _ in (0..calls).filter(|_| !network.is_calm()) {
+                nodes[id].change(network.round, &mut random, &mut deletions);
+            }
+            let peer = (id + 1 + random.below(size - 1)) % size;
+            network.send(id, peer, Message::Digest(now(nodes[id].cluster.digest())));
+        }
+        while let Some((from, to, message)) = network.receive() {
+            match message {
+                Message::Digest(digest) => {
+                    let delta = now(nodes[to].cluster.delta(&digest, max_changes));
+                    network.send(to, from, Message::Delta(delta));
+                }
+                Message::Delta(delta) => {
+                    now(nodes[to].cluster.apply(delta));
+                    nodes[to].check_deletions(&deletions)?;
+                }
+            }
+        }
+        if network.is_calm() && check_copies(&nodes, &running).is_ok() {
+            break;
+        }
+    }
+    check_copies(&nodes, &network.running())
+}
+
+impl Node {
+    fn new(id: usize, generation: u64) -> Self {
+        Self {
+            cluster: ChitchatCluster::with_generation(id.to_string(), generation),
+            reached: BTreeMap::new(),
+        }
+    }
+
+    fn change(&self, round: u64, random: &mut Random, deletions: &mut Deletions) {
+        let own = now(self.cluster.self_node_state()).expect("a node has a state");
+        let key = ["w", "x", "y", "z"][random.below(4)].to_owned();
+        let name = ((own.id, own.generation), key.clone());
+        match random.below(5) {
+            0 => now(self.cluster.purge(round + 1)),
+            1 | 2 if own.key_values.contains_key(&key) => {
+                now(self.cluster.delete(&key, round));
+                deletions.insert(name, own.version + 1);
+            }
+            _ => {
+                now(self
+                    .cluster
+                    .set(key, format!("{}.{}", own.generation, own.version)));
+                deletions.remove(&name);
+            }
+        }
+    }
+
+    fn check_deletions(&mut self, deletions: &Deletions) -> Result<(), String> {
+        for (id, copy) in &now(self.cluster.state.read()).nodes {
+            let start = (id.clone(), copy.generation);
+            let reached = self.reached.entry(start.clone()).or_default();
+            *reached = copy.version.max(*reached);
+            for key in copy.key_values.keys() {
+                let deleted = deletions.get(&(start.clone(), key.clone()));
+                if let Some(deleted) = deleted.filter(|&version| *version <= *reached) {
+                    return Err(format!(
+                        "node {} has the key {key} of node {id}, which change {deleted} deleted, after it had reached version \
+                         {reached}; expected that a deleted key does not come back (1.4)",
+                        self.cluster.node_id
+                    ));
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+fn check_copies(nodes: &[Node], running: &[usize]) -> Result<(), String> {
+    for &id in running {
+        let copies = now(nodes[id].cluster.node_states());
+        for owner in running {
+            let expected = now(nodes[*owner].cluster.self_node_state()).map(|it| it.key_values);
+            let found = copies.get(&owner.to_string()).map(|it| &it.key_values);
+            if found != expected.as_ref() {
+                return Err(format!(
+                    "in round {DEADLINE}, node {id} has {found:?} of node {owner}, expected its keys {expected:?}: the faults \
+                     ended in round {CALM_FROM}, and no change is skipped (1.3)"
+                ));
+            }
+        }
+    }
+    Ok(())
+}

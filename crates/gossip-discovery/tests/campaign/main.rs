@@ -1,0 +1,20 @@
+//! The reference under the faults of its handout.
+
+mod averages;
+mod keys;
+mod members;
+mod network;
+#[allow(dead_code, reason = "the hidden tests use the rest")]
+#[path = "../../hidden/poll.rs"]
+mod poll;
+
+use testbed::campaign::Campaign;
+
+#[test]
+fn the_guarantees_hold_under_the_faults_of_the_handout() {
+    Campaign::new(include_str!("../../README.md"))
+        .scenario("keys", 250, keys::run)
+        .scenario("members", 30, members::run)
+        .scenario("averages", 100, averages::run)
+        .run();
+}

@@ -1,0 +1,34 @@
+//! An owner stops for good while a copy of its keys is being reset. Random faults reach this state only rarely.
+
+use gossip_discovery::ChitchatCluster;
+
+async fn ask(asker: &ChitchatCluster, peer: &ChitchatCluster, max_changes: usize) {
+    let delta = peer.delta(&asker.digest().await, max_changes).await;
+    asker.apply(delta).await;
+}
+
+#[tokio::test]
+async fn changes_that_a_copy_ignores_do_not_take_the_room_of_others() {
+    // Each cluster has its own order of nodes in its hash map.
+    for _ in 0..30 {
+        let [api, web, db] =
+            ["api", "web", "db"].map(|id| ChitchatCluster::with_generation(id.into(), 1));
+        for key in ["zone", "load", "port"] {
+            api.set(key.into(), "1".into()).await;
+        }
+        api.delete("port", 1).await;
+        ask(&db, &api, 100).await;
+        api.purge(2).await;
+        ask(&web, &api, 1).await;
+        db.set("role".into(), "primary".into()).await;
+        for _ in 0..10 {
+            ask(&web, &db, 1).await;
+        }
+        let keys = web.node_states().await.remove("db");
+        assert_eq!(
+            keys.map(|copy| copy.key_values.len()),
+            Some(1),
+            "after ten answers of db, web should have the key of db, although it ignores what db says of api"
+        );
+    }
+}
