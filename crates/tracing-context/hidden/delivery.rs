@@ -1,16 +1,21 @@
 //! Every sampled span that has ended is exported, and none twice.
 
 use std::collections::HashSet;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 use std::time::Instant;
 
 use testbed::strategy::prop_oneof;
-use testbed::{MANY, check_eq};
+use testbed::{MANY, check, check_eq};
 
 use super::backend::{Backend, FLUSH};
+use super::doubles::submission_side::Backend as ScriptedBackend;
 use super::exporting::{reference_side, submission_side, until_closed, with_outages};
+use super::receiver::receiver;
 use super::{ROUNDS, begin, drop_in_a_panic, end_all, numbers, others_get_their_turn, tracer};
+use crate::{JaegerExporter, SpanBuilder, SpanExporter};
 
 #[test]
 fn all_spans_are_exported_and_none_twice() {
@@ -74,6 +79,57 @@ fn all_spans_are_exported_and_none_twice() {
         2,
         FLUSH,
     );
+}
+
+#[test]
+fn a_span_that_is_lost_is_never_reported_as_exported() {
+    for (accepts, refuses) in [(0, usize::MAX), (1, usize::MAX), (2, usize::MAX), (1, 1)] {
+        let backend = Arc::<ScriptedBackend>::default();
+        let tracer = tracer(backend.clone()).with_batching(2, 100);
+        backend.follow(0, usize::MAX);
+        end_all(&tracer, 0..7);
+        tracer.flush();
+        backend.follow(accepts, refuses);
+        let is_ok = tracer.shutdown().is_ok();
+        let lost = 7_u64.saturating_sub(backend.state().taken.len() as u64);
+        check(
+            tracer.dropped() >= lost && (lost == 0 || !is_ok),
+            &format!(
+                "dropped(), and whether shutdown() is Ok, if {lost} of 7 spans are not exported after an outage"
+            ),
+            &(tracer.dropped(), is_ok),
+            "a shutdown that loses spans counts them, and returns Err (1.13, 1.15)",
+        );
+    }
+    let partial = r#"{"partialSuccess":{"rejectedSpans":"1"}}"#;
+    for (status, body, is_stored) in [
+        ("200 OK", partial, true),
+        ("300 Multiple Choices", "", false),
+        ("400 Bad Request", "", false),
+        ("429 Too Many Requests", "", false),
+        ("500 Internal Server Error", "", false),
+        ("503 Service Unavailable", "", false),
+        ("", "", false),
+    ] {
+        let (endpoint, arrivals) = receiver(&[(status, body); 20]);
+        let spans = ["a", "b"].map(|name| SpanBuilder::new(name).start().end());
+        // An exporter that panics or sends nothing loses its points in other tests.
+        let export = AssertUnwindSafe(|| JaegerExporter::new(endpoint).export(spans.into()));
+        let Ok(result) = catch_unwind(export) else {
+            continue;
+        };
+        let answer = if status.is_empty() {
+            "closes the connection".to_string()
+        } else {
+            format!("answers {status} with {body:?}")
+        };
+        check_eq(
+            &format!("whether export() of `JaegerExporter` is Ok, if the receiver {answer}"),
+            result.is_ok(),
+            is_stored && arrivals.try_recv().is_ok(),
+            "only 2xx is success: after Ok the tracer forgets the spans, and after Err it sends them again (1.14)",
+        );
+    }
 }
 
 #[test]

@@ -1,0 +1,296 @@
+//! The fault campaign: a service ends spans and flushes, while its backend is slow or down.
+
+#[path = "../hidden/receiver.rs"]
+#[allow(dead_code, reason = "the hidden tests use more of it")]
+mod receiver;
+
+use std::collections::BTreeSet;
+use std::net::TcpStream;
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::sync::{Arc, Mutex, OnceLock, Weak};
+use std::thread;
+use std::time::{Duration, SystemTime};
+
+use testbed::campaign::{Campaign, Fault, Injector};
+use testbed::{Random, lock, ms};
+use tracing_context::*;
+
+/// A call that is still waiting after so many slow exports has starved. The buffer holds at most 16 batches.
+const STARVED: usize = 1_000;
+
+#[test]
+fn a_tracer_survives_its_faults() {
+    Campaign::new(include_str!("../README.md"))
+        .scenario("a service", 150, |faults| watched(faults, service))
+        .scenario("Jaeger", 30, |faults| watched(faults, jaeger))
+        .run();
+}
+
+/// Runs a scenario on a thread of its own, so that a deadlock is reported.
+fn watched(faults: &Injector, scenario: fn(&Injector) -> Result<(), String>) -> Result<(), String> {
+    let (faults, (sender, result)) = (faults.clone(), mpsc::channel());
+    thread::spawn(move || sender.send(scenario(&faults)));
+    match result.recv_timeout(Duration::from_secs(60)) {
+        Ok(result) => result,
+        Err(RecvTimeoutError::Timeout) => Err("a call still runs after 60 s".into()),
+        Err(RecvTimeoutError::Disconnected) => Err("a call has panicked".into()),
+    }
+}
+
+/// The exporter and the clock of a tracer.
+struct World {
+    faults: Injector,
+    tracer: OnceLock<Weak<Tracer>>,
+    max_batch: usize,
+    state: Mutex<State>,
+}
+
+#[derive(Default)]
+struct State {
+    ended: Vec<SpanId>,
+    exported: BTreeSet<u64>,
+    /// The most spans that had ended and were not exported.
+    most_held: usize,
+    /// How many of the next exports fail, and how many are slow.
+    failing: usize,
+    slow: usize,
+    failures: usize,
+    slow_exports_during_call: usize,
+    shutdowns: usize,
+    seconds: u64,
+    violation: Option<String>,
+}
+
+fn service(faults: &Injector) -> Result<(), String> {
+    let mut random = Random::from_seed(faults.seed());
+    let (max_batch, max_buffer) = [(512, 2_048), (1, 4), (2, 32), (4, 12)][random.below(4)];
+    let world = Arc::new(World {
+        faults: faults.clone(),
+        tracer: OnceLock::new(),
+        max_batch,
+        state: Mutex::default(),
+    });
+    let tracer = Tracer::with_clock(
+        "shop",
+        Arc::new(AlwaysOnSampler),
+        world.clone(),
+        world.clone(),
+    );
+    let tracer = Arc::new(tracer.with_batching(max_batch, max_buffer));
+    world.tracer.get_or_init(|| Arc::downgrade(&tracer));
+    for _ in 0..6 {
+        for _ in 0..random.below(5) {
+            world.handle_request(&tracer)?;
+        }
+        if random.below(2) == 0 {
+            world.check_flush(&tracer)?;
+        }
+        // The tracer's thread may begin an export.
+        thread::sleep(Duration::from_micros(100));
+    }
+    let has_recovered = random.below(2) == 0;
+    if has_recovered {
+        faults.stop();
+        let mut state = lock(&world.state);
+        (state.failing, state.slow) = (0, 0);
+        drop(state);
+        world.check_flush(&tracer)?;
+    }
+    let ended_before = lock(&world.state).ended.len();
+    world.begin_call("shutdown()");
+    let is_ok = tracer.shutdown().is_ok();
+    let (dropped, mut state) = (tracer.dropped() as usize, lock(&world.state));
+    let (ended, exported) = (state.ended.len(), state.exported.len());
+    let has_had_room = state.most_held + max_batch <= max_buffer;
+    let problem = if exported + dropped != ended {
+        "each span to be exported or counted (1.13)"
+    } else if state.shutdowns != 1 {
+        "one call of the exporter's shutdown() (1.12)"
+    } else if !is_ok && (has_recovered || dropped == 0) {
+        "Ok, since the last attempt did not fail (1.15)"
+    } else if is_ok && has_had_room && dropped > ended - ended_before {
+        "no loss before the shutdown, since the buffer always had room (1.13)"
+    } else {
+        return state.violation.take().map_or(Ok(()), Err);
+    };
+    Err(format!(
+        "shutdown() is Ok: {is_ok}; of {ended} spans, {exported} are exported and {dropped} dropped; expected {problem}"
+    ))
+}
+
+impl World {
+    fn handle_request(&self, tracer: &Tracer) -> Result<(), String> {
+        let mut caller = TraceContext::new_root();
+        caller.flags = TraceFlags::with_sampled(true);
+        let mut header = caller.to_traceparent();
+        let forgery = self.faults.at("a request arrives", &[Fault::Forgery]);
+        if let Some(mut forgery) = forgery {
+            let at = forgery.below(header.len());
+            header.replace_range(at..=at, ["é", "\r\n", "--", "+", ""][forgery.below(5)]);
+        }
+        let parent = TraceContext::from_traceparent(&header);
+        let expected = (header == caller.to_traceparent()).then_some(caller.span_id);
+        let span = match &parent {
+            Some(parent) => tracer.span_with_parent("request", parent),
+            None => tracer.span("request"),
+        };
+        let span = span.start();
+        let jump = self.faults.at("a request is handled", &[Fault::ClockJump]);
+        if jump.is_some() {
+            lock(&self.state).seconds /= 2;
+        }
+        let span = span.end();
+        self.note_end(span.context.span_id);
+        if span.context.parent_span_id != expected || span.end_time < Some(span.start_time) {
+            return Err(format!(
+                "the header {header:?} gave {span:?}, expected the parent {expected:?} (1.4), and no end before the start (1.9)"
+            ));
+        }
+        Ok(())
+    }
+
+    fn note_end(&self, span: SpanId) {
+        let mut state = lock(&self.state);
+        state.ended.push(span);
+        let held = state.ended.len().saturating_sub(state.exported.len());
+        state.most_held = state.most_held.max(held);
+    }
+
+    fn check_flush(&self, tracer: &Tracer) -> Result<(), String> {
+        let state = lock(&self.state);
+        let (ended, failures) = (state.ended.clone(), state.failures);
+        drop(state);
+        self.begin_call("flush()");
+        tracer.flush();
+        let (dropped, state) = (tracer.dropped() as usize, lock(&self.state));
+        let missing = ended.iter().filter(|id| !state.exported.contains(&id.0));
+        let missing = missing.count();
+        if state.failures == failures && missing > dropped {
+            return Err(format!(
+                "after a flush() without a failure, {missing} spans are not exported, expected at most the {dropped} dropped ones (1.12)"
+            ));
+        }
+        Ok(())
+    }
+
+    fn begin_call(&self, name: &str) {
+        self.faults.note(name);
+        lock(&self.state).slow_exports_during_call = 0;
+    }
+}
+
+impl SpanExporter for World {
+    fn export(&self, spans: Vec<Span>) -> Result<(), ExportError> {
+        let mut state = lock(&self.state);
+        let possible = [Fault::Refusal, Fault::Delay];
+        if let Some(mut injection) = self.faults.at("a batch is exported", &possible) {
+            // A millisecond stands for one export.
+            let exports = injection.lasting(ms(1), ms(8));
+            let exports = exports.map_or(usize::MAX, |it| it.as_millis() as usize);
+            match injection.fault {
+                Fault::Refusal => state.failing = exports,
+                _ => state.slow = exports,
+            }
+        }
+        let (fails, is_slow) = (state.failing > 0, state.slow > 0);
+        state.failing -= usize::from(fails);
+        state.slow -= usize::from(is_slow);
+        state.slow_exports_during_call += usize::from(is_slow);
+        if state.slow_exports_during_call > STARVED {
+            state.slow = 0;
+            state.violation = Some(format!(
+                "a flush or shutdown still waits after {STARVED} slow exports, expected it to export the spans that had ended before it, and to return (1.12)"
+            ));
+        }
+        drop(state);
+        if is_slow && let Some(tracer) = self.tracer.get().and_then(Weak::upgrade) {
+            // Meanwhile, the service ends another batch of spans.
+            for _ in 0..self.max_batch.min(4) {
+                self.note_end(tracer.span("meanwhile").start().end().context.span_id);
+            }
+            thread::sleep(ms(1));
+        }
+        let mut state = lock(&self.state);
+        if fails {
+            state.failures += 1;
+            return Err(ExportError::Failed("injected".to_string()));
+        }
+        let mut ids = spans.iter().map(|span| span.context.span_id.0);
+        let are_new = ids.all(|id| state.exported.insert(id));
+        if !are_new || spans.len() > self.max_batch || state.shutdowns > 0 {
+            state.violation = Some(format!(
+                "export() got {} spans, expected at most {} that are new, before its shutdown() (1.11, 1.12)",
+                spans.len(),
+                self.max_batch
+            ));
+        }
+        Ok(())
+    }
+
+    fn shutdown(&self) {
+        lock(&self.state).shutdowns += 1;
+    }
+}
+
+impl Clock for World {
+    fn now(&self) -> SystemTime {
+        let mut state = lock(&self.state);
+        state.seconds += 1;
+        SystemTime::UNIX_EPOCH + Duration::from_secs(state.seconds)
+    }
+}
+
+/// One span at a time is flushed to a receiver on loopback, whose first six answers may be faults.
+fn jaeger(faults: &Injector) -> Result<(), String> {
+    const FINE: &str = "200 OK";
+    const TEMPORARY: [&str; 3] = [
+        "",
+        "503 Service Unavailable",
+        "429 Too Many Requests\r\nRetry-After: 1",
+    ];
+    let mut statuses = [FINE; 16];
+    for status in &mut statuses[..6] {
+        let possible = [Fault::Disconnection, Fault::Refusal];
+        *status = match faults.at("the receiver answers", &possible) {
+            Some(mut it) if it.fault == Fault::Refusal => {
+                [TEMPORARY[1], TEMPORARY[2], "400 Bad Request"][it.below(3)]
+            }
+            Some(_) => TEMPORARY[0],
+            None => FINE,
+        };
+    }
+    let (endpoint, arrivals) = receiver::receiver(&statuses.map(|status| (status, "{}")));
+    let jaeger = Arc::new(JaegerExporter::new(&endpoint).with_timeout(Duration::from_secs(40)));
+    let tracer = Tracer::new("shop", Arc::new(AlwaysOnSampler), jaeger);
+    for number in 0..6 {
+        drop(tracer.span(number.to_string()).start());
+        tracer.flush();
+    }
+    let result = tracer.shutdown();
+    let requests = Vec::from_iter(arrivals.try_iter());
+    // This ends the receiver's thread.
+    for _ in requests.len()..statuses.len() {
+        let _ = TcpStream::connect(endpoint.trim_start_matches("http://"));
+    }
+    let mut stored = Vec::new();
+    for (request, _) in requests.iter().zip(statuses).filter(|it| it.1 == FINE) {
+        let spans = request.body["resourceSpans"][0]["scopeSpans"][0]["spans"].as_array();
+        stored.extend(
+            spans
+                .into_iter()
+                .flatten()
+                .map(|span| span["name"].to_string()),
+        );
+    }
+    let (answers, dropped) = (&statuses[..requests.len()], tracer.dropped() as usize);
+    let is_temporary = |status| status == FINE || TEMPORARY.contains(&status);
+    let must_have_all = answers.last() == Some(&FINE) && answers.iter().copied().all(is_temporary);
+    let different = BTreeSet::from_iter(&stored).len();
+    if different != stored.len() || different + dropped != 6 || (must_have_all && dropped > 0) {
+        return Err(format!(
+            "after the answers {answers:?}, shutdown() is {result:?}, the receiver has confirmed {stored:?}, and {dropped} are dropped; \
+             expected each of 6 spans to be confirmed once or counted, and no loss by a temporary failure (1.13, 1.14)"
+        ));
+    }
+    Ok(())
+}
