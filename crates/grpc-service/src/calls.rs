@@ -48,6 +48,36 @@ pub(crate) enum Phase {
     Closed,
 }
 
+/// When a request arrived. Its deadlines count from then.
+#[derive(Clone, Copy)]
+struct Arrival(Instant);
+
+/// Runs just before tonic starts its own timer for the client's deadline, which answers `Cancelled`. `handle` runs
+/// later, in a task of its own: on a busy server, a timer that counted from there would come second.
+pub(crate) fn note_arrival(mut request: Request<tonic::body::Body>) -> Request<tonic::body::Body> {
+    request.extensions_mut().insert(Arrival(Instant::now()));
+    request
+}
+
+/// Messages that HTTP/2 has yet to send. It drops them, and so the receiver, when it has sent their last byte.
+struct Unsent {
+    bytes: Bytes,
+    _receiver: watch::Receiver<()>,
+}
+
+impl Unsent {
+    fn track(bytes: Bytes, unsent: &watch::Sender<()>) -> Bytes {
+        let _receiver = unsent.subscribe();
+        Bytes::from_owner(Self { bytes, _receiver })
+    }
+}
+
+impl AsRef<[u8]> for Unsent {
+    fn as_ref(&self) -> &[u8] {
+        &self.bytes
+    }
+}
+
 /// Takes a call through the interceptors to its handler, and its response back.
 pub(crate) async fn handle(
     State(calls): State<Arc<Calls>>,
@@ -92,7 +122,8 @@ impl Drop for Call {
 
 impl Call {
     fn new(calls: Arc<Calls>, request: &Request) -> Self {
-        let started = Instant::now();
+        let arrival = request.extensions().get::<Arrival>();
+        let started = arrival.map_or_else(Instant::now, |arrival| arrival.0);
         Self {
             method: request.uri().path().to_string(),
             started,
@@ -181,12 +212,17 @@ impl Call {
 
     async fn forward(mut self, mut body: Body, frames: mpsc::Sender<Result<Frame<Bytes>, Error>>) {
         let forwarded = async {
+            let unsent = watch::Sender::new(());
             let mut last = Code::Cancelled;
             while let Some(frame) = body.frame().await {
                 if let Some(trailers) = frame.as_ref().ok().and_then(Frame::trailers_ref) {
                     let status = Status::from_header_map(trailers);
                     last = status.map_or(Code::Unknown, |status| status.code());
+                    // HTTP/2 takes a whole message at once, but sends it only as fast as the client reads. The call
+                    // stays in flight until then, or a shutdown would cut it off.
+                    unsent.closed().await;
                 }
+                let frame = frame.map(|it| it.map_data(|bytes| Unsent::track(bytes, &unsent)));
                 if frames.send(frame).await.is_err() {
                     return Code::Cancelled;
                 }
