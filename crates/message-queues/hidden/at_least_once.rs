@@ -10,7 +10,7 @@ use super::brokers::{
 use super::report::check_ok;
 use super::waits::{LIMIT, MOMENT, drive_until, skip, soon, take, take_all_of, until};
 use super::{check, check_eq};
-use crate::{Guarantee, MessageQueue, Subscription};
+use crate::{DeliveryPattern, Guarantee, MessageQueue, Subscription};
 
 /// Worker a takes "0" to "3", acknowledges those at the positions `done`, and fails. Returns its successor.
 async fn fail_after(broker: &Broker, queue: &MessageQueue, done: &[usize]) -> Subscription {
@@ -217,4 +217,21 @@ async fn idle_entries_behind_thousands_of_others_are_claimed() {
         "it is pending for CLAIM_AFTER, behind 4,200 pending entries that are younger (1.9)",
     )
     .await;
+}
+
+#[tokio::test]
+async fn nats_does_not_promise_at_least_once() {
+    let broker = Broker::nats();
+    let queue = broker.queue().await;
+    let mut listener = worker(&queue, "a", Guarantee::AtMostOnce).await;
+    publish(&queue, &["job"]).await;
+    take(&mut listener, "the message").await;
+    let subscribed = queue.subscribe("jobs", "b", DeliveryPattern::PubSub, Guarantee::AtLeastOnce);
+    let subscribed = subscribed.await.map(drop);
+    check(
+        subscribed.is_err(),
+        "subscribe with AtLeastOnce",
+        &subscribed,
+        "an error: NATS stores nothing, so no message would come again (1.8, 1.9)",
+    );
 }

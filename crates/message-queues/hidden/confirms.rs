@@ -3,6 +3,7 @@
 use futures_util::future::join_all;
 use mock_brokers::{MockBroker, Protocol};
 use rdkafka::types::{RDKafkaApiKey, RDKafkaRespErr};
+use tokio::time::{sleep, timeout};
 
 use super::brokers::{cluster, config, job, publish, rabbit_queue, redis_client, worker};
 use super::report::ExpectOk;
@@ -54,7 +55,6 @@ async fn never_answer<P: Protocol>(broker: &MockBroker<P>, queue: &MessageQueue)
         &published,
         "an error: only an answer shows that the message is stored (1.7)",
     );
-    broker.restart();
 }
 
 #[tokio::test]
@@ -162,16 +162,24 @@ async fn a_publish_that_rabbitmq_does_not_answer_is_an_error() {
     let _worker = worker(&queue, "a", Guarantee::AtLeastOnce).await;
     crash_before_the_answer(&broker, &queue).await;
 
-    let broker = MockBroker::start();
-    let queue = rabbit_queue(&broker).await;
-    let _worker = worker(&queue, "a", Guarantee::AtLeastOnce).await;
-    never_answer(&broker, &queue).await;
-    is_refused(
-        &queue,
-        &Message::new("unbound", Vec::new()),
-        "publish without a queue, while the confirmation of an earlier one comes late",
-    )
-    .await;
+    // On a shared channel, lapin attaches the returned message to any of the eight confirmations.
+    for _ in 0..4 {
+        let broker = MockBroker::start();
+        let queue = rabbit_queue(&broker).await;
+        let _worker = worker(&queue, "a", Guarantee::AtLeastOnce).await;
+        never_answer(&broker, &queue).await;
+        tokio::time::pause();
+        for _ in 0..6 {
+            let _ = timeout(3 * LIMIT, queue.publish(&job("late"))).await;
+        }
+        tokio::time::resume();
+        let unbound = Message::new("unbound", Vec::new());
+        let action = "publish without a queue, while the confirmations of seven that have timed out come late";
+        tokio::join!(is_refused(&queue, &unbound, action), async {
+            sleep(MOMENT).await;
+            broker.restart();
+        });
+    }
 }
 
 #[tokio::test]
@@ -224,11 +232,11 @@ async fn rabbitmq_confirms_after_a_restart_too() {
     publish(&queue, &["before"]).await;
     broker.crash();
     // The client sees that its channel has closed, and so replaces it before a publish fails on it.
-    tokio::time::sleep(6 * MOMENT).await;
+    sleep(6 * MOMENT).await;
     broker.restart();
     let recover = async {
         while queue.publish(&job("after")).await.is_err() {
-            tokio::time::sleep(MOMENT).await;
+            sleep(MOMENT).await;
         }
     };
     soon("a publish to succeed after the restart", recover).await;

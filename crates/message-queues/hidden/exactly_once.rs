@@ -1,10 +1,13 @@
 //! Handout 1.11: `forward` publishes one output for each input.
 
+use std::panic::AssertUnwindSafe;
+
+use futures_util::FutureExt;
 use mock_brokers::{MockBroker, Redis};
 
 use super::brokers::{Broker, IDLE_LIMIT, publish, redis_client, worker};
 use super::report::{ExpectOk, check_ok};
-use super::waits::{drive_until, soon, take};
+use super::waits::{drive_until, soon, take, until};
 use super::{check, check_eq};
 use crate::{DeliveryPattern, Guarantee, Message, MessageQueue, QueueError, Subscription};
 
@@ -386,4 +389,54 @@ async fn a_failed_forward_does_not_affect_the_next_input() {
         true,
         "it is pending, whichever worker has claimed it and whatever an earlier call has watched",
     );
+}
+
+/// A call of `forward` whose result does not matter. Other tests are about errors and panics.
+async fn try_forward(worker: &mut Subscription, input: &Message) {
+    let result = output("result");
+    let forward = AssertUnwindSafe(worker.forward(input, &result));
+    let _ = forward.catch_unwind().await;
+}
+
+#[tokio::test]
+async fn no_forward_loses_its_input_or_repeats_its_output() {
+    let check_one = |broker: &MockBroker<Redis>, after: &str| {
+        let state = (broker.pending("jobs"), broker.values("mail").len());
+        check(
+            state == (1, 0) || state == (0, 1),
+            &format!("pending inputs and outputs of one job after {after}"),
+            &state,
+            "(1, 0) or (0, 1): the acknowledgement and one output happen together, or not at all (1.11)",
+        );
+    };
+    for (command, crashes) in [("XADD", true), ("XACK", true), ("XADD", false)] {
+        let broker = MockBroker::start();
+        let (queue, mut slow, input) = working(&broker).await;
+        broker.hold(command);
+        let mut call = Box::pin(try_forward(&mut slow, &input));
+        tokio::select! {
+            () = &mut call => continue,
+            () = until("a command of `forward` at the server", || broker.is_holding()) => {}
+        }
+        if crashes {
+            broker.crash();
+            check_one(&broker, &format!("a crash before {command}"));
+            continue;
+        }
+        broker.advance(IDLE_LIMIT);
+        let mut fast = worker(&queue, "b", Guarantee::ExactlyOnce).await;
+        let claimed = take(&mut fast, "the input, which has no output yet").await;
+        soon("forward to return", try_forward(&mut fast, &claimed)).await;
+        broker.release();
+        soon("forward to return", call).await;
+        check_one(&broker, "two simultaneous forwards");
+        soon("forward to return", try_forward(&mut fast, &claimed)).await;
+        check_one(&broker, "a repeated forward");
+    }
+
+    let broker = MockBroker::start();
+    let (_queue, mut worker, input) = working(&broker).await;
+    broker.set("mail", "no stream");
+    soon("forward to return", try_forward(&mut worker, &input)).await;
+    check_one(&broker, "a forward to a key that is no stream");
 }

@@ -30,6 +30,21 @@ impl Partition {
 pub(super) struct Progress(Mutex<HashMap<(String, u32), Partition>>);
 
 impl Progress {
+    /// Whether the consumer has started in the partition of `message` since it was assigned.
+    pub(super) fn has_started(&self, message: &Message) -> bool {
+        let partitions = self.0.lock().unwrap();
+        partitions.contains_key(&(message.topic.clone(), message.partition))
+    }
+
+    pub(super) fn record_start(&self, first: &Message) {
+        let partition = Partition {
+            unacked: BTreeSet::new(),
+            next: first.offset,
+        };
+        let mut partitions = self.0.lock().unwrap();
+        partitions.insert((first.topic.clone(), first.partition), partition);
+    }
+
     pub(super) fn record_poll(&self, message: &Message) {
         let mut partitions = self.0.lock().unwrap();
         let partition = partitions
