@@ -77,12 +77,14 @@ fn a_message_that_fails_too_often_is_kept_as_a_dead_letter() {
     );
     bench.run(Join("c", &["t.dlq"]));
     let letter = bench.run(Poll("c", 10));
-    bench.run(Nack("c", &[(letter.trim_end_matches(" [0]"), 0)]));
-    bench.expect(
-        Poll("c", 10),
-        &letter,
-        "The copy has failed only once in its own topic, so it is delivered again (1.9).",
-    );
+    for expected in [&letter, &letter, "nothing"] {
+        bench.run(Nack("c", &[(letter.trim_end_matches(" [0]"), 0)]));
+        bench.expect(
+            Poll("c", 10),
+            expected,
+            "The copy comes again until it has failed three times in its own topic, which it must not block either (1.11).",
+        );
+    }
 }
 
 #[test]

@@ -132,17 +132,8 @@ fn a_cleanup_loses_nothing_that_is_kept() {
         let mut bench = Bench::with(config(), 1, &["c"]);
         bench.run(Publish("t", 2));
         bench.pass(86_400_100);
-        // With a timestamp of now, so that it is new by the producer's time too.
-        for name in ["m2", "m3", "m4"] {
-            let timestamp = crate::Clock::now(&*bench.clock);
-            bench.publish(
-                "t",
-                Message {
-                    timestamp,
-                    ..message(name)
-                },
-            );
-        }
+        // Their timestamps are a day old.
+        bench.run(Publish("t", 3));
         bench.run(Poll("c", in_flight));
         bench.run(Cleanup);
         bench.pass(100_000);
@@ -152,7 +143,13 @@ fn a_cleanup_loses_nothing_that_is_kept() {
         check_delivered(
             &mut bench,
             2..5,
-            "2 to 4 are kept and were not acknowledged (1.12).",
+            "2 to 4 have only just arrived, and were not acknowledged (1.12).",
+        );
+        bench.publish("t", message("m0"));
+        check_delivered(
+            &mut bench,
+            0..1,
+            "m0 was dropped, so its id is free, and it was published again (1.12).",
         );
     }
 }
@@ -164,7 +161,7 @@ fn a_refused_call_and_a_seek_lose_nothing() {
         payload: vec![0; 2 << 20],
         ..message(name)
     };
-    let _ = bench
+    let batch = bench
         .broker
         .publish_batch(&id("t"), vec![message("m0"), large("m1")]);
     let _ = bench.broker.publish(&id("t"), large("m2"));
@@ -172,6 +169,17 @@ fn a_refused_call_and_a_seek_lose_nothing() {
         "publish_batch(m0, m1 of 2 MiB), publish(m2 of 2 MiB)",
         "too large",
     );
+    if batch.is_err() {
+        bench.run(Poll("c", 10));
+        let has_m0 = bench.polled.iter().any(|it| it.message.id == "m0");
+        bench.check(
+            "whether m0 was delivered",
+            has_m0,
+            false,
+            "Its batch was refused (1.4).",
+        );
+        bench.run(Join("c", &["t"]));
+    }
     bench.run(Publish("t", 3));
     bench.attempt(Create("t", 1));
     bench.attempt(Seek("c", "t:0", 9));
@@ -215,4 +223,50 @@ fn a_message_that_is_given_up_is_stored_whatever_its_size_and_id() {
         );
         bench.attempt(Delete("t.dlq"));
     }
+}
+
+#[test]
+fn timeouts_deaths_and_later_joins_lose_nothing() {
+    let settings = BrokerConfig {
+        ack_timeout_ms: 100,
+        session_timeout_ms: 300,
+        max_delivery_attempts: 1,
+        ..config()
+    };
+    // The owner has a message in flight in each partition, or none. It is late, or dead.
+    for (in_flight, silence) in [(3, 200), (3, 400), (0, 400)] {
+        let mut bench = Bench::with(settings.clone(), 3, &["c"]);
+        bench.run(Publish("t", in_flight));
+        bench.drain("c", 10);
+        bench.pass(silence);
+        bench.attempt(Poll("c", 10));
+        bench.run(Join("c", &["t"]));
+        bench.run(Publish("t", 3 - in_flight));
+        let mut found = bench.dead_letters();
+        for _ in 0..3 {
+            bench.run(Poll("c", 10));
+            found.extend(bench.polled.iter().map(|it| it.message.id.clone()));
+        }
+        let lost = ["m0", "m1", "m2"]
+            .into_iter()
+            .filter(|name| !found.contains(&id(name)));
+        bench.check(
+            "messages that are neither delivered nor in t.dlq",
+            Vec::from_iter(lost).join(", "),
+            "",
+            "None was acknowledged (1.11, 1.14).",
+        );
+    }
+
+    let mut bench = Bench::with(config(), 1, &["c"]);
+    bench.semantics = DeliverySemantics::AtMostOnce;
+    bench.attempt(Join("c", &["t"]));
+    bench.run(Publish("t", 2));
+    bench.run(Poll("c", 10));
+    bench.attempt(Join("c", &["t"]));
+    check_delivered(
+        &mut bench,
+        0..2,
+        "The first join was for AtLeastOnce, and a later one for AtMostOnce does not change that (1.6).",
+    );
 }

@@ -91,11 +91,12 @@ impl Cursor {
     }
 
     /// Gives up on the message to which the cursor has just been rewound. It counts as acknowledged, but can be
-    /// committed only when no earlier message is in flight.
+    /// committed only when all earlier messages are. They may be in flight, or a seek may have skipped them.
     pub(crate) fn mark_dead_letter(&mut self, offset: Offset) {
         self.dead_letters.insert(offset);
         self.position = self.skip_dead_letters(offset);
-        if self.in_flight.is_empty() {
+        let first_open = self.skip_dead_letters(self.committed.unwrap_or(0));
+        if self.in_flight.is_empty() && first_open == self.position {
             self.commit(self.position);
         }
     }

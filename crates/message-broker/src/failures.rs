@@ -47,7 +47,7 @@ impl MessageBroker {
             let cursor = find_group_mut(&mut self.groups, group_id)?.cursor_mut(&partition);
             cursor.rewind(offset);
             let failures = cursor.count_failure(offset);
-            if !is_last_attempt(&self.config, topic, failures) {
+            if !is_last_attempt(&self.config, failures) {
                 continue;
             }
             cursor.mark_dead_letter(offset);
@@ -95,8 +95,8 @@ impl MessageBroker {
     }
 }
 
-/// Whether a message of `topic` becomes a dead letter with this many failures. A dead letter never becomes one again.
-fn is_last_attempt(config: &BrokerConfig, topic: &TopicId, failures: u32) -> bool {
+/// Whether a message becomes a dead letter with this many failures.
+fn is_last_attempt(config: &BrokerConfig, failures: u32) -> bool {
     let limit = config.max_delivery_attempts;
-    limit != 0 && failures >= limit && !topic.ends_with(&config.dead_letter_suffix)
+    limit != 0 && failures >= limit
 }

@@ -1,0 +1,120 @@
+//! A consumer that follows the handout. It learns only what the answers to its own calls say.
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use message_broker::{BrokerError, ConsumedMessage, DeliverySemantics};
+use testbed::Random;
+use testbed::campaign::Fault;
+
+use crate::world::{Call, Report, World};
+
+pub struct Consumer {
+    name: &'static str,
+    is_member: bool,
+    /// Delivered, and not yet processed.
+    held: VecDeque<ConsumedMessage>,
+    /// It does nothing before this time, or else before the faults end.
+    resumes: Duration,
+    /// The generation in which it has last sought to its stored offsets.
+    generation: u64,
+}
+
+impl Consumer {
+    pub fn new(name: &'static str) -> Self {
+        Self {
+            name,
+            is_member: false,
+            held: VecDeque::new(),
+            resumes: Duration::ZERO,
+            generation: 0,
+        }
+    }
+
+    pub fn step(&mut self, world: &mut World<'_>, random: &mut Random) -> Result<(), String> {
+        if !world.has_come(self.resumes) || self.is_stopped_by_a_fault(world) {
+            return Ok(());
+        }
+        let name = self.name;
+        if !self.is_member {
+            self.held.clear();
+            self.is_member = world.call(&Call::Join(name))?.is_ok();
+            return Ok(());
+        }
+        match random.below(30) {
+            0 if !world.is_calm => {
+                let _ = world.call(&Call::Leave(name))?;
+                self.is_member = false;
+            }
+            1 if !world.is_calm && world.semantics != DeliverySemantics::AtMostOnce => {
+                // It settles nothing that it has only looked at, and starts afresh afterwards.
+                world.look_ahead(name, random);
+                self.is_member = false;
+            }
+            2..8 => self.poll(world, random)?,
+            _ if self.held.is_empty() => self.poll(world, random)?,
+            _ => self.work(world, random)?,
+        }
+        Ok(())
+    }
+
+    fn is_stopped_by_a_fault(&mut self, world: &World<'_>) -> bool {
+        let step = format_args!("consumer {}", self.name);
+        let Some(fault) = world.faults.at(step, &[Fault::Crash, Fault::Pause]) else {
+            return false;
+        };
+        self.is_member &= fault.fault == Fault::Pause;
+        self.resumes = world.end_of(fault);
+        true
+    }
+
+    fn poll(&mut self, world: &mut World<'_>, random: &mut Random) -> Result<(), String> {
+        if world.semantics == DeliverySemantics::ExactlyOnce && self.held.is_empty() {
+            world.seek_to_stored_offsets(self.name, &mut self.generation);
+        }
+        match world.poll(self.name, 1 + random.below(4))? {
+            Ok(messages) => {
+                for new in messages {
+                    // A message that comes again replaces all that was received behind it.
+                    let keeps = |old: &ConsumedMessage| {
+                        old.partition != new.partition || old.offset < new.offset
+                    };
+                    self.held.retain(keeps);
+                    self.held.push_back(new);
+                }
+            }
+            Err(BrokerError::TooManyUnacked) => {}
+            Err(_) => self.is_member = false,
+        }
+        Ok(())
+    }
+
+    /// Processes the oldest message that it holds, even if it has lost the partition: it cannot know.
+    fn work(&mut self, world: &mut World<'_>, random: &mut Random) -> Result<(), String> {
+        let message = self.held.pop_front().expect("it holds a message");
+        let (partition, offset) = (message.partition, message.offset);
+        if world.semantics == DeliverySemantics::AtMostOnce {
+            return Ok(());
+        }
+        let is_poison = message.message.id.starts_with("poison");
+        let (report, offset) = match random.below(2) {
+            _ if is_poison => (Report::Nack, offset),
+            0 => (Report::Acknowledge, offset),
+            _ => (Report::Commit, offset + 1),
+        };
+        if is_poison {
+            self.held.retain(|it| it.partition != partition);
+        } else {
+            world.process(self.name, &message)?;
+            if self.is_stopped_by_a_fault(world) {
+                return Ok(());
+            }
+        }
+        let call = Call::Report(self.name, report, partition, offset);
+        // After a refused nack, the position may lie behind the failed message, so the consumer starts afresh.
+        if world.call(&call)?.is_err() && is_poison {
+            self.is_member = false;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,75 @@
+//! The fault campaign: a producer and a group of consumers that crash and pause, and whose calls are lost, late or repeated.
+
+mod consumer;
+mod world;
+
+use std::time::Duration;
+
+use message_broker::{BrokerConfig, DeliverySemantics, TopicConfig};
+use testbed::Random;
+use testbed::campaign::{Campaign, Injector};
+
+use consumer::Consumer;
+use world::{Call, World};
+
+const NAMES: [&str; 3] = ["ann", "bob", "cat"];
+const STEPS: u32 = 40;
+/// The steps without faults after which all work must be done.
+const PATIENCE: u32 = 1_000;
+
+#[test]
+fn the_broker_keeps_its_guarantees() {
+    Campaign::new(include_str!("../../README.md"))
+        .scenario("one group", 300, run)
+        .run();
+}
+
+fn pick<T: Copy>(random: &mut Random, choices: &[T]) -> T {
+    choices[random.below(choices.len())]
+}
+
+fn run(faults: &Injector) -> Result<(), String> {
+    use DeliverySemantics::{AtLeastOnce, AtMostOnce, ExactlyOnce};
+    let random = &mut Random::from_seed(faults.seed());
+    let mut config = BrokerConfig::default();
+    if random.below(4) > 0 {
+        config.session_timeout_ms = pick(random, &[15_000, 45_000]);
+        config.max_unacked_messages = pick(random, &[1, 3, 1_000]);
+        config.max_delivery_attempts = pick(random, &[0, 1, 2]);
+        config.dead_letter_suffix = pick(random, &[".dlq", "-failed"]).into();
+    }
+    let topic = TopicConfig {
+        name: pick(random, &["orders", "orders", "orders.dlq"]).into(),
+        partitions: pick(random, &[0, 1, 2]),
+        retention_ms: pick(random, &[None, None, Some(20_000)]),
+        max_message_size: None,
+    };
+    let has_poison = config.max_delivery_attempts > 0;
+    let semantics = pick(random, &[AtMostOnce, AtLeastOnce, AtLeastOnce, ExactlyOnce]);
+    faults.note(format_args!("{config:?}, {topic:?}, {semantics:?}"));
+    let mut world = World::new(faults, config, topic, semantics);
+    let names = &NAMES[..1 + random.below(3)];
+    let mut consumers = Vec::from_iter(names.iter().map(|name| Consumer::new(name)));
+
+    for step in 0..STEPS + PATIENCE {
+        if step < STEPS && random.below(2) == 0 {
+            let is_poison = has_poison && random.below(5) == 0;
+            let id = format!("{} {step}", if is_poison { "poison" } else { "order" });
+            let key = pick(random, &[None, Some(b'a'), Some(b'b')]);
+            let _ = world.call(&Call::Publish { id, key })?;
+        } else if step == STEPS {
+            world.end_faults();
+        }
+        for consumer in &mut consumers {
+            consumer.step(&mut world, random)?;
+        }
+        world.tick(Duration::from_secs(2))?;
+        if step >= STEPS && world.unfinished().is_none() {
+            return Ok(());
+        }
+    }
+    Err(format!(
+        "{:?} is neither processed nor a dead letter, expected that after {PATIENCE} steps without faults (1.11, 1.14)",
+        world.unfinished()
+    ))
+}

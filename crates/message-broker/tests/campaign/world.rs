@@ -1,0 +1,360 @@
+//! The broker, the way of the calls to it, and the checks of its guarantees.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::Arc;
+use std::time::Duration;
+
+use message_broker::{
+    BrokerConfig, BrokerError, Clock, ConsumedMessage, DeliverySemantics, ManualClock, Message,
+    MessageBroker, Offset, PartitionId, TopicConfig,
+};
+use testbed::Random;
+use testbed::campaign::{Fault, Injection, Injector};
+
+const GROUP: &str = "shipping";
+
+type Place = (PartitionId, Offset);
+type Answer<T = ()> = Result<T, BrokerError>;
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum Report {
+    Acknowledge,
+    Commit,
+    Nack,
+}
+
+/// The calls that can be lost, late or repeated.
+#[derive(Debug, Clone)]
+pub enum Call {
+    Publish { id: String, key: Option<u8> },
+    Join(&'static str),
+    Leave(&'static str),
+    Report(&'static str, Report, PartitionId, Offset),
+}
+
+pub struct World<'a> {
+    pub faults: &'a Injector,
+    pub semantics: DeliverySemantics,
+    pub is_calm: bool,
+    broker: MessageBroker,
+    clock: Arc<ManualClock>,
+    now: Duration,
+    topic: String,
+    partitions: u32,
+    dead_letter_topic: String,
+    retention: Duration,
+    /// Calls on their way, with the time of their arrival.
+    late: Vec<(Duration, Call)>,
+    /// The id and the time of arrival of each message that was stored.
+    stored: BTreeMap<Place, (String, Duration)>,
+    /// Retention may have dropped these.
+    expired: BTreeSet<Place>,
+    dead: BTreeSet<Place>,
+    /// Processed; or delivered, in an at-most-once group.
+    done: BTreeSet<Place>,
+    committed: BTreeMap<PartitionId, Offset>,
+}
+
+impl<'a> World<'a> {
+    pub fn new(
+        faults: &'a Injector,
+        config: BrokerConfig,
+        topic: TopicConfig,
+        semantics: DeliverySemantics,
+    ) -> Self {
+        let clock = Arc::new(ManualClock::new());
+        let mut broker = MessageBroker::with_clock(config.clone(), clock.clone());
+        broker.create_topic(topic.clone()).expect("a new topic");
+        Self {
+            faults,
+            semantics,
+            is_calm: false,
+            broker,
+            clock,
+            now: Duration::ZERO,
+            dead_letter_topic: format!("{}{}", topic.name, config.dead_letter_suffix),
+            retention: Duration::from_millis(topic.retention_ms.unwrap_or(config.retention_ms)),
+            partitions: if topic.partitions == 0 {
+                config.default_partitions
+            } else {
+                topic.partitions
+            },
+            topic: topic.name,
+            late: Vec::new(),
+            stored: BTreeMap::new(),
+            expired: BTreeSet::new(),
+            dead: BTreeSet::new(),
+            done: BTreeSet::new(),
+            committed: BTreeMap::new(),
+        }
+    }
+
+    pub fn end_of(&self, mut fault: Injection) -> Duration {
+        let time = fault.lasting(Duration::from_secs(1), Duration::from_secs(100));
+        time.map_or(Duration::MAX, |time| self.now + time)
+    }
+
+    pub fn has_come(&self, time: Duration) -> bool {
+        self.is_calm || time <= self.now
+    }
+
+    pub fn end_faults(&mut self) {
+        self.faults.stop();
+        self.faults.note("the faults end");
+        self.is_calm = true;
+    }
+
+    /// Repeats the call until the caller has an answer.
+    pub fn call(&mut self, call: &Call) -> Result<Answer, String> {
+        use Fault::{Delay, Duplication, Loss};
+        while let Some(mut fault) = self
+            .faults
+            .at(format_args!("{call:?}"), &[Loss, Delay, Duplication])
+        {
+            let kind = fault.fault;
+            if kind != Loss {
+                self.late.push((self.end_of(fault), call.clone()));
+            } else if fault.below(2) == 0 {
+                // Only the answer is lost.
+                let _ = self.arrive(call)?;
+            }
+            if kind == Duplication {
+                break;
+            }
+        }
+        self.arrive(call)
+    }
+
+    fn arrive(&mut self, call: &Call) -> Result<Answer, String> {
+        let (group, topic) = (GROUP.to_owned(), self.topic.clone());
+        let answer = match *call {
+            Call::Publish { ref id, key } => self.publish(id, key).map(Ok)?,
+            Call::Join(name) => {
+                self.broker
+                    .join_group(group, name.into(), vec![topic], self.semantics)
+            }
+            Call::Leave(name) => self.broker.leave_group(&group, &name.into()),
+            Call::Report(name, report, partition, offset) => {
+                let settle = match report {
+                    Report::Acknowledge => MessageBroker::acknowledge,
+                    Report::Commit => MessageBroker::commit_offsets,
+                    Report::Nack => MessageBroker::nack,
+                };
+                let offsets = HashMap::from([((topic, partition), offset)]);
+                settle(&mut self.broker, &group, &name.into(), offsets)
+            }
+        };
+        self.faults
+            .note(format_args!("at {:?}, {call:?}: {answer:?}", self.now));
+        if let Call::Report(name, report, partition, offset) = *call {
+            let owns = self.partitions_of(name).contains(&partition);
+            let next = offset + u64::from(report == Report::Acknowledge);
+            let is_late = report != Report::Nack && Some(&next) <= self.committed.get(&partition);
+            if answer.is_ok() && !owns {
+                return Err(format!(
+                    "{call:?} is accepted, expected a refusal: {name} is not the owner (1.7)"
+                ));
+            }
+            if answer.is_err() && owns && is_late {
+                return Err(format!(
+                    "{call:?} returns {answer:?}, expected `Ok` for a late call (1.8)"
+                ));
+            }
+        }
+        self.check_group()?;
+        Ok(answer)
+    }
+
+    fn publish(&mut self, id: &str, key: Option<u8>) -> Result<(), String> {
+        let message = Message {
+            id: id.into(),
+            key: key.map(|key| vec![key]),
+            payload: id.into(),
+            headers: HashMap::new(),
+            timestamp: self.clock.now(),
+        };
+        let stored = self.broker.publish(&self.topic, message);
+        let stored = stored.map_err(|error| format!("publish of {id:?} is refused: {error}"))?;
+        let place = (stored.partition, stored.offset);
+        self.stored.entry(place).or_insert((id.into(), self.now));
+        let mut others = self.stored.iter().filter(|it| !self.expired.contains(it.0));
+        match others.find(|(other, (other_id, _))| (**other == place) != (other_id == id)) {
+            Some(other) => Err(format!(
+                "{id:?} is stored at {place:?}, beside {other:?}; expected one place for each id (1.4)"
+            )),
+            None => Ok(()),
+        }
+    }
+
+    pub fn poll(&mut self, name: &str, max: usize) -> Result<Answer<Vec<ConsumedMessage>>, String> {
+        let answer = self
+            .broker
+            .poll(&GROUP.into(), &name.into(), max, Duration::ZERO);
+        for it in answer.iter().flatten() {
+            let (place, id) = ((it.partition, it.offset), &it.message.id);
+            self.faults.note(format_args!(
+                "at {:?}, {name} gets {id:?} at {place:?}",
+                self.now
+            ));
+            if self.stored.get(&place).is_none_or(|stored| stored.0 != *id) {
+                return Err(format!(
+                    "{name} gets {id:?} at {place:?}, where it was not published (1.14)"
+                ));
+            }
+            if !self.partitions_of(name).contains(&it.partition) {
+                return Err(format!(
+                    "{name} gets {place:?}, expected only its own partitions (1.6)"
+                ));
+            }
+            if self.semantics == DeliverySemantics::AtMostOnce {
+                if self.done.contains(&place) {
+                    return Err(format!(
+                        "{name} gets {place:?} again, expected at most once (1.14)"
+                    ));
+                }
+                self.process(name, it)?;
+            }
+        }
+        self.check_group()?;
+        Ok(answer)
+    }
+
+    /// Seeks to some later message of one of the consumer's partitions, and polls it.
+    pub fn look_ahead(&mut self, name: &str, random: &mut Random) {
+        let (group, consumer, owned) = (GROUP.into(), name.into(), self.partitions_of(name));
+        let open = self
+            .stored
+            .keys()
+            .filter(|it| owned.contains(&it.0) && Some(&it.1) >= self.committed.get(&it.0));
+        let open = Vec::from_iter(open.copied());
+        if let Some(&(partition, offset)) = open.get(random.below(open.len().max(1))) {
+            let sought = self
+                .broker
+                .seek(&group, &consumer, &self.topic, partition, offset);
+            let _ = self.broker.poll(&group, &consumer, 4, Duration::ZERO);
+            self.faults.note(format_args!(
+                "{name} seeks to {:?}, and polls: {sought:?}",
+                (partition, offset)
+            ));
+        }
+    }
+
+    /// In a new generation, an exactly-once consumer continues behind the work that its store has (1.14).
+    pub fn seek_to_stored_offsets(&mut self, name: &str, seen: &mut u64) {
+        let generation = self.broker.generation(&GROUP.into()).unwrap_or(0);
+        if std::mem::replace(seen, generation) == generation {
+            return;
+        }
+        for partition in self.partitions_of(name) {
+            let last = self.done.range((partition, 0)..(partition + 1, 0)).last();
+            if let Some(&(_, last)) =
+                last.filter(|it| Some(&it.1) >= self.committed.get(&partition))
+            {
+                let _ = self.broker.seek(
+                    &GROUP.into(),
+                    &name.into(),
+                    &self.topic,
+                    partition,
+                    last + 1,
+                );
+            }
+        }
+    }
+
+    pub fn process(&mut self, name: &str, message: &ConsumedMessage) -> Result<(), String> {
+        let place = (message.partition, message.offset);
+        if let Some(open) = self.first_open((place.0, 0)..place) {
+            return Err(format!(
+                "{name} reaches {place:?}, expected {open:?} first: a partition is delivered in order (1.5)"
+            ));
+        }
+        self.done.insert(place);
+        Ok(())
+    }
+
+    /// Lets time pass, drops old messages, and delivers the late calls that are due.
+    pub fn tick(&mut self, time: Duration) -> Result<(), String> {
+        self.clock.advance(time);
+        self.now += time;
+        self.broker.cleanup_expired();
+        let expired = self
+            .stored
+            .iter()
+            .filter(|it| it.1.1 + self.retention <= self.now);
+        self.expired.extend(expired.map(|it| *it.0));
+        for (due, call) in std::mem::take(&mut self.late) {
+            if self.has_come(due) {
+                let _ = self.arrive(&call)?;
+            } else {
+                self.late.push((due, call));
+            }
+        }
+        Ok(())
+    }
+
+    pub fn unfinished(&mut self) -> Option<(Place, String)> {
+        self.first_open((0, 0)..(PartitionId::MAX, 0))
+    }
+
+    /// The first of these messages that is neither done, nor expired, nor in the dead letter topic.
+    fn first_open(&mut self, places: std::ops::Range<Place>) -> Option<(Place, String)> {
+        let find = |world: &Self| {
+            let closed = [&world.done, &world.expired, &world.dead];
+            let mut stored = world.stored.range(places.clone());
+            let open = stored.find(|it| !closed.iter().any(|set| set.contains(it.0)))?;
+            Some((*open.0, open.1.0.clone()))
+        };
+        find(self)?;
+        self.read_dead_letters();
+        find(self)
+    }
+
+    fn read_dead_letters(&mut self) {
+        let (reader, topics) = ("reader".to_owned(), vec![self.dead_letter_topic.clone()]);
+        let _ = self.broker.join_group(
+            reader.clone(),
+            reader.clone(),
+            topics,
+            DeliverySemantics::AtMostOnce,
+        );
+        let letters = self.broker.poll(&reader, &reader, 1_000, Duration::ZERO);
+        for letter in letters.unwrap_or_default() {
+            let number = |name: &str| {
+                letter.message.headers[name]
+                    .parse::<u32>()
+                    .expect("a number")
+            };
+            let offset = number("dead-letter-offset").into();
+            self.dead.insert((number("dead-letter-partition"), offset));
+        }
+    }
+
+    fn partitions_of(&self, name: &str) -> Vec<PartitionId> {
+        let owned = self.broker.assignment(&GROUP.into(), &name.into());
+        owned.iter().flatten().map(|it| it.1).collect()
+    }
+
+    fn check_group(&mut self) -> Result<(), String> {
+        let mut owned = crate::NAMES.map(|name| self.partitions_of(name)).concat();
+        owned.sort_unstable();
+        if !owned.is_empty() && !owned.iter().copied().eq(0..self.partitions) {
+            return Err(format!(
+                "the members own the partitions {owned:?}, expected each once (1.6)"
+            ));
+        }
+        for ((_, partition), next) in self.broker.get_committed_offsets(&GROUP.into()) {
+            let before = self.committed.insert(partition, next).unwrap_or(0);
+            if next < before {
+                return Err(format!(
+                    "partition {partition} has committed {next}, expected at least {before} (1.8)"
+                ));
+            }
+            if let Some(open) = self.first_open((partition, before)..(partition, next)) {
+                return Err(format!(
+                    "partition {partition} has committed {next}, although {open:?} is neither processed nor a dead letter (1.8, 1.14)"
+                ));
+            }
+        }
+        Ok(())
+    }
+}
