@@ -83,9 +83,9 @@ struct Run<'a> {
 }
 
 impl<'a> Run<'a> {
-    fn new(faults: &'a Injector, random: &mut Random) -> Self {
+    fn new(faults: &'a Injector, random: &mut Random, kinds: &[CapClassification]) -> Self {
         let n = [3, 3, 3, 2, 4, 5][random.below(6)];
-        let kind = [CP, CP, AP, CA][random.below(4)];
+        let kind = kinds[random.below(kinds.len())];
         let mut system = CapSimulator::new(n, kind);
         let mut quorum = match kind {
             CP => QuorumConfig::strong(n),
@@ -123,9 +123,10 @@ impl<'a> Run<'a> {
     /// Whether the client crashes during this call.
     fn may_crash(&mut self, call: &str) -> bool {
         self.faults.note(call);
-        let messages = (0..4 * (self.quorum.n - 1)).find(|sent| {
-            let step = format_args!("{call}, after {sent} messages");
-            self.faults.at(step, &[Fault::Crash]).is_some()
+        let messages = self.faults.at(call, &[Fault::Crash]).map(|mut crash| {
+            // Half of the crashes come right after the first round, when few nodes have the record.
+            let round = 2 * (self.quorum.n as usize - 1);
+            [crash.below(2 * round), round + crash.below(2)][crash.below(2)] as u32
         });
         self.system.network().stop_after(messages);
         messages.is_some()
@@ -264,10 +265,15 @@ impl<'a> Run<'a> {
     }
 }
 
-fn moving_clients(faults: &Injector) -> Result<(), String> {
+fn moving_clients(
+    faults: &Injector,
+    kinds: &[CapClassification],
+    levels: &[ConsistencyLevel],
+    keys: &[&'static str],
+) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
-    let mut run = Run::new(faults, &mut random);
-    let (nodes, keys) = (run.quorum.n as usize, 1 + random.below(2));
+    let mut run = Run::new(faults, &mut random, kinds);
+    let nodes = run.quorum.n as usize;
     // The calls for which each cut still lasts.
     let mut cuts: Vec<(Vec<u32>, usize)> = Vec::new();
     for call in 0..14 {
@@ -291,8 +297,8 @@ fn moving_clients(faults: &Injector) -> Result<(), String> {
             *calls -= 1;
         }
         let (id, node) = (random.below(3), random.below(nodes) as u32 + 1);
-        let key = KEYS[random.below(keys)];
-        match LEVELS.get(random.below(8)) {
+        let key = keys[random.below(keys.len())];
+        match levels.get(random.below(levels.len() * 3 / 2)) {
             Some(&level) => run.read(id, node, key, level)?,
             None => run.write(id, node, key, call)?,
         }
@@ -303,6 +309,11 @@ fn moving_clients(faults: &Injector) -> Result<(), String> {
 #[test]
 fn the_reference_survives_the_faults_of_its_handout() {
     Campaign::new(include_str!("../README.md"))
-        .scenario("moving clients", 1_000, moving_clients)
+        .scenario("one register", 700, |faults| {
+            moving_clients(faults, &[CP], &[Sequential, Linearizable], &KEYS[..1])
+        })
+        .scenario("sessions", 700, |faults| {
+            moving_clients(faults, &[CP, AP, CA], &LEVELS, &KEYS)
+        })
         .run();
 }

@@ -237,7 +237,7 @@ impl Run<'_> {
 
 fn gossip(faults: &Injector) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
-    let count = 2 + random.below(3);
+    let count = 3 + random.below(2);
     let replica = |at: usize| Replica::new(at.to_string(), Arc::new(ManualClock::new(1_000)));
     let mut run = Run {
         faults,
@@ -245,13 +245,13 @@ fn gossip(faults: &Injector) -> Result<(), String> {
         in_flight: Vec::new(),
         changes: Vec::new(),
     };
-    let mut operations = vec![Operation::CountUp, Operation::CountDown, Operation::Set];
-    for item in ITEMS {
-        operations.extend([Operation::Put(item), Operation::Delete(item)]);
-        operations.extend([Operation::Insert(item), Operation::Remove(item)]);
-    }
-    // With fewer kinds of operation, a run has more conflicts.
-    let operations = [(); 4].map(|()| operations[random.below(operations.len())]);
+    // A run uses one of the types, so that it has many conflicts.
+    let operations = match random.below(4) {
+        0 => [Operation::CountUp, Operation::CountDown].repeat(2),
+        1 => vec![Operation::Set; 4],
+        2 => [ITEMS.map(Operation::Put), ITEMS.map(Operation::Delete)].concat(),
+        _ => [ITEMS.map(Operation::Insert), ITEMS.map(Operation::Remove)].concat(),
+    };
     for step in 0..30 {
         let at = random.below(count);
         run.inject_at(at, step);
@@ -268,7 +268,7 @@ fn gossip(faults: &Injector) -> Result<(), String> {
     run.deliver(u64::MAX)?;
     run.exchange_all()?;
     for at in 0..count {
-        for operation in operations {
+        for &operation in &operations {
             run.change(at, operation)?;
         }
     }
