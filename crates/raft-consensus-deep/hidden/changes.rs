@@ -99,31 +99,63 @@ pub(super) fn led_by_1() -> Result<Cluster, Broken> {
 
 #[test]
 fn a_configuration_goes_with_its_entry() {
-    let (during, after) = story(led_by_1().and_then(|mut cluster| {
-        // Only server 1 has the entry, and the others elect a leader without it.
-        change(&mut cluster, &[1, 4, 5])?;
-        cluster.messages.clear();
-        let during = cluster.node(1).member.members().clone();
-        cluster.elect(2, &[2, 3])?;
-        cluster.settle(&[1, 2, 3])?;
-        Ok((during, cluster.node(1).member.members().clone()))
-    }));
-    let rule = "a configuration counts as long as its entry is in the log (1.10)";
-    let pending = Some(HashSet::from([1, 4, 5]));
-    check_eq(
-        "pending_config of a leader that has appended it",
-        during.pending_config,
-        pending,
-        rule,
-    );
-    let found = (after.current_config, after.pending_config);
-    let expected = (HashSet::from([1, 2, 3]), None);
-    check_eq(
-        "current_config and pending_config after another leader has replaced that entry",
-        found,
-        expected,
-        rule,
-    );
+    for case in 0..8 {
+        let [has_changed, compacts, restarts] = [1, 2, 4].map(|bit| case & bit > 0);
+        let members = &[1, 2, 3, 4][..3 + usize::from(has_changed)];
+        let (during, after) = story(led_by_1().and_then(|mut cluster| {
+            if compacts {
+                cluster.take_snapshot(1)?;
+            }
+            if has_changed {
+                change(&mut cluster, members)?;
+                (0..3).try_for_each(|_| cluster.settle(members))?;
+            }
+            // Only server 1 has the entry, and the others elect a leader without it.
+            change(&mut cluster, &[1, 4, 5])?;
+            cluster.messages.clear();
+            let during = cluster.node(1).member.members().clone();
+            if restarts {
+                cluster.restart(1);
+            }
+            cluster.elect(2, &members[1..])?;
+            cluster.settle(members)?;
+            Ok((during, cluster.node(1).member.members().clone()))
+        }));
+        let rule = "a configuration counts as long as its entry is in the log, and then the one before it (1.10)";
+        let pending = Some(HashSet::from([1, 4, 5]));
+        check_eq(
+            "pending_config of a leader that has appended it",
+            during.pending_config,
+            pending,
+            rule,
+        );
+        let restart = if restarts { " and restarts" } else { "" };
+        let action = format!(
+            "server 1, a founder of {{1, 2, 3}}, leads the members {members:?}. It appends a change to {{1, 4, 5}}{restart}, \
+             and another leader replaces that entry: current_config and pending_config of server 1"
+        );
+        let found = (after.current_config, after.pending_config);
+        let expected = (members.iter().copied().collect(), None);
+        check_eq(&action, found, expected, rule);
+    }
+    // The joint configuration counts again in place of the final one.
+    for restarts in [false, true] {
+        let played = led_by_1().and_then(|mut cluster| {
+            cluster.shared.borrow_mut().focus = Some(Rule::Leaders);
+            change(&mut cluster, &[1, 2, 3, 4])?;
+            append_final(&mut cluster)?;
+            if restarts {
+                cluster.restart(1);
+            }
+            cluster.elect(2, &[2, 3, 4])?;
+            cluster.settle(&[1, 2, 3, 4])
+        });
+        if let Err((Rule::Leaders, message)) = played {
+            panic!(
+                "only server 1 has the final configuration, and another leader replaces that entry: {message}"
+            );
+        }
+    }
 }
 
 #[test]
@@ -148,7 +180,7 @@ fn a_removed_leader_leaves_once_the_others_can_do_without_it() {
         change(&mut cluster, &[2, 3])?;
         append_final(&mut cluster)?;
         // Only server 2 gets the final configuration, and the leader does not belong to it.
-        (0..20).try_for_each(|_| cluster.tick(&[1, 2]))?;
+        (0..12).try_for_each(|_| cluster.tick(&[1, 2]))?;
         let before = cluster.node(1).member.state();
         cluster.recover(&[1, 2, 3])?;
         // It may leave with its next heartbeat.

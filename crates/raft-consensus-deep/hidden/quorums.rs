@@ -2,11 +2,11 @@
 
 use std::collections::{HashMap, HashSet};
 
-use testbed::check_eq;
+use testbed::{check, check_eq};
 
 use super::parts::{changes, votes};
 use super::reference;
-use crate::{MembershipManager, RaftElection, RequestVoteResponse};
+use crate::{MembershipManager, RaftElection, RaftState, RequestVoteResponse};
 
 #[test]
 fn configurations_agree_with_the_reference() {
@@ -78,10 +78,7 @@ const CASES: [Case; 9] = [
 #[test]
 fn an_index_is_committed_when_both_majorities_have_it() {
     for (old, new, matched, expected) in CASES {
-        let mut members = MembershipManager::new(old.iter().copied().collect());
-        if !new.is_empty() {
-            members.change_to(new.iter().copied().collect());
-        }
+        let members = configuration(old, new);
         let confirmed: HashMap<u64, u64> = matched.iter().copied().collect();
         let action = format!(
             "committed_index() with the members {old:?}, the new members {new:?} and the confirmed indexes {matched:?}"
@@ -89,4 +86,47 @@ fn an_index_is_committed_when_both_majorities_have_it() {
         let rule = "the last index that a majority of each set has (1.9)";
         check_eq(&action, members.committed_index(&confirmed), expected, rule);
     }
+}
+
+#[test]
+fn nothing_is_decided_without_a_quorum() {
+    for size in [2, 3, 4, 5, 6, 600] {
+        let voters = size as u64 / 2;
+        let mut candidate = RaftElection::new(1, size);
+        let vote = RequestVoteResponse {
+            term: candidate.start_election().term,
+            vote_granted: true,
+        };
+        for from in (2..=voters).chain(2..=voters) {
+            candidate.handle_vote_response(from, &vote);
+        }
+        let action = format!(
+            "the role of a candidate in a cluster of {size} with the votes of {voters} members, which arrive twice"
+        );
+        let rule = "only a majority elects (1.4)";
+        check_eq(&action, candidate.state, RaftState::Candidate, rule);
+    }
+    // The first case is about unusual ids.
+    for &(old, new, matched, most) in &CASES[1..] {
+        let members = configuration(old, new);
+        let sets = format!("the members {old:?} and the new members {new:?}");
+        let index = members.committed_index(&matched.iter().copied().collect());
+        let action =
+            format!("committed_index() with {sets}, and the confirmed indexes {matched:?}");
+        let expected = format!("at most {most}: no quorum has a later index (1.9)");
+        check(index <= most, &action, &index, &expected);
+        let ahead = matched.iter().filter(|it| it.1 > most);
+        let votes = HashSet::from_iter(ahead.map(|it| it.0));
+        let action = format!("has_quorum({votes:?}) with {sets}");
+        let rule = "a quorum is a majority of each set (1.9)";
+        check_eq(&action, members.has_quorum(&votes), false, rule);
+    }
+}
+
+fn configuration(old: &[u64], new: &[u64]) -> MembershipManager {
+    let mut members = MembershipManager::new(old.iter().copied().collect());
+    if !new.is_empty() {
+        members.change_to(new.iter().copied().collect());
+    }
+    members
 }

@@ -225,6 +225,44 @@ fn an_installed_snapshot_brings_its_configuration() {
     let rule = "the configuration at the end of the snapshot (1.8)";
     let expected = HashSet::from([1, 2, 3, 4]);
     check_eq(action, members, [expected.clone(), expected], rule);
+
+    let members = story(founder_after_a_snapshot_of_a_newcomer());
+    let action = "server 4 joins {1, 2, 3}, takes a snapshot that ends before the joint configuration, is elected, and \
+                  sends the snapshot to server 3: current_config of server 3, before and after a restart";
+    let holds_founders = |known: &HashSet<u64>| known.is_superset(&[1, 2, 3].into());
+    check(
+        members.iter().all(holds_founders),
+        action,
+        &members,
+        "the servers 1, 2 and 3: they are the configuration at the end of that snapshot (1.8)",
+    );
+}
+
+fn founder_after_a_snapshot_of_a_newcomer() -> Result<[HashSet<u64>; 2], Broken> {
+    let mut cluster = far_behind()?;
+    cluster.change_members(1, &[1, 2, 3, 4])?;
+    (0..5).try_for_each(|_| cluster.tick(&[1]))?;
+    let leader = cluster.node(1);
+    let mut message = whole_log(&cluster, leader.disk.entries.clone());
+    if let Message::AppendEntries(request) = &mut message {
+        request.leader_commit = leader.member.commit_index();
+    }
+    cluster.inject(1, 4, message)?;
+    cluster.take_snapshot(4)?;
+    cluster.elect(4, &[2, 3, 4])?;
+    for _ in 0..60 {
+        cluster.tick_at(4)?;
+        while let Some(sent) = cluster.messages.pop_front() {
+            if sent.link().1 != 1 && cluster.node(3).disk.snapshot.is_none() {
+                cluster.deliver(sent)?;
+            }
+        }
+    }
+    Ok([(); 2].map(|()| {
+        let known = cluster.node(3).member.members().current_config.clone();
+        cluster.restart(3);
+        known
+    }))
 }
 
 #[test]
@@ -303,5 +341,21 @@ fn a_late_message_takes_no_entry_away() {
                 "server 2 has confirmed 8 entries{snapshot}, and gets a late message with the first {end}: {message}"
             );
         }
+    }
+}
+
+#[test]
+fn a_late_snapshot_takes_no_command_back() {
+    let mut cluster = story(far_behind());
+    let mut play = || {
+        cluster.take_snapshot(1)?;
+        let late = sent_snapshot(&mut cluster)?;
+        cluster.propose(1)?;
+        cluster.settle(&[1, 2])?;
+        cluster.inject(1, 2, Message::InstallSnapshot(late))?;
+        cluster.settle(&[1, 2])
+    };
+    if let Err((Rule::Commands, message)) = play() {
+        panic!("server 2 gets 6 commands, and then a late snapshot of the first 5: {message}");
     }
 }

@@ -1,5 +1,8 @@
 //! What a leader keeps of each other member.
 
+/// A leader steps down when no quorum has answered for this long: 300 ms, the longest election timeout.
+pub(crate) const CHECK_QUORUM_TICKS: u32 = 30;
+
 /// What a leader knows of the log of another member.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Progress {
@@ -9,4 +12,6 @@ pub(crate) struct Progress {
     pub(crate) match_index: u64,
     /// Whether the logs are known to agree before `next_index`. Only then does a sent entry count as received.
     pub(crate) is_in_step: bool,
+    /// For how many more ticks its last answer counts towards the leader's quorum.
+    pub(crate) active_ticks: u32,
 }
