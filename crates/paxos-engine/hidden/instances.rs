@@ -230,6 +230,15 @@ fn record_result(history: &mut History, id: u64, n: usize, result: &ConsensusRes
 
 #[test]
 fn an_instance_never_says_two_values() {
+    let mut large = PaxosInstance::new(1, 300, 0);
+    (150..300).for_each(|id| large.fail_acceptor(id));
+    let result = block_on(large.propose(value("x")));
+    check(
+        !matches!(result, ConsensusResult::Chosen(_)),
+        "propose(x) with 150 of 300 acceptors",
+        &result,
+        "no chosen value: the other half could choose another (1.5, 1.7)",
+    );
     let test = "an_instance_never_says_two_values";
     all_keep_the_rule(test, (10, 200), |history, length| {
         let total = 3 + history.random.below(3) as u64;

@@ -403,6 +403,16 @@ impl Copies {
 
 #[test]
 fn a_log_reports_only_what_a_majority_has_accepted() {
+    let mut large = PaxosLog::new(300);
+    large.lead(1);
+    (150..300).for_each(|id| large.fail_acceptor(id));
+    let found = (large.append(value("x")), large.chosen(0));
+    check(
+        found == (None, None),
+        "append with 150 of 300 acceptors, and chosen(0)",
+        &found,
+        "None twice: half of the acceptors are no majority (1.5, 1.8)",
+    );
     let test = "a_log_reports_only_what_a_majority_has_accepted";
     all_keep_the_rule(test, (10, 200), |history, length| {
         let total = 3 + history.random.below(3) as u64;
