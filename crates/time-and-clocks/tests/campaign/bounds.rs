@@ -41,7 +41,7 @@ impl Network {
         let mut injection = faults.at(step, &[Fault::Loss, Fault::Delay, Fault::Duplication]);
         let fault = injection.as_ref().map(|injection| injection.fault);
         let time = match &mut injection {
-            Some(late) if late.fault == Fault::Delay => late.lasting(self.one_way, TIMEOUT),
+            Some(late) if late.fault == Fault::Delay => late.lasting(ms(10), TIMEOUT),
             Some(lost) if lost.fault == Fault::Loss => None,
             _ => Some(self.one_way),
         };
@@ -120,21 +120,21 @@ fn check_bounds(client: &NTPClient, machine: &Machine) -> Result<f64, String> {
     Ok(latest - earliest)
 }
 
-pub fn scenario(faults: &Injector, may_pause: bool) -> Result<(), String> {
+pub fn scenario(faults: &Injector, most_syncs: usize, may_pause: bool) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
     let machine = Machine::new(faults);
     machine.clocks().may_pause = may_pause;
-    let count = 1 + random.below(5);
+    let count = [1, 2, 3, 5][random.below(4)];
     let network = Arc::new(Network {
         machine: machine.clone(),
-        one_way: Duration::from_micros([10, 500, 5_000][random.below(3)]),
+        one_way: Duration::from_micros([10, 10, 500, 5_000][random.below(4)]),
         servers: Mutex::new(vec![Server::default(); count]),
     });
     faults.note(format_args!("{count} servers, {:?} away", network.one_way));
     let names = (0..count).map(|number| number.to_string()).collect();
     let mut client = NTPClient::new(names, machine.clone(), network.clone());
     let mut is_trusted = false;
-    for _ in 0..2 + random.below(9) {
+    for _ in 0..=random.below(most_syncs) {
         let result = block_on(client.sync());
         faults.note(format_args!("sync: {result:?}"));
         if result.is_ok() {

@@ -141,9 +141,12 @@ fn hybrid_clocks(faults: &Injector) -> Result<(), String> {
 #[test]
 fn the_clocks_survive_the_faults_of_their_handout() {
     Campaign::new(include_str!("../../README.md"))
-        .scenario("bounds", 600, |faults| bounds::scenario(faults, false))
+        .scenario("first bounds", 900, |faults| {
+            bounds::scenario(faults, 1, false)
+        })
+        .scenario("bounds", 400, |faults| bounds::scenario(faults, 10, false))
         .scenario("bounds with pauses", 300, |faults| {
-            bounds::scenario(faults, true)
+            bounds::scenario(faults, 10, true)
         })
         .scenario("steered clock", 200, steered_clock)
         .scenario("hybrid clocks", 200, hybrid_clocks)
