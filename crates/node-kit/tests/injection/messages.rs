@@ -1,0 +1,94 @@
+//! Loses, holds and repeats the messages between nodes.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard};
+
+use node_kit::{Cluster, Fate, Message, Release};
+use testbed::campaign::{Fault, Injector};
+use tokio::sync::watch;
+use tokio::time::{Duration, Instant, sleep};
+
+use super::SHORTEST;
+
+/// For each node whose link has stalled: until when, and how late its requests are.
+type Stalls = BTreeMap<usize, (Instant, Option<Duration>)>;
+
+pub struct Messages {
+    faults: Injector,
+    addresses: Vec<String>,
+    longest: Duration,
+    stalls: Mutex<Stalls>,
+    is_released: watch::Sender<bool>,
+}
+
+impl Messages {
+    pub fn intercept<N>(machines: &Cluster<N>, faults: &Injector, longest: Duration) -> Arc<Self> {
+        let address = |node| machines.machine(node).address().to_owned();
+        let messages = Arc::new(Self {
+            faults: faults.clone(),
+            addresses: (0..machines.size()).map(address).collect(),
+            longest,
+            stalls: Mutex::default(),
+            is_released: watch::Sender::new(false),
+        });
+        let own = Arc::downgrade(&messages);
+        let decide = move |message: Message<'_>| own.upgrade()?.fault(message);
+        let network = machines.network();
+        network.intercept(move |message| decide(message).unwrap_or(Fate::Deliver));
+        messages
+    }
+
+    /// Holds every request that the node sends before `until`, for the time `late` or else until the release.
+    pub fn stall(&self, node: usize, until: Instant, late: Option<Duration>) {
+        self.stalls().insert(node, (until, late));
+    }
+
+    pub fn end_stalls(&self) {
+        self.stalls().clear();
+    }
+
+    pub fn release(&self) {
+        self.is_released.send_replace(true);
+    }
+
+    fn stalls(&self) -> MutexGuard<'_, Stalls> {
+        self.stalls.lock().expect("no task panics with the lock")
+    }
+
+    /// `None` for a message that is not hit, as those of clients never are.
+    fn fault(&self, message: Message<'_>) -> Option<Fate> {
+        let node = |address| self.addresses.iter().position(|known| known == address);
+        let (from, to) = (node(message.from)?, node(message.to)?);
+        let stall = self.stalls().get(&from).copied();
+        if let Some((_, late)) = stall.filter(|(until, _)| Instant::now() <= *until)
+            && !message.is_response
+        {
+            return Some(Fate::Hold(self.after(late)));
+        }
+        let all = [Fault::Loss, Fault::Delay, Fault::Duplication];
+        let (kind, possible) = if message.is_response {
+            ("response", &all[..2])
+        } else {
+            ("request", &all[..])
+        };
+        let step = format_args!("{kind} {} from node {from} to node {to}", message.path);
+        let mut injection = self.faults.at(step, possible)?;
+        let release = self.after(injection.lasting(SHORTEST, self.longest));
+        Some(match injection.fault {
+            Fault::Loss => Fate::Lose,
+            Fault::Delay => Fate::Hold(release),
+            _ => Fate::Repeat(release),
+        })
+    }
+
+    fn after(&self, time: Option<Duration>) -> Release {
+        let mut is_released = self.is_released.subscribe();
+        Box::pin(async move {
+            tokio::select! {
+                biased;
+                _ = is_released.wait_for(|released| *released) => {}
+                () = sleep(time.unwrap_or_default()), if time.is_some() => {}
+            }
+        })
+    }
+}
