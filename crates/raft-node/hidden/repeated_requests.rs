@@ -6,7 +6,7 @@ use uuid::Uuid;
 
 use super::catalogues::{compare, repetitions};
 use super::check;
-use super::cluster::{TestCluster, concurrently, create_while_leader_dies, id_of};
+use super::cluster::{Answer, TestCluster, concurrently, create_while_leader_dies, id_of};
 
 const KEYS: [&str; 2] = [
     "7b0a2f60-1f4e-4a8c-9a64-0d7a1b1a0001",
@@ -66,8 +66,8 @@ async fn a_repeated_key_gives_one_product_and_equal_answers() {
     check(names == KEYS, done, &names, "one product for each key");
 }
 
-#[tokio::test(start_paused = true)]
-async fn keys_are_known_after_a_snapshot_too() {
+/// Creates tea, and repeats the request after snapshots and a restart of all nodes. Returns both answers.
+async fn repeat_after_own_snapshot() -> (TestCluster, Answer, Answer) {
     let mut cluster = TestCluster::with(3, 1, |_, config| config.snapshot_threshold = 5);
     let leader = cluster.leader().await;
     let first = cluster.create_once(leader, "tea", Some(KEYS[0])).await;
@@ -81,6 +81,12 @@ async fn keys_are_known_after_a_snapshot_too() {
     let again = cluster
         .create_once(cluster.leader().await, "tea", Some(KEYS[0]))
         .await;
+    (cluster, first, again)
+}
+
+#[tokio::test(start_paused = true)]
+async fn keys_are_known_after_a_snapshot_too() {
+    let (cluster, first, again) = repeat_after_own_snapshot().await;
     let done = "the answer to a request that is repeated after snapshots and a restart";
     check(
         again == first,
@@ -98,8 +104,8 @@ async fn keys_are_known_after_a_snapshot_too() {
     );
 }
 
-#[tokio::test(start_paused = true)]
-async fn a_node_that_got_a_snapshot_knows_the_keys_too() {
+/// The same, but the repetition goes to a leader that has received the key in a snapshot.
+async fn repeat_after_received_snapshot() -> (TestCluster, Answer, Answer) {
     // Node 1 leads first. Node 3 is suspended and leads later, since node 2 has a long election timeout.
     let mut cluster = TestCluster::with(3, 1, |node, config| {
         config.snapshot_threshold = 5;
@@ -118,6 +124,12 @@ async fn a_node_that_got_a_snapshot_knows_the_keys_too() {
     cluster.machines.kill(leader, 1);
     let next = cluster.leader().await;
     let again = cluster.create_once(next, "tea", Some(KEYS[0])).await;
+    (cluster, first, again)
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_node_that_got_a_snapshot_knows_the_keys_too() {
+    let (_, first, again) = repeat_after_received_snapshot().await;
     let done = "the answer to a repeated request at a leader that got the key in a snapshot";
     check(
         again == first,
@@ -176,6 +188,23 @@ async fn a_forwarded_request_that_may_still_commit_gets_no_503() {
         &answer,
         "504, since the product is created later: after 503 the client may send a new request, and get two products",
     );
+
+    let mut cluster = TestCluster::new(5).await;
+    let others = cluster.others(cluster.leader().await);
+    cluster.agreement().await;
+    for &node in &others[1..] {
+        cluster.machines.kill(node, 1);
+    }
+    let answer = cluster.create(others[0], "tea").await;
+    // Of these three nodes, only one that has the event can be elected.
+    cluster.machines.start(others[1]);
+    let names = cluster.acknowledged().await;
+    check(
+        answer.0 != 503 || names.is_empty(),
+        "POST /api/products, forwarded to a leader that appended the event and then stepped down without a majority",
+        &answer,
+        "504, since the product is created later: the refusal of a later attempt does not undo the first (1.8)",
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -229,41 +258,57 @@ async fn a_key_is_known_after_thousands_of_later_ones() {
     );
 }
 
+const LEADER_FAULTS: [&str; 3] = [
+    "is cut off",
+    "has a full disk",
+    "has a failed commit that a restart brings back",
+];
+
+/// Asks a leader for tea during one of the [`LEADER_FAULTS`], and ends the fault. Returns that node and its answer.
+async fn create_during(fault: &str) -> (TestCluster, usize, Answer) {
+    // Node 1 leads, and is the first to stand for election again.
+    let mut cluster = TestCluster::with(3, 1, |node, config| {
+        config.election_timeout_ms = [300, 1_500, 1_500][node];
+        config.request_timeout_ms = 430;
+    });
+    let leader = cluster.leader().await;
+    cluster.agreement().await;
+    cluster.isolate(leader);
+    let store = cluster.machines.machine(leader).store().clone();
+    store.fill_up(fault != "is cut off");
+    let answer = cluster.create_once(leader, "tea", Some(KEYS[0])).await;
+    store.fill_up(false);
+    if fault.ends_with("back") {
+        cluster.restart(leader);
+    }
+    cluster.machines.network().heal();
+    (cluster, leader, answer)
+}
+
 #[tokio::test(start_paused = true)]
-async fn a_request_that_has_failed_can_be_repeated_with_its_key() {
-    for fault in [
-        "is cut off",
-        "has a full disk",
-        "has a failed commit that a restart brings back",
-    ] {
-        // Node 1 leads, and is the first to stand for election again.
-        let mut cluster = TestCluster::with(3, 1, |node, config| {
-            config.election_timeout_ms = [300, 1_500, 1_500][node];
-            config.request_timeout_ms = 430;
-        });
-        let leader = cluster.leader().await;
-        cluster.agreement().await;
-        cluster.isolate(leader);
-        let store = cluster.machines.machine(leader).store().clone();
-        store.fill_up(fault != "is cut off");
-        let first = cluster.create_once(leader, "tea", Some(KEYS[0])).await;
-        store.fill_up(false);
-        if fault.ends_with("back") {
-            cluster.restart(leader);
-        }
-        cluster.machines.network().heal();
+async fn a_write_that_its_leader_may_still_commit_gets_no_503() {
+    for fault in LEADER_FAULTS {
+        let (cluster, _, answer) = create_during(fault).await;
         let names = cluster.acknowledged().await;
-        let done = format!("POST /api/products at a leader that {fault}");
         check(
-            first.0 != 503 || names.is_empty(),
-            &done,
-            &first,
+            answer.0 != 503 || names.is_empty(),
+            &format!("POST /api/products at a leader that {fault}"),
+            &answer,
             "504, since the product is created later (1.8)",
         );
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_request_that_has_failed_can_be_repeated_with_its_key() {
+    for fault in LEADER_FAULTS {
+        let (cluster, leader, _) = create_during(fault).await;
+        cluster.acknowledged().await;
         cluster.agreement().await;
         let again = cluster.create_once(leader, "tea", Some(KEYS[0])).await;
-        let done =
-            format!("{done}, repeated after the repair: the status and the number of products");
+        let done = format!(
+            "POST /api/products at a leader that {fault}, repeated after the repair: the status and the number of products"
+        );
         check_eq(
             &done,
             (again.0, cluster.acknowledged().await.len()),
@@ -271,4 +316,54 @@ async fn a_request_that_has_failed_can_be_repeated_with_its_key() {
             "it is executed once (1.7)",
         );
     }
+}
+
+fn check_at_most_once(names: &[String], name: &str, request: &str) {
+    let count = names.iter().filter(|found| *found == name).count();
+    let done = format!("the number of products that were created by one request, {request}");
+    check(count <= 1, &done, &count, "at most 1 (1.7)");
+}
+
+#[tokio::test(start_paused = true)]
+async fn no_request_creates_a_second_product() {
+    let cluster = TestCluster::new(3).await;
+    let at_all_nodes = (0..3).map(|node| cluster.create_once(node, "tea", Some(KEYS[0])));
+    concurrently(at_all_nodes.collect()).await;
+    let request = "sent to all nodes at once with the same key";
+    check_at_most_once(&cluster.acknowledged().await, "tea", request);
+
+    let (_, names) = create_while_leader_dies(|_, _| {}).await;
+    let request =
+        "without a key, and forwarded to a leader that crashed after its followers had the event";
+    check_at_most_once(&names, "in doubt", request);
+
+    let (cluster, ..) = repeat_after_own_snapshot().await;
+    let request = "repeated after snapshots and a restart";
+    check_at_most_once(&cluster.acknowledged().await, "tea", request);
+
+    let (cluster, ..) = repeat_after_received_snapshot().await;
+    let request = "repeated at a leader that got the key in a snapshot";
+    check_at_most_once(&cluster.acknowledged().await, "tea", request);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_late_repetition_creates_no_second_product() {
+    let others = MANY as u64 * 5 / 2;
+    let mut cluster = TestCluster::with(3, 1, move |_, config| {
+        config.snapshot_threshold = others * 2;
+    });
+    let leader = cluster.leader().await;
+    // Two nodes do less work than three.
+    cluster.machines.kill((leader + 1) % 3, 1);
+    let id = id_of(&cluster.create_once(leader, "tea", Some(KEYS[0])).await);
+    let path = format!("/api/products/{id}/stock");
+    for batch in 0..others / 100 {
+        let keys = (1..=100).map(|n| Uuid::from_u64_pair(batch, n).to_string());
+        let put =
+            |key: String| cluster.ask(leader, Method::PUT, &path, Some(&key), r#"{"stock":1}"#);
+        concurrently(keys.map(put).collect()).await;
+    }
+    cluster.create_once(leader, "tea", Some(KEYS[0])).await;
+    let request = format!("repeated with its key after {others} other requests");
+    check_at_most_once(&cluster.acknowledged().await, "tea", &request);
 }

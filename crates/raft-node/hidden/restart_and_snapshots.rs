@@ -4,7 +4,7 @@ use http::Method;
 use tokio::time::{Duration, sleep};
 
 use super::check;
-use super::cluster::{LIMIT, Leaders, TestCluster, id_of};
+use super::cluster::{LIMIT, Leaders, TestCluster, check_kept, id_of};
 
 #[tokio::test(start_paused = true)]
 async fn snapshot_and_rest_are_the_whole_at_every_point() {
@@ -223,9 +223,8 @@ async fn a_follower_that_has_the_snapshot_votes_and_leads_like_any_other() {
     }
 }
 
-#[tokio::test(start_paused = true)]
-async fn overwritten_entries_do_not_come_back_after_a_restart() {
-    let mut cluster = TestCluster::new(3).await;
+/// Lets a new leader overwrite the last eight entries of the old one, and returns the old one.
+async fn overwrite_entries(cluster: &TestCluster) -> usize {
     let old = cluster.leader().await;
     let others = cluster.others(old);
     cluster.machines.part(&[old], &others);
@@ -243,7 +242,33 @@ async fn overwritten_entries_do_not_come_back_after_a_restart() {
     cluster.machines.network().heal();
     cluster.agreement().await;
     sleep(Duration::from_millis(200)).await;
-    cluster.machines.part(&[old], &others);
+    old
+}
+
+#[tokio::test(start_paused = true)]
+async fn overwritten_entries_cost_no_acknowledged_product() {
+    let mut cluster = TestCluster::new(3).await;
+    let old = overwrite_entries(&cluster).await;
+    let new = cluster.leader().await;
+    let third = cluster.nodes().find(|node| ![old, new].contains(node));
+    cluster.isolate(third.expect("there are three nodes"));
+    let confirmed = cluster.create_many(new, 0..1).await;
+    // If the old entries return, the log ends in an old term, and its node votes for one that lacks the product.
+    cluster.machines.kill(new, 1);
+    if new != old {
+        cluster.machines.kill(old, 1);
+    }
+    cluster.machines.start(old);
+    cluster.machines.network().heal();
+    let after = "a restart of the old leader, whose last eight entries were overwritten";
+    check_kept(&confirmed, &cluster.acknowledged().await, after);
+}
+
+#[tokio::test(start_paused = true)]
+async fn overwritten_entries_do_not_come_back_after_a_restart() {
+    let mut cluster = TestCluster::new(3).await;
+    let old = overwrite_entries(&cluster).await;
+    cluster.isolate(old);
     let state = |cluster: &TestCluster| {
         cluster
             .metrics(old)

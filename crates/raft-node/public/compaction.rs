@@ -135,3 +135,29 @@ async fn a_crash_during_a_snapshot_keeps_it_or_its_entries() {
         );
     }
 }
+
+/// Section 1.7.
+#[tokio::test(start_paused = true)]
+async fn a_received_snapshot_brings_the_keys() {
+    // Node 1 leads first, and node 3 later, since node 2 has a long election timeout.
+    let mut cluster = TestCluster::start(3, |node, config| {
+        config.snapshot_threshold = 5;
+        config.election_timeout_ms = [300, 5_000, 300][node];
+    });
+    let leader = cluster.wait_for_leader().await;
+    let away = 2 - leader;
+    cluster.add(leader, "coffee").await;
+    sleep(Duration::from_millis(200)).await;
+    cluster.isolate(away);
+    let first = cluster.create_with_key(leader, "cocoa", 7).await;
+    cluster.add_many(leader, 12).await;
+    cluster.machines.network().heal();
+    sleep(Duration::from_secs(3)).await;
+    cluster.stop_leader().await;
+    sleep(Duration::from_secs(11)).await;
+    assert_eq!(
+        cluster.create_with_key(away, "cocoa", 7).await,
+        first,
+        "a repetition should get the first answer, also from a node that got its key in a snapshot"
+    );
+}

@@ -47,6 +47,67 @@ async fn a_write_in_doubt_is_not_reported_as_refused() {
     );
 }
 
+/// Section 1.8.
+#[tokio::test(start_paused = true)]
+async fn a_forwarded_write_stays_in_doubt() {
+    for fault in ["steps down", "crashes"] {
+        let mut cluster = TestCluster::new(5).await;
+        let leader = cluster.wait_for_leader().await;
+        let others = cluster.others(leader);
+        cluster.add(leader, "tea").await;
+        sleep(Duration::from_millis(200)).await;
+        for &node in &others[1..] {
+            cluster.machines.kill(node, 1);
+        }
+        let client = tokio::spawn(cluster.create(others[0], "coffee"));
+        if fault == "crashes" {
+            sleep(Duration::from_millis(100)).await;
+            cluster.machines.kill(leader, 1);
+        }
+        let (status, _) = client.await.expect("a request does not panic");
+
+        // Only a node that has the entry can win an election.
+        if fault == "crashes" {
+            cluster.machines.start(leader);
+        }
+        cluster.machines.start(others[1]);
+        sleep(Duration::from_secs(4)).await;
+        let names = cluster.names(others[0]).await;
+        assert!(
+            status == 504 || names == ["tea"],
+            "coffee was forwarded to a leader that appends it and then {fault}, and got {status}, \
+             but the list is {names:?}; expected 504, whatever later attempts say"
+        );
+    }
+}
+
+/// Section 1.8.
+#[tokio::test(start_paused = true)]
+async fn a_failed_commit_leaves_a_write_in_doubt() {
+    // Node 1 leads, and is the first to stand for election again.
+    let mut cluster = TestCluster::start(3, |node, config| {
+        config.election_timeout_ms = [300, 1_500, 1_500][node];
+        config.request_timeout_ms = 430;
+    });
+    let leader = cluster.wait_for_leader().await;
+    cluster.add(leader, "tea").await;
+    sleep(Duration::from_millis(200)).await;
+    cluster.isolate(leader);
+    cluster.fill_disks(&[leader], true);
+    let (status, _) = cluster.create(leader, "coffee").await;
+    cluster.fill_disks(&[leader], false);
+    // After this restart, the store has the commit that failed.
+    cluster.restart(&[leader]);
+    cluster.machines.network().heal();
+    sleep(Duration::from_secs(5)).await;
+    let names = cluster.names(leader).await;
+    assert!(
+        status == 504 || names == ["tea"],
+        "coffee got {status}, but the list is {names:?}; expected 504, since a commit that has \
+         failed may be on the disk"
+    );
+}
+
 /// Section 1.4.
 #[tokio::test(start_paused = true)]
 async fn a_follower_catches_up_after_a_lost_request() {
@@ -90,5 +151,34 @@ async fn the_longer_log_and_the_later_term_find_a_leader() {
         cluster.has_leader().await,
         "two nodes should elect a leader, although one has the longer log and the other the later \
          term: a node adopts a newer term from any answer"
+    );
+}
+
+/// Section 1.3.
+#[tokio::test(start_paused = true)]
+async fn overwritten_entries_leave_the_store_too() {
+    let mut cluster = TestCluster::new(3).await;
+    let old = cluster.wait_for_leader().await;
+    cluster.add(old, "tea").await;
+    cluster.isolate(old);
+    let clients = Vec::from_iter((0..8).map(|_| tokio::spawn(cluster.create(old, "cocoa"))));
+    let new = cluster.wait_for_leader_among(&cluster.others(old)).await;
+    clients.iter().for_each(tokio::task::JoinHandle::abort);
+    cluster.machines.network().heal();
+    sleep(Duration::from_secs(2)).await;
+
+    // Only the old and the new leader have coffee.
+    let third = 3 - old - new;
+    cluster.isolate(third);
+    let (status, _) = cluster.create(new, "coffee").await;
+    cluster.machines.kill(new, 1);
+    cluster.restart(&[old]);
+    cluster.machines.network().heal();
+    sleep(Duration::from_secs(5)).await;
+    let names = cluster.names(third).await;
+    assert!(
+        status != 201 || names.contains(&"coffee".to_owned()),
+        "coffee was created, but the list is {names:?}; if overwritten entries return in a restart, \
+         the log ends in an old term, and the node votes for a candidate that lacks coffee"
     );
 }

@@ -151,8 +151,8 @@ impl Call {
                 }
                 match attempt {
                     Attempt::Answered(answer) => return answer,
-                    // The node that has forwarded it looks for another leader.
-                    Attempt::NotDone if self.forwarded => return Answer::Ready(reply::not_done()),
+                    // The node that has forwarded it looks for another leader. A refusal does not end an earlier doubt.
+                    Attempt::NotDone if self.forwarded => return failure(before),
                     Attempt::NotDone => in_doubt.store(before, Ordering::Relaxed),
                     Attempt::Unknown => {}
                 }
@@ -160,11 +160,8 @@ impl Call {
             }
         };
         let limit = Duration::from_millis(shared.config.request_timeout_ms);
-        match timeout(limit, attempts).await {
-            Ok(answer) => answer,
-            Err(_) if in_doubt.into_inner() => Answer::Ready(reply::unknown()),
-            Err(_) => Answer::Ready(reply::not_done()),
-        }
+        let answer = timeout(limit, attempts).await;
+        answer.unwrap_or_else(|_| failure(in_doubt.into_inner()))
     }
 
     /// Passes the request on to the leader.
@@ -183,11 +180,20 @@ impl Call {
             .body(self.body.clone())
             .expect("its parts were a request before");
         match shared.peers.call(address, request).await {
-            Ok(answer) if answer.status() == StatusCode::SERVICE_UNAVAILABLE => Attempt::NotDone,
+            // The refusal covers one copy of the request. The network may deliver another when that node leads again.
+            Ok(answer) if answer.status() == StatusCode::SERVICE_UNAVAILABLE => Attempt::Unknown,
             Ok(answer) if answer.status() == StatusCode::GATEWAY_TIMEOUT => Attempt::Unknown,
             Ok(answer) => Attempt::Answered(Answer::Ready(answer.map(Body::from))),
             Err(PeerError::NotSent { .. }) => Attempt::NotDone,
             Err(PeerError::Unknown { .. }) => Attempt::Unknown,
         }
     }
+}
+
+fn failure<T>(in_doubt: bool) -> Answer<T> {
+    Answer::Ready(if in_doubt {
+        reply::unknown()
+    } else {
+        reply::not_done()
+    })
 }
