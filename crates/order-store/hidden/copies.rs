@@ -4,10 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Debug, Formatter};
 use std::ops::Range;
 
+use node_kit::Fate;
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
+use tokio::sync::watch;
 use tokio::time::{Duration, Instant, sleep, timeout};
 
-use super::cluster::{ThreeRegions, shown};
+use super::cluster::{ThreeRegions, address, shown};
 use super::requests::{Call, compare, some_nodes};
 use super::worlds::{EVENTUALLY, SETTLED, STATUSES, UNIQUE_IDS, World, compare_worlds};
 use super::{BrokenRule, check};
@@ -586,7 +588,7 @@ async fn an_id_that_only_others_know_is_not_given_again() {
     for _ in 0..8 {
         cluster.order(4, "higher").await;
     }
-    for node in [3, 3] {
+    for (node, all_restart_with_it) in [(3, true), (3, false)] {
         let old = cluster.order(node, "old").await;
         let last = cluster
             .order_where(node, "last", |homes| !homes.contains(&3))
@@ -596,8 +598,18 @@ async fn an_id_that_only_others_know_is_not_given_again() {
         // The last record in the logs is not the highest id.
         cluster.set_status(node, old, "Filled").await;
         sleep(SETTLED / 5).await;
-        cluster.machines.burn(node);
-        (0..5).for_each(|node| cluster.restart(node));
+        if all_restart_with_it {
+            cluster.machines.burn(node);
+            (0..5).for_each(|node| cluster.restart(node));
+        } else {
+            // The others know the id only from their logs, and have had time to confirm their copies again.
+            [0, 1, 2, 4]
+                .into_iter()
+                .for_each(|node| cluster.restart(node));
+            sleep(SETTLED / 2).await;
+            cluster.machines.burn(node);
+            cluster.machines.start(node);
+        }
         sleep(SETTLED / 2).await;
         cluster.restart(node);
         cluster.isolate(&Vec::from_iter(homes.iter().map(|home| *home as usize)));
@@ -612,6 +624,70 @@ async fn an_id_that_only_others_know_is_not_given_again() {
             &format!("another id: {UNIQUE_IDS}"),
         );
         cluster.machines.network().heal();
+    }
+    drop(cluster);
+
+    // The only other node that knows an id stays away for long after it has failed.
+    let second = Duration::from_secs(1);
+    let mut cluster = ThreeRegions::with_intervals(second, second * 2);
+    sleep(second * 4).await;
+    cluster.isolate(&[0, 1]);
+    let old = cluster.try_order(0, "old").await.1["id"].as_u64();
+    cluster.machines.burn(0);
+    cluster.isolate(&[1]);
+    cluster.machines.start(0);
+    for _ in 0..12 {
+        sleep(second * 10).await;
+        let placed = cluster.try_order(0, "new").await;
+        check(
+            old.is_none() || placed.1["id"].as_u64() != old,
+            "POST /orders at a node with a new disk, while the only node with its last order is cut off",
+            &placed,
+            &format!("503 until all other nodes have told it what exists: {UNIQUE_IDS}"),
+        );
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_late_message_from_a_dead_disk_changes_no_accepted_order() {
+    for (is_during_the_order, others_restart) in [(false, false), (true, false), (false, true)] {
+        let mut cluster = ThreeRegions::quiet().await;
+        cluster.order(0, "first").await;
+        let network = cluster.machines.network().clone();
+        let (release, released) = watch::channel(());
+        network.intercept(move |message| {
+            if message.is_response || message.from != address(0) {
+                return Fate::Deliver;
+            }
+            let mut released = released.clone();
+            Fate::Hold(Box::pin(async move { drop(released.changed().await) }))
+        });
+        cluster.try_order(0, "never accepted").await;
+        cluster.machines.burn(0);
+        network.intercept(|_| Fate::Deliver);
+        cluster.machines.start(0);
+        sleep(SETTLED).await;
+        if is_during_the_order {
+            release.send_replace(());
+        }
+        let id = cluster.order(0, "accepted").await;
+        if others_restart {
+            (1..5).for_each(|node| cluster.restart(node));
+        }
+        release.send_replace(());
+        sleep(SETTLED).await;
+        for node in 0..5 {
+            let symbol = cluster.look(node, id).await.map(|(symbol, _)| symbol);
+            check(
+                symbol.as_ref().is_none_or(|symbol| symbol == "accepted"),
+                &format!(
+                    "the symbol of order {id} at node {node}. Node 0 accepted it with a new disk, and then the last requests \
+                     of its old disk arrived, with another order"
+                ),
+                &symbol,
+                &format!("\"accepted\": {UNIQUE_IDS}"),
+            );
+        }
     }
 }
 

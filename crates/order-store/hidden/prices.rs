@@ -108,6 +108,54 @@ async fn the_next_price_replaces_all_that_were_set_at_the_same_moment() {
     );
 }
 
+/// Fails if a node answers a read, and lacks one of the `confirmed` prices.
+async fn check_shown(cluster: &ThreeRegions, node: usize, confirmed: &[u64], when: &str) {
+    let found = shown(cluster, node, "").await;
+    let has_all = match &found {
+        Ok(prices) => confirmed.iter().all(|price| prices.contains(price)),
+        Err(status) => *status != 404,
+    };
+    let expected = format!("503, or the confirmed {confirmed:?}: nothing has replaced them (1.7)");
+    let done = format!("GET /prices/BTC/USD at node {node} {when}");
+    check(has_all, &done, &found, &expected);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_confirmed_price_has_a_majority_and_is_not_lost() {
+    let mut cluster = ThreeRegions::quiet().await;
+    cluster.order(0, "BTC/USD").await;
+    if tokio::join!(set(&cluster, 0, 1), set(&cluster, 2, 2)) == (200, 200) {
+        sleep(Duration::from_secs(1)).await;
+        check_shown(&cluster, 4, &[1, 2], "after two prices were set at once").await;
+    }
+
+    let disks = [2, 3, 4].map(|node| cluster.machines.machine(node).disk().clone());
+    for disk in &disks {
+        disk.capacity(Some(disk.bytes().len() as u64));
+    }
+    let status = set(&cluster, 0, 3).await;
+    let done = "PUT /prices/BTC/USD while three of five disks are full";
+    let expected = "503: a price needs a majority (1.7)";
+    check(status != 200, done, &status, expected);
+    for disk in &disks {
+        disk.capacity(None);
+    }
+    sleep(Duration::from_secs(1)).await;
+
+    cluster.isolate(&[3, 4]);
+    if set(&cluster, 0, 4).await == 200 {
+        check_shown(&cluster, 4, &[4], "while it reaches only node 3").await;
+        cluster.machines.burn(0);
+        cluster.isolate(&[1, 2]);
+        cluster.machines.start(0);
+        sleep(Duration::from_millis(1_500)).await;
+        let when = "while it reaches nodes 3 and 4, which missed the last price, and node 0, which has a new disk";
+        for node in [0, 4] {
+            check_shown(&cluster, node, &[4], when).await;
+        }
+    }
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_price_of_zero_is_refused() {
     let status = set(&ThreeRegions::new().await, 0, 0).await;

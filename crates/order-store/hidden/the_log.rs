@@ -366,7 +366,17 @@ fn one_failed_operation_loses_no_confirmed_trade() {
 }
 
 #[test]
-fn a_failed_or_torn_trade_is_removed() {
+fn a_refused_trade_does_not_count() {
+    for step in failing_steps(40) {
+        let disk = FailsOnce::new(&MemoryDisk::new(), &step, false);
+        if let Ok(mut engine) = DurableTradingEngine::new(disk)
+            && engine.execute_trade("refused", "BUY", 1.0, 1.0).is_err()
+        {
+            let done = format!("the number of trades after the only one has failed, at {step}");
+            let rule = "after an error the trade does not count (1.3)";
+            check_eq(&done, engine.get_trades().len(), 0, rule);
+        }
+    }
     for seed in 0..6 {
         for step in failing_steps(40) {
             let disk = MemoryDisk::new();
@@ -382,6 +392,10 @@ fn a_failed_or_torn_trade_is_removed() {
             );
         }
     }
+}
+
+#[test]
+fn a_torn_trade_is_removed() {
     let disk = MemoryDisk::new();
     execute(Arc::new(disk.clone()), &["first", "second"]);
     let mut torn = disk.bytes();

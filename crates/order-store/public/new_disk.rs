@@ -1,7 +1,8 @@
 //! A node that returns without its data.
 
 use http::Method;
-use tokio::time::{Duration, sleep};
+use node_kit::Fate;
+use tokio::time::{Duration, Instant, sleep, sleep_until};
 
 use super::cluster::{ORDER, ThreeRegions};
 
@@ -59,4 +60,38 @@ async fn an_empty_home_is_refilled() {
         200,
         "node {home} should have its own copy again 1 s after it returned with an empty disk"
     );
+}
+
+/// Section 1.5.
+#[tokio::test(start_paused = true)]
+async fn a_late_message_of_the_dead_disk_changes_no_order() {
+    let mut cluster = ThreeRegions::new().await;
+    cluster.place(0).await;
+    // The last requests of node 0 are stuck in the network until its new disk is ready.
+    let arrival = Instant::now() + Duration::from_secs(3);
+    let address = cluster.machines.machine(0).address().to_owned();
+    let network = cluster.machines.network().clone();
+    network.intercept(move |message| {
+        if message.from == address && !message.is_response {
+            Fate::Hold(Box::pin(sleep_until(arrival)))
+        } else {
+            Fate::Deliver
+        }
+    });
+    let old = r#"{"symbol": "ETH/USD", "price": 3000, "quantity": 1}"#;
+    cluster.ask(0, Method::POST, "/orders", old).await;
+    cluster.machines.burn(0);
+    network.intercept(|_| Fate::Deliver);
+    cluster.machines.start(0);
+    sleep_until(arrival).await;
+
+    let order = cluster.place(0).await;
+    sleep(Duration::from_secs(1)).await;
+    for node in 0..5 {
+        assert_eq!(
+            cluster.get(node, &order).await.1["symbol"],
+            "BTC/USD",
+            "node {node} should show the accepted order, not one that the dead disk sent with the same id"
+        );
+    }
 }

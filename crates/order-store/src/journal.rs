@@ -12,6 +12,7 @@ use tokio::sync::{mpsc, oneshot};
 use uuid::Uuid;
 
 use crate::item::Item;
+use crate::sessions::Sender;
 use crate::{OrderError, WriteAheadLog, log};
 
 /// How many requests share one write at the most.
@@ -34,7 +35,7 @@ enum Record {
 pub(crate) struct WriteRequest {
     pub(crate) items: Vec<Item>,
     /// The node that sent them, or `None` if they come from a client.
-    pub(crate) from: Option<usize>,
+    pub(crate) from: Option<Sender>,
     pub(crate) answer: oneshot::Sender<Result<(), OrderError>>,
 }
 

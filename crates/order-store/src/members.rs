@@ -12,7 +12,7 @@ use crate::{NodeStatus, OrderConfig};
 /// How many nodes keep an order.
 const HOMES: usize = 3;
 
-/// The answer to a `SyncBatch`. It confirms that the items of the batch are synced, and describes the receiver.
+/// The answer to a `SyncBatch`. It describes the receiver, and confirms that the items are synced if it has the batch's token.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct SyncAck {
     /// The id of the receiver's disk, which changes when the disk is replaced.
@@ -21,6 +21,11 @@ pub(crate) struct SyncAck {
     pub(crate) orders: usize,
     /// The highest id that the receiver has seen among those that the sender gave; 0 if there is none.
     pub(crate) last_id: u64,
+    /// The token that the sender's batches must carry; `None` from a node whose version has no sessions.
+    pub(crate) token: Option<Uuid>,
+    /// Whether the receiver's disk is new, and not recovered yet.
+    #[serde(default)]
+    pub(crate) is_recovering: bool,
 }
 
 struct Contact {
@@ -127,14 +132,11 @@ impl Members {
         }
     }
 
-    /// Returns whether the node's disk was replaced since its previous acknowledgement.
-    pub(crate) fn record_ack(&mut self, node: usize, took: Duration, ack: SyncAck) -> bool {
+    pub(crate) fn record_ack(&mut self, node: usize, took: Duration, ack: SyncAck) {
         self.record_contact(node);
         let contact = &mut self.contacts[node];
         contact.round_trip = took;
-        let disk = ack.disk;
-        let before = contact.ack.replace(ack);
-        before.is_some_and(|before| before.disk != disk)
+        contact.ack = Some(ack);
     }
 
     /// The latest acknowledgement from a node.
