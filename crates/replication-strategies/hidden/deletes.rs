@@ -50,12 +50,28 @@ fn purges_agree_with_the_reference_and_forget_any_number_of_keys() {
         let rule = "a purge waits for all stand-ins: they may have hints. Then it forgets each deleted key (1.9)";
         check_eq(&done, block_on(cluster.purge()), forgotten, rule);
     }
+    a_purge_waits_for_the_hint_of_a_delete();
     testbed::compare_sides!(
         "purges",
         120,
         || calls(shapes(), WEIGHTS, &KEYS, 30),
         Cluster::default()
     );
+}
+
+fn a_purge_waits_for_the_hint_of_a_delete() {
+    let cluster = LeaderlessCluster::new(2, 2, 1);
+    ["a", "b", "c"].iter().for_each(|id| cluster.add_node(id));
+    cluster.set_available("b", false);
+    let _ = block_on(cluster.put("tea", None, &VersionVector::new(), time(0)));
+    cluster.set_available("b", true);
+    let _ = block_on(cluster.get("tea"));
+    if cluster.inspect("c", |node| node.hints.is_empty()) == Some(false) {
+        let done =
+            "home node b misses a delete, stand-in c keeps the hint, and `get` repairs b: purge()";
+        let rule = "a key stays while a node has a hint for it, also one without values (1.9)";
+        check_eq(done, block_on(cluster.purge()), 0, rule);
+    }
 }
 
 /// What happens after a value was written, in any order.
