@@ -53,7 +53,7 @@ pub(crate) enum Phase {
 struct Arrival(Instant);
 
 /// Runs just before tonic starts its own timer for the client's deadline, which answers `Cancelled`. `handle` runs
-/// later, in a task of its own: on a busy server, a timer that counted from there would come second.
+/// a moment later, so a timer that counted from there could fall into the next millisecond, and come second.
 pub(crate) fn note_arrival(mut request: Request<tonic::body::Body>) -> Request<tonic::body::Body> {
     request.extensions_mut().insert(Arrival(Instant::now()));
     request

@@ -73,7 +73,7 @@ async fn release(faults: &Injector) -> Result<(), String> {
     caller.check_stores().await
 }
 
-/// Many calls hang until their deadline. A paused clock would hide that a busy server starts its timers late. The
+/// Many calls hang until their deadline. A paused clock would hide that two timers start at different moments. The
 /// connection is bare HTTP/2, which has no timer of its own.
 async fn burst(faults: &Injector) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
