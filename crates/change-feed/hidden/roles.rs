@@ -34,6 +34,49 @@ async fn a_collection_that_is_not_registered_takes_no_record() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_follower_keeps_no_record_that_its_leader_lacks() {
+    let nodes = Nodes::new(2);
+    nodes
+        .ask(0, Method::POST, "/collections/orders", ORDER)
+        .await;
+    nodes.until_equal(1, 0..5).await;
+    let order = Order {
+        id: 2,
+        item: "coffee".to_owned(),
+    };
+    let follower = nodes.machines.node(1).expect("it runs");
+    let _ = follower.db.collection().put(order).await;
+    let other = r#"{"id": 3, "item": "cocoa"}"#;
+    nodes
+        .ask(1, Method::POST, "/collections/orders", other)
+        .await;
+    nodes
+        .ask(1, Method::DELETE, "/collections/orders/1", "")
+        .await;
+    sleep(Duration::from_secs(10)).await;
+    let mut found = Vec::new();
+    for node in 0..2 {
+        let orders = nodes
+            .machines
+            .node(node)
+            .expect("it runs")
+            .db
+            .collection::<Order>();
+        for id in 1..=3 {
+            let order = orders.get(&id.to_string()).await;
+            found.push(order.is_ok_and(|order| order.is_some()));
+        }
+    }
+    let (leader, follower) = found.split_at(3);
+    check(
+        leader == follower && leader.contains(&true),
+        "which of the orders 1 to 3 the follower has, 10 s after a put, a POST and a DELETE there",
+        follower,
+        &format!("{leader:?}, as at the leader: a follower accepts no write (1.7)"),
+    );
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_follower_refuses_writes_and_names_the_leader() {
     let nodes = Nodes::new(2);
     let follower = nodes.machines.node(1).expect("it runs");
@@ -170,6 +213,11 @@ async fn an_old_leader_without_writes_ends_equal_to_the_new_one() {
         &kept,
         "5: those that it has from the old leader",
     );
+    // A new follower gets them too, although no write has begun the new leader's outbox.
+    nodes.machines.burn(0);
+    nodes.machines.start(0);
+    let right = nodes.orders(1, 0..20).await;
+    nodes.until_has(0, 0..20, &right, SAME_DATA).await;
     // It accepts no write. The next leader has a new disk, and other orders.
     nodes.machines.kill(1, 0);
     nodes.machines.burn(0);

@@ -75,7 +75,7 @@ impl Feed {
     }
 
     /// Starts a new feed on top of the records that this node has replicated. If `writes` cannot be committed, the node
-    /// keeps its position in the feed of its old leader, and tries again at its next start.
+    /// keeps its position in the feed of its old leader, and tries again before its next write.
     pub(crate) fn start_new(&mut self, writes: &mut Writes) {
         self.header = Header::new(false);
         self.last = 0;

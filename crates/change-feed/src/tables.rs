@@ -102,7 +102,9 @@ impl Tables {
         let mut feed = self.feed.lock().await;
         let (records, answers): (Vec<_>, Vec<_>) = self.pending().drain(..).unzip();
         if !records.is_empty() {
-            let done = self.commit_or_undo(&mut feed, &records);
+            // A write may come before `start`, or after it has failed.
+            let promoted = self.promote(&mut feed);
+            let done = promoted.and_then(|()| self.commit_or_undo(&mut feed, &records));
             for answer in answers {
                 // The call may have been cancelled.
                 let _ = answer.send(done.clone());
@@ -126,9 +128,14 @@ impl Tables {
         Ok(())
     }
 
-    /// Makes this node the leader. A former follower drops its position and starts a new feed.
+    /// Makes this node the leader.
     pub(crate) async fn lead(&self) -> Result<(), PrkDbError> {
-        let mut feed = self.feed.lock().await;
+        self.promote(&mut *self.feed.lock().await)
+    }
+
+    /// A former follower drops its position and starts a new feed. With that position and a write of its own, it could
+    /// later follow the old leader again, and keep a record that no other node has.
+    fn promote(&self, feed: &mut Feed) -> Result<(), PrkDbError> {
         if Progress::load(&*self.store)?.is_some() {
             let mut writes = Writes::new();
             Progress::forget(&mut writes);
@@ -176,6 +183,7 @@ impl Tables {
         limit: u64,
     ) -> Result<Option<Changes>, PrkDbError> {
         let feed = self.feed.lock().await;
+        self.undo_failed(&feed)?;
         Ok(feed.changes_after(&*self.store, after, limit)?)
     }
 

@@ -10,8 +10,8 @@ use crate::PrkDbError;
 use crate::feed::{Feed, OUTBOX};
 use crate::wire::Record;
 
-/// The keys that a failed commit has written, each with its earlier value.
-pub(super) type UndoLog = Vec<(String, Option<Vec<u8>>)>;
+/// The tables and keys that a failed commit has written, each with its earlier value.
+pub(super) type UndoLog = Vec<(&'static str, Vec<u8>, Option<Vec<u8>>)>;
 
 impl Tables {
     /// Commits records with their changes. If that fails, it has no effect.
@@ -21,16 +21,21 @@ impl Tables {
         records: &[Record],
     ) -> Result<(), PrkDbError> {
         self.undo_failed(feed)?;
-        let before = records.iter().map(|record| {
+        let keys = records.iter().map(|record| {
             let store_key = store_key(&record.collection, &record.key);
-            let value = self.store.get(RECORDS, store_key.as_bytes())?;
-            Ok((store_key, value))
+            (RECORDS, store_key.into_bytes())
+        });
+        // A short outbox drops the last change in this commit, and a restart counts on from that change.
+        let last_change = (OUTBOX, feed.last().to_be_bytes().to_vec());
+        let before = keys.chain([last_change]).map(|(table, key)| {
+            let value = self.store.get(table, &key)?;
+            Ok((table, key, value))
         });
         let before = before.collect::<Result<_, PrkDbError>>()?;
         let done = self.commit(feed, records);
         if done.is_err() {
             *self.undo_log() = before;
-            // If the store still fails, this is done before the next commit or snapshot.
+            // If the store still fails, this is done before the next commit or answer to a follower.
             let _ = self.undo_failed(feed);
         }
         done
@@ -47,10 +52,10 @@ impl Tables {
         if !changes.is_empty() {
             let mut writes = Writes::new();
             writes.remove_range(OUTBOX, first_failed..);
-            for (store_key, before) in &*undo_log {
+            for (table, key, before) in &*undo_log {
                 match before {
-                    Some(value) => writes.put(RECORDS, store_key, &value[..]),
-                    None => writes.remove(RECORDS, store_key),
+                    Some(value) => writes.put(table, key, &value[..]),
+                    None => writes.remove(table, key),
                 }
             }
             self.store.commit(writes)?;

@@ -1,0 +1,299 @@
+//! Clients write to the leader and read from all nodes while the handout's faults strike and an operator changes the leader.
+
+#[allow(dead_code, reason = "three campaigns share this module")]
+#[path = "../../node-kit/tests/injection/mod.rs"]
+mod injection;
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use change_feed::{
+    Collection, PrkDb, ReplicaNode, ReplicationConfig, ReplicationManager, ReplicationTiming,
+};
+use http::Method;
+use node_kit::{Cluster, Machine, Network, PeerError, Program};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use testbed::Random;
+use testbed::campaign::{Campaign, Fault, Injector};
+use tokio::time::{Duration, Instant, sleep};
+
+use injection::{Call, FaultyCluster, FaultyStore};
+
+const NODES: usize = 3;
+const ORDERS: &str = "/collections/orders";
+const WRITES: usize = 16;
+const DEFAULT_LIMIT: u64 = 100_000;
+
+type Shop = FaultyCluster<Arc<ReplicationManager>>;
+
+#[derive(Serialize, Deserialize)]
+struct Order {
+    id: usize,
+    /// Grows with each write.
+    version: usize,
+}
+
+impl Collection for Order {
+    const NAME: &'static str = "orders";
+
+    fn id(&self) -> String {
+        self.id.to_string()
+    }
+}
+
+#[derive(Debug, Clone)]
+struct Settings {
+    timing: ReplicationTiming,
+    outbox_limit: u64,
+    /// How long a program serves its routes before it calls `start`.
+    start_delay: Duration,
+}
+
+#[test]
+fn the_followers_miss_nothing_under_all_faults() {
+    let run = |faults: &Injector, has_failovers| {
+        testbed::paused_runtime!().block_on(replicate(faults, has_failovers))
+    };
+    Campaign::new(include_str!("../README.md"))
+        .scenario("one leader", 25, |faults| run(faults, false))
+        .scenario("failovers", 25, |faults| run(faults, true))
+        .run();
+}
+
+fn draw_settings(random: &mut Random) -> Settings {
+    let mut timing = ReplicationTiming::default();
+    if random.below(3) > 0 {
+        timing.backoff_base = Duration::from_millis(200);
+        timing.backoff_max = Duration::from_secs(2);
+        timing.request_timeout = Duration::from_millis(500);
+    }
+    Settings {
+        timing,
+        outbox_limit: [0, 1, 4, DEFAULT_LIMIT, DEFAULT_LIMIT][random.below(5)],
+        start_delay: Duration::from_millis([0, 0, 600][random.below(3)]),
+    }
+}
+
+/// Each node takes its role from `leader` when it boots.
+fn start(settings: Settings, leader: Arc<AtomicUsize>, faults: &Injector) -> Shop {
+    let replica = |node: usize| ReplicaNode {
+        id: format!("node {node}"),
+        address: format!("node-{node}"),
+    };
+    let injector = faults.clone();
+    let boot = move |node: usize, machine: &Machine| {
+        let leader = leader.load(Ordering::Relaxed);
+        let store = FaultyStore {
+            store: machine.store().clone(),
+            node,
+            faults: injector.clone(),
+        };
+        let db = PrkDb::builder()
+            .with_storage(store)
+            .with_outbox_limit(settings.outbox_limit)
+            .register_collection::<Order>()
+            .build();
+        let config = ReplicationConfig {
+            self_node: replica(node),
+            leader_address: (node != leader).then(|| replica(leader).address),
+            followers: (0..NODES).filter(|it| *it != leader).map(replica).collect(),
+            timing: settings.timing.clone(),
+        };
+        let db = Arc::new(db.expect("a node restarts from its store (1.3)"));
+        let manager = Arc::new(ReplicationManager::new(db, config).with_peers(machine.peers()));
+        let (starting, delay) = (manager.clone(), settings.start_delay);
+        Program {
+            router: manager.router(),
+            node: manager,
+            run: Box::pin(async move {
+                sleep(delay).await;
+                while starting.clone().start().await.is_err() {
+                    sleep(Duration::from_millis(600)).await;
+                }
+            }),
+        }
+    };
+    let network = Network::new(faults.seed());
+    network.delay(Duration::from_millis(1)..Duration::from_millis(10));
+    let addresses = Vec::from_iter((0..NODES).map(|node| replica(node).address));
+    let machines = Cluster::new(&network, &addresses, boot);
+    FaultyCluster::new(machines, faults, Duration::from_secs(10))
+}
+
+async fn replicate(faults: &Injector, has_failovers: bool) -> Result<(), String> {
+    let mut random = Random::from_seed(faults.seed());
+    let settings = draw_settings(&mut random);
+    faults.note(format_args!("{settings:?}"));
+    let role = Arc::new(AtomicUsize::new(0));
+    let mut shop = start(settings.clone(), role.clone(), faults);
+    let (mut leader, mut first_call) = (0, 0);
+    let keys = [3, 100][random.below(2)];
+    let mut paths = BTreeSet::new();
+    for version in 0..WRITES {
+        if has_failovers && random.below(4) == 0 {
+            leader = (leader + 1 + random.below(NODES - 1)) % NODES;
+            faults.note(format_args!("the operator makes node {leader} the leader"));
+            role.store(leader, Ordering::Relaxed);
+            for node in Vec::from_iter(shop.machines.running()) {
+                shop.machines.kill(node, random.next());
+                shop.machines.start(node);
+            }
+            first_call = shop.clients.history().len();
+        }
+        let id = random.below(keys);
+        let path = format!("{ORDERS}/{id}");
+        shop.send(random.below(NODES), Method::GET, &path, &[], Value::Null);
+        if random.below(5) == 0 {
+            shop.send(leader, Method::DELETE, &path, &[], Value::Null);
+        } else {
+            let order = json!(Order { id, version });
+            shop.send(leader, Method::POST, ORDERS, &[], order);
+        }
+        paths.insert(path);
+        shop.pass(Duration::from_millis(400)).await;
+    }
+    shop.calm();
+    shop.release();
+    let records = agreement(&mut shop, leader, &paths, &settings.timing).await?;
+
+    let has_crashed = shop.has_injected(Fault::Crash) || shop.has_injected(Fault::PowerFailure);
+    let history = shop.clients.history().clone();
+    for record in &records {
+        check_record(record, &history[first_call..], has_crashed)?;
+    }
+    if !has_failovers {
+        check_order_of_reads(&history)?;
+        if settings.outbox_limit == DEFAULT_LIMIT {
+            check_counts(&mut shop).await?;
+        }
+    }
+    Ok(())
+}
+
+/// Waits until all nodes are healthy and have the same records, and returns the leader's.
+async fn agreement(
+    shop: &mut Shop,
+    leader: usize,
+    paths: &BTreeSet<String>,
+    timing: &ReplicationTiming,
+) -> Result<Vec<Call>, String> {
+    // A lost snapshot, the longest backoff, and time for the rest.
+    let limit = timing.backoff_max * 2 + timing.request_timeout * 2 + Duration::from_secs(5);
+    let start = Instant::now();
+    loop {
+        sleep(timing.follower_poll_interval * 3).await;
+        match compare_nodes(shop, leader, paths).await {
+            Err(_) if start.elapsed() < limit => {}
+            result => return result,
+        }
+    }
+}
+
+async fn compare_nodes(
+    shop: &mut Shop,
+    leader: usize,
+    paths: &BTreeSet<String>,
+) -> Result<Vec<Call>, String> {
+    for node in 0..NODES {
+        let call = shop.call(node, Method::GET, "/health", Value::Null).await;
+        let health = &call.answer;
+        if !call.is_success() || health["lag_seconds"] != 0.0 || health["outbox_drift"] != 0 {
+            return Err(format!(
+                "{call} with {health}; expected 200, no lag and no drift after the faults (1.6)"
+            ));
+        }
+    }
+    let mut records = Vec::new();
+    for path in paths {
+        let own = shop.call(leader, Method::GET, path, Value::Null).await;
+        for node in (0..NODES).filter(|node| *node != leader) {
+            let copy = shop.call(node, Method::GET, path, Value::Null).await;
+            if copy.status != own.status || record(&copy) != record(&own) {
+                let (found, expected) = (record(&copy), record(&own));
+                return Err(format!(
+                    "{copy} with {found}; expected {expected}, as at the leader (1.4, 1.7)"
+                ));
+            }
+        }
+        records.push(own);
+    }
+    Ok(records)
+}
+
+/// What a read has shown; null if there is no such record.
+fn record(read: &Call) -> &Value {
+    if read.is_success() {
+        &read.answer
+    } else {
+        &Value::Null
+    }
+}
+
+/// The leader must have its last confirmed write of a record, or a later one that was in doubt.
+fn check_record(read: &Call, since_failover: &[Call], has_crashed: bool) -> Result<(), String> {
+    let writes = since_failover.iter().filter(|call| match call.method {
+        Method::POST => format!("{ORDERS}/{}", call.body["id"]) == read.path,
+        Method::DELETE => call.path == read.path,
+        _ => false,
+    });
+    for write in writes.rev() {
+        let may_count = match write.status {
+            Ok(500..) => has_crashed,
+            Err(PeerError::Unknown { .. }) => true,
+            _ => write.is_success(),
+        };
+        let found = record(read);
+        match (write.body == *found, may_count) {
+            (true, true) => return Ok(()),
+            (true, false) if !found.is_null() => {
+                return Err(format!(
+                    "{read} with {found}; expected no effect of {write} (1.3)"
+                ));
+            }
+            (false, _) if write.is_success() => {
+                return Err(format!(
+                    "{read} with {found}; expected the effect of {write} (1.3)"
+                ));
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+fn check_order_of_reads(history: &[Call]) -> Result<(), String> {
+    let version = |read: &Call| record(read)["version"].as_u64();
+    // The leader may show a write whose commit has failed, until it has undone it.
+    let is_read = |call: &&Call| call.node != 0 && version(call).is_some();
+    let reads = Vec::from_iter(history.iter().filter(is_read));
+    for (index, read) in reads.iter().enumerate() {
+        let is_same = |earlier: &&&Call| (earlier.node, &earlier.path) == (read.node, &read.path);
+        let mut earlier = reads[..index].iter().filter(is_same);
+        if let Some(earlier) = earlier.find(|it| version(it) > version(read)) {
+            return Err(format!(
+                "{read} with {}; expected nothing older than {}, which it has shown before (1.3)",
+                read.answer, earlier.answer
+            ));
+        }
+    }
+    Ok(())
+}
+
+/// Without snapshots, each follower must have applied each of the leader's changes once.
+async fn check_counts(shop: &mut Shop) -> Result<(), String> {
+    let all = "/replication/changes";
+    let all = shop.call(0, Method::GET, all, Value::Null).await;
+    let changes = all.answer["changes"].as_array().map_or(0, Vec::len) as u64;
+    for node in 1..NODES {
+        let follower = shop.machines.node(node).expect("all nodes run");
+        let applied = follower.get_state().await.changes_applied;
+        if applied != changes {
+            return Err(format!(
+                "`changes_applied` of node {node} is {applied}; expected {changes}, the leader's number of changes (1.3)"
+            ));
+        }
+    }
+    Ok(())
+}
