@@ -73,6 +73,9 @@ fn the_water_marks_follow_the_stable_checkpoints() {
             0 => deliver(replica, &request(seq)),
             _ => Draft::new(Kind::PrePrepare, 0, seq, 0).deliver(replica),
         };
+        for beyond_the_log in checkpoints(200, (0..4).filter(|other| *other != id)) {
+            replica.on_checkpoint(&beyond_the_log);
+        }
         for high in (100..=end).step_by(100) {
             let window = high - 99..=high;
             // The others are ahead, or one of their checkpoints is missing.
@@ -112,12 +115,14 @@ fn the_water_marks_follow_the_stable_checkpoints() {
                  is used; then on_checkpoint for that one",
                 last.replica_id
             );
-            check_eq(
-                &action,
-                found,
-                [false, false, true],
-                "a quorum, this replica included, moves the water marks (1.4)",
-            );
+            let rule = match high {
+                200 => {
+                    "a quorum, this replica included, moves the water marks; checkpoints for 200 that arrived \
+                     while the log ended at 100 do not count (1.4)"
+                }
+                _ => "a quorum, this replica included, moves the water marks (1.4)",
+            };
+            check_eq(&action, found, [false, false, true], rule);
             for old in checkpoints(100, 0..4) {
                 replica.on_checkpoint(&old);
             }
