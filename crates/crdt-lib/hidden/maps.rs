@@ -243,4 +243,33 @@ fn a_map_keeps_nothing_of_removed_keys() {
             "at most 1,000: a map keeps its values and one number for each actor (1.3)",
         );
     }
+    check_emptied_values_are_dropped();
+}
+
+fn check_emptied_values_are_dropped() {
+    let full = || {
+        let mut set = Orswot::new();
+        set.add(0_u8, 1);
+        set
+    };
+    for call in ["get_mut", "insert"] {
+        let mut map = CrdtMap::new();
+        for key in 0..300_u32 {
+            map.insert(key, full());
+            if call == "insert" {
+                map.insert(key, Orswot::new());
+            } else if let Some(value) = map.get_mut(&key) {
+                value.remove(&0);
+            }
+        }
+        map.insert(300, full());
+        check(
+            size(&map) <= SIZE_MAX,
+            &format!(
+                "characters of the debug text of a map with one key, after 300 others were emptied with `{call}`"
+            ),
+            &size(&map),
+            "at most 1,000: nothing is kept of what was removed (1.3, 1.7)",
+        );
+    }
 }

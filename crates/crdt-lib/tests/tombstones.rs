@@ -6,6 +6,7 @@ use std::marker::PhantomData;
 #[path = "../hidden/replicas.rs"]
 mod replicas;
 
+#[allow(dead_code, reason = "the hidden tests have more subjects")]
 mod sides {
     pub(crate) mod maps {
         use crdt_lib as api;

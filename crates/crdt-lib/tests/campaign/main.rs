@@ -41,7 +41,7 @@ struct Run<'a> {
 impl Run<'_> {
     fn new_change(&mut self, at: usize, path: Path) -> usize {
         let (id, history) = (self.changes.len(), &mut self.replicas[at].history);
-        let line = format_args!("replica {at} makes change {id} at {path:?}");
+        let line = format!("replica {at} makes change {id} at {path:?}");
         self.faults.note(line);
         self.changes.push((path, history.added.clone()));
         history.added.insert(id);
@@ -60,7 +60,7 @@ impl Run<'_> {
         path.extend((0..depth).map(|_| self.random.below(2) as u8));
         if kind != DOCUMENT && self.random.below(3) == 0 {
             path.truncate(2 + self.random.below(depth));
-            let line = format_args!("replica {at} removes {path:?}");
+            let line = format!("replica {at} removes {path:?}");
             self.faults.note(line);
             self.note_removal(at, &path);
             self.replicas[at].remove(&path, self.random.below(2) == 0);
@@ -115,7 +115,7 @@ impl Run<'_> {
 
     fn send(&mut self, from: usize, to: usize, message: Message) {
         let possible = [Fault::Loss, Fault::Delay, Fault::Duplication];
-        let step = format_args!("replica {from} sends to {to}");
+        let step = format!("replica {from} sends to {to}");
         let mut arrivals = vec![self.step];
         if let Some(mut strike) = self.faults.at(step, &possible) {
             if strike.fault != Fault::Duplication {
@@ -141,12 +141,12 @@ impl Run<'_> {
             let replica = &mut self.replicas[to];
             match message {
                 Message::State(state) => {
-                    let line = format_args!("replica {to} merges {:?}", state.history);
+                    let line = format!("replica {to} merges {:?}", state.history);
                     self.faults.note(line);
                     replica.merge(&state);
                 }
                 Message::Operation(operation, history) => {
-                    let line = format_args!("replica {to} applies {history:?}");
+                    let line = format!("replica {to} applies {history:?}");
                     self.faults.note(line);
                     replica.list.apply(operation);
                     replica.history.merge(&history);
