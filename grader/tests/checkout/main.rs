@@ -1,5 +1,6 @@
 //! What holds for the files of this checkout.
 
+mod campaigns;
 mod export;
 mod generated_mutants;
 mod lessons;

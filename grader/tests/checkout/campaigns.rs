@@ -1,0 +1,21 @@
+//! Each campaign checks its own exercise. This checks that no exercise lacks one.
+
+use verdict::course::Course;
+
+/// The first computes a placement, and has no messages. The others inject faults into systems that the tests bring along.
+const WITHOUT_FAULT_MODEL: [&str; 3] =
+    ["consistent-hash", "distributed-testing", "chaos-framework"];
+
+#[test]
+fn every_exercise_that_can_meet_a_fault_has_a_campaign() {
+    let course = Course::find(super::root()).unwrap();
+    let mut lacking = course.written();
+    lacking.retain(|name| {
+        let tests = course.folder_of(name).join("tests");
+        !tests.join("campaign.rs").is_file() && !tests.join("campaign/main.rs").is_file()
+    });
+    assert_eq!(
+        lacking, WITHOUT_FAULT_MODEL,
+        "the exercises without a campaign; docs/campaigns.md says how to write one"
+    );
+}
