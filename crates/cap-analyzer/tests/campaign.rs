@@ -277,7 +277,7 @@ fn moving_clients(
     // The calls for which each cut still lasts.
     let mut cuts: Vec<(Vec<u32>, usize)> = Vec::new();
     for call in 0..14 {
-        let step = format_args!("before call {call}");
+        let step = format!("before call {call}");
         if let Some(mut strike) = faults.at(step, &[Fault::Partition, Fault::Delay]) {
             let hit = [(); 2].map(|()| strike.below(nodes) as u32 + 1);
             if strike.fault == Fault::Partition {

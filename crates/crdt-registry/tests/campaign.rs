@@ -115,7 +115,7 @@ impl Run<'_> {
         });
         let (id, last) = (self.changes.len(), last.map(|id| self.changes[id].time));
         let Replica { name, clock, state } = &mut self.replicas[at];
-        let line = format_args!("change {id}: {operation:?} at {name}");
+        let line = format!("change {id}: {operation:?} at {name}");
         self.faults.note(line);
         match operation {
             Operation::CountUp => {
@@ -203,7 +203,7 @@ impl Run<'_> {
     fn deliver(&mut self, now: u64) -> Result<(), String> {
         while let Some(index) = self.in_flight.iter().position(|it| it.due <= now) {
             let Message { to, state, .. } = self.in_flight.remove(index);
-            let line = format_args!("replica {to} merges the changes {:?}", state.seen);
+            let line = format!("replica {to} merges the changes {:?}", state.seen);
             self.faults.note(line);
             self.replicas[to].state.merge(&state);
             self.check(to)?;

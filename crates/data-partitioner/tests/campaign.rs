@@ -126,7 +126,7 @@ impl Table<'_> {
                 Some(value) => server.put(key, value),
                 None => server.delete(key),
             };
-            let line = format_args!("{key} = {value:?} at {}: {result:?}", known.node);
+            let line = format!("{key} = {value:?} at {}: {result:?}", known.node);
             self.faults.note(line);
             match (result, &value) {
                 (Err(RouteError::Moved(to)), _) if to.epoch > known.epoch => self.learn(&to)?,
@@ -248,7 +248,7 @@ async fn repeated_query(faults: &Injector) -> Result<(), String> {
         }
         // Answers take an odd number of milliseconds and the caller waits an even one, so that they never tie.
         let delay = |partition| {
-            let step = format_args!("partition {partition} answers");
+            let step = format!("partition {partition} answers");
             match faults.at(step, &[Fault::Loss, Fault::Delay]) {
                 None => Some(ms(3)),
                 Some(strike) if strike.fault == Fault::Loss => None,

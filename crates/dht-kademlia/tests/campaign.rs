@@ -72,7 +72,7 @@ impl Network {
         };
         let can_forge = key.is_some() && matches!(peer, Peer::Hashed(_));
         possible.extend(can_forge.then_some(Fault::Forgery));
-        let step = format_args!("{kind} from node {from} to node {to}");
+        let step = format!("{kind} from node {from} to node {to}");
         let Some(mut injection) = faults.at(step, &possible) else {
             return peer.handle(from, request);
         };

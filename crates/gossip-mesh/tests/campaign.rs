@@ -51,7 +51,7 @@ fn healthy_members_survive(faults: &Injector) -> Result<(), String> {
         );
         // The world's own partitions could separate the healthy members.
         for _ in 0..4 {
-            let step = format_args!("{others:?} are cut off");
+            let step = format!("{others:?} are cut off");
             if let Some(mut injection) = faults.at(step, &[Fault::Partition]) {
                 let time = injection.duration(ms(3 * ROUND), ms(25 * ROUND));
                 faults.note(format_args!("  at {:?}, for {time:?}", world.now()));

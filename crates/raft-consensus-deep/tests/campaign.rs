@@ -75,7 +75,7 @@ impl<'a> Run<'a> {
             Some(time) => self.now + time.as_millis() as u64 / 10,
             None => UNTIL_THE_END,
         };
-        let note = format_args!("  at tick {}, until tick {end}", self.now);
+        let note = format!("  at tick {}, until tick {end}", self.now);
         self.faults.note(note);
         end
     }
@@ -132,7 +132,7 @@ impl<'a> Run<'a> {
         let (from, to) = message.link();
         let arrival = self.now + self.random.below(3) as u64;
         let possible = [Fault::Loss, Fault::Delay, Fault::Duplication];
-        let step = format_args!("a message from {from} to {to}");
+        let step = format!("a message from {from} to {to}");
         if let Some(mut injection) = self.faults.at(step, &possible) {
             if injection.fault != Fault::Loss {
                 let late = self.end_of(&mut injection);
@@ -182,7 +182,7 @@ impl<'a> Run<'a> {
                     self.step(id, |cluster| cluster.propose(id).map(drop))?;
                 }
                 if leads && changes {
-                    let note = format_args!("server {id} is asked to change to {members:?}");
+                    let note = format!("server {id} is asked to change to {members:?}");
                     self.faults.note(note);
                     self.step(id, |it| it.change_members(id, &members).map(drop))?;
                 }

@@ -51,7 +51,7 @@ fn work(world: &mut World<Node>, faults: &Injector, random: &mut Random) -> Chec
         let Some(id) = world.last_stepped().filter(|id| world.is_up(*id)) else {
             continue;
         };
-        let step = format_args!("member {id}");
+        let step = format!("member {id}");
         if crashed.len() < minority && faults.at(step, &[Fault::Crash]).is_some() {
             world.crash(id);
             crashed.push(id);

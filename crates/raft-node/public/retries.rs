@@ -59,7 +59,8 @@ async fn a_key_outlasts_thousands_of_later_ones() {
     let first = cluster.create_with_key(leader, "tea", 0).await;
     assert_eq!(first.0, 201, "tea should be created: two nodes run");
     for batch in 0..42_u32 {
-        let create = |n: u32| tokio::spawn(cluster.create_with_key(leader, "coffee", batch * 100 + n));
+        let create =
+            |n: u32| tokio::spawn(cluster.create_with_key(leader, "coffee", batch * 100 + n));
         for client in Vec::from_iter((1..=100).map(create)) {
             client.await.expect("a request does not panic");
         }

@@ -54,7 +54,7 @@ impl Run<'_> {
 
     fn broadcast(&mut self, from: u64, message: Message) {
         if let Message::Pbft(PbftMessage::ViewChange { new_view, .. }) = message {
-            let note = format_args!("replica {from} asks for view {new_view}");
+            let note = format!("replica {from} asks for view {new_view}");
             self.network.faults.note(note);
             self.restart_timer(from, new_view);
         }
@@ -161,7 +161,7 @@ impl Run<'_> {
             return;
         };
         for (seq, request) in batch {
-            let note = format_args!("replica {id} executes {seq}: {request:?}");
+            let note = format!("replica {id} executes {seq}: {request:?}");
             self.network.faults.note(note);
             if let PbftMessage::Request {
                 client_id,

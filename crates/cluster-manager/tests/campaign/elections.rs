@@ -219,7 +219,7 @@ impl Cluster<'_> {
     }
 
     fn send(&mut self, from: NodeId, to: NodeId, message: ElectionMessage) {
-        let step = format_args!("node {} sends {message:?} to node {}", from.0, to.0);
+        let step = format!("node {} sends {message:?} to node {}", from.0, to.0);
         let delay = match self.faults.at(step, &[Fault::Delay]) {
             Some(mut injection) => injection.duration(ms(2), ms(LONGEST_DELAY)).as_millis() as u64,
             // A third of the links are slow.

@@ -45,7 +45,7 @@ pub fn run(faults: &Injector) -> Result<(), String> {
                 }
                 None => {
                     let possible = [Fault::Loss, Fault::Delay, Fault::Duplication, Fault::Crash];
-                    let step = format_args!("the heartbeat of node {}", id.0);
+                    let step = format!("the heartbeat of node {}", id.0);
                     let Some(mut injection) = faults.at(step, &possible) else {
                         heartbeats.push((round, id));
                         continue;

@@ -59,7 +59,7 @@ impl Consumer {
     }
 
     fn is_stopped_by_a_fault(&mut self, world: &World<'_>) -> bool {
-        let step = format_args!("consumer {}", self.name);
+        let step = format!("consumer {}", self.name);
         let Some(fault) = world.faults.at(step, &[Fault::Crash, Fault::Pause]) else {
             return false;
         };

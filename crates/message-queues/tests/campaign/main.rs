@@ -120,7 +120,7 @@ async fn run(site: &Site<'_>, start: Start) -> Result<(), String> {
             _ => publish_without_a_queue(site, &queue).await?,
         }
         for member in &mut members {
-            let step = format_args!("subscriber {}", member.name);
+            let step = format!("subscriber {}", member.name);
             match site.fault(step, &[Fault::Crash, Fault::Pause]) {
                 Some(fault) if fault.fault == Fault::Crash => member.restart().await?,
                 Some(_) => expire_deliveries(site).await,

@@ -71,7 +71,7 @@ impl Messages {
         } else {
             ("request", &all[..])
         };
-        let step = format_args!("{kind} {} from node {from} to node {to}", message.path);
+        let step = format!("{kind} {} from node {from} to node {to}", message.path);
         let mut injection = self.faults.at(step, possible)?;
         let release = self.after(injection.lasting(SHORTEST, self.longest));
         Some(match injection.fault {

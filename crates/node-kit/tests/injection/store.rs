@@ -22,7 +22,7 @@ impl Store for FaultyStore {
         if writes.is_empty() {
             return self.store.commit(writes);
         }
-        let step = format_args!("a commit of node {}", self.node);
+        let step = format!("a commit of node {}", self.node);
         let Some(mut injection) = self.faults.at(step, &[Fault::DiskError]) else {
             return self.store.commit(writes);
         };

@@ -226,7 +226,7 @@ async fn unless_cancelled<T>(
     caller: &str,
     call: impl Future<Output = T>,
 ) -> Option<T> {
-    let step = format_args!("a call of {caller}");
+    let step = format!("a call of {caller}");
     match cluster.faults.at(step, &[Fault::Cancellation]) {
         Some(mut fault) => timeout(ms(fault.below(4) as u64), call).await.ok(),
         None => Some(call.await),

@@ -28,7 +28,7 @@ impl<'a> Acceptors<'a> {
         }
         let mut up = 0;
         for (id, until) in (0..).zip(&mut self.down_until) {
-            let step = format_args!("acceptor {id}");
+            let step = format!("acceptor {id}");
             if let Some(mut crash) = self.faults.at(step, &[Fault::Crash]) {
                 // A millisecond stands for a call.
                 let calls = crash.duration(ms(1), ms(CALLS)).as_millis() as u64;
