@@ -18,12 +18,31 @@ pub(crate) struct Probe {
     only_thread: Mutex<Option<ThreadId>>,
     resumed: Condvar,
     commits: Mutex<Vec<(usize, Writes)>>,
+    /// A node, and the number of its commit from now that takes effect but returns an error.
+    false_failure: Mutex<Option<(usize, u32)>>,
     bodies: Mutex<Vec<Bytes>>,
 }
 
 impl Probe {
     pub(crate) fn fail_reads(&self, fail: bool) {
         self.reads_fail.store(fail, SeqCst);
+    }
+
+    /// The `nth` commit of `node` from now takes effect, but returns an error. The first is 1.
+    pub(crate) fn fail_after_storing(&self, node: usize, nth: u32) {
+        *self.false_failure.lock().expect("no node panics") = Some((node, nth));
+    }
+
+    fn confirm_commit(&self, node: usize) -> Result<(), StoreError> {
+        let mut planned = self.false_failure.lock().expect("no node panics");
+        let is_due = |(failing, left): &mut (usize, u32)| {
+            *left -= u32::from(*failing == node);
+            *left == 0
+        };
+        match planned.take_if(is_due) {
+            Some(_) => Err(StoreError::Disk(std::io::Error::other("a sync has failed"))),
+            None => Ok(()),
+        }
     }
 
     pub(crate) fn stall_background_commits(&self, stall: bool) {
@@ -85,7 +104,7 @@ impl Store for WatchedStore {
         let mut commits = self.probe.commits.lock().expect("no node panics");
         self.store.commit(writes.clone())?;
         commits.push((self.node, writes));
-        Ok(())
+        self.probe.confirm_commit(self.node)
     }
 }
 

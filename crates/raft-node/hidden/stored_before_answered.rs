@@ -6,7 +6,7 @@ use node_kit::{MemoryStore, Network, Store, StoreError};
 use tokio::time::{Duration, Instant, sleep};
 
 use super::check;
-use super::cluster::{Leaders, TestCluster, check_kept};
+use super::cluster::{LIMIT, Leaders, TestCluster, check_kept, names_in};
 use super::probe::FailingReads;
 use super::storm::storm;
 use crate::{RaftConfig, RaftMetrics, RaftNode};
@@ -277,6 +277,25 @@ async fn a_disk_that_fails_around_a_snapshot_loses_nothing() {
             "a follower got a snapshot, its commit {write} failed, and it was restarted without the leader"
         );
         check_kept(&created, &cluster.acknowledged().await, &after);
+    }
+    for write in 1..=4 {
+        let mut cluster = TestCluster::with(3, 1, |_, config| config.snapshot_threshold = 5);
+        let leader = cluster.leader().await;
+        let node = (leader + 1) % 3;
+        cluster.machines.kill(node, 1);
+        let mut created = cluster.create_many(leader, 0..11).await;
+        sleep(Duration::from_millis(250)).await;
+        cluster.machines.start(node);
+        cluster.probe.fail_after_storing(node, write);
+        sleep(LIMIT).await;
+        created.extend(cluster.create_many(leader, 11..12).await);
+        let after = format!(
+            "a follower got a snapshot, and its commit {write} returned an error although it took effect"
+        );
+        // The handout sets no limit for the recovery from a failed commit.
+        sleep(Duration::from_secs(10)).await;
+        let list = cluster.get(node, "/api/products").await;
+        check_kept(&created, &names_in(&list), &after);
     }
 }
 

@@ -1,5 +1,9 @@
 //! Snapshots in place of old entries.
 
+use std::sync::Arc;
+use std::sync::atomic::{AtomicI64, Ordering};
+
+use node_kit::{Bounds, MemoryStore, Pairs, Store, StoreError, Writes};
 use tokio::time::{Duration, sleep};
 
 use super::cluster::TestCluster;
@@ -160,4 +164,56 @@ async fn a_received_snapshot_brings_the_keys() {
         first,
         "a repetition should get the first answer, also from a node that got its key in a snapshot"
     );
+}
+
+/// Each commit counts down. The one that reaches 0 takes effect, but returns an error.
+#[derive(Debug)]
+struct FailingSync {
+    store: MemoryStore,
+    countdown: Arc<AtomicI64>,
+}
+
+impl Store for FailingSync {
+    fn range(&self, table: &str, range: Bounds) -> Result<Pairs, StoreError> {
+        self.store.range(table, range)
+    }
+
+    fn commit(&self, writes: Writes) -> Result<(), StoreError> {
+        let has_writes = !writes.is_empty();
+        self.store.commit(writes)?;
+        if has_writes && self.countdown.fetch_sub(1, Ordering::SeqCst) == 1 {
+            return Err(StoreError::Disk(std::io::Error::other("the sync failed")));
+        }
+        Ok(())
+    }
+}
+
+/// Section 1.3.
+#[tokio::test(start_paused = true)]
+async fn a_snapshot_that_a_failed_commit_has_stored_is_applied() {
+    for failing in 1..=3 {
+        let countdowns = [(); 3].map(|()| Arc::new(AtomicI64::new(0)));
+        let of_nodes = countdowns.clone();
+        let mut cluster = TestCluster::start_with_stores(
+            3,
+            |_, config| config.snapshot_threshold = 5,
+            move |node, store| {
+                let countdown = of_nodes[node].clone();
+                Arc::new(FailingSync { store, countdown })
+            },
+        );
+        let leader = cluster.wait_for_leader().await;
+        let away = cluster.others(leader)[0];
+        cluster.machines.kill(away, 1);
+        let names = cluster.add_many(leader, 12).await;
+        sleep(Duration::from_millis(250)).await;
+        cluster.machines.start(away);
+        countdowns[away].store(failing, Ordering::SeqCst);
+        sleep(Duration::from_secs(10)).await;
+        assert_eq!(
+            cluster.names(away).await,
+            names,
+            "a follower should have all products, although its commit {failing} returned an error after it took effect"
+        );
+    }
 }

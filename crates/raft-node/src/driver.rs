@@ -277,6 +277,10 @@ impl Driver {
 
     /// Replaces the member by a follower. The handlers of waiting clients try again at the next leader.
     fn restart_raft(&mut self, saved: Saved<Catalogue>) {
+        // A failed commit may have stored a leader's snapshot all the same. The new member takes it for applied.
+        if let Some(snapshot) = saved.entries.first().filter(|entry| entry.is_snapshot()) {
+            self.shared.view(|view| view.catalogue.apply(snapshot));
+        }
         self.writes = PendingWrites::default();
         self.reads.abort_all();
         self.pre_votes.clear();

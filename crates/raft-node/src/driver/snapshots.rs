@@ -118,6 +118,8 @@ impl Driver {
                 self.snapshots.stored = Some((snapshot, covered));
             }
             Ok(snapshot) => {
+                // The leader's snapshot removes the parts of an earlier one, which may still wait here after a failed commit.
+                self.snapshots.stored = None;
                 self.journal.prepare(snapshot);
                 for (request, answer) in requests {
                     self.append_entries(request, answer, outbox);
