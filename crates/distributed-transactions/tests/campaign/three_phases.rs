@@ -1,9 +1,17 @@
 //! Three-phase commit in a synchronous network, with crashes that leave a survivor.
 
 use distributed_transactions::ThreePCState::{Aborted, Committed, Working};
-use distributed_transactions::{ThreePCPhase, ThreePhaseParticipant};
+use distributed_transactions::ThreePhaseParticipant;
 use testbed::Random;
 use testbed::campaign::{Fault, Injector};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Phase {
+    CanCommit,
+    PreCommit,
+    DoCommit,
+    Abort,
+}
 
 pub fn scenario(faults: &Injector) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
@@ -12,7 +20,7 @@ pub fn scenario(faults: &Injector) -> Result<(), String> {
     let mut participants = vec![ThreePhaseParticipant::restore(Working); count];
     let mut alive = Vec::from_iter(0..count);
 
-    let mut phase = ThreePCPhase::CanCommit;
+    let mut phase = Phase::CanCommit;
     let mut has_crashed = false;
     'coordinator: loop {
         let mut goes_on = true;
@@ -25,15 +33,15 @@ pub fn scenario(faults: &Injector) -> Result<(), String> {
             }
             // A missing vote is a no. In later phases the coordinator goes on without a crashed participant.
             if !alive.contains(&at) {
-                goes_on &= phase != ThreePCPhase::CanCommit;
+                goes_on &= phase != Phase::CanCommit;
                 continue;
             }
             let participant = &mut participants[at];
             match phase {
-                ThreePCPhase::CanCommit => goes_on &= participant.can_commit(is_able[at]),
-                ThreePCPhase::PreCommit => goes_on &= participant.pre_commit(),
-                ThreePCPhase::DoCommit => participant.do_commit(),
-                ThreePCPhase::Abort => participant.abort(),
+                Phase::CanCommit => goes_on &= participant.can_commit(is_able[at]),
+                Phase::PreCommit => goes_on &= participant.pre_commit(),
+                Phase::DoCommit => participant.do_commit(),
+                Phase::Abort => participant.abort(),
             }
             for other in alive.clone() {
                 let step = format!("participant {other}, after {phase:?} to {at}");
@@ -44,10 +52,10 @@ pub fn scenario(faults: &Injector) -> Result<(), String> {
             }
         }
         phase = match phase {
-            ThreePCPhase::DoCommit | ThreePCPhase::Abort => break,
-            _ if !goes_on => ThreePCPhase::Abort,
-            ThreePCPhase::CanCommit => ThreePCPhase::PreCommit,
-            ThreePCPhase::PreCommit => ThreePCPhase::DoCommit,
+            Phase::DoCommit | Phase::Abort => break,
+            _ if !goes_on => Phase::Abort,
+            Phase::CanCommit => Phase::PreCommit,
+            Phase::PreCommit => Phase::DoCommit,
         };
     }
     faults.stop();
