@@ -27,7 +27,7 @@ use load::{PAUSE, consume, distinct, number, publish_through, until};
 
 /// For a whole test, with two starts of RabbitMQ on a busy machine.
 const LIMIT: Duration = Duration::from_secs(420);
-/// For the subscribers to get the rest, once publishing has ended.
+/// For the subscribers to get a message that they still lack, once publishing has ended.
 const CATCH_UP: Duration = Duration::from_secs(45);
 
 pub fn tests() -> Vec<Trial> {
@@ -156,17 +156,18 @@ async fn nothing_confirmed_is_lost(
         let mut confirmed = publish_through(queue, crash).await;
         confirmed.insert(abandoned);
         let missing = |group: &[_]| confirmed.difference(&distinct(group).0).count();
-        let caught_up = timeout(
-            CATCH_UP,
-            until(|| missing(&[&a, &b]) + missing(&[&audit]) == 0),
-        )
-        .await;
-        assert!(
-            caught_up.is_ok(),
-            "expected no loss; the workers lack {}, the listener {}",
-            missing(&[&a, &b]),
-            missing(&[&audit])
-        );
+        let all_missing = || missing(&[&a, &b]) + missing(&[&audit]);
+        // On Kafka each `ack` waits for a commit, so on a busy machine the rest can take minutes. That is no loss.
+        while let before @ 1.. = all_missing() {
+            let progress = timeout(CATCH_UP, until(|| all_missing() < before)).await;
+            assert!(
+                progress.is_ok(),
+                "expected no loss; of {} messages the workers lack {}, the listener {}, and none of these came in {CATCH_UP:?}",
+                confirmed.len(),
+                missing(&[&a, &b]),
+                missing(&[&audit])
+            );
+        }
         let (count, repeated) = (confirmed.len(), distinct(&[&a, &b]).1);
         println!("{name}: {count} confirmed, none lost; the workers got {repeated} twice");
     };
