@@ -12,10 +12,12 @@ use verdict::course::{Course, CourseFault, Exercise};
 use verdict::report;
 
 mod handout;
+mod mutant_counts;
 mod overview;
 mod protobuf;
 
 pub use crate::marked::is_generated;
+pub(crate) use mutant_counts::PAGE as MUTANT_COUNTS_PAGE;
 
 /// Why nothing was generated.
 #[derive(Debug, thiserror::Error)]

@@ -28,6 +28,7 @@ mod read;
 mod reanchor;
 mod record;
 mod rewrite;
+mod survivor;
 mod walk;
 
 pub use changes::Fit;
@@ -44,3 +45,4 @@ pub use read::Mutant;
 pub use reanchor::reanchor;
 pub use record::{RecordFault, record};
 pub use rewrite::with_fields;
+pub(crate) use survivor::{SURVIVORS_FILE, Survivor, SurvivorKind};

@@ -119,7 +119,7 @@ fn line_ends_of_another_system_make_nothing_out_of_date() {
             .flatten();
         let texts_of = files.map(walkdir::DirEntry::into_path).filter(|path| {
             let ending = path.extension().unwrap_or_default();
-            ["json", "md", "rs", "svg", "toml"]
+            ["json", "md", "patch", "rs", "svg", "toml", "txt"]
                 .iter()
                 .any(|text| ending == *text)
         });

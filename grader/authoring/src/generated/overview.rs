@@ -1,16 +1,18 @@
-//! The course as a whole in the README and the manual: its parts and its plans.
+//! The course as a whole in the README and the manual: its parts, its plans and its mutants.
 
+use super::mutant_counts;
 use crate::marked;
 use rules::outline::{Hours, Outline, Placement};
 use verdict::course::{Course, Entry};
 
-const PAGES: [&str; 2] = ["README.md", "docs/teaching.md"];
+const PAGES: [&str; 3] = ["README.md", "docs/teaching.md", mutant_counts::PAGE];
 
 /// The path of each file, and what it must hold.
 pub(super) fn files(course: &Course) -> Vec<(String, String)> {
     let read = |path: &str| rules::text::read(&course.root().join(path)).ok();
     let block = |kind: &str| match kind {
         "exercises" => Some(table(course)),
+        "mutants" => Some(mutant_counts::table(course)),
         "parts" => Some(parts(course.outline())),
         _ => plan(course.outline(), kind.strip_prefix("plan ")?),
     };

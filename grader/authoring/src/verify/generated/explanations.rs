@@ -2,10 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use crate::mutant::RuleSet;
+use crate::mutant::{RuleSet, SURVIVORS_FILE as FILE, Survivor, SurvivorKind as Kind};
 use verdict::course::Exercise;
 
-const FILE: &str = "mutants/survivors.txt";
 /// Read if there is no [`FILE`]. Its lines have no kind, and each covers all changes of one wording in a function.
 const FILE_WITHOUT_KINDS: &str = "mutants/equivalent.txt";
 /// How many per cent of the mutants the tests must reject.
@@ -16,16 +15,6 @@ const FEWEST_QUOTED_WORDS: usize = 3;
 pub(super) enum Explanations {
     WithKinds { lines: String, handout: String },
     WithoutKinds { lines: String },
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Kind {
-    /// No caller can see the change.
-    Equivalent,
-    /// A caller can see it, and the handout allows it.
-    Unspecified,
-    /// A test should reject it.
-    Gap,
 }
 
 #[derive(Debug, Default)]
@@ -126,18 +115,9 @@ impl Explanations {
 
 /// Removes the survivor that `line` explains from `open`.
 fn check_line(line: &str, handout: &str, open: &mut BTreeSet<&str>) -> Result<Kind, String> {
-    let kinds = [
-        (": equivalent: ", Kind::Equivalent),
-        (": unspecified: ", Kind::Unspecified),
-        (": gap: ", Kind::Gap),
-    ];
-    let ((name, reason), kind) = kinds
-        .into_iter()
-        .filter_map(|(word, kind)| Some((line.split_once(word)?, kind)))
-        .min_by_key(|((name, _), _)| name.len())
-        .ok_or(
-            "expected `MUTANT: KIND: REASON`, with the kind `equivalent`, `unspecified` or `gap`",
-        )?;
+    let Survivor { name, kind, reason } = Survivor::parse(line).ok_or(
+        "expected `MUTANT: KIND: REASON`, with the kind `equivalent`, `unspecified` or `gap`",
+    )?;
     if !open.remove(name) {
         return Err(format!(
             "{name} does not survive, or has an earlier line; remove this one. If the change is harmless, correct \

@@ -1,0 +1,70 @@
+//! How many mutants the course has, and what the hidden tests make of them: a table for the manual.
+
+use serde::Deserialize;
+
+use crate::mutant::{SURVIVORS_FILE, Survivor, SurvivorKind};
+use verdict::course::{Course, Exercise};
+
+/// The page that has the table.
+pub(crate) const PAGE: &str = "docs/evidence.md";
+
+/// The part of `mutants/generated.json` that is counted.
+#[derive(Deserialize)]
+struct Trial {
+    viable: usize,
+    survivors: Vec<String>,
+}
+
+/// A file that cannot be read counts as empty. `verify` reports it.
+pub(super) fn table(course: &Course) -> String {
+    let mut written = 0;
+    let mut rejected = 0;
+    let mut survivors = Vec::new();
+    for name in course.written() {
+        let Ok(exercise) = course.exercise(name) else {
+            continue;
+        };
+        written += count_written(&exercise);
+        rejected += count_rejected(&exercise).unwrap_or(0);
+        survivors.extend(survivor_kinds(&exercise));
+    }
+    let count = |kind| survivors.iter().filter(|other| **other == kind).count();
+    format!(
+        "| mutants | the hidden tests | number |\n|---|---|--:|\n\
+         | written | reject them | {written} |\n\
+         | generated | reject them | {rejected} |\n\
+         | generated, equivalent | cannot see the change | {} |\n\
+         | generated, unspecified | accept them, as the handout does | {} |\n\
+         | generated, gaps | accept them, although they break the handout | {} |",
+        count(SurvivorKind::Equivalent),
+        count(SurvivorKind::Unspecified),
+        count(SurvivorKind::Gap),
+    )
+}
+
+fn count_written(exercise: &Exercise) -> usize {
+    let entries = std::fs::read_dir(exercise.folder.join("mutants"));
+    let paths = entries
+        .into_iter()
+        .flatten()
+        .flatten()
+        .map(|entry| entry.path());
+    paths
+        .filter(|path| path.extension().is_some_and(|ending| ending == "patch"))
+        .count()
+}
+
+fn count_rejected(exercise: &Exercise) -> Option<usize> {
+    let text = rules::text::read(&exercise.folder.join("mutants/generated.json")).ok()?;
+    let trial: Trial = serde_json::from_str(&text).ok()?;
+    trial.viable.checked_sub(trial.survivors.len())
+}
+
+fn survivor_kinds(exercise: &Exercise) -> Vec<SurvivorKind> {
+    let text = rules::text::read(&exercise.folder.join(SURVIVORS_FILE)).unwrap_or_default();
+    let lines = text.lines().filter(|line| !line.trim().starts_with('#'));
+    lines
+        .filter_map(Survivor::parse)
+        .map(|survivor| survivor.kind)
+        .collect()
+}
