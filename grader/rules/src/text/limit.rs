@@ -1,0 +1,42 @@
+//! Reads a file that may be the wrong one, and of any size.
+
+use std::fs::File;
+use std::io::{self, Read};
+use std::path::Path;
+
+/// The bytes of a file of at most `megabytes`.
+///
+/// # Errors
+///
+/// The file cannot be read, or is larger: the error then has the kind [`io::ErrorKind::FileTooLarge`], and names the limit.
+pub fn read_at_most(path: &Path, megabytes: u64) -> io::Result<Vec<u8>> {
+    let limit = megabytes << 20;
+    let file = File::open(path)?;
+    // A pipe has no size, so what is read counts too.
+    let size = file.metadata()?.len();
+    if size <= limit {
+        let mut bytes = Vec::with_capacity(size as usize);
+        if file.take(limit + 1).read_to_end(&mut bytes)? as u64 <= limit {
+            return Ok(bytes);
+        }
+    }
+    Err(io::Error::new(
+        io::ErrorKind::FileTooLarge,
+        format!("it is larger than {megabytes} MB, so it is probably not the right file"),
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::read_at_most;
+
+    #[test]
+    fn a_file_is_read_up_to_its_limit_and_refused_above_it() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        file.as_file().set_len(1 << 20).unwrap();
+        assert_eq!(read_at_most(file.path(), 1).unwrap().len(), 1 << 20);
+        file.as_file().set_len((1 << 20) + 1).unwrap();
+        let error = read_at_most(file.path(), 1).unwrap_err().to_string();
+        assert!(error.contains("larger than 1 MB"), "{error}");
+    }
+}
