@@ -15,7 +15,7 @@ mod test_items;
 pub use depth::DEEPEST;
 pub use edit::{Edit, apply, blank};
 pub use enclosing::Enclosing;
-pub use file::{SourceFile, SyntaxError};
+pub use file::{SourceFile, SyntaxError, check_depth};
 pub use imports::{Import, imports};
 pub use modules::{DeclaredModule, declared_modules, files_of_module, read_modules, resolve_path};
 pub use place::Place;

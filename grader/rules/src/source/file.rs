@@ -54,10 +54,7 @@ impl SourceFile {
     pub(super) fn parse(path: &str, text: &str) -> Result<Self, SyntaxError> {
         match depth::tokens(text) {
             Ok(Ok(tokens)) => Self::of_tokens(path, text, tokens),
-            Ok(Err(place)) => Err(SyntaxError {
-                too_deep: true,
-                ..SyntaxError::new(path, place, too_deep())
-            }),
+            Ok(Err(place)) => Err(too_deep(path, place)),
             Err(error) => Err(SyntaxError::new(path, error.span(), HALF.to_owned())),
         }
     }
@@ -87,10 +84,26 @@ impl SourceFile {
 const HALF: &str = "the syntax is broken here, most often by a bracket, quotation mark or comment \
                     that is never closed or never opened";
 
-fn too_deep() -> String {
-    format!(
+/// Refuses a `text` that is nested too deeply for the parser. Other faults are left to the compiler.
+///
+/// # Errors
+///
+/// The place in the file at `path` where the nesting passes [`DEEPEST`].
+pub fn check_depth(path: &str, text: &str) -> Result<(), SyntaxError> {
+    match depth::tokens(text) {
+        Ok(Err(place)) => Err(too_deep(path, place)),
+        _ => Ok(()),
+    }
+}
+
+fn too_deep(path: &str, place: Span) -> SyntaxError {
+    let message = format!(
         "brackets, operators, calls or `else if` are nested more than {DEEPEST} levels deep here"
-    )
+    );
+    SyntaxError {
+        too_deep: true,
+        ..SyntaxError::new(path, place, message)
+    }
 }
 
 /// The module path that a file holds by convention.

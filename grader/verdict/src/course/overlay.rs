@@ -66,7 +66,7 @@ pub fn files(overlay: &Path, package: &str) -> Result<Files, CourseFault> {
     Ok(files)
 }
 
-/// Whether all in the folder `overlay` belongs to an exercise.
+/// Whether all in the folder `overlay` belongs to an exercise, and is within the limits of size and nesting.
 pub(super) fn check(overlay: &Path, exercises: &[Entry]) -> Result<(), CourseFault> {
     let fault = |path: &Path, fault: String| CourseFault::Unreadable {
         path: path.to_owned(),
@@ -83,6 +83,13 @@ pub(super) fn check(overlay: &Path, exercises: &[Entry]) -> Result<(), CourseFau
             let expected =
                 "belongs to no exercise; call it NAME.json (a spec) or NAME (a folder of tests)";
             return Err(fault(&path, expected.to_owned()));
+        }
+        if is_known {
+            let own = files(overlay, package)?;
+            for (inner, text) in own.iter().filter(|(inner, _)| inner.ends_with(".rs")) {
+                rules::source::check_depth(inner, text)
+                    .map_err(|error| fault(overlay, format!("cannot be read: {error}")))?;
+            }
         }
     }
     Ok(())
