@@ -20,7 +20,7 @@ pub use fault::FillFault;
 pub use gradebook::Assignment;
 pub use number::parse_number;
 pub use sheet::{Flavour, Value, csv, read_csv};
-pub use update::{Kept, Record, Records, Timing, Updated, update, update_timed};
+pub use update::{Kept, Record, Records, Sent, Timing, Updated, note_scores, update, update_timed};
 
 pub use crate::note::Note;
 use crate::person::Person;

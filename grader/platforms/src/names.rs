@@ -7,6 +7,9 @@ use unicode_normalization::UnicodeNormalization;
 /// A text in the one form that the same letters always have. macOS writes `é` as two characters, keyboards
 /// for Chinese and Japanese have wide digits, and copied texts hold characters without width.
 pub(crate) fn one_form(text: &str) -> String {
+    if text.is_ascii() {
+        return text.to_owned();
+    }
     let has_width =
         |letter: &char| !matches!(letter, '\u{200b}'..='\u{200f}' | '\u{2060}' | '\u{feff}');
     text.nfkc().filter(has_width).collect()

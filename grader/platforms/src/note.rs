@@ -69,6 +69,16 @@ pub(crate) fn one_line(text: &str) -> String {
     text.replace(|char| !is_seen(char), " ").trim().to_owned()
 }
 
+/// The beginning of a cell in one line, for a message.
+#[must_use]
+pub fn excerpt(text: &str) -> String {
+    const LETTERS: usize = 120;
+    match text.char_indices().nth(LETTERS) {
+        Some((end, _)) => one_line(&text[..end]) + "…",
+        None => one_line(text),
+    }
+}
+
 pub(crate) fn is_seen(char: char) -> bool {
     let turns = matches!(char, '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     !char.is_control() && !turns

@@ -10,6 +10,7 @@ mod fault;
 mod groups;
 mod layout;
 mod lookup;
+pub(crate) mod no_student;
 mod rows;
 mod scores;
 mod time;
@@ -24,7 +25,7 @@ use crate::person::Person;
 use crate::table::Table;
 pub use attribution::{Attribution, Unclear, attribute};
 pub use fault::RosterFault;
-pub use scores::{ScoreRow, ScoresFault, read_scores};
+pub use scores::{ScoreRow, ScoreTable, ScoresFault, read_scores};
 
 /// Everybody who may hand in.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -7,6 +7,7 @@ mod detect;
 mod encoding;
 mod fault;
 mod guard;
+mod limits;
 mod records;
 mod row;
 mod write;
@@ -20,7 +21,7 @@ pub use fault::TableFault;
 use fault::{LARGEST_MB, refuse_other_formats};
 pub(crate) use guard::{guarded, is_formula};
 pub use records::Dialect;
-use records::{Cell, Quotes, line, records};
+use records::{Cell, Lines, Quotes, Records, records};
 pub use row::Row;
 use write::lengthen;
 pub(crate) use write::part_backslashes;
@@ -30,6 +31,7 @@ pub(crate) use write::part_backslashes;
 pub struct Table {
     /// The file as it was read.
     text: String,
+    lines: Lines,
     encoding: Encoding,
     dialect: Dialect,
     /// Whether the file quotes cells that do not need it.
@@ -78,12 +80,22 @@ impl Table {
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, TableFault> {
         refuse_other_formats(bytes)?;
         let (text, encoding) = encoding::decode(bytes)?;
+        limits::check_text(&text, &detect::SEPARATORS)?;
+        let lines = Lines::of(&text);
         let (body, separator) = match detect::separator_line(&text) {
             Some((body, separator)) => (body, Some(separator)),
             None => (0, None),
         };
         let dialect = detect::dialect(&text[body..], separator);
-        let mut records = records(&text[body..], dialect, usize::MAX);
+        let Records {
+            list: mut records,
+            excess,
+        } = records(&text[body..], dialect, usize::MAX);
+        if let Some((excess, place)) = excess {
+            return Err(excess.fault(lines.number(body + place)));
+        }
+        let width = records.iter().map(Vec::len).max().unwrap_or_default();
+        limits::check_cells(width.saturating_mul(records.len()))?;
         for cell in records.iter_mut().flatten() {
             cell.place = cell.place.start + body..cell.place.end + body;
             let swallows_rows = match cell.quotes {
@@ -93,7 +105,7 @@ impl Table {
             };
             if swallows_rows {
                 return Err(TableFault::OpenQuote {
-                    line: line(&text, cell.place.start),
+                    line: lines.number(cell.place.start),
                 });
             }
         }
@@ -112,6 +124,7 @@ impl Table {
         let quotes_all = cells.all(|cell| text[cell.place.clone()].starts_with('"'));
         let table = Self {
             text,
+            lines,
             encoding,
             dialect,
             quotes_all,

@@ -1,6 +1,7 @@
 //! Putting together what belongs to one hand-in.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
+use std::io;
 
 use super::claim::{Claim, person};
 use super::item::Item;
@@ -10,8 +11,6 @@ use crate::person::IdKind;
 
 /// A text beside an attempt is a few lines long.
 const LONGEST_NOTE: u64 = 64 << 10;
-/// Gradescope writes a few lines for every attempt of every student.
-const LONGEST_METADATA: u64 = 64 << 20;
 
 /// One hand-in while its parts are collected.
 struct Part {
@@ -20,13 +19,13 @@ struct Part {
     pieces: Vec<Piece>,
 }
 
-/// Sorts everything in `folder` to the hand-ins that it belongs to.
+/// Sorts everything in `folder` to the hand-ins that it belongs to. Fails if Gradescope's metadata is above a limit.
 pub(super) fn gather(
     platform: Platform,
     folder: &Item,
     items: &[Item],
     options: &Options,
-) -> (Vec<HandIn>, Vec<LeftAside>) {
+) -> io::Result<(Vec<HandIn>, Vec<LeftAside>)> {
     let mut aside = Vec::new();
     let mut leave = |item: &Item, why: &str| {
         aside.push(LeftAside {
@@ -79,12 +78,12 @@ pub(super) fn gather(
         }
     }
     if platform == Platform::Gradescope {
-        read_metadata(&mut parts, folder, &mut aside);
+        read_metadata(&mut parts, folder, &mut aside)?;
     }
     aside.sort_by(|one, other| one.path.cmp(&other.path));
     let hand_ins = parts.into_values().enumerate();
     let hand_ins = hand_ins.map(|(index, part)| finish(platform, index + 1, part));
-    (hand_ins.collect(), aside)
+    Ok((hand_ins.collect(), aside))
 }
 
 /// Whether a file lies in each download of a platform and is nobody's.
@@ -155,26 +154,46 @@ fn read_note(claim: &mut Claim, note: &Item) {
     }
 }
 
-fn read_metadata(parts: &mut BTreeMap<String, Part>, folder: &Item, aside: &mut Vec<LeftAside>) {
+fn read_metadata(
+    parts: &mut BTreeMap<String, Part>,
+    folder: &Item,
+    aside: &mut Vec<LeftAside>,
+) -> io::Result<()> {
+    use gradescope::{Fault, LARGEST_MB, METADATA};
+
     let items = folder.inside().unwrap_or_default().items;
-    let file = items.iter().find(|item| item.name == gradescope::METADATA);
-    let known = match file.map(|file| file.begin(LONGEST_METADATA)) {
+    let file = items.iter().find(|item| item.name == METADATA);
+    let known = match file.map(|file| file.begin((LARGEST_MB << 20) + 1)) {
+        Some(Ok(text)) if text.len() as u64 > LARGEST_MB << 20 => {
+            Err(Fault::Above(format!("{LARGEST_MB} MB")))
+        }
         Some(Ok(text)) => gradescope::read(&String::from_utf8_lossy(&text)),
-        Some(Err(error)) => Err(error.to_string()),
-        None => Err("it is missing".to_owned()),
+        Some(Err(error)) => Err(Fault::Damaged(error.to_string())),
+        None => Err(Fault::Damaged("it is missing".to_owned())),
     };
-    let mut known = known.unwrap_or_else(|fault| {
-        aside.push(LeftAside {
-            path: gradescope::METADATA.to_owned(),
-            why: format!("cannot be read, but only this file names the students: {fault}"),
-        });
-        HashMap::new()
-    });
+    let mut known = match known {
+        Ok(known) => known,
+        Err(Fault::Above(limit)) => {
+            let text = format!(
+                "its {METADATA} has more than {limit}; remove that file, and give the assignment's grades from \
+                 Gradescope with --roster"
+            );
+            return Err(io::Error::new(io::ErrorKind::FileTooLarge, text));
+        }
+        Err(Fault::Damaged(fault)) => {
+            aside.push(LeftAside {
+                path: METADATA.to_owned(),
+                why: format!("cannot be read, but only this file names the students: {fault}"),
+            });
+            HashMap::new()
+        }
+    };
     for (folder, part) in parts {
         if let Some(claim) = known.remove(folder) {
             part.claim = claim;
         }
     }
+    Ok(())
 }
 
 fn finish(platform: Platform, number: usize, part: Part) -> HandIn {

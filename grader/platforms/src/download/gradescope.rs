@@ -1,11 +1,13 @@
 //! What `submission_metadata.yml` tells about a download from Gradescope: who stands behind each
 //! folder `submission_3301`, and when they handed in.
 
+use std::cell::Cell;
 use std::collections::HashMap;
+use std::rc::Rc;
 
 use jiff::Timestamp;
 use saphyr::{ScalarStyle, Yaml, YamlLoader};
-use saphyr_parser::Parser;
+use saphyr_parser::{Event, Parser, SpannedEventReceiver};
 
 use super::claim::Claim;
 use crate::names::is_number;
@@ -14,38 +16,98 @@ use crate::person::{Id, IdKind, Person};
 /// The file that tells.
 pub(super) const METADATA: &str = "submission_metadata.yml";
 
+/// Gradescope writes the results of every attempt of every student into the file.
+pub(super) const LARGEST_MB: u64 = 64;
+/// In characters; the parser keeps a whole value in memory, also a list in brackets.
+const LONGEST_VALUE: usize = 1_000_000;
+const DEEPEST: usize = 64;
+/// Of what is kept; a submission has about 25.
+const MOST_VALUES: usize = 250_000;
+
+/// Why the metadata is not read.
+pub(super) enum Fault {
+    /// It is above this limit.
+    Above(String),
+    Damaged(String),
+}
+
 /// Whether a folder is one that the metadata tells about.
 pub(super) fn is_submission(name: &str) -> bool {
     name.strip_prefix("submission_").is_some_and(is_number)
 }
 
 /// Reads the metadata: for each folder what is known of it.
-pub(super) fn read(text: &str) -> Result<HashMap<String, Claim>, String> {
-    let mut loader = YamlLoader::default();
-    // Ids stay as they are written: as numbers, they would lose the zeros in front.
-    loader.early_parse(false);
-    loader.allow_duplicate_keys(true);
-    Parser::new_from_str(text)
-        .load(&mut loader, true)
-        .map_err(|error| error.to_string())?;
-    if let Some(error) = loader.error() {
-        return Err(error.to_string());
-    }
+pub(super) fn read(text: &str) -> Result<HashMap<String, Claim>, Fault> {
     // Large downloads have several documents.
-    let documents: Vec<Yaml<'_>> = loader.into_documents();
+    let documents = load(text)?;
     let lists = documents.iter().filter_map(|document| match document {
         Yaml::Mapping(submissions) => Some(submissions),
         _ => None,
     });
     let lists: Vec<_> = lists.collect();
     if lists.is_empty() {
-        return Err("it does not list submissions".to_owned());
+        return Err(Fault::Damaged("it does not list submissions".to_owned()));
     }
     let known = lists.into_iter().flatten().filter_map(|(folder, about)| {
         let folder = scalar(folder)?;
         Some((folder.to_owned(), claim(folder, about)))
     });
     Ok(known.collect())
+}
+
+/// The documents without the results and earlier attempts of each submission, which are most of the file.
+fn load(text: &str) -> Result<Vec<Yaml<'_>>, Fault> {
+    /// The depth of a submission's fields.
+    const FIELDS: usize = 2;
+    let mut loader = YamlLoader::default();
+    // Ids stay as they are written: as numbers, they would lose the zeros in front.
+    loader.early_parse(false);
+    loader.allow_duplicate_keys(true);
+    // What the parser has read since its last event.
+    let length = Rc::new(Cell::new(0));
+    let counter = Rc::clone(&length);
+    let letters = text.chars().take_while(move |_| {
+        counter.set(counter.get() + 1);
+        counter.get() <= LONGEST_VALUE
+    });
+    let too_deep = || Fault::Above(format!("{DEEPEST} levels of nesting"));
+    let mut depth = 0;
+    let mut values = 0;
+    let mut follows_submitters = false;
+    let mut is_skipping = false;
+    for event in Parser::new_from_iter(letters) {
+        if length.replace(0) > LONGEST_VALUE {
+            return Err(Fault::Above(format!(
+                "{LONGEST_VALUE} characters in one value"
+            )));
+        }
+        let (event, span) = event.map_err(|error| match error.info() {
+            // The scanner reads ahead within brackets, and reaches its own limit first.
+            "recursion limit exceeded" => too_deep(),
+            _ => Fault::Damaged(error.to_string()),
+        })?;
+        let starts = matches!(event, Event::SequenceStart(..) | Event::MappingStart(..));
+        let ends = matches!(event, Event::SequenceEnd | Event::MappingEnd);
+        depth = depth + usize::from(starts) - usize::from(ends);
+        if depth > DEEPEST {
+            return Err(too_deep());
+        }
+        is_skipping &= depth > FIELDS;
+        if is_skipping {
+            continue;
+        }
+        is_skipping = starts && depth == FIELDS + 1 && !follows_submitters;
+        follows_submitters = matches!(&event, Event::Scalar(key, ..) if key == ":submitters");
+        values += 1;
+        if values > MOST_VALUES {
+            return Err(Fault::Above(format!("{MOST_VALUES} values")));
+        }
+        loader.on_event(event, span);
+        if let Some(error) = loader.error() {
+            return Err(Fault::Damaged(error.to_string()));
+        }
+    }
+    Ok(loader.into_documents())
 }
 
 fn claim(folder: &str, about: &Yaml<'_>) -> Claim {

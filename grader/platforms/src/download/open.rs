@@ -4,6 +4,8 @@ use std::fs::File;
 use std::io::{ErrorKind, Read};
 use std::path::Path;
 
+use zip::result::ZipError;
+
 use super::fault::DownloadFault;
 use super::gather::gather;
 use super::item::{Inside, Item};
@@ -42,7 +44,8 @@ pub(super) fn open(path: &Path, options: &Options) -> Result<Download, DownloadF
         path: path.clone(),
         why: (*why).to_owned(),
     }));
-    let (hand_ins, more) = gather(platform, folder, &inside.items, options);
+    let (hand_ins, more) = gather(platform, folder, &inside.items, options)
+        .map_err(|cause| DownloadFault::unreadable(path, cause))?;
     aside.extend(more);
     if hand_ins.is_empty() {
         return Err(DownloadFault::NoHandIns {
@@ -83,9 +86,12 @@ fn start(path: &Path) -> Result<(Item, Refused), DownloadFault> {
             what,
         });
     }
-    let (archive, refused) = Archive::open(path).map_err(|error| DownloadFault::Damaged {
-        path: path.to_owned(),
-        cause: error.to_string(),
+    let (archive, refused) = Archive::open(path).map_err(|error| match error {
+        ZipError::Io(cause) if cause.kind() == ErrorKind::FileTooLarge => unreadable(cause),
+        error => DownloadFault::Damaged {
+            path: path.to_owned(),
+            cause: error.to_string(),
+        },
     })?;
     Ok((Item::packed(archive), refused))
 }

@@ -14,6 +14,8 @@ pub(super) type Refused = Vec<(String, &'static str)>;
 
 /// How deep folders may lie in a download: a path of thousands of parts is no student's work.
 const DEEPEST: usize = 64;
+/// The index of all files and folders is kept in memory.
+const MOST_ENTRIES: usize = 500_000;
 
 /// An open archive.
 #[derive(Debug)]
@@ -36,6 +38,12 @@ impl Archive {
     /// Reads the index. The second part of the answer is what cannot be taken, with the reason.
     pub(super) fn open(path: &Path) -> Result<(Self, Refused), ZipError> {
         let reader = ZipArchive::new(BufReader::new(File::open(path)?))?;
+        if reader.len() > MOST_ENTRIES {
+            let text = format!(
+                "it has more than {MOST_ENTRIES} files and folders; unpack it, and give the folder"
+            );
+            return Err(io::Error::new(io::ErrorKind::FileTooLarge, text).into());
+        }
         let mut folders = BTreeMap::from([(String::new(), BTreeMap::new())]);
         let mut refused = Vec::new();
         for index in 0..reader.len() {

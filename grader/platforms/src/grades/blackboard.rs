@@ -9,6 +9,7 @@ use super::moodle::USERNAME;
 use super::{Assignment, FillFault, parse_number};
 use crate::names::is_number;
 use crate::person::{Id, IdKind, Person};
+use crate::roster::no_student::is_preview_user;
 use crate::table::{Row, Table};
 
 /// `Homework 1 [Total Pts: 100 Score] |1344236` in its parts.
@@ -69,6 +70,7 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
             },
         )
     };
+    let people = table.rows().map(person);
     let (_, scale) = table.headers()[column].rsplit_once('[').unwrap_or_default();
     Ok(Entry {
         platform: "Blackboard",
@@ -76,7 +78,9 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
         assignment,
         others: (0..first).collect(),
         verbatim: vec![username],
-        students: table.rows().map(person).collect(),
+        students: people
+            .filter(|(_, person)| !is_preview_user(&person.ids))
+            .collect(),
         maximum: scale.split([' ', ']']).find_map(parse_number),
         above: "More than the total points, which Blackboard takes as extra credit",
         refusal: |_| None,

@@ -8,6 +8,7 @@ use super::gradebook::{Column, choose};
 use super::{Assignment, FillFault, parse_number};
 use crate::names::is_number;
 use crate::person::{Id, IdKind, Person};
+use crate::roster::no_student::is_canvas_test_student;
 use crate::table::{Row, Table};
 
 /// What the importer takes for a total wherever it stands in a column's name.
@@ -31,6 +32,12 @@ pub(super) fn is_header(headers: &[String]) -> bool {
     };
     (begins(&["Student", "ID"]) || begins(&["LastName", "FirstName", "ID"]))
         && section(headers).is_some()
+}
+
+/// The gradebook under its header, if `table` is one.
+pub(super) fn under_its_header(table: Table) -> Option<Table> {
+    let table = table.header_where(is_header);
+    is_header(table.headers()).then_some(table)
 }
 
 fn section(headers: &[String]) -> Option<usize> {
@@ -75,7 +82,7 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
     // Rows without any id speak of the assignments; the test student is the instructor.
     let is_student = |row: &Row<'_>| {
         let has_id = (1..section).any(|column| !row[column].trim().is_empty());
-        has_id && !is_maximum(row) && row[0] != *"Student, Test"
+        has_id && !is_maximum(row) && !is_canvas_test_student(table, *row)
     };
     let students = table
         .rows()

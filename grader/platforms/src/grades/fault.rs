@@ -1,6 +1,6 @@
 //! Why a platform's file cannot be filled in.
 
-use crate::note::one_line;
+use crate::note::excerpt;
 use crate::table::Table;
 
 /// Why a platform's file cannot be filled in, and what to do.
@@ -88,7 +88,7 @@ pub(super) fn listed(names: &[impl AsRef<str>]) -> String {
     let shown = names
         .iter()
         .take(SHOWN)
-        .map(|name| format!("\"{}\"", one_line(name.as_ref())));
+        .map(|name| format!("\"{}\"", excerpt(name.as_ref())));
     let mut list = shown.collect::<Vec<_>>().join(", ");
     match names.len() {
         0 => "none".clone_into(&mut list),

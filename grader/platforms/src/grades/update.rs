@@ -3,16 +3,18 @@
 mod form;
 mod policy;
 mod record;
+mod sent;
 mod shown;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 
 use jiff::Timestamp;
 
 use self::form::Form;
 pub use self::policy::Timing;
 use self::record::{Change, Plan, Remark, Wanted};
-pub use self::record::{Kept, Record};
+pub use self::record::{Kept, Record, Sent};
+pub use self::sent::note_scores;
 use self::shown::Shown;
 use super::matching::{Rows, Unmatched};
 use super::{Assignment, FillFault, Filled, Grade, moodle, number};
@@ -85,6 +87,10 @@ pub fn update_timed(
     let missing_score = policy::missing_score(&ungraded);
     let (mut kept, mut is_repeated) = (BTreeMap::new(), false);
     let mut remarks: BTreeMap<Remark, Vec<String>> = BTreeMap::new();
+    let mut namesakes: HashMap<&str, usize> = HashMap::new();
+    for grade in grades {
+        *namesakes.entry(&grade.person.name).or_default() += 1;
+    }
     for (student, shown) in shown.iter().enumerate() {
         let Some(&index) = owners.get(&student) else {
             if form.refuses(student) {
@@ -111,7 +117,13 @@ pub fn update_timed(
             missing_score,
         };
         let record = records.entry(form.key(student)).or_default();
+        if has_policies {
+            record.note_score(shown, form.maximum());
+        }
         let plan = record.plan(shown, &wanted, form.conventions);
+        if has_policies {
+            record.note_sent(&plan, shown, grade.points, form.maximum());
+        }
         if plan.remark != Some(Remark::Outdated) {
             let differs =
                 plan.grade == Change::Keep && !form.conventions.shows(shown, grade.points);
@@ -135,7 +147,12 @@ pub fn update_timed(
             false => (plan.remark, None),
         };
         for remark in remark.into_iter().chain(warning) {
-            let line = describe(remark, &name(&grade.person, grades), shown, grade.points);
+            let line = describe(
+                remark,
+                &name(&grade.person, &namesakes),
+                shown,
+                grade.points,
+            );
             remarks.entry(remark).or_default().push(line);
         }
         kept.extend(plan.kept.map(|points| (index, points)));
@@ -197,12 +214,9 @@ fn match_rows(form: &Form, grades: &[Grade]) -> (BTreeMap<usize, usize>, Vec<Gra
 }
 
 /// The name of `person`, with an id for `--overwrite` if another student has that name too.
-fn name(person: &Person, grades: &[Grade]) -> String {
-    let namesakes = grades
-        .iter()
-        .filter(|grade| grade.person.name == person.name);
+fn name(person: &Person, namesakes: &HashMap<&str, usize>) -> String {
     match person.ids.iter().min() {
-        Some(id) if !person.name.is_empty() && namesakes.count() > 1 => {
+        Some(id) if !person.name.is_empty() && namesakes[person.name.as_str()] > 1 => {
             format!("{} [{id}]", person.name)
         }
         _ => called(person),
@@ -236,12 +250,14 @@ fn describe(remark: Remark, name: &str, shown: &Shown, wanted: Option<f64>) -> S
 
 fn explain(remark: Remark, platform: &str) -> String {
     let flag = "add `--overwrite STUDENT`";
+    let all = "or `--overwrite-all` if you have entered nothing by hand";
     match remark {
         Remark::Outdated => format!(
             "Changed in {platform} after this file was downloaded, so left out; download it again and repeat the command"
         ),
         Remark::ForeignGrade => format!(
-            "Graded by hand in {platform}, or without a record in the gradebook, so left as they are; to replace one, {flag}"
+            "Graded by hand in {platform}, or without a record in the gradebook, so left as they are; to replace one, \
+             {flag}, {all}"
         ),
         Remark::MissingScore => format!(
             "{platform} still has the score for missing work, so the grade replaces it; if you meant that score, enter it \
@@ -277,6 +293,10 @@ fn explain(remark: Remark, platform: &str) -> String {
                 "Comments that were edited in {platform}, so left as they are; to replace one, {flag}"
             )
         }
+        Remark::UnrecordedComment => format!(
+            "Comments without a record in the gradebook, so left as they are: you wrote them in {platform}, or an earlier \
+             version of this program did; to replace one, {flag}, {all}"
+        ),
         Remark::FlattenedComment => format!(
             "New grades beside comments that were edited in {platform}; the upload keeps their text, but not their \
              formatting, links or images"

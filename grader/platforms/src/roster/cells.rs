@@ -41,7 +41,17 @@ pub(super) fn is_formula_error(text: &str) -> bool {
 
 /// Whether a cell is the label of a row that sums up the others, such as `Total:` or `Average (27)`.
 pub(super) fn is_total(text: &str) -> bool {
-    const WORDS: [&str; 16] = [
+    const WORDS: &[&str] = &[
+        "points possible",
+        "possible points",
+        "max points",
+        "maximum points",
+        "maximum",
+        "minimum",
+        "class average",
+        "group average",
+        "overall average",
+        "gesamtdurchschnitt",
         "total",
         "totals",
         "subtotal",

@@ -1,5 +1,8 @@
 //! What the columns of a roster hold, by the names that platforms and people give them.
 
+use std::collections::HashMap;
+use std::sync::LazyLock;
+
 use crate::names::one_form;
 use crate::person::IdKind;
 
@@ -114,35 +117,41 @@ pub(super) fn plain(name: &str) -> String {
         .collect()
 }
 
-/// How well a column's name fits a kind: the less, the better.
-fn rank(column: Column, header: &str) -> Option<usize> {
-    let plain = plain(header);
-    let (_, names) = NAMES.iter().find(|(kind, _)| *kind == column)?;
-    names.split(' ').position(|name| name == plain)
+/// The kind of column that a header names, and how well it fits: the less, the better.
+fn meaning(header: &str) -> Option<(Column, usize)> {
+    /// Longer cells are texts.
+    const LONGEST: usize = 200;
+    static BY_NAME: LazyLock<HashMap<&str, (Column, usize)>> = LazyLock::new(|| {
+        let names = NAMES.iter().flat_map(|&(column, names)| {
+            let ranked = names.split(' ').enumerate();
+            ranked.map(move |(rank, name)| (name, (column, rank)))
+        });
+        names.collect()
+    });
+    if header.len() > LONGEST {
+        return None;
+    }
+    BY_NAME.get(plain(header).as_str()).copied()
 }
 
 /// The column of a kind.
 pub(super) fn find(headers: &[String], column: Column) -> Option<usize> {
     let ranked = headers.iter().enumerate();
-    let ranked = ranked.filter_map(|(at, header)| Some((rank(column, header)?, at)));
+    let ranked = ranked.filter_map(|(at, header)| {
+        let (kind, rank) = meaning(header)?;
+        (kind == column).then_some((rank, at))
+    });
     ranked.min().map(|(_, at)| at)
 }
 
 /// Whether a row of a table is the header of a roster: it names an id, and something else unless it has
 /// nothing else.
 pub(super) fn is_header(cells: &[String]) -> bool {
-    let named = |cell: &String| {
-        NAMES
-            .iter()
-            .any(|(column, _)| rank(*column, cell).is_some())
-    };
-    let is_id = |cell: &String| {
-        NAMES.iter().any(|(column, _)| {
-            matches!(column, Column::Id(_) | Column::SomeId) && rank(*column, cell).is_some()
-        })
-    };
+    let named = cells.iter().filter_map(|cell| meaning(cell));
+    let kinds: Vec<Column> = named.map(|(kind, _)| kind).collect();
+    let is_id = |kind: &Column| matches!(kind, Column::Id(_) | Column::SomeId);
     let filled = cells.iter().filter(|cell| !cell.is_empty()).count();
-    cells.iter().any(is_id) && (filled == 1 || cells.iter().filter(|cell| named(cell)).count() > 1)
+    kinds.iter().any(is_id) && (filled == 1 || kinds.len() > 1)
 }
 
 /// Whether these are the columns of Canvas's gradebook, in which `ID` is Canvas's own.

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use crate::note::excerpt;
 use crate::table::TableFault;
 
 /// Why a list of a class cannot be read, and what to do.
@@ -105,7 +106,7 @@ fn quoted(headers: &[String]) -> String {
         .iter()
         .filter(|name| !name.is_empty())
         .take(12)
-        .map(|name| format!("`{name}`"))
+        .map(|name| format!("`{}`", excerpt(name)))
         .collect();
     match names.len() {
         0 => "without names".to_owned(),

@@ -1,11 +1,14 @@
 //! Which columns of a roster hold ids, by their names and by what is in them.
 
+use std::collections::HashSet;
+
 use super::cells::{
     clean, is_address, is_formula_error, is_nothing, is_rounded, number_at_end, whole,
 };
-use super::columns::{self, Column, find};
+use super::columns::{self, Column, find, plain};
 use super::fault::RosterFault;
-use crate::person::{Id, IdKind};
+use super::no_student::{is_canvas_test_student, is_preview_user, is_summary};
+use crate::person::{Id, IdKind, Person};
 use crate::table::{Row, Table};
 
 /// Where what stands in a roster.
@@ -13,14 +16,16 @@ pub(super) struct Layout {
     ids: Vec<(IdKind, usize)>,
     /// Moodle's grading worksheet: the word in front of each participant's number.
     pub(super) participant: Option<String>,
-    pub(super) is_canvas: bool,
+    is_canvas: bool,
+    /// The columns of the whole name, the first name and the last name.
+    names: [Option<usize>; 3],
 }
 
 impl Layout {
     pub(super) fn of(table: &Table) -> Result<Self, RosterFault> {
         let headers = table.headers();
         let is_canvas = columns::is_canvas(headers);
-        let participant = participants(table);
+        let participant = participants(table).filter(|_| !is_canvas);
         let mut ids: Vec<(IdKind, usize)> = [
             IdKind::StudentNumber,
             IdKind::Email,
@@ -52,8 +57,11 @@ impl Layout {
             }
         }
         // Addresses are known by themselves, whatever stands above them.
-        let addresses =
-            |at: &usize| is_free(&ids, IdKind::Email, *at) && kind_of(table, *at) == IdKind::Email;
+        let addresses = |&at: &usize| {
+            is_free(&ids, IdKind::Email, at)
+                && table.rows().any(|row| row[at].contains(['@', '＠']))
+                && kind_of(table, at) == IdKind::Email
+        };
         let addresses = (0..headers.len()).find(addresses);
         ids.extend(addresses.map(|at| (IdKind::Email, at)));
         if headers.iter().any(|header| is_address(header)) {
@@ -70,11 +78,52 @@ impl Layout {
             ids,
             participant: participant.map(|(_, word)| word),
             is_canvas,
+            names: [Column::Name, Column::FirstName, Column::LastName]
+                .map(|kind| find(headers, kind)),
         })
     }
 
+    /// Whose row it is: without ids if it has none or sums up the others, and nothing if the platform has added it.
+    pub(super) fn person_in(
+        &self,
+        table: &Table,
+        row: Row<'_>,
+    ) -> Result<Option<Person>, RosterFault> {
+        let name = self.name_in(row);
+        let has_number = |&(kind, at): &(IdKind, usize)| {
+            kind == IdKind::MoodleParticipant && word_before_number(&row[at]).is_some()
+        };
+        let ids = if !self.ids.iter().any(has_number) && is_summary(table, row, &name) {
+            Vec::new()
+        } else {
+            self.ids_in(table, row)?
+        };
+        // Canvas adds rows for maxima and settings.
+        let is_added = self.is_canvas && (ids.is_empty() || is_canvas_test_student(table, row));
+        Ok((!is_added && !is_preview_user(&ids)).then_some(Person { name, ids }))
+    }
+
+    /// The name to show: `Ada Example`, however the list writes it. Moodle writes full names in their order.
+    fn name_in(&self, row: Row<'_>) -> String {
+        let [whole, first, last] = self.names.map(|at| at.map_or("", |at| row[at].trim()));
+        let name = match (whole, first, last) {
+            ("", first, last) => format!("{first} {last}"),
+            // Some lists call the last name no more than that.
+            (whole, first, "") if !first.is_empty() && !whole.contains(first) => {
+                format!("{first} {whole}")
+            }
+            (whole, ..) => match whole.split_once(',') {
+                Some((last, first)) if !first.contains(',') && self.participant.is_none() => {
+                    format!("{} {last}", first.trim())
+                }
+                _ => whole.to_owned(),
+            },
+        };
+        name.trim().to_owned()
+    }
+
     /// The ids in a row, the ones that a university gives first.
-    pub(super) fn ids_in(&self, table: &Table, row: Row<'_>) -> Result<Vec<Id>, RosterFault> {
+    fn ids_in(&self, table: &Table, row: Row<'_>) -> Result<Vec<Id>, RosterFault> {
         let mut ids = Vec::new();
         for &(kind, at) in &self.ids {
             let text = clean(&row[at]);
@@ -120,13 +169,16 @@ fn participants(table: &Table) -> Option<(usize, String)> {
         Column::Id(IdKind::Folder),
     ];
     let others = others.map(|kind| find(headers, kind));
-    let free = (0..headers.len()).filter(|at| !others.contains(&Some(*at)));
+    let is_section = |at: usize| plain(&headers[at]).starts_with("section");
+    let free = (0..headers.len()).filter(|&at| !others.contains(&Some(at)) && !is_section(at));
     free.into_iter().find_map(|at| {
         let cells = table.rows().map(|row| table.cell(row.position(), at));
-        let words: Vec<&str> = cells.filter_map(word_before_number).collect();
-        let word = *words.first()?;
-        let same = words.iter().filter(|other| **other == word).count();
-        (same * 2 > table.rows().len()).then(|| (at, word.to_owned()))
+        let word = cells.clone().find_map(word_before_number)?;
+        // Many students share a text such as `Autumn 2026`, but no two a participant's number.
+        let different: HashSet<&str> = cells
+            .filter(|cell| word_before_number(cell) == Some(word))
+            .collect();
+        (different.len() * 2 > table.rows().len()).then(|| (at, word.to_owned()))
     })
 }
 
@@ -135,10 +187,10 @@ fn word_before_number(text: &str) -> Option<&str> {
     let text = text.trim();
     let number = number_at_end(text);
     let word = text[..text.len() - number.len()].trim_end();
+    let initial = word.chars().next()?;
     let letters = word.chars().filter(|letter| letter.is_alphabetic());
     let is_long = letters.count() > 4 || !word.is_ascii();
-    let is_name = word.chars().next()?;
-    (!number.is_empty() && is_long && !is_name.is_lowercase()).then_some(word)
+    (!number.is_empty() && is_long && !initial.is_lowercase()).then_some(word)
 }
 
 /// What kind of ids a column holds, by most of its cells.

@@ -6,8 +6,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
 use super::cells::{
-    clean, extended_until, is_address, is_nothing, is_total, says_draft, says_late,
-    status_says_late, whole,
+    clean, extended_until, is_nothing, says_draft, says_late, status_says_late, whole,
 };
 use super::columns::{Column, find, in_words};
 use super::fault::RosterFault;
@@ -15,7 +14,7 @@ use super::layout::Layout;
 use super::time::{self, Unclear};
 use super::{Enrolled, Roster, worksheet};
 use crate::person::{Id, IdKind, Person};
-use crate::table::{Row, Table};
+use crate::table::Table;
 
 pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterFault> {
     let layout = Layout::of(table)?;
@@ -38,17 +37,9 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterFault
     let mut seen: HashMap<Id, usize> = HashMap::new();
     let mut lines = Vec::new();
     for (row, handed_in_at) in table.rows().zip(times) {
-        let name = name(table, row, layout.participant.is_some());
-        let ids = match layout.participant.is_none() && is_summary(row, &name) {
-            true => Vec::new(),
-            false => layout.ids_in(table, row)?,
-        };
-        // Canvas adds rows for maxima and settings, and a student that is none.
-        if layout.is_canvas
-            && (ids.is_empty() || &row[0] == "Student, Test" || name == "Test Student")
-        {
+        let Some(Person { name, ids }) = layout.person_in(table, row)? else {
             continue;
-        }
+        };
         if ids.is_empty() {
             let said = row.iter().find(|cell| !cell.trim().is_empty());
             let said = said.unwrap_or_default().trim();
@@ -101,13 +92,6 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterFault
     Ok(roster)
 }
 
-/// Whether a row sums up the others: a number in its column of ids is then a count or a sum.
-pub(super) fn is_summary(row: Row<'_>, name: &str) -> bool {
-    let first = row.iter().find(|cell| !cell.trim().is_empty());
-    let label = Some(name).filter(|name| name.contains(char::is_alphabetic));
-    label.or(first).is_some_and(is_total) && !row.iter().any(is_address)
-}
-
 /// Takes over the later time of two rows for one student; gives it where both have one.
 fn later(known: &mut Enrolled, again: &Enrolled) -> Option<Timestamp> {
     let (before, now) = (known.handed_in_at, again.handed_in_at);
@@ -150,30 +134,6 @@ fn known(
     let ids = enrolled.person.ids.iter().filter(own).cloned();
     seen.extend(ids.map(|id| (id, roster.people.len())));
     Ok(None)
-}
-
-/// The name to show: `Ada Example`, however the list writes it. Moodle writes full names in their order.
-pub(super) fn name(table: &Table, row: Row<'_>, is_in_order: bool) -> String {
-    let text = |kind| find(table.headers(), kind).map_or("", |at| row[at].trim());
-    let (whole, first, last) = (
-        text(Column::Name),
-        text(Column::FirstName),
-        text(Column::LastName),
-    );
-    let name = match (whole, first, last) {
-        ("", first, last) => format!("{first} {last}"),
-        // Some lists call the last name no more than that.
-        (whole, first, "") if !first.is_empty() && !whole.contains(first) => {
-            format!("{first} {whole}")
-        }
-        (whole, ..) => match whole.split_once(',') {
-            Some((last, first)) if !first.contains(',') && !is_in_order => {
-                format!("{} {last}", first.trim())
-            }
-            _ => whole.to_owned(),
-        },
-    };
-    name.trim().to_owned()
 }
 
 /// When each row's hand-in came, if a column tells.

@@ -1,4 +1,4 @@
-//! One column of results from a table that was made elsewhere, such as the points of an exam.
+//! Columns of results from a table that was made elsewhere, such as the points of an exam.
 
 use std::path::{Path, PathBuf};
 
@@ -6,10 +6,10 @@ use super::cells::clean;
 use super::columns::plain;
 use super::fault::RosterFault;
 use super::layout::Layout;
-use super::rows::{is_summary, name};
-use crate::note::one_line;
+use super::no_student::is_summary;
+use crate::note::excerpt;
 use crate::person::{IdKind, Person};
-use crate::table::Table;
+use crate::table::{Row, Table};
 
 /// A row of such a table.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -21,6 +21,8 @@ pub struct ScoreRow {
     pub person: Person,
     /// The cell of the column, without blanks around it.
     pub text: String,
+    /// Whether the platform says that the work is not fully graded yet. The cell may have the points so far.
+    pub is_pending: bool,
 }
 
 /// Why a column of results cannot be read.
@@ -47,61 +49,156 @@ pub enum ScoresFault {
 ///
 /// [`ScoresFault`], which says what to do.
 pub fn read_scores(path: &Path, header: &str) -> Result<Vec<ScoreRow>, ScoresFault> {
-    let in_file = |cause| RosterFault::File {
-        path: path.to_owned(),
-        cause: Box::new(cause),
-    };
-    let unclear = |fault| ScoresFault::Column {
-        path: path.to_owned(),
-        fault,
-    };
-    let is_wanted = |cell: &String| !cell.is_empty() && plain(cell) == plain(header);
-    // A title above the table may have the column's name too.
-    let is_header = |cells: &[String]| {
-        cells.iter().any(is_wanted) && cells.iter().filter(|cell| !cell.is_empty()).count() > 1
-    };
-    let table = Table::read(path)
-        .map_err(RosterFault::from)?
-        .header_where(is_header);
-    let headers = table.headers();
-    let mut columns: Vec<usize> = (0..headers.len())
-        .filter(|&at| is_wanted(&headers[at]))
-        .collect();
-    if columns.len() > 1 && columns.iter().any(|&at| headers[at] == header) {
-        columns.retain(|&at| headers[at] == header);
+    ScoreTable::read(path, header)?.column(header)
+}
+
+/// A table of results whose students are read once for all its columns.
+#[derive(Debug)]
+pub struct ScoreTable {
+    path: PathBuf,
+    table: Table,
+    /// With the places of their rows.
+    students: Vec<(usize, Person)>,
+}
+
+impl ScoreTable {
+    /// Reads the table that has the column `header`.
+    ///
+    /// # Errors
+    ///
+    /// As for [`read_scores`].
+    pub fn read(path: &Path, header: &str) -> Result<Self, ScoresFault> {
+        let in_file = |cause| RosterFault::File {
+            path: path.to_owned(),
+            cause: Box::new(cause),
+        };
+        let wanted = plain(header);
+        // A title above the table may have the column's name too.
+        let is_header = |cells: &[String]| {
+            let filled = || cells.iter().filter(|cell| !cell.is_empty());
+            filled().count() > 1 && filled().any(|cell| plain(cell) == wanted)
+        };
+        let table = Table::read(path).map_err(RosterFault::from)?;
+        let mut scores = Self {
+            path: path.to_owned(),
+            table: table.header_where(is_header),
+            students: Vec::new(),
+        };
+        scores.find(header)?;
+        let table = &scores.table;
+        let headers = table.headers();
+        let layout = Layout::of(table).map_err(in_file)?;
+        for row in table.rows() {
+            let cells = row.iter().map(str::trim);
+            if cells.eq(headers.iter().map(String::as_str)) {
+                continue;
+            }
+            let Some(mut person) = layout.person_in(table, row).map_err(in_file)? else {
+                continue;
+            };
+            if person.ids.is_empty() && is_summary(table, row, &person.name) {
+                continue;
+            }
+            if (headers.len()..row.width()).any(|at| !row[at].trim().is_empty()) {
+                return Err(scores.fault(format!(
+                    "line {} has more cells than the header; if a number in it has a decimal comma, write a point",
+                    row.line()
+                )));
+            }
+            // The same number is another student's in the next assignment.
+            person.ids.retain(|id| id.kind != IdKind::MoodleParticipant);
+            scores.students.push((row.position(), person));
+        }
+        Ok(scores)
     }
-    let [column] = columns[..] else {
-        let headers = one_line(&headers.join("`, `"));
-        return Err(unclear(format!(
-            "expected one column `{header}`, found {}; the columns are `{headers}`. Name one with `header` in class.toml",
-            columns.len()
-        )));
-    };
-    let layout = Layout::of(&table).map_err(in_file)?;
-    let mut rows = Vec::new();
-    for row in table.rows() {
-        let (line, name) = (row.line(), name(&table, row, layout.participant.is_some()));
-        if is_summary(row, &name)
-            || row
-                .iter()
-                .map(str::trim)
-                .eq(headers.iter().map(String::as_str))
-        {
-            continue;
-        }
-        if (headers.len()..row.width()).any(|at| !row[at].trim().is_empty()) {
-            return Err(unclear(format!(
-                "line {line} has more cells than the header; if a number in it has a decimal comma, write a point"
-            )));
-        }
-        let mut ids = layout.ids_in(&table, row).map_err(in_file)?;
-        // The same number is another student's in the next assignment.
-        ids.retain(|id| id.kind != IdKind::MoodleParticipant);
-        // Canvas adds rows for maxima and settings, and a student that is none.
-        if !(layout.is_canvas && (ids.is_empty() || &row[0] == "Student, Test")) {
-            let (person, text) = (Person { name, ids }, clean(&row[column]));
-            rows.push(ScoreRow { line, person, text });
+
+    /// Whether the table has exactly one column `header`.
+    #[must_use]
+    pub fn has_column(&self, header: &str) -> bool {
+        self.find(header).is_ok()
+    }
+
+    /// As [`read_scores`]. The rows are the same for each column.
+    ///
+    /// # Errors
+    ///
+    /// The table has no such column, or several.
+    pub fn column(&self, header: &str) -> Result<Vec<ScoreRow>, ScoresFault> {
+        let column = self.find(header)?;
+        let is_pending = self.pending_rule(column);
+        let rows: Vec<Row<'_>> = self.table.rows().collect();
+        let scores = self.students.iter().map(|(at, person)| {
+            let row = rows[*at];
+            let text = clean(&row[column]);
+            ScoreRow {
+                line: row.line(),
+                person: person.clone(),
+                is_pending: says_pending(&text) || is_pending(row),
+                text,
+            }
+        });
+        Ok(scores.collect())
+    }
+
+    /// How Gradescope marks work that is not graded yet. The export of one assignment has a status beside the points
+    /// so far, and that of a course has the time of the submission beside an empty cell.
+    fn pending_rule(&self, column: usize) -> impl Fn(Row<'_>) -> bool {
+        let table = &self.table;
+        let status = table.column(&["Max Points"]).and(table.column(&["Status"]));
+        let time = format!("{} - Submission Time", table.headers()[column]);
+        let time = table.column(&[&time]);
+        move |row| {
+            let is_filled = |at: usize| !row[at].trim().is_empty();
+            status.is_some_and(|at| row[at].trim().eq_ignore_ascii_case("ungraded"))
+                || time.is_some_and(is_filled) && !is_filled(column)
         }
     }
-    Ok(rows)
+
+    fn find(&self, header: &str) -> Result<usize, ScoresFault> {
+        /// So many columns are named in a message.
+        const NAMED: usize = 100;
+        let headers = self.table.headers();
+        let wanted = plain(header);
+        let mut columns: Vec<usize> = (0..headers.len())
+            .filter(|&at| !headers[at].is_empty() && plain(&headers[at]) == wanted)
+            .collect();
+        if columns.len() > 1 && columns.iter().any(|&at| headers[at] == header) {
+            columns.retain(|&at| headers[at] == header);
+        }
+        if let [column] = columns[..] {
+            return Ok(column);
+        }
+        let names: Vec<String> = headers
+            .iter()
+            .take(NAMED)
+            .map(|name| excerpt(name))
+            .collect();
+        Err(self.fault(format!(
+            "expected one column `{header}`, found {}; the columns are `{}`. Name one with `header` in class.toml",
+            columns.len(),
+            names.join("`, `")
+        )))
+    }
+
+    fn fault(&self, fault: String) -> ScoresFault {
+        ScoresFault::Column {
+            path: self.path.clone(),
+            fault,
+        }
+    }
+}
+
+/// Whether a cell has the words of Blackboard or of Moodle's quizzes for work that waits for its grade. Blackboard may
+/// add the points of an earlier attempt: `Needs Grading(45.00)`.
+fn says_pending(text: &str) -> bool {
+    const WORDS: [&str; 4] = [
+        "needs grading",
+        "in progress",
+        "not yet graded",
+        "requires grading",
+    ];
+    let start = |word: &str| text.get(..word.len());
+    WORDS
+        .iter()
+        .any(|word| start(word).is_some_and(|start| start.eq_ignore_ascii_case(word)))
 }

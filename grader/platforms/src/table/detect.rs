@@ -6,7 +6,7 @@ use super::records::{Cell, Dialect, Quotes, records};
 const SAMPLE: usize = 200;
 
 /// The separators that tables are saved with. A comma wins where nothing speaks for another.
-const SEPARATORS: [char; 3] = [',', ';', '\t'];
+pub(super) const SEPARATORS: [char; 3] = [',', ';', '\t'];
 
 /// Excel's own first line that names the separator: where the table begins behind it, and the separator.
 pub(super) fn separator_line(text: &str) -> Option<(usize, char)> {
@@ -36,7 +36,7 @@ pub(super) fn dialect(text: &str, separator: Option<char>) -> Dialect {
                 backslash,
             })
         })
-        .max_by_key(|&dialect| fitness(&records(text, dialect, SAMPLE)))
+        .max_by_key(|&dialect| fitness(&records(text, dialect, SAMPLE).list))
         .expect("there are separators to try")
 }
 

@@ -4,7 +4,7 @@ use std::io;
 use std::path::PathBuf;
 
 /// More than a course with long feedback for thousands of students needs.
-pub(super) const LARGEST_MB: u64 = 64;
+pub(super) const LARGEST_MB: u64 = 32;
 
 /// Why a file cannot be read as a table, and what to do.
 #[derive(Debug, thiserror::Error)]
@@ -17,7 +17,7 @@ pub enum TableFault {
         /// What is wrong with it.
         cause: Box<TableFault>,
     },
-    /// The system does not hand it out.
+    /// The system does not hand it out, or it has too many lines or cells.
     #[error("cannot be read: {0}")]
     Unreadable(#[from] io::Error),
     /// Larger than any class needs.

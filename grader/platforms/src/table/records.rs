@@ -4,6 +4,8 @@ use std::ops::Range;
 
 use csv_core::{ReadFieldResult, ReaderBuilder};
 
+use super::limits::{Excess, LONGEST_CELL, MOST_COLUMNS};
+
 /// How cells are told apart.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Dialect {
@@ -38,25 +40,33 @@ pub(super) enum Quotes {
     Open,
 }
 
-/// The cells of the first `limit` records that are not empty lines.
-pub(super) fn records(text: &str, dialect: Dialect, limit: usize) -> Vec<Vec<Cell>> {
+/// The records of a text that are not empty lines.
+pub(super) struct Records {
+    pub(super) list: Vec<Vec<Cell>>,
+    /// Why the last record is not whole, and the place at which reading has stopped.
+    pub(super) excess: Option<(Excess, usize)>,
+}
+
+/// Reads the first `limit` records.
+pub(super) fn records(text: &str, dialect: Dialect, limit: usize) -> Records {
     let mut reader = ReaderBuilder::new()
         .delimiter(dialect.separator as u8)
         .escape(dialect.backslash.then_some(b'\\'))
         .build();
     let input = text.as_bytes();
-    let mut said = vec![0; input.len() + 1];
+    let mut said = vec![0; input.len().min(LONGEST_CELL) + 1];
     let mut records = Vec::new();
     let mut cells = Vec::new();
+    let mut excess = None;
     let (mut at, mut from, mut written) = (0, 0, 0);
-    while records.len() < limit {
+    while records.len() < limit && excess.is_none() {
         let (result, read, wrote) = reader.read_field(&input[at..], &mut said[written..]);
         at += read;
         written += wrote;
         match result {
             // Once more with nothing left ends the last record.
             ReadFieldResult::InputEmpty => {}
-            ReadFieldResult::OutputFull => unreachable!("no cell says more than the file has"),
+            ReadFieldResult::OutputFull => excess = Some((Excess::LongCell, from)),
             ReadFieldResult::End => break,
             ReadFieldResult::Field { record_end } => {
                 let place = place(
@@ -71,11 +81,19 @@ pub(super) fn records(text: &str, dialect: Dialect, limit: usize) -> Vec<Vec<Cel
                 (from, written) = (at, 0);
                 if record_end {
                     records.push(std::mem::take(&mut cells));
+                } else if cells.len() == MOST_COLUMNS {
+                    excess = Some((Excess::ManyColumns, from));
                 }
             }
         }
     }
-    records
+    if excess.is_some() {
+        records.push(cells);
+    }
+    Records {
+        list: records,
+        excess,
+    }
 }
 
 /// Where a cell stands within what the reader took in for it: line ends before it and the separator or
@@ -147,13 +165,21 @@ fn unquote(inner: &str, backslash: bool) -> Result<String, Quotes> {
     Err(Quotes::Open)
 }
 
-/// The line in which a place stands, counted from 1.
-pub(super) fn line(text: &str, place: usize) -> usize {
-    let before = &text.as_bytes()[..place];
-    let ends = (0..before.len()).filter(|&at| match before[at] {
-        b'\n' => true,
-        b'\r' => text.as_bytes().get(at + 1) != Some(&b'\n'),
-        _ => false,
-    });
-    ends.count() + 1
+/// Where the lines of a text end.
+#[derive(Debug, Clone)]
+pub(super) struct Lines(Vec<usize>);
+
+impl Lines {
+    pub(super) fn of(text: &str) -> Self {
+        let places = |sign: char| text.match_indices(sign).map(|(at, _)| at);
+        let returns = places('\r').filter(|at| text.as_bytes().get(at + 1) != Some(&b'\n'));
+        let mut ends: Vec<usize> = places('\n').chain(returns).collect();
+        ends.sort_unstable();
+        Self(ends)
+    }
+
+    /// The line in which a place stands, counted from 1.
+    pub(super) fn number(&self, place: usize) -> usize {
+        self.0.partition_point(|&end| end < place) + 1
+    }
 }

@@ -3,7 +3,7 @@
 use std::ops::Index;
 
 use super::Table;
-use super::records::{Cell, line};
+use super::records::Cell;
 
 /// A row of a table. `row[column]` is what a cell says, and empty where the row is too short.
 #[derive(Debug, Clone, Copy)]
@@ -22,10 +22,8 @@ impl<'t> Row<'t> {
     /// The line of the file in which the row begins, counted from 1.
     #[must_use]
     pub fn line(&self) -> usize {
-        line(
-            &self.table.text,
-            self.cells().first().map_or(0, |cell| cell.place.start),
-        )
+        let place = self.cells().first().map_or(0, |cell| cell.place.start);
+        self.table.lines.number(place)
     }
 
     /// How many cells the row has, which may be fewer or more than the header has.

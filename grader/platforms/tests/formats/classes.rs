@@ -4,4 +4,5 @@ mod downloads;
 mod limits;
 mod names;
 mod rosters;
+mod scores;
 mod support;

@@ -211,6 +211,37 @@ fn what_is_no_table_is_refused_by_its_cause() {
     );
 }
 
+#[test]
+fn a_table_above_a_limit_is_refused_with_that_limit() {
+    let message = |rest: String| {
+        let table = Table::from_bytes(format!("id,exam\n{rest}").as_bytes());
+        table.unwrap_err().to_string()
+    };
+    for (rest, expected) in [
+        (",".repeat(32 << 20), "larger than 32 MB"),
+        (",".repeat(2_000_000), "more than 2000000 cells"),
+        (",".repeat(16_384), "line 2 has more than 16384 columns"),
+        (
+            ",".repeat(16_000) + &"\n1,2".repeat(200),
+            "more than 2000000 cells",
+        ),
+        ("\n".repeat(200_000), "more than 200000 lines"),
+        ("\r".repeat(200_001), "more than 200000 lines"),
+        (
+            "1,2\n3,\"".to_owned() + &"[".repeat(2 << 20),
+            "line 3 has a cell of more than 1 MB",
+        ),
+    ] {
+        let message = message(rest);
+        assert!(
+            message.contains(expected),
+            "expected `{expected}`: {message}"
+        );
+    }
+    let widest = Table::from_bytes(vec!["a"; 16_384].join(",").as_bytes()).unwrap();
+    assert_eq!(widest.headers().len(), 16_384);
+}
+
 /// What people write, with everything that delimits.
 fn text() -> impl Strategy<Value = String> {
     let special = prop::sample::select(vec![

@@ -67,6 +67,15 @@ impl Form {
         }
     }
 
+    /// The points of a gradebook's assignment; 100 if it does not tell.
+    pub(super) fn maximum(&self) -> f64 {
+        let maximum = match &self.kind {
+            Kind::Worksheet(_) => None,
+            Kind::Gradebook(entry) => entry.maximum,
+        };
+        maximum.filter(|maximum| *maximum > 0.0).unwrap_or(100.0)
+    }
+
     pub(super) fn has_comments(&self) -> bool {
         matches!(&self.kind, Kind::Worksheet(columns) if columns.comment.is_some())
     }

@@ -22,13 +22,12 @@ pub enum Timing {
 
 /// The score for missing work, if the rows of the students without a grade show one: most of them have it.
 pub(super) fn missing_score(ungraded: &[&Shown]) -> Option<f64> {
-    let mut scores = ungraded.iter().filter_map(|shown| shown.points());
-    scores.find(|&score| {
-        let same = ungraded.iter().filter(|it| it.points() == Some(score));
-        let count = same.count();
-        // A single score above 0 is more likely for work that came by email.
-        count * 2 > ungraded.len() && (score == 0.0 || count > 1)
-    })
+    let mut scores: Vec<f64> = ungraded.iter().filter_map(|shown| shown.points()).collect();
+    scores.sort_by(f64::total_cmp);
+    let mut runs = scores.chunk_by(|one, next| one == next);
+    let most = runs.find(|same| same.len() * 2 > ungraded.len())?;
+    // A single score above 0 is more likely for work that came by email.
+    (most[0] == 0.0 || most.len() > 1).then_some(most[0])
 }
 
 /// The remark for a row that a policy may have changed, or will change; `remark` is what it would get otherwise.

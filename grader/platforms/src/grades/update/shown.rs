@@ -64,6 +64,10 @@ impl Shown {
         self.graded_at == other.graded_at || is_before(&self.graded_at, &other.graded_at)
     }
 
+    pub(super) fn is_graded_before(&self, time: &str) -> bool {
+        is_before(&self.graded_at, time)
+    }
+
     /// Whether this was downloaded before `other`, and the row has changed in between.
     pub(super) fn is_older_than(&self, other: &Self) -> bool {
         // Times alone also differ between the downloads of users in different time zones.

@@ -140,3 +140,29 @@ fn links_are_left_aside() {
             .starts_with("cy is a link")
     );
 }
+
+#[test]
+fn metadata_of_gradescope_above_a_limit_is_refused_with_that_limit() {
+    for (metadata, expected) in [
+        ("- ".repeat(100_000), "more than 64 levels of nesting"),
+        ("[".repeat(100_000), "more than 64 levels of nesting"),
+        (
+            format!("a: {}", "b".repeat(1_100_000)),
+            "more than 1000000 characters in one value",
+        ),
+    ] {
+        let folder = TempDir::new().unwrap();
+        let files = [
+            ("submission_metadata.yml", &*metadata),
+            ("submission_1/lib.rs", ""),
+        ];
+        write(folder.path(), &files);
+        let message = open(folder.path(), &Options::default())
+            .unwrap_err()
+            .to_string();
+        assert!(
+            message.contains(expected),
+            "expected `{expected}`: {message}"
+        );
+    }
+}

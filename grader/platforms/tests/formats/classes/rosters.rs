@@ -423,6 +423,37 @@ fn totals_and_failed_formulas_are_no_students_and_no_ids() {
 }
 
 #[test]
+fn a_sum_of_student_numbers_is_no_student() {
+    let numbers = "Name,Student number\nAda,10001\nBo,10002\nCy,10004\n";
+    for list in [
+        format!("{WORKSHEET}Total,,372,,,,300.00,,,,\n"),
+        format!("{numbers},30007\n"),
+        "Student number,Name,Remark\n1,Ada,\n2,Bo,\n4,Cy,\n7,,Total\n".to_owned(),
+    ] {
+        let roster = read(&list).unwrap();
+        assert_eq!(
+            (roster.people.len(), roster.left_aside.len()),
+            (3, 1),
+            "{list}"
+        );
+    }
+    assert_eq!(read(&format!("{numbers},30008\n")).unwrap().people.len(), 4);
+    assert_eq!(read("Student number\n1\n2\n3\n").unwrap().people.len(), 3);
+}
+
+#[test]
+fn a_section_is_no_participants_number() {
+    check(
+        "Student,ID,Section\nAda,1,Autumn 2026\nBo,2,Autumn 2027\n",
+        &["Ada CanvasUser:1", "Bo CanvasUser:2"],
+    );
+    check(
+        "Name,Login,Course\nAda,ada,Systems 101\nBo,bo,Systems 101\n",
+        &["Ada Username:ada", "Bo Username:bo"],
+    );
+}
+
+#[test]
 fn a_due_date_after_the_assignments_own_is_an_extension() {
     for header in [
         "Identifier,Full name,Status,Allow submissions from,Due date,Cut-off date,Grade",

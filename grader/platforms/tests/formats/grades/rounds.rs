@@ -1,7 +1,7 @@
 //! Several rounds of download, grading and upload: what an instructor enters on the platform stays.
 
 use jiff::Timestamp;
-use platforms::grades::{Grade, Records, Timing, Updated, parse_number, update_timed};
+use platforms::grades::{Grade, Records, Timing, Updated, note_scores, parse_number, update_timed};
 use platforms::person::IdKind;
 
 use super::{person, table, text};
@@ -562,4 +562,55 @@ fn a_second_late_penalty_is_named_before_and_after_the_upload() {
     (canvas.late_deduction, canvas.overwrite) = (0.0, true);
     canvas.round(points(18.0, 13.0));
     assert_eq!(canvas.points(), points(18.0, 13.0));
+}
+
+#[test]
+fn a_comment_without_a_record_is_not_said_to_be_edited() {
+    let mut moodle = Platform::new(Kind::Moodle);
+    moodle.round(points(6.6, 12.0));
+    moodle.by_hand(ADA).comment = "<p>6.6 points, in other words</p>".to_owned();
+    assert_named(&moodle.round(points(6.6, 12.0)), "were edited", "Ada");
+    moodle.records.clear();
+    let updated = moodle.round(points(6.6, 12.0));
+    assert_eq!(named(&updated, "were edited"), None);
+    assert_named(
+        &updated,
+        "`--overwrite-all` if you have entered nothing",
+        "Ada",
+    );
+}
+
+#[test]
+fn only_an_export_from_after_the_upload_tells_what_the_late_policy_has_left() {
+    let sent = |canvas: &Platform| {
+        let sent = canvas.records["Canvas/5512/0"].sent().unwrap();
+        (sent.points, sent.score)
+    };
+    let note = |canvas: &mut Platform, (export, hour): &Download| {
+        let saved_at = Timestamp::from_second(hour * 3600).unwrap();
+        note_scores(&table(export), saved_at, &mut canvas.records);
+    };
+    let mut canvas = canvas_with_missing(&[ADA, CY], 0.0);
+    canvas.timings[ADA] = Timing::Late;
+    canvas.late_deduction = 2.0;
+    let before = canvas.download();
+    let updated = canvas.fill(&before, points(18.0, 12.0));
+    note(&mut canvas, &before);
+    assert_eq!(sent(&canvas), (18.0, None));
+
+    canvas.upload(&updated);
+    let after = canvas.download();
+    note(&mut canvas, &after);
+    assert_eq!(sent(&canvas), (18.0, Some(16.0)));
+    note(&mut canvas, &before);
+    assert_eq!(sent(&canvas), (18.0, Some(16.0)));
+
+    // A new grade does not reach Canvas until it overwrites the lowered one.
+    canvas.round(points(20.0, 12.0));
+    assert_eq!(sent(&canvas), (18.0, Some(16.0)));
+    canvas.overwrite = true;
+    canvas.round(points(19.0, 12.0));
+    assert_eq!(sent(&canvas), (19.0, None));
+    canvas.round(points(19.0, 12.0));
+    assert_eq!(sent(&canvas), (19.0, Some(17.0)));
 }

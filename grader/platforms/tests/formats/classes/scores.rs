@@ -1,0 +1,84 @@
+//! Columns of results in the exports of platforms, as these write them.
+
+use platforms::roster::read_scores;
+use tempfile::TempDir;
+
+use super::support::write;
+
+/// Each row as its first id and its cell, with a `?` if it is not graded yet.
+fn read(content: &str, header: &str) -> Vec<String> {
+    let folder = TempDir::new().unwrap();
+    write(folder.path(), &[("export.csv", content)]);
+    let rows = read_scores(&folder.path().join("export.csv"), header).unwrap();
+    let described = rows.iter().map(|row| {
+        let pending = if row.is_pending { "?" } else { "" };
+        format!("{} {}{pending}", row.person.ids[0], row.text)
+    });
+    described.collect()
+}
+
+#[test]
+fn the_rows_that_canvas_adds_are_no_students() {
+    let digest = "0123456789abcdef0123456789abcdef01234567";
+    for (names, rest, test_student) in [
+        ("Student", "", "\"Student, Test\""),
+        ("Student", "", "Testteilnehmer"),
+        ("LastName,FirstName", ",", "Student,Test"),
+    ] {
+        let export = format!(
+            "{names},ID,SIS User ID,SIS Login ID,Section,Exam (901),Current Score\n\
+             {rest},,,,,Manual Posting,\n    Points Possible{rest},,,,,60.00,(read only)\n\
+             Ada{rest},11,,ada,Section 1,45.00,75.00\nBo{rest},12,,bo,Section 1,EX,\nCy{rest},13,,cy,Section 2,N/A,\n\
+             {test_student},14,,{digest},Section 1,60.00,100.00\n"
+        );
+        assert_eq!(
+            read(&export, "Exam (901)"),
+            ["ada 45.00", "bo EX", "cy N/A"],
+            "{export}"
+        );
+    }
+}
+
+#[test]
+fn gradescope_tells_which_work_is_not_graded_yet() {
+    let assignment = "Name,SID,Email,Sections,Total Score,Max Points,Status,Submission ID,1: Raft (30.0 pts)\n\
+        Ada,1,ada@example.org,Section 101,45.0,60.0,Graded,71,20.0\n\
+        Bo,2,bo@example.org,Section 101,12.0,60.0,Ungraded,72,12.0\n\
+        Cy,3,cy@example.org,Section 102,,60.0,Missing\n";
+    assert_eq!(read(assignment, "Total Score"), ["1 45.0", "2 12.0?", "3 "]);
+    let course = "Name,SID,Email,Exam,Exam - Max Points,Exam - Submission Time,Exam - Lateness (H:M:S)\n\
+        Ada,1,ada@example.org,45.0,60.0,2026-10-05 14:03:22 +0200,00:00:00\n\
+        Bo,2,bo@example.org,,60.0,2026-10-05 14:03:22 +0200,00:00:00\n\
+        Cy,3,cy@example.org,,60.0,,00:00:00\n";
+    assert_eq!(read(course, "Exam"), ["1 45.0", "2 ?", "3 "]);
+}
+
+#[test]
+fn blackboard_moodle_and_brightspace_are_read_as_they_write() {
+    let header = "Exam [Total Pts: 60 Score] |1344236";
+    let blackboard = format!(
+        "Last Name\tFirst Name\tUsername\t{header}\nA\tAda\tada\t45.00\nB\tBo\tbo\tNeeds Grading(12.00)\n\
+         C\tCy\tcy\tIn Progress\nT_PreviewUser\tTe\tte_previewuser\t60.00\n"
+    );
+    assert_eq!(
+        read(&blackboard, header),
+        ["ada 45.00", "bo Needs Grading(12.00)?", "cy In Progress?"]
+    );
+    let quiz = "Last name,First name,Email address,State,Grade/60.00\nA,Ada,ada@example.org,Finished,45.00\n\
+        B,Bo,bo@example.org,Finished,Not yet graded\nC,Cy,cy@example.org,Never submitted,'-\nOverall average,,,,45.00\n";
+    assert_eq!(
+        read(quiz, "Grade/60.00"),
+        [
+            "ada@example.org 45.00",
+            "bo@example.org Not yet graded?",
+            "cy@example.org -"
+        ]
+    );
+    let header = "Exam Points Grade <Numeric MaxPoints:60>";
+    let brightspace = format!(
+        "OrgDefinedId,Username,{header},End-of-Line Indicator\n#001,#ada,45,#\n#002,#bo,,#\n"
+    );
+    assert_eq!(read(&brightspace, header), ["001 45", "002 "]);
+    let own = "username,exam\nPoints possible,60\nada,45\nClass average,45\n";
+    assert_eq!(read(own, "exam"), ["ada 45"]);
+}
