@@ -1,11 +1,11 @@
 //! What each student handed in, and what it came to.
 
 use std::borrow::Borrow;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use grader::score::Verdict;
 use jiff::Timestamp;
-use rusqlite::{OptionalExtension, Row, Transaction, params};
+use rusqlite::{Connection, OptionalExtension, Row, params};
 
 use crate::fault::GradebookFault;
 use crate::identity::StudentKey;
@@ -102,6 +102,49 @@ impl Gradebook {
         Ok(attempts.remove(&student).unwrap_or_default())
     }
 
+    /// As [`attempts`](Self::attempts), for a caller that needs only points: the verdicts have no criteria or findings.
+    ///
+    /// `score` gives a verdict under today's weights, or nothing if it must stay as it was given. Reading reports takes most
+    /// of the time, so attempts whose tests all ended alike share the first verdict that was scored.
+    ///
+    /// # Errors
+    ///
+    /// The file cannot be read.
+    pub fn scored_attempts(
+        &self,
+        exercise: &str,
+        score: impl Fn(&Verdict) -> Option<Verdict>,
+    ) -> Result<BTreeMap<StudentKey, Vec<Attempt>>, GradebookFault> {
+        // The score of a student's own tests is only in the report.
+        let sql = "SELECT attempt.*, report, iif(instr(report, '\"student_tests\"'), NULL, outcome || ( \
+                 SELECT group_concat(test || ':' || status) FROM test_outcome t \
+                 WHERE t.fingerprint = attempt.fingerprint)) AS statuses \
+             FROM attempt JOIN result USING (fingerprint) \
+             WHERE +attempt.exercise = ? ORDER BY student, number, content";
+        let mut shared: HashMap<String, Verdict> = HashMap::new();
+        let rows: Vec<Result<Attempt, GradebookFault>> = self.select(sql, [exercise], |row| {
+            let statuses: Option<String> = row.get("statuses")?;
+            if let Some(verdict) = statuses.as_ref().and_then(|statuses| shared.get(statuses)) {
+                return attempt(row, verdict.clone()).map(Ok);
+            }
+            let stored = match self.verdict(&row.get::<_, String>("report")?) {
+                Ok(verdict) => verdict,
+                Err(damaged) => return Ok(Err(damaged)),
+            };
+            let scored = score(&stored);
+            let statuses = statuses.filter(|_| scored.is_some());
+            let verdict = Verdict {
+                criteria: Vec::new(),
+                findings: Vec::new(),
+                broken_rules: Vec::new(),
+                ..scored.unwrap_or(stored)
+            };
+            shared.extend(statuses.map(|statuses| (statuses, verdict.clone())));
+            attempt(row, verdict).map(Ok)
+        })?;
+        by_student(rows)
+    }
+
     fn attempts_between(
         &self,
         exercise: &str,
@@ -118,12 +161,7 @@ impl Gradebook {
                     Err(damaged) => Ok(Err(damaged)),
                 }
             })?;
-        let mut attempts: BTreeMap<StudentKey, Vec<Attempt>> = BTreeMap::new();
-        for attempt in rows {
-            let attempt = attempt?;
-            attempts.entry(attempt.student).or_default().push(attempt);
-        }
-        Ok(attempts)
+        by_student(rows)
     }
 
     /// The exercises that anybody has attempted or has a correction for, sorted.
@@ -147,6 +185,17 @@ impl Gradebook {
             .and_then(|mut query| query.exists([name.trim()]))
             .map_err(|error| self.fault(error))
     }
+}
+
+fn by_student(
+    rows: Vec<Result<Attempt, GradebookFault>>,
+) -> Result<BTreeMap<StudentKey, Vec<Attempt>>, GradebookFault> {
+    let mut attempts: BTreeMap<StudentKey, Vec<Attempt>> = BTreeMap::new();
+    for attempt in rows {
+        let attempt = attempt?;
+        attempts.entry(attempt.student).or_default().push(attempt);
+    }
+    Ok(attempts)
 }
 
 /// `verdict` is that of the result, which all who handed in the same share.
@@ -180,7 +229,7 @@ fn times(first: Option<String>, all: &str) -> Vec<Timestamp> {
 
 /// Enters what each student handed in; what they handed in before is no longer current.
 pub(crate) fn record(
-    step: &Transaction<'_>,
+    step: &Connection,
     handed_in: &BTreeMap<StudentKey, Vec<impl Borrow<HandedIn>>>,
 ) -> rusqlite::Result<()> {
     for (&student, handed_in) in handed_in {
@@ -199,7 +248,7 @@ pub(crate) fn record(
     Ok(())
 }
 
-fn enter(step: &Transaction<'_>, student: StudentKey, one: &HandedIn) -> rusqlite::Result<()> {
+fn enter(step: &Connection, student: StudentKey, one: &HandedIn) -> rusqlite::Result<()> {
     let known: Option<(u32, Vec<Timestamp>)> = step
         .prepare_cached(
             "SELECT number, handed_in_at, times FROM attempt \

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use platforms::person::Person;
-use rusqlite::{Transaction, params};
+use rusqlite::{Connection, params};
 
 use crate::attempts::{HandedIn, record};
 use crate::fault::GradebookFault;
@@ -50,7 +50,7 @@ impl Gradebook {
 }
 
 fn enter(
-    step: &Transaction<'_>,
+    step: &Connection,
     deliveries: &[Delivery<'_>],
     others: Option<&[Person]>,
     contradiction: Contradiction,
@@ -66,13 +66,15 @@ fn enter(
     let enrolled = enrol(step, &people, contradiction)?;
 
     let mut entered = Entered::default();
+    let mut unclear = BTreeSet::new();
     for (person, enrolled) in people.iter().zip(&enrolled) {
         if let Err(why) = enrolled
-            && entered.unclear.iter().all(|(other, _)| other != *person)
+            && unclear.insert((&person.name, &person.ids))
         {
             entered.unclear.push(((*person).clone(), why.clone()));
         }
     }
+    let nameless = nameless(step)?;
     let mut keys = enrolled.iter();
     let mut by_student: BTreeMap<StudentKey, Vec<&HandedIn>> = BTreeMap::new();
     for (delivery, known) in deliveries.iter().zip(known) {
@@ -91,7 +93,7 @@ fn enter(
             own.extend(delivery.handed_in);
         }
         if is_settled {
-            take_from_others(step, delivery, &owners)?;
+            take_from_others(step, delivery, &owners, &nameless)?;
         }
         entered.owners.push(owners);
     }
@@ -113,11 +115,15 @@ fn enter(
 const IS_NAMED: &str = "EXISTS (SELECT 1 FROM student_id i WHERE i.student = a.student \
                         AND i.kind NOT IN ('moodle-participant', 'folder'))";
 
+/// The students who are known by a place in a download alone, and have attempts; as JSON.
+fn nameless(step: &Connection) -> rusqlite::Result<String> {
+    let sql =
+        format!("SELECT json_group_array(DISTINCT student) FROM attempt a WHERE NOT {IS_NAMED}");
+    step.query_row(&sql, [], |row| row.get(0))
+}
+
 /// The known students of a hand-in without a name: the same was there in a run with a list.
-fn known_owners(
-    step: &Transaction<'_>,
-    delivery: &Delivery<'_>,
-) -> rusqlite::Result<Vec<StudentKey>> {
+fn known_owners(step: &Connection, delivery: &Delivery<'_>) -> rusqlite::Result<Vec<StudentKey>> {
     let mut owners = BTreeSet::new();
     if is_named(delivery) {
         return Ok(Vec::new());
@@ -146,9 +152,10 @@ fn is_named(delivery: &Delivery<'_>) -> bool {
 /// Removes a hand-in from students whose it is not: the same at the same place from all others, and an earlier
 /// one at that place from former members of the group.
 fn take_from_others(
-    step: &Transaction<'_>,
+    step: &Connection,
     delivery: &Delivery<'_>,
     owners: &[StudentKey],
+    nameless: &str,
 ) -> rusqlite::Result<()> {
     let owners_json = serde_json::to_string(owners).expect("numbers are JSON");
     for one in delivery.handed_in {
@@ -165,7 +172,7 @@ fn take_from_others(
             is_named(delivery)
         ])?;
         if is_named(delivery) {
-            replace_nameless(step, one, owners, &owners_json)?;
+            replace_nameless(step, one, owners, &owners_json, nameless)?;
         }
     }
     Ok(())
@@ -174,22 +181,21 @@ fn take_from_others(
 /// Removes what a run without a list entered for students who turn out to be `owners`: by the place, by a member's
 /// number in this assignment, or by the same content.
 fn replace_nameless(
-    step: &Transaction<'_>,
+    step: &Connection,
     one: &HandedIn,
     owners: &[StudentKey],
     owners_json: &str,
+    nameless: &str,
 ) -> rusqlite::Result<()> {
     let mut query = step.prepare_cached(
-        "WITH nameless AS (SELECT id AS student FROM student WHERE NOT EXISTS ( \
-                  SELECT 1 FROM student_id i WHERE i.student = student.id \
-                  AND i.kind NOT IN ('moodle-participant', 'folder'))), \
+        "WITH nameless AS (SELECT value AS student FROM json_each(?5)), \
               number AS (SELECT text FROM student_id \
                   WHERE student IN (SELECT value FROM json_each(?3)) \
                   AND kind = 'moodle-participant' AND is_current) \
          SELECT student, content, label = ?2 OR EXISTS ( \
                   SELECT 1 FROM student_id i WHERE i.student = attempt.student \
                   AND i.kind = 'moodle-participant' AND i.text IN number) AS is_same \
-         FROM nameless JOIN attempt USING (student) \
+         FROM nameless CROSS JOIN attempt USING (student) \
          WHERE exercise = ?1 AND (is_same OR content = ?4)",
     )?;
     let found = query.query_map(
@@ -197,7 +203,8 @@ fn replace_nameless(
             one.exercise,
             one.verdict.submission,
             owners_json,
-            one.content
+            one.content,
+            nameless
         ],
         |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)),
     )?;
@@ -216,7 +223,7 @@ fn replace_nameless(
 /// Gives the corrections of a student without a name to those who it turned out to be, and forgets the
 /// student once nothing else is left.
 fn hand_over(
-    step: &Transaction<'_>,
+    step: &Connection,
     nameless: StudentKey,
     owners: &[StudentKey],
 ) -> rusqlite::Result<()> {
@@ -241,7 +248,7 @@ fn hand_over(
 
 /// Notes whom the list of the class has now.
 fn list<'a>(
-    step: &Transaction<'_>,
+    step: &Connection,
     listed: impl Iterator<Item = &'a StudentKey>,
 ) -> rusqlite::Result<()> {
     for student in listed {

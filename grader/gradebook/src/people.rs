@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use platforms::person::{Id, IdKind, Person};
-use rusqlite::{Connection, Transaction, params};
+use rusqlite::{Connection, params};
 
 use crate::fault::GradebookFault;
 use crate::identity::{Contradiction, Identity, Known, StudentKey, identify};
@@ -77,48 +77,6 @@ impl Gradebook {
             .filter(|student| has_names && !student.is_listed);
         Ok(left.map(|student| student.key).collect())
     }
-
-    /// The student whom an instructor means by `id`: an id of any kind, or a name that only one has.
-    ///
-    /// # Errors
-    ///
-    /// Nobody has the id, or several people do.
-    pub fn student(&self, id: &str) -> Result<Student, GradebookFault> {
-        let wanted = id.trim().to_lowercase();
-        // Moodle's worksheet has `Participant 53`, in the words of its language.
-        let number = wanted.rsplit(' ').next().unwrap_or_default();
-        let students = self.students()?;
-        let ways: [&dyn Fn(&Student) -> bool; 4] = [
-            &|student| has_id(&student.person.ids, &wanted),
-            &|student| has_id(&student.former, &wanted),
-            &|student| student.person.name.trim().to_lowercase() == wanted,
-            &|student| {
-                let mut ids = student.person.ids.iter();
-                ids.any(|id| id.kind == IdKind::MoodleParticipant && id.text == number)
-            },
-        ];
-        let mut found = ways.iter().map(|fits| {
-            let fitting = students.iter().filter(|student| fits(student));
-            fitting.cloned().collect::<Vec<Student>>()
-        });
-        let mut found = found.find(|found| !found.is_empty()).unwrap_or_default();
-        match found.len() {
-            0 => Err(GradebookFault::Unknown(id.to_owned())),
-            1 => Ok(found.remove(0)),
-            _ => Err(GradebookFault::Ambiguous {
-                id: id.to_owned(),
-                names: found
-                    .iter()
-                    .map(|student| student.person.name.as_str())
-                    .collect::<Vec<_>>()
-                    .join(", "),
-            }),
-        }
-    }
-}
-
-fn has_id(ids: &[Id], wanted: &str) -> bool {
-    ids.iter().any(|id| id.text.to_lowercase() == wanted)
 }
 
 impl From<Known> for Student {
@@ -172,18 +130,28 @@ fn known(connection: &Connection) -> rusqlite::Result<Vec<Known>> {
 /// Finds or enters people; the same person may come several times. An unclear identity is an error text, and
 /// nothing is entered for that person.
 pub(crate) fn enrol(
-    step: &Transaction<'_>,
+    step: &Connection,
     people: &[&Person],
     contradiction: Contradiction,
 ) -> rusqlite::Result<Vec<Result<StudentKey, String>>> {
     let (distinct, places) = distinct(people);
-    let identities = identify(&known(step)?, &distinct, contradiction);
+    let known = known(step)?;
+    let identities = identify(&known, &distinct, contradiction);
+    // Most runs have a list that the gradebook knows already.
+    let unchanged = distinct.iter().zip(&identities);
+    let unchanged: Option<Vec<StudentKey>> = unchanged
+        .map(|(person, identity)| key_if_unchanged(person, identity, &known))
+        .collect();
+    if let Some(keys) = unchanged {
+        return Ok(places.into_iter().map(|at| Ok(keys[at])).collect());
+    }
     let mut keys = Vec::new();
     for (person, identity) in distinct.iter().zip(identities) {
         keys.push(match identity {
             Identity::Unclear(why) => Err(why),
             Identity::New(from) => {
-                step.execute("INSERT INTO student (name) VALUES (?)", [&person.name])?;
+                step.prepare_cached("INSERT INTO student (name) VALUES (?)")?
+                    .execute([&person.name])?;
                 let key = step.last_insert_rowid();
                 if let Some(from) = from {
                     part(step, from, key, person)?;
@@ -194,10 +162,8 @@ pub(crate) fn enrol(
                 for other in others {
                     merge(step, key, other)?;
                 }
-                step.execute(
-                    "UPDATE student SET name = ? WHERE id = ? AND ? <> ''",
-                    params![person.name, key, person.name],
-                )?;
+                step.prepare_cached("UPDATE student SET name = ? WHERE id = ? AND ? <> ''")?
+                    .execute(params![person.name, key, person.name])?;
                 Ok(key)
             }
         });
@@ -208,6 +174,23 @@ pub(crate) fn enrol(
         }
     }
     Ok(places.into_iter().map(|at| keys[at].clone()).collect())
+}
+
+/// The student who is `person`, if the gradebook has this name and these ids for them. `known` is sorted by key.
+fn key_if_unchanged(person: &Person, identity: &Identity, known: &[Known]) -> Option<StudentKey> {
+    let Identity::Known(key, others) = identity else {
+        return None;
+    };
+    let student = &known[known
+        .binary_search_by_key(key, |student| student.key)
+        .ok()?];
+    let current = student.ids.iter().filter(|(_, is_current)| *is_current);
+    let is_listed_kind = |id: &&Id| person.id(id.kind).is_some();
+    let mut stored: Vec<&Id> = current.map(|(id, _)| id).filter(is_listed_kind).collect();
+    let mut listed: Vec<&Id> = person.ids.iter().collect();
+    stored.sort();
+    listed.sort();
+    (others.is_empty() && student.name == person.name && stored == listed).then_some(*key)
 }
 
 /// Each person once, with all ids that were given; and the place of every input among them.
@@ -241,15 +224,17 @@ fn distinct(people: &[&Person]) -> (Vec<Person>, Vec<usize>) {
 }
 
 /// Stores the ids that the list has now. A lasting id that was another student's is no longer theirs.
-fn name(step: &Transaction<'_>, key: StudentKey, person: &Person) -> rusqlite::Result<()> {
+fn name(step: &Connection, key: StudentKey, person: &Person) -> rusqlite::Result<()> {
     for id in &person.ids {
         step.prepare_cached("UPDATE student_id SET is_current = 0 WHERE student = ? AND kind = ?")?
             .execute(params![key, word(id.kind)])?;
     }
     for id in &person.ids {
         if !id.kind.belongs_to_one_assignment() {
+            // Without the last condition, SQLite would not use the index `lasting_id`.
             step.prepare_cached(
-                "DELETE FROM student_id WHERE kind = ? AND text = ? AND student <> ?",
+                "DELETE FROM student_id WHERE kind = ? AND text = ? AND student <> ? \
+                 AND kind NOT IN ('moodle-participant', 'folder')",
             )?
             .execute(params![word(id.kind), id.text, key])?;
         }
@@ -262,8 +247,15 @@ fn name(step: &Transaction<'_>, key: StudentKey, person: &Person) -> rusqlite::R
 }
 
 /// Gives everything of `other` to `key`. What both have stays as `key` has it.
-fn merge(step: &Transaction<'_>, key: StudentKey, other: StudentKey) -> rusqlite::Result<()> {
-    for table in ["student_id", "attempt", "correction", "grade", "ungraded"] {
+fn merge(step: &Connection, key: StudentKey, other: StudentKey) -> rusqlite::Result<()> {
+    for table in [
+        "student_id",
+        "attempt",
+        "correction",
+        "grade",
+        "ungraded",
+        "enrolment",
+    ] {
         step.execute(
             &format!("UPDATE OR IGNORE {table} SET student = ? WHERE student = ?"),
             [key, other],
@@ -276,7 +268,7 @@ fn merge(step: &Transaction<'_>, key: StudentKey, other: StudentKey) -> rusqlite
 /// Gives `key` the attempts of `from` whose place in the download names `person`: an earlier list took both
 /// for one.
 fn part(
-    step: &Transaction<'_>,
+    step: &Connection,
     from: StudentKey,
     key: StudentKey,
     person: &Person,

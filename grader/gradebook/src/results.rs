@@ -2,7 +2,7 @@
 
 use grader::report::{Format, Style, json, render};
 use grader::score::Verdict;
-use rusqlite::{OptionalExtension, Transaction, params};
+use rusqlite::{Connection, OptionalExtension, params};
 
 use crate::fault::GradebookFault;
 use crate::store::{Gradebook, word};
@@ -98,7 +98,7 @@ impl Gradebook {
 }
 
 pub(crate) fn keep(
-    step: &Transaction<'_>,
+    step: &Connection,
     fingerprint: &str,
     verdict: &Verdict,
 ) -> rusqlite::Result<()> {

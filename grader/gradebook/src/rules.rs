@@ -20,6 +20,9 @@ use crate::scheme::Scheme;
 /// The points of every exercise before they are put on the platform's scale.
 pub const COURSE_MAXIMUM: f64 = 100.0;
 
+/// Enough for some 10,000 extensions and excuses.
+const LARGEST_MB: u64 = 1;
+
 /// The rules of a class.
 #[derive(Debug, Clone, Default)]
 pub struct Rules {
@@ -29,6 +32,8 @@ pub struct Rules {
     exercises: BTreeMap<String, Terms>,
     /// Later deadlines for some.
     extensions: Vec<Extension>,
+    /// The places of the extensions, by their student in small letters.
+    extensions_of: BTreeMap<String, Vec<usize>>,
     /// Which folder of a hand-in is meant, by the hand-in's name.
     choices: BTreeMap<String, String>,
     /// Days that each student may be late without a penalty, in all exercises together.
@@ -67,9 +72,11 @@ impl Rules {
     ///
     /// [`RulesFault`], which names the line or the entry.
     pub fn read(path: &Path) -> Result<Self, RulesFault> {
-        let bytes = std::fs::read(path).map_err(|fault| RulesFault::Unreadable {
-            path: path.to_owned(),
-            fault,
+        let bytes = grader::text::read_at_most(path, LARGEST_MB).map_err(|fault| {
+            RulesFault::Unreadable {
+                path: path.to_owned(),
+                fault,
+            }
         })?;
         let text = platforms::table::text_of(&bytes);
         Self::parse(&text, path)
@@ -97,7 +104,13 @@ impl Rules {
                 format!("there is no time zone `{name}`; write it like `Europe/Berlin`")
             })
         });
+        let mut extensions_of: BTreeMap<String, Vec<usize>> = BTreeMap::new();
+        for (at, extension) in file.extensions.iter().enumerate() {
+            let student = extension.student.trim().to_lowercase();
+            extensions_of.entry(student).or_default().push(at);
+        }
         let rules = Self {
+            extensions_of,
             common: Terms {
                 due: file.due,
                 attempt: file.attempt,
@@ -154,14 +167,18 @@ impl Rules {
         let own = self.exercises.get(exercise);
         let term = |terms: &Terms| terms.due;
         let due = own.and_then(term).or(self.common.due);
-        let extensions = self.extensions.iter().filter(|extension| {
-            let student = extension.student.trim().to_lowercase();
-            extension
-                .exercise
-                .as_deref()
-                .is_none_or(|name| name == exercise)
-                && ids.iter().any(|id| id.to_lowercase() == student)
-        });
+        let places = ids
+            .iter()
+            .filter_map(|id| self.extensions_of.get(&id.trim().to_lowercase()));
+        let extensions = places
+            .flatten()
+            .map(|&at| &self.extensions[at])
+            .filter(|extension| {
+                extension
+                    .exercise
+                    .as_deref()
+                    .is_none_or(|name| name == exercise)
+            });
         // The class's deadline may have been moved after an extension was given.
         let dues = extensions.map(|extension| extension.due).chain(due);
         Conditions {

@@ -144,4 +144,21 @@ CREATE TABLE ungraded (
     reason   TEXT NOT NULL,
     PRIMARY KEY (student, exercise)
 ) STRICT, WITHOUT ROWID;
+", "
+-- The newest download of an exercise that was graded: it has nothing that was handed in later.
+CREATE TABLE download (
+    exercise TEXT PRIMARY KEY,
+    saved_at TEXT NOT NULL
+) STRICT, WITHOUT ROWID;
+
+-- What the last roster of an exercise says about a student's deadline, with or without a hand-in.
+CREATE TABLE enrolment (
+    student        INTEGER NOT NULL REFERENCES student ON DELETE CASCADE,
+    exercise       TEXT NOT NULL,
+    -- An extension may name it.
+    group_name     TEXT,
+    -- Until when the platform gave more time.
+    extended_until TEXT,
+    PRIMARY KEY (student, exercise)
+) STRICT, WITHOUT ROWID;
 "];

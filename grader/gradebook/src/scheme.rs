@@ -30,6 +30,9 @@ pub struct Scheme {
     /// The lowest mark of each letter.
     #[serde(default)]
     pub letters: BTreeMap<String, Exact>,
+    /// The mark that a student must reach without the bonus groups, for these to count.
+    #[serde(default)]
+    pub bonus_needs: Exact,
     #[serde(default)]
     groups: Vec<WrittenGroup>,
     /// Results from elsewhere, by the name that groups use.
@@ -67,6 +70,8 @@ struct WrittenGroup {
     best: Option<usize>,
     drop_lowest: Option<usize>,
     at_least: Option<Exact>,
+    #[serde(default)]
+    bonus: bool,
 }
 
 /// A column of a table that was made elsewhere, such as the points of an exam.
@@ -80,6 +85,9 @@ pub struct Column {
     pub header: Option<String>,
     /// What full marks are worth in it.
     pub maximum: Exact,
+    /// How many points a student can have above the maximum.
+    #[serde(default)]
+    pub bonus_points: Exact,
     /// Whether a student without a row or a value was absent. Otherwise the instructor has to say so.
     #[serde(default)]
     pub blank_is_missing: bool,

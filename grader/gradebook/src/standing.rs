@@ -5,7 +5,7 @@ use jiff::{SignedDuration, Timestamp, ToSpan, Zoned};
 
 use crate::attempts::Attempt;
 use crate::corrections::Correction;
-use crate::rules::{Conditions, Counting, Late};
+use crate::rules::{COURSE_MAXIMUM, Conditions, Counting, Late};
 
 /// Where a student stands in one exercise.
 #[derive(Debug, Clone)]
@@ -93,6 +93,49 @@ pub fn standing(
     })
 }
 
+/// The last moment at which a further hand-in can change a student's points, if there is a deadline and anything to change.
+///
+/// `points` are those of the attempt that counts so far, and `extended_until` is what the platform has granted. Where
+/// hand-ins never close, the time ends when the late penalty stops growing.
+#[must_use]
+pub fn open_until(
+    conditions: &Conditions,
+    extended_until: Option<Timestamp>,
+    points: Option<Points>,
+) -> Option<Timestamp> {
+    let to_gain = match (conditions.attempt, points) {
+        // Any hand-in replaces the last one, also for the worse.
+        (Counting::Last, Some(_)) => f64::INFINITY,
+        _ => COURSE_MAXIMUM - f64::from(points.unwrap_or_default()),
+    };
+    if to_gain <= 0.0 {
+        return None;
+    }
+    let Some(due) = &conditions.due else {
+        return extended_until;
+    };
+    let late = conditions.late.unwrap_or_default();
+    let largest_penalty = late.at_most.unwrap_or(COURSE_MAXIMUM);
+    let while_penalty_is_below = |points: f64| {
+        let days = if late.per_day > 0.0 {
+            // A binary fraction may exceed a whole number of days by some billionths.
+            (points / late.per_day - 1e-9).ceil() - 1.0
+        } else {
+            0.0
+        };
+        let days = days.max(0.0) + f64::from(conditions.late_days);
+        // No calendar goes further than a million days.
+        SignedDuration::from_hours(days.min(1e6) as i64 * 24)
+    };
+    let span = match late.closes_after {
+        Some(closing) if late.per_day == 0.0 || largest_penalty < to_gain => closing,
+        Some(closing) => closing.min(while_penalty_is_below(to_gain)),
+        None => while_penalty_is_below(to_gain.min(largest_penalty)),
+    };
+    let due = end_of_minute(&extended(due, extended_until));
+    Some(end_of(&due, span.max(late.grace)))
+}
+
 /// What makes an attempt the last: the last time that counts; where none is known, that the platform still
 /// has it.
 fn last(attempt: &Attempt, counts: impl Fn(Timestamp) -> bool) -> (Option<Timestamp>, bool, u32) {
@@ -108,7 +151,9 @@ fn is_open(time: Timestamp, attempt: &Attempt, conditions: &Conditions) -> bool 
         .due
         .as_ref()
         .zip(closes_after)
-        .is_none_or(|(due, span)| time <= end_of(&end_of_minute(&extended(due, attempt)), span))
+        .is_none_or(|(due, span)| {
+            time <= end_of(&end_of_minute(&extended(due, attempt.extended_until)), span)
+        })
 }
 
 fn lateness_of(attempt: &Attempt, conditions: &Conditions) -> Lateness {
@@ -126,7 +171,7 @@ fn lateness_of(attempt: &Attempt, conditions: &Conditions) -> Lateness {
             None => Lateness::TimeUnknown,
         };
     };
-    let due = &end_of_minute(&extended(due, attempt));
+    let due = &end_of_minute(&extended(due, attempt.extended_until));
     let by = handed_in_at.duration_since(due.timestamp());
     let late = conditions.late.unwrap_or_default();
     let is_after = |span: SignedDuration| handed_in_at > end_of(due, span);
@@ -150,15 +195,14 @@ fn late_days_used(attempt: &Attempt, lateness: Lateness, conditions: &Conditions
     if conditions.late.is_none_or(|late| late.per_day == 0.0) {
         return 0;
     }
-    let days = days_begun(&end_of_minute(&extended(due, attempt)), time);
+    let days = days_begun(&end_of_minute(&extended(due, attempt.extended_until)), time);
     u32::try_from(days)
         .unwrap_or(u32::MAX)
         .min(conditions.late_days)
 }
 
-/// The deadline, or the later one that the platform gave for this attempt.
-fn extended(due: &Zoned, attempt: &Attempt) -> Zoned {
-    let extension = attempt.extended_until;
+/// The deadline, or the later one that the platform gave.
+fn extended(due: &Zoned, extension: Option<Timestamp>) -> Zoned {
     let later = extension.map(|time| time.to_zoned(due.time_zone().clone()));
     later.map_or_else(|| due.clone(), |later| later.max(due.clone()))
 }

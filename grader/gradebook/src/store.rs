@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use rusqlite::{Connection, ErrorCode, Params, Row, Transaction, TransactionBehavior};
+use rusqlite::{Connection, ErrorCode, Params, Row, TransactionBehavior};
 use serde::de::DeserializeOwned;
 
 use crate::fault::GradebookFault;
@@ -68,21 +68,59 @@ impl Gradebook {
         &self.path
     }
 
+    /// Keeps the changes that `work` makes only if it succeeds. No other program can write in the meantime.
+    ///
+    /// # Errors
+    ///
+    /// The outer error says that the file cannot be written; the inner one is that of `work`.
+    pub fn all_or_nothing<T, E>(
+        &mut self,
+        work: impl FnOnce(&mut Self) -> Result<T, E>,
+    ) -> Result<Result<T, E>, GradebookFault> {
+        let [begin, keep, undo] = if self.connection.is_autocommit() {
+            ["BEGIN IMMEDIATE", "COMMIT", "ROLLBACK"]
+        } else {
+            [
+                "SAVEPOINT work",
+                "RELEASE work",
+                "ROLLBACK TO work; RELEASE work",
+            ]
+        };
+        self.execute(begin)?;
+        let done = work(self);
+        let kept = if done.is_ok() {
+            self.execute(keep)
+        } else {
+            Ok(())
+        };
+        // After some faults, such as a full disk, SQLite has undone everything by itself.
+        if (done.is_err() || kept.is_err()) && !self.connection.is_autocommit() {
+            self.execute(undo)?;
+        }
+        kept.map(|()| done)
+    }
+
+    fn execute(&self, sql: &str) -> Result<(), GradebookFault> {
+        let done = self.connection.execute_batch(sql);
+        done.map_err(|error| self.fault(error))
+    }
+
     /// Does `work` in one step: all of it is written, or nothing.
     pub(crate) fn in_one_step<T>(
         &mut self,
-        work: impl FnOnce(&Transaction<'_>) -> rusqlite::Result<T>,
+        work: impl FnOnce(&Connection) -> rusqlite::Result<T>,
     ) -> Result<T, GradebookFault> {
-        let path = &self.path;
-        // Who will write asks for the right at once: two who both read first would wait for each other.
-        let behaviour = TransactionBehavior::Immediate;
-        let step = self.connection.transaction_with_behavior(behaviour);
-        let done = step.and_then(|step| {
-            let done = work(&step)?;
-            step.commit()?;
-            Ok(done)
-        });
-        done.map_err(|error| told(path, error))
+        let done = if self.connection.is_autocommit() {
+            // A writer asks for the lock at once: two that both read first would wait for each other.
+            let step = self
+                .connection
+                .transaction_with_behavior(TransactionBehavior::Immediate);
+            step.and_then(|step| work(&step).and_then(|done| step.commit().map(|()| done)))
+        } else {
+            let step = self.connection.savepoint();
+            step.and_then(|step| work(&step).and_then(|done| step.commit().map(|()| done)))
+        };
+        done.map_err(|error| self.fault(error))
     }
 
     /// What `read` makes of each row of a query.

@@ -397,10 +397,11 @@ fn the_example_in_the_manual_is_understood() {
 }
 
 /// Gradebooks as releases wrote them. They stay as they are: every later release must open them.
-const FORMATS: [&str; 3] = [
+const FORMATS: [&str; 4] = [
     include_str!("tests/format-1.sql"),
     include_str!("tests/format-2.sql"),
     include_str!("tests/format-3.sql"),
+    include_str!("tests/format-4.sql"),
 ];
 
 /// Each column, as `table.column`.
@@ -435,7 +436,7 @@ fn a_gradebook_of_each_format_opens_with_all_that_is_in_it() {
         let corrections = book.corrections("quorum").unwrap();
         assert_eq!(corrections[&ada.key].reason, "the network was down");
         assert!(book.result("result of b").unwrap().is_some());
-        // Only the third format says what was uploaded, and with which overlay.
+        // From the third format on, it says what was uploaded, and with which overlay.
         let has_records = number >= 2;
         assert_eq!(
             book.upload_records("quorum").unwrap().len(),
@@ -445,6 +446,17 @@ fn a_gradebook_of_each_format_opens_with_all_that_is_in_it() {
         assert_eq!(
             book.unrecorded_overlays().unwrap().contains_key("quorum"),
             !has_records
+        );
+
+        let has_download = number >= 3;
+        assert_eq!(
+            book.downloaded_at("quorum").unwrap().is_some(),
+            has_download
+        );
+        let extension = book.enrolments("quorum").unwrap().remove(&ada.key);
+        assert_eq!(
+            extension.and_then(|enrolment| enrolment.extended_until),
+            "2026-10-08T21:59:00Z".parse().ok().filter(|_| has_download)
         );
 
         let new = Gradebook::open(&folder.path().join("new.db")).unwrap();
@@ -623,4 +635,131 @@ fn late_days_are_taken_before_points_are() {
     assert_eq!(taken("2026-10-07T11:00:00Z", 3), (100.0, 2));
     assert_eq!(taken("2026-10-07T11:00:00Z", 1), (90.0, 1));
     assert_eq!(taken("2026-10-09T11:00:00Z", 3), (90.0, 3));
+}
+
+#[test]
+fn hand_ins_stay_open_as_long_as_one_can_change_the_points() {
+    // The deadline is 5 October, and the answer a day of that month.
+    for (rules, points, expected) in [
+        ("", None, Some("05 23:59")),
+        ("", Some(99.0), Some("05 23:59")),
+        ("", Some(100.0), None),
+        ("attempt = 'last'", Some(100.0), Some("05 23:59")),
+        ("late.grace = '10m'", None, Some("06 00:09")),
+        ("late.closes-after = '7d'", Some(99.0), Some("12 23:59")),
+        ("late.per-day = 10", None, Some("14 23:59")),
+        ("late.per-day = 10", Some(70.0), Some("07 23:59")),
+        ("late.per-day = 10", Some(69.9), Some("08 23:59")),
+        ("late.per-day = 10", Some(95.0), Some("05 23:59")),
+        (
+            "late.per-day = 10\nlate-days = 2",
+            Some(95.0),
+            Some("07 23:59"),
+        ),
+        (
+            "late = { per-day = 10, at-most = 30 }",
+            None,
+            Some("07 23:59"),
+        ),
+        (
+            "late = { per-day = 10, closes-after = '3d' }",
+            None,
+            Some("08 23:59"),
+        ),
+        (
+            "late = { per-day = 50, closes-after = '3d' }",
+            None,
+            Some("06 23:59"),
+        ),
+        (
+            "late = { per-day = 50, at-most = 50, closes-after = '3d' }",
+            None,
+            Some("08 23:59"),
+        ),
+        (
+            "late = { per-day = 50, closes-after = '3d' }\nattempt = 'last'",
+            Some(90.0),
+            Some("08 23:59"),
+        ),
+        (
+            "extensions = [{ student = 'Ada', due = 2026-10-20 }]",
+            None,
+            Some("20 23:59"),
+        ),
+    ] {
+        let text = format!("time-zone = 'UTC'\ndue = 2026-10-05\n{rules}");
+        let conditions = parsed(&text).conditions("quorum", &["ada"]);
+        let end = crate::standing::open_until(&conditions, None, points.map(Points::from));
+        let end = end.map(|end| end.strftime("%d %H:%M").to_string());
+        assert_eq!(end.as_deref(), expected, "{rules}, with {points:?}");
+    }
+    let granted = "2026-10-20T12:00:30Z".parse().ok();
+    for rules in ["", "due = 2026-10-05"] {
+        let conditions = parsed(rules).conditions("quorum", &[]);
+        assert_eq!(
+            crate::standing::open_until(&conditions, granted, None),
+            granted
+        );
+    }
+}
+
+#[test]
+fn work_that_fails_leaves_the_gradebook_as_it_was() {
+    let (mut book, _folder) = new_gradebook();
+    let enrol = |book: &mut Gradebook, name: &str, outcome: Result<(), ()>| {
+        let person = Person {
+            name: name.to_owned(),
+            ids: vec![Id::new(IdKind::Username, name)],
+        };
+        book.enrol(&[person]).unwrap();
+        outcome
+    };
+    let refused = book.all_or_nothing(|book| {
+        book.all_or_nothing(|book| enrol(book, "ada", Ok(())))
+            .unwrap()?;
+        enrol(book, "bo", Err(()))
+    });
+    assert_eq!(refused.unwrap(), Err(()));
+    let accepted = book.all_or_nothing(|book| {
+        book.all_or_nothing(|book| enrol(book, "cy", Err(())))
+            .unwrap()
+            .unwrap_err();
+        enrol(book, "di", Ok(()))
+    });
+    assert_eq!(accepted.unwrap(), Ok(()));
+    let students = Gradebook::open(book.path()).unwrap().students().unwrap();
+    let names = students.iter().map(|student| student.person.name.as_str());
+    assert_eq!(names.collect::<Vec<_>>(), ["di"]);
+}
+
+#[test]
+fn attempts_share_a_score_only_if_each_of_their_tests_ended_alike() {
+    let (mut book, _folder) = new_gradebook();
+    let statuses = ["passed", "passed", "failed", "passed"];
+    for (at, status) in statuses.into_iter().enumerate() {
+        let name = at.to_string();
+        let ids = vec![Id::new(IdKind::Username, &name)];
+        let student = book
+            .enrol(&[Person {
+                name: name.clone(),
+                ids,
+            }])
+            .unwrap()[0];
+        record(&mut book, student, handed_in(&name, at as f64, None));
+        let sql = "INSERT INTO test_outcome VALUES ('result of ' || ?, 'majority', ?)";
+        book.connection.execute(sql, [&name, status]).unwrap();
+    }
+    let points = |score: &dyn Fn(&Verdict) -> Option<Verdict>| -> Vec<f64> {
+        let attempts = book.scored_attempts("quorum", score).unwrap();
+        attempts
+            .values()
+            .map(|own| own[0].verdict.points.unwrap().into())
+            .collect()
+    };
+    assert_eq!(
+        points(&|verdict| Some(verdict.clone())),
+        [0.0, 0.0, 2.0, 0.0]
+    );
+    // Points from other tests than today's stay each attempt's own.
+    assert_eq!(points(&|_| None), [0.0, 1.0, 2.0, 3.0]);
 }

@@ -14,7 +14,7 @@ pub enum RulesFault {
         fault: std::io::Error,
     },
     /// It is not TOML, or says what nobody understands.
-    #[error("{} is not a valid file of rules:\n{fault}", path.display())]
+    #[error("{} is not a valid file of rules:\n{}", path.display(), with_short_lines(fault))]
     NotUnderstood {
         /// The file.
         path: PathBuf,
@@ -29,4 +29,17 @@ pub enum RulesFault {
         /// What is wrong, and what to write.
         fault: String,
     },
+}
+
+/// The parser quotes the whole line of a fault, however long it is.
+fn with_short_lines(fault: &toml::de::Error) -> String {
+    const LONGEST: usize = 400;
+    let text = fault.to_string();
+    let lines = text
+        .split('\n')
+        .map(|line| match line.char_indices().nth(LONGEST) {
+            Some((end, _)) => format!("{}…", line[..end].trim_end()),
+            None => line.to_owned(),
+        });
+    lines.collect::<Vec<_>>().join("\n")
 }

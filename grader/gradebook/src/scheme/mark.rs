@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use super::{Exact, Group, Weighting};
+use super::{Exact, Group, Rounding, Scheme, Weighting};
 
 /// What a student has in one item.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -16,6 +16,16 @@ pub enum Score {
     Excused,
     /// Not known yet, so the mark is not final.
     Open,
+    /// A result, in per cent, that may still change. It counts for now, but the mark is not final.
+    Provisional(Exact),
+}
+
+impl Score {
+    /// Whether it keeps the mark from being final.
+    #[must_use]
+    pub fn is_open(&self) -> bool {
+        matches!(self, Self::Open | Self::Provisional(_))
+    }
 }
 
 /// A student's mark, and how it came about.
@@ -32,6 +42,11 @@ pub struct Mark {
     pub is_final: bool,
     /// The letter of the rounded mark, once that is final.
     pub letter: Option<String>,
+    /// What bonus points would add above the maximum. It is not in `exact`.
+    pub surplus: Exact,
+    /// The final mark for a platform, which derives its letter from the number. If a group is below its `at-least`, this is
+    /// lowered to a mark that has the lowest letter.
+    pub for_platform: Option<Exact>,
 }
 
 /// What a student has in one group.
@@ -40,7 +55,8 @@ pub struct Mark {
 pub struct GroupResult {
     /// The weighted average of the items that count; none if all are excused or open.
     pub percent: Option<Exact>,
-    /// The group's share of this student's mark, in per cent: groups without a result pass theirs on.
+    /// The group's share of this student's mark, in per cent: groups without a result pass theirs on. A bonus
+    /// has its weight, or 0 if the mark without it is below `bonus-needs`.
     pub share: Exact,
     /// The places of the items that are dropped.
     pub dropped: Vec<usize>,
@@ -64,51 +80,95 @@ impl Weighting<'_> {
             .iter()
             .map(|group| group.result(&score))
             .collect();
-        let weights: Exact = groups.iter().map(|group| group.share.clone()).sum();
-        let exact = (!weights.is_zero()).then(|| {
-            for group in &mut groups {
-                group.share = &group.share / &weights * Exact::hundred();
-            }
-            let parts = groups
-                .iter()
-                .filter_map(|group| Some(group.percent.as_ref()? * &group.share));
-            let percent = parts.sum::<Exact>() / Exact::hundred();
-            &percent * &self.scheme.maximum / Exact::hundred()
-        });
-        let rounded = exact
-            .as_ref()
-            .map(|exact| exact.rounded(&self.scheme.step, self.scheme.rounding));
-        let is_final =
-            rounded.is_some() && self.items().all(|item| score(&item.name) != Score::Open);
-        let for_letter = match groups.iter().any(|group| group.is_failed) {
-            true => Exact::default(),
-            false => rounded.clone().unwrap_or_default(),
-        };
-        let reached = self
-            .scheme
-            .letters
-            .iter()
-            .filter(|(_, edge)| **edge <= for_letter);
-        let letter = reached.max_by_key(|(_, edge)| *edge).filter(|_| is_final);
+        let scheme = self.scheme;
+        let uncapped = self.sum_up(&mut groups);
+        let exact = uncapped.clone().map(|sum| sum.min(scheme.maximum.clone()));
+        let surplus = uncapped.zip(exact.clone()).map(|(sum, exact)| sum - exact);
+        let rounded = exact.as_ref().map(|exact| scheme.round(exact));
+        let is_final = rounded.is_some() && !self.items().any(|item| score(&item.name).is_open());
+        let mut for_platform = rounded.clone().filter(|_| is_final);
+        if groups.iter().any(|group| group.is_failed) {
+            for_platform = for_platform.map(|mark| mark.min(scheme.highest_failing_mark()));
+        }
         Mark {
             groups,
             exact,
             rounded,
             is_final,
-            letter: letter.map(|(letter, _)| letter.clone()),
+            letter: for_platform.as_ref().and_then(|mark| scheme.letter(mark)),
+            surplus: surplus.unwrap_or_default(),
+            for_platform,
         }
+    }
+
+    /// Turns the weights in `results` into shares, and adds the groups up on the scheme's scale. A bonus alone is no mark.
+    fn sum_up(&self, results: &mut [GroupResult]) -> Option<Exact> {
+        let hundred = Exact::hundred();
+        let points = |result: &GroupResult| {
+            let percent = result.percent.clone().unwrap_or_default();
+            &(&percent * &result.share) * &self.scheme.maximum / (&hundred * &hundred)
+        };
+        let (bonuses, mut regular): (Vec<_>, Vec<_>) = self
+            .groups
+            .iter()
+            .zip(results)
+            .partition(|(group, _)| group.is_bonus);
+        let weights: Exact = regular.iter().map(|(_, result)| result.share.clone()).sum();
+        if weights.is_zero() {
+            return None;
+        }
+        for (_, result) in &mut regular {
+            result.share = &(&result.share / &weights) * &hundred;
+        }
+        let mut sum: Exact = regular.iter().map(|(_, result)| points(result)).sum();
+        let has_bonus = self.scheme.round(&sum) >= self.scheme.bonus_needs;
+        for (_, result) in bonuses {
+            if !has_bonus {
+                result.share = Exact::default();
+            }
+            sum = sum + points(result);
+        }
+        Some(sum)
+    }
+}
+
+impl Scheme {
+    fn round(&self, mark: &Exact) -> Exact {
+        mark.rounded(&self.step, self.rounding)
+    }
+
+    fn letter(&self, mark: &Exact) -> Option<String> {
+        let reached = self.letters.iter().filter(|(_, edge)| *edge <= mark);
+        let (letter, _) = reached.max_by_key(|(_, edge)| *edge)?;
+        Some(letter.clone())
+    }
+
+    /// One per cent of the maximum below the second letter, so that a platform which shows no decimals does not round it up
+    /// to that letter's mark.
+    fn highest_failing_mark(&self) -> Exact {
+        let edges = self.letters.values().filter(|edge| !edge.is_zero());
+        let Some(edge) = edges.min() else {
+            return self.maximum.clone();
+        };
+        let below = edge - &(&self.maximum / &Exact::hundred());
+        below
+            .rounded(&self.step, Rounding::Down)
+            .max(Exact::default())
     }
 }
 
 impl Group {
     /// Its `share` is still the group's weight.
     fn result(&self, score: &impl Fn(&str) -> Score) -> GroupResult {
-        let (mut candidates, mut open) = (Vec::new(), 0);
+        let mut candidates = Vec::new();
+        let mut open = 0;
+        let mut is_final = true;
         for (place, item) in self.items.iter().enumerate() {
             let score = score(&item.name);
             let is_missing = score == Score::Missing;
+            is_final &= !score.is_open();
             let percent = match score {
-                Score::Earned(percent) => percent,
+                Score::Earned(percent) | Score::Provisional(percent) => percent,
                 Score::Missing => Exact::default(),
                 Score::Excused => continue,
                 Score::Open => {
@@ -125,7 +185,10 @@ impl Group {
         }
         let kept = (candidates.len() + open).saturating_sub(self.dropped);
         let kept = kept.max(1).min(candidates.len());
-        let percent = (kept > 0).then(|| move_best_to_front(&mut candidates, kept));
+        let mut percent = (kept > 0).then(|| move_best_to_front(&mut candidates, kept));
+        if self.is_bonus {
+            percent = percent.map(|percent| percent.min(Exact::hundred()));
+        }
         let is_below = |(percent, least)| percent < least;
         GroupResult {
             share: percent
@@ -133,7 +196,7 @@ impl Group {
                 .map(|_| self.weight.clone())
                 .unwrap_or_default(),
             dropped: candidates[kept..].iter().map(|it| it.place).collect(),
-            is_failed: open == 0
+            is_failed: is_final
                 && percent
                     .as_ref()
                     .zip(self.at_least.as_ref())

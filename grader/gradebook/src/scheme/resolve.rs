@@ -30,6 +30,8 @@ pub struct Group {
     pub dropped: usize,
     /// The percentage below which the student gets the lowest letter.
     pub at_least: Option<Exact>,
+    /// Whether it comes on top of the other groups. Its `weight` is then the most that it adds, in per cent of the maximum.
+    pub is_bonus: bool,
 }
 
 /// An exercise or a column.
@@ -113,6 +115,12 @@ impl Scheme {
                 "`maximum` in [final] is {maximum}, but must be more than 0 and a multiple of the step, {step}"
             ));
         }
+        if self.bonus_needs > *maximum {
+            return Err(format!(
+                "`bonus-needs` in [final] is {}, but the highest mark is {maximum}; write a mark, not a percentage",
+                self.bonus_needs
+            ));
+        }
         let mut edges = BTreeSet::new();
         for (letter, edge) in &self.letters {
             if edge > maximum {
@@ -141,16 +149,24 @@ impl Scheme {
                     .to_owned(),
             );
         }
-        let weights = self.groups.iter().filter_map(|group| group.weight.clone());
+        let regular = self.groups.iter().filter(|group| !group.bonus);
+        let regular_count = regular.clone().count();
+        if regular_count == 0 {
+            return Err(
+                "all groups have `bonus = true`; add one that the bonus comes on top of".to_owned(),
+            );
+        }
+        let weights = regular.filter_map(|group| group.weight.clone());
         let (count, sum) = (weights.clone().count(), weights.sum::<Exact>());
         match count {
             0 => Ok(()),
-            _ if count < self.groups.len() => Err(
+            _ if count < regular_count => Err(
                 "only some groups have a `weight`; give one to each, or to none for equal weights"
                     .to_owned(),
             ),
             _ if sum != Exact::hundred() => Err(format!(
-                "the weights of the groups add up to {sum}, but they are percentages and must add up to 100"
+                "the weights of the groups add up to {sum}, but they are percentages and must add up to 100; \
+                 a group that comes on top needs `bonus = true`"
             )),
             _ => Ok(()),
         }
@@ -179,7 +195,18 @@ impl Scheme {
             (Some(best), _) => Ok(count - best),
             (_, dropped) => Ok(dropped.unwrap_or_default()),
         };
+        if written.bonus && written.weight.as_ref().is_none_or(Exact::is_zero) {
+            return Err(fault(
+                "is a bonus without a `weight`; write how many per cent it can add to the mark"
+                    .to_owned(),
+            ));
+        }
         match &written.at_least {
+            Some(_) if written.bonus => {
+                return Err(fault(
+                    "is a bonus, which cannot be required; remove `at-least`".to_owned(),
+                ));
+            }
             Some(_) if self.letters.is_empty() => {
                 return Err(fault(
                     "has `at-least`, which gives the lowest letter; add `letters` to [final]"
@@ -199,6 +226,7 @@ impl Scheme {
             items,
             dropped: dropped.map_err(fault)?,
             at_least: written.at_least.clone(),
+            is_bonus: written.bonus,
         })
     }
 

@@ -14,14 +14,18 @@ fn resolved<T>(text: &str, read: impl FnOnce(&Weighting<'_>) -> T) -> Result<T, 
     Ok(read(&rules.scheme().unwrap().resolve_in(&curriculum)?))
 }
 
-/// `scores` are those in `a`, `b` and so on: a percentage, `-` for missing, `x` for excused or `?` for open.
+/// `scores` are those in `a`, `b` and so on: a percentage, `-` for missing, `x` for excused, `?` for open, or
+/// `~` and a provisional percentage.
 fn mark(text: &str, scores: &str) -> Mark {
     let scores: Vec<&str> = scores.split(' ').collect();
     let score = |name: &str| match scores[usize::from(name.as_bytes()[0] - b'a')] {
         "-" => Score::Missing,
         "x" => Score::Excused,
         "?" => Score::Open,
-        percent => Score::Earned(Exact::parse(percent).unwrap()),
+        percent => match percent.strip_prefix('~') {
+            Some(percent) => Score::Provisional(Exact::parse(percent).unwrap()),
+            None => Score::Earned(Exact::parse(percent).unwrap()),
+        },
     };
     resolved(text, |weighting| weighting.mark(score)).unwrap()
 }
@@ -152,6 +156,65 @@ fn a_group_below_its_minimum_gives_the_lowest_letter() {
 }
 
 #[test]
+fn the_platform_gets_a_mark_that_has_the_students_letter() {
+    for (settings, scores, expected) in [
+        ("letters = { A = 90, D = 60, F = 0 }", "100 100 50", "65"),
+        ("letters = { A = 90, D = 60, F = 0 }", "100 100 49", "59"),
+        ("letters = { A = 90, D = 60, F = 0 }", "100 100 10", "37"),
+        (
+            "letters = { pass = 5.5, fail = 0 }\nmaximum = 10\nstep = 0.5",
+            "100 100 49",
+            "5",
+        ),
+        ("letters = { pass = 0.5, fail = 0 }", "100 100 49", "0"),
+    ] {
+        let mark = mark(&scheme(settings, &GROUPS), scores);
+        assert_eq!(
+            mark.for_platform.unwrap().to_string(),
+            expected,
+            "{settings}: {scores}"
+        );
+    }
+}
+
+#[test]
+fn a_provisional_result_counts_so_far_and_fails_no_student() {
+    assert_eq!(graded("", "100 100 ~40"), "58 none");
+    let mark = mark(&scheme("letters.F = 0", &GROUPS), "100 100 ~40");
+    assert!(!mark.is_final && !mark.groups[2].is_failed);
+    assert_eq!(mark.for_platform, None);
+}
+
+#[test]
+fn a_bonus_comes_on_top_and_never_lowers_a_mark() {
+    let bonus = "name = 'extra', items = ['d', 'e'], weight = 5, bonus = true";
+    let groups = [&GROUPS[..], &[bonus]].concat();
+    for (settings, scores, expected) in [
+        ("", "80 80 80 - -", "80 B"),
+        ("", "80 80 80 x x", "80 B"),
+        ("", "78 78 78 80 -", "80 B"),
+        ("", "80 80 80 100 100", "85 B"),
+        // It adds no more than its weight, also where another group passes its own on.
+        ("", "80 80 80 150 100", "85 B"),
+        ("", "80 80 x 100 100", "85 B"),
+        ("", "98 98 98 100 100", "100 A"),
+        ("maximum = 200", "40 40 60 100 100", "118 A"),
+        // It does not help over a group's minimum.
+        ("", "100 100 49 100 100", "69.3 F"),
+        ("bonus-needs = 80", "79 79 79 100 100", "79 D"),
+        ("bonus-needs = 80", "80 80 80 100 100", "85 B"),
+        ("", "80 80 80 ? -", "80 none"),
+        ("", "x x x 100 100", "0 none"),
+    ] {
+        let settings = format!("letters = {{ A = 90, B = 80, D = 60, F = 0 }}\n{settings}");
+        let mark = mark(&scheme(&settings, &groups), scores);
+        let letter = mark.letter.unwrap_or_else(|| "none".to_owned());
+        let found = format!("{} {letter}", mark.rounded.unwrap_or_default());
+        assert_eq!(found, expected, "{settings}: {scores}");
+    }
+}
+
+#[test]
 fn a_scheme_that_cannot_hold_is_refused_with_the_cause() {
     let one = "items = ['a']";
     let exam = "columns.exam.maximum = 60";
@@ -189,6 +252,26 @@ fn a_scheme_that_cannot_hold_is_refused_with_the_cause() {
         ("", &[GROUPS[1], one], "only some groups"),
         ("", &["items = ['a'], weight = -5"], "expected 0 or more"),
         ("", &["items = ['a'], weight = nan"], "expected 0 or more"),
+        (
+            "",
+            &[one, "items = ['b'], bonus = true"],
+            "without a `weight`",
+        ),
+        (
+            "",
+            &["items = ['b'], bonus = true, weight = 5"],
+            "all groups have `bonus = true`",
+        ),
+        (
+            "letters.F = 0",
+            &[one, "items = ['b'], bonus = true, weight = 5, at-least = 1"],
+            "cannot be required",
+        ),
+        (
+            "maximum = 20\nbonus-needs = 50",
+            &[one],
+            "`bonus-needs` in [final] is 50",
+        ),
         ("step = 0.001", &[one], "two decimals"),
         ("step = 3", &[one], "a multiple of the step"),
         ("letters = { A = 90 }", &[one], "below 90 have no letter"),
