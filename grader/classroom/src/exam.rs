@@ -8,6 +8,7 @@ mod printed;
 #[cfg(test)]
 mod tests;
 
+use std::collections::HashMap;
 use std::path::PathBuf;
 
 use grader::authoring::exam::{Pool, Scope};
@@ -15,7 +16,8 @@ use grader::course::{Course, Exercise};
 use grader::deep_stack::on_a_deep_stack;
 use grader::source::Files;
 use jiff::tz::TimeZone;
-use platforms::person::Person;
+use platforms::download::HandIn;
+use platforms::person::{Id, Person};
 use platforms::roster::attribute;
 
 use crate::fault::ClassFault;
@@ -102,12 +104,17 @@ impl Exam {
                 .map(|it| format!("{}: {}", it.hand_in.label, it.why)),
         );
         let scratch = tempfile::tempdir().map_err(ClassFault::Scratch)?;
+        let mut by_id: HashMap<&Id, Vec<&HandIn>> = HashMap::new();
+        for hand_in in &found.hand_ins {
+            for id in hand_in.counts_for().flat_map(|member| &member.ids) {
+                by_id.entry(id).or_default().push(hand_in);
+            }
+        }
         for student in &self.students {
             let is_student = |it: &Person| student.ids.iter().all(|id| it.ids.contains(id));
-            let hand_in = found
-                .hand_ins
-                .iter()
-                .find(|it| it.counts_for().any(is_student));
+            let candidates = student.ids.first().and_then(|id| by_id.get(id));
+            let mut candidates = candidates.into_iter().flatten();
+            let hand_in = candidates.find(|hand_in| hand_in.counts_for().any(is_student));
             let files = hand_in
                 .ok_or("no hand-in was found".to_owned())
                 .and_then(|hand_in| {

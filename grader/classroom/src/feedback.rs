@@ -34,6 +34,25 @@ enum Part<'a> {
     Given(&'a Standings, &'a Absent),
 }
 
+/// One exercise, by student.
+struct ByStudent<'a> {
+    standings: &'a Standings,
+    entries: BTreeMap<StudentKey, &'a Entry>,
+    absent: BTreeMap<StudentKey, &'a Absent>,
+}
+
+impl<'a> ByStudent<'a> {
+    fn of(standings: &'a Standings) -> Self {
+        let entries = standings.entries.iter();
+        let absent = standings.absent.iter();
+        Self {
+            standings,
+            entries: entries.map(|entry| (entry.student.key, entry)).collect(),
+            absent: absent.map(|absent| (absent.student.key, absent)).collect(),
+        }
+    }
+}
+
 /// Gives an entry with its whole verdicts.
 type Detailed<'a, E> = &'a dyn Fn(&Standings, &Entry) -> Result<Entry, E>;
 
@@ -70,6 +89,7 @@ pub(crate) fn write<E: From<FeedbackFault>>(
     to: &Path,
 ) -> Result<Vec<Note>, E> {
     let layout = layout(run.platform);
+    let by_student: Vec<ByStudent<'_>> = standings.iter().map(ByStudent::of).collect();
     let (mut writer, mut in_folder) = match to.extension() {
         Some(end) if end.eq_ignore_ascii_case("zip") => (Writer::zip(layout, to)?, None),
         _ => (
@@ -94,7 +114,7 @@ pub(crate) fn write<E: From<FeedbackFault>>(
         for &owner in owners {
             own.push((
                 owner,
-                parts(standings, detailed, owner, Some(&hand_in.label))?,
+                parts(&by_student, detailed, owner, Some(&hand_in.label))?,
             ));
         }
         own.retain(|(_, parts)| !parts.is_empty());
@@ -129,7 +149,7 @@ pub(crate) fn write<E: From<FeedbackFault>>(
         if layout == Layout::Moodle && is_team_work {
             without_folder.push(called(person));
         } else {
-            let parts = parts(standings, detailed, key, None)?;
+            let parts = parts(&by_student, detailed, key, None)?;
             audiences.push(audience(&called(person), &parts));
             items.push(Feedback {
                 person: person.clone(),
@@ -189,28 +209,24 @@ fn layout(platform: Platform) -> Layout {
 
 /// What a student is told of the hand-in at `label`, or of their corrections if it is not in the download.
 fn parts<'a, E>(
-    standings: &'a [Standings],
+    exercises: &[ByStudent<'a>],
     detailed: Detailed<'_, E>,
     student: StudentKey,
     label: Option<&str>,
 ) -> Result<Vec<Part<'a>>, E> {
-    let part = |one: &'a Standings| {
-        let tested = one.entries.iter().find(|entry| {
-            let is_meant = || match label {
-                Some(label) => entry.standing.latest.verdict.submission == label,
-                None => entry.standing.correction.is_some(),
-            };
-            entry.student.key == student && is_meant()
+    let part = |exercise: &ByStudent<'a>| {
+        let one = exercise.standings;
+        let tested = exercise.entries.get(&student).filter(|entry| match label {
+            Some(label) => entry.standing.latest.verdict.submission == label,
+            None => entry.standing.correction.is_some(),
         });
-        let given = one
-            .absent
-            .iter()
-            .find(|absent| absent.student.key == student && absent.correction.is_some());
+        let given = exercise.absent.get(&student).copied();
+        let given = given.filter(|absent| absent.correction.is_some());
         tested
             .map(|entry| Ok(Part::Tested(one, Box::new(detailed(one, entry)?))))
             .or(given.map(|absent| Ok(Part::Given(one, absent))))
     };
-    standings.iter().filter_map(part).collect()
+    exercises.iter().filter_map(part).collect()
 }
 
 /// The feedback on one hand-in: a file for all members, or one for each where they differ.

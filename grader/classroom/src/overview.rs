@@ -61,7 +61,7 @@ pub(crate) fn of_exercises(
         left.remove(&entry.student.key);
     }
     students.retain(|student| !elsewhere.contains(&student.key) && !left.contains(&student.key));
-    students.sort_by_key(|student| student.person.name.to_lowercase());
+    students.sort_by_cached_key(|student| student.person.name.to_lowercase());
     let students = students.into_iter().map(|student| page::Student {
         key: key(&student.person),
         name: student.person.name,

@@ -1,5 +1,6 @@
 //! Everybody in the class, from all lists that were given.
 
+use std::collections::{BTreeSet, HashMap};
 use std::path::PathBuf;
 
 use jiff::tz::TimeZone;
@@ -14,21 +15,40 @@ pub(crate) fn roster(files: &[PathBuf], zone: &TimeZone) -> Result<Option<Roster
         return Ok(None);
     };
     let mut all = first?;
+    let mut places = Places::default();
+    for (at, enrolled) in all.people.iter().enumerate() {
+        places.add(&enrolled.person, at);
+    }
     for list in lists {
         let list = list?;
         all.repeated.extend(list.repeated);
         for enrolled in list.people {
-            match place_of(&enrolled.person, &all.people).map(|at| &mut all.people[at]) {
+            let place = place_of(&enrolled.person, &all.people, &places);
+            let at = place.unwrap_or(all.people.len());
+            match all.people.get_mut(at) {
                 Some(known) => complete(known, enrolled),
                 None => all.people.push(enrolled),
             }
+            places.add(&all.people[at].person, at);
         }
     }
     Ok(Some(all))
 }
 
+/// The places of the people who have each id.
+#[derive(Default)]
+struct Places(HashMap<Id, BTreeSet<usize>>);
+
+impl Places {
+    fn add(&mut self, person: &Person, at: usize) {
+        for id in &person.ids {
+            self.0.entry(id.clone()).or_default().insert(at);
+        }
+    }
+}
+
 /// Where a person already stands in the lists before.
-fn place_of(person: &Person, people: &[Enrolled]) -> Option<usize> {
+fn place_of(person: &Person, people: &[Enrolled], places: &Places) -> Option<usize> {
     let own = |kind| {
         matches!(
             kind,
@@ -37,10 +57,8 @@ fn place_of(person: &Person, people: &[Enrolled]) -> Option<usize> {
     };
     let sharing = |is_meant: &dyn Fn(IdKind) -> bool| -> Vec<usize> {
         let ids = person.ids.iter().filter(|id| is_meant(id.kind));
-        let ids: Vec<Id> = ids.cloned().collect();
-        let known = people.iter().enumerate();
-        let sharing = known.filter(|(_, known)| known.person.goes_by(&ids));
-        sharing.map(|(at, _)| at).collect()
+        let found: BTreeSet<&usize> = ids.filter_map(|id| places.0.get(id)).flatten().collect();
+        found.into_iter().copied().collect()
     };
     if let Some(&at) = sharing(&own).first() {
         return Some(at);

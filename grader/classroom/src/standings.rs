@@ -6,12 +6,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use gradebook::rules::Scale;
 use gradebook::standing::standing;
 use gradebook::{
-    Attempt, Change, Correction, Gradebook, GradebookFault, Rules, Standing, Student, StudentKey,
+    Attempt, Change, Correction, Directory, Gradebook, GradebookFault, Rules, Standing, Student,
+    StudentKey,
 };
 use grader::course::{Course, Exercise};
 use grader::grade::scored_anew;
 use grader::score::{Outcome, Points, Verdict};
 
+use crate::deadlines::Deadlines;
 use crate::fault::ClassFault;
 
 /// An exercise with everybody who attempted it.
@@ -97,7 +99,7 @@ pub fn standings(
         gradebook,
         rules,
         exercises,
-        Detail::Reports,
+        Some(Detail::Reports),
         &BTreeSet::new(),
     )?;
     with_changes(gradebook, standings)
@@ -124,22 +126,19 @@ fn with_changes(
 }
 
 /// The standings without their changes. An exercise takes no late days from a student who is `excused` from it.
+/// Without a `detail`, the verdicts have their points and nothing else.
 fn read(
     gradebook: &Gradebook,
     rules: &Rules,
     exercises: &[Exercise],
-    detail: Detail,
+    detail: Option<Detail>,
     excused: &BTreeSet<(StudentKey, String)>,
 ) -> Result<Vec<Standings>, GradebookFault> {
     let mut students = gradebook.students()?;
-    students.sort_by_key(|student| student.person.name.to_lowercase());
-    // Late days are taken in the order of the deadlines.
+    students.sort_by_cached_key(|student| student.person.name.to_lowercase());
+    let mut deadlines = Deadlines::new(rules, &Directory::new(&students));
     let mut by_deadline: Vec<&Exercise> = exercises.iter().collect();
-    by_deadline.sort_by_key(|exercise| {
-        let due = rules.due(&exercise.name).map(|due| due.timestamp());
-        (due.is_none(), due)
-    });
-    let mut late_days: BTreeMap<StudentKey, u32> = BTreeMap::new();
+    by_deadline.sort_by_key(|exercise| deadlines.order(&exercise.name));
     let mut all = Vec::new();
     for exercise in by_deadline {
         let mut corrections = gradebook.corrections(&exercise.name)?;
@@ -149,12 +148,12 @@ fn read(
             exercise,
             &students,
             &corrections,
-            &late_days,
+            &deadlines,
             detail,
         )?;
         for entry in &entries {
             if !excused.contains(&(entry.student.key, exercise.name.clone())) {
-                *late_days.entry(entry.student.key).or_default() += entry.standing.late_days;
+                deadlines.take_late_days(entry.student.key, entry.standing.late_days);
             }
         }
         let scale = rules.scale(&exercise.name);
@@ -206,16 +205,17 @@ pub fn all_standings_with(
     course: &Course,
     detail: Detail,
 ) -> Result<Vec<Standings>, ClassFault> {
-    let standings = peek(gradebook, rules, course, detail)?;
+    let standings = peek(gradebook, rules, course, Some(detail))?;
     Ok(with_changes(gradebook, standings)?)
 }
 
-/// As [`all_standings_with`], but stores nothing, so that the next run still reports what has changed.
+/// As [`all_standings_with`], but stores nothing, so that the next run still reports what has changed. `detail` is as
+/// for [`read`].
 pub(crate) fn peek(
     gradebook: &Gradebook,
     rules: &Rules,
     course: &Course,
-    detail: Detail,
+    detail: Option<Detail>,
 ) -> Result<Vec<Standings>, ClassFault> {
     let attempted = gradebook.exercises()?;
     let written = course.written().into_iter();
@@ -226,8 +226,10 @@ pub(crate) fn peek(
     // A fault in the scheme is reported with the final marks, and stops no grading.
     let mut excused = BTreeSet::new();
     if let Some(weighting) = rules.scheme().and_then(|it| it.resolve(course).ok()) {
+        let students = gradebook.students()?;
+        let directory = Directory::new(&students);
         for excuse in &weighting.scheme.excused {
-            if let Ok(student) = gradebook.student(&excuse.student) {
+            if let Ok(student) = directory.find(&excuse.student) {
                 excused.extend(
                     weighting
                         .excused_by(excuse)
@@ -278,29 +280,15 @@ fn entries(
     exercise: &Exercise,
     students: &[Student],
     corrections: &BTreeMap<StudentKey, Correction>,
-    late_days: &BTreeMap<StudentKey, u32>,
-    detail: Detail,
+    deadlines: &Deadlines<'_>,
+    detail: Option<Detail>,
 ) -> Result<Vec<Entry>, GradebookFault> {
-    // However an extension names its student.
-    let extended = rules.students_with_extensions();
-    let extended = extended.filter_map(|id| Some((gradebook.student(id).ok()?.key, id)));
-    let extended: Vec<(StudentKey, &str)> = extended.collect();
+    let enrolments = gradebook.enrolments(&exercise.name)?;
     let scale = rules.scale(&exercise.name);
-    let entry = |student: &Student, mut own: Vec<Attempt>| {
-        for attempt in &mut own {
-            attempt.verdict = of_today(exercise, &attempt.verdict);
-            // Gradebooks of the first format know the tests of an attempt only by their names.
-            if detail == Detail::Points && attempt.tests.is_some() {
-                attempt.verdict.drop_details();
-            }
-        }
+    let entry = |student: &Student, own: Vec<Attempt>| {
         let groups = own.iter().filter_map(|attempt| attempt.group.as_deref());
-        let named = extended.iter().filter(|(key, _)| *key == student.key);
-        let ids = student.ids().map(|id| id.text.as_str()).chain(groups);
-        let ids = ids.chain(named.map(|(_, id)| *id));
-        let mut conditions = rules.conditions(&exercise.name, &ids.collect::<Vec<_>>());
-        let used = late_days.get(&student.key).copied().unwrap_or_default();
-        conditions.late_days = conditions.late_days.saturating_sub(used);
+        let enrolment = enrolments.get(&student.key);
+        let conditions = deadlines.conditions(&exercise.name, student, enrolment, groups);
         let standing = standing(&own, &conditions, corrections.get(&student.key))?;
         Some(Entry {
             student: student.clone(),
@@ -308,27 +296,41 @@ fn entries(
             standing,
         })
     };
+    let Some(detail) = detail else {
+        let mut all =
+            gradebook.scored_attempts(&exercise.name, |verdict| rescored(exercise, verdict))?;
+        let entries = students
+            .iter()
+            .filter_map(|student| entry(student, all.remove(&student.key)?));
+        return Ok(entries.collect());
+    };
     let mut entries = Vec::with_capacity(students.len());
     for student in students {
-        entries.extend(entry(
-            student,
-            gradebook.attempts_of(&exercise.name, student.key)?,
-        ));
+        let mut own = gradebook.attempts_of(&exercise.name, student.key)?;
+        for attempt in &mut own {
+            attempt.verdict = of_today(exercise, &attempt.verdict);
+            // Gradebooks of the first format know the tests of an attempt only by their names.
+            if detail == Detail::Points && attempt.tests.is_some() {
+                attempt.verdict.drop_details();
+            }
+        }
+        entries.extend(entry(student, own));
     }
     Ok(entries)
 }
 
-/// The verdict under today's weights; as it was given, if its tests were others: what they would say
-/// now, nobody knows before it is handed in again.
-fn of_today(exercise: &Exercise, verdict: &Verdict) -> Verdict {
+/// The verdict under today's weights. There is none if its tests were others: what today's would say is unknown until it
+/// is handed in again.
+fn rescored(exercise: &Exercise, verdict: &Verdict) -> Option<Verdict> {
     let spec = &exercise.spec;
     let rows = verdict.criteria.iter().flat_map(|row| &row.tests);
     let ran: BTreeSet<&str> = rows.map(|test| test.name.as_str()).collect();
-    let mut verdict = if verdict.outcome == Outcome::Graded && ran != spec.tests() {
-        verdict.clone()
-    } else {
-        scored_anew(spec, verdict)
-    };
+    (verdict.outcome != Outcome::Graded || ran == spec.tests()).then(|| scored_anew(spec, verdict))
+}
+
+/// The verdict that counts today: [`rescored`], or else as it was given.
+fn of_today(exercise: &Exercise, verdict: &Verdict) -> Verdict {
+    let mut verdict = rescored(exercise, verdict).unwrap_or_else(|| verdict.clone());
     if !exercise.has_diagnosis() {
         verdict.findings.retain(|it| it.known_mistake().is_none());
     }

@@ -1,6 +1,6 @@
 //! What a run comes to, for whoever started it: a few figures, then what needs a look.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use gradebook::{Gradebook, GradebookFault};
 use grader::report::sanitize;
 use grader::score::{Outcome, Status};
 use grader::tools::command;
-use platforms::person::{IdKind, Person};
+use platforms::person::{Id, IdKind, Person};
 
 use crate::page::stats::median;
 use crate::reasons;
@@ -230,15 +230,12 @@ fn handed_in_nothing(run: &Run, standings: &[Standings]) -> Vec<String> {
     if !run.hidden.is_empty() {
         return Vec::new();
     }
-    let has_earlier = |person: &Person| {
-        let mut entries = standings.iter().flat_map(|one| &one.entries);
-        let lasting = person
-            .ids
-            .iter()
-            .filter(|id| !id.kind.belongs_to_one_assignment());
-        let lasting: Vec<_> = lasting.cloned().collect();
-        entries.any(|entry| entry.student.person.goes_by(&lasting))
-    };
+    let entries = standings.iter().flat_map(|one| &one.entries);
+    let ids = entries.flat_map(|entry| &entry.student.person.ids);
+    let present: BTreeSet<&Id> = ids
+        .filter(|id| !id.kind.belongs_to_one_assignment())
+        .collect();
+    let has_earlier = |person: &Person| person.ids.iter().any(|id| present.contains(id));
     let missing = run.missing.iter().filter(|person| !has_earlier(person));
     missing.map(called).collect()
 }
@@ -300,10 +297,11 @@ fn time_unknown(entry: &Entry) -> Option<String> {
 fn changes(standings: &[Standings]) -> Vec<String> {
     let mut lines = Vec::new();
     for one in standings {
+        let absent = one.absent.iter().map(|absent| &absent.student);
+        let students = one.entries.iter().map(|entry| &entry.student).chain(absent);
+        let students: BTreeMap<_, _> = students.map(|student| (student.key, student)).collect();
         for change in &one.changes {
-            let absent = one.absent.iter().map(|absent| &absent.student);
-            let mut students = one.entries.iter().map(|entry| &entry.student).chain(absent);
-            let student = students.find(|student| student.key == change.student);
+            let student = students.get(&change.student);
             let name = student.map_or(String::new(), |student| called(&student.person));
             lines.push(format!(
                 "{name}, {}: {} of 100 before, now {}",

@@ -60,13 +60,18 @@ pub enum GradesFault {
 ///
 /// # Errors
 ///
-/// [`GradesFault`], which says what to do.
+/// [`GradesFault`]: the file takes no grades.
 pub fn maximum_in(file: &Path, column: Option<&str>) -> Result<Option<f64>, GradesFault> {
     let column = column.map(Assignment::new);
-    grades::maximum(&Table::read(file)?, column.as_ref()).map_err(|fault| GradesFault::Fill {
+    let in_file = |fault| GradesFault::Fill {
         path: file.to_owned(),
         fault,
-    })
+    };
+    let table = Table::read(file)?;
+    let maximum = grades::maximum(&table, column.as_ref()).map_err(in_file)?;
+    // Some faults show only when the file is filled in.
+    grades::fill(table, column.as_ref(), &[]).map_err(in_file)?;
+    Ok(maximum)
 }
 
 /// Fills the grades into a worksheet or gradebook as it was downloaded. Where the rules do not say what

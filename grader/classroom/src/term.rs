@@ -1,20 +1,26 @@
 //! The final marks of a class, from the gradebook, the scheme in the rules, and the tables that it names.
 
+mod canvas;
 mod columns;
 mod exercises;
 mod explanation;
 mod output;
+#[cfg(test)]
+mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use gradebook::scheme::{Exact, Mark, Score, Weighting};
-use gradebook::{Contradiction, Gradebook, GradebookFault, Rules, Student, StudentKey};
+use gradebook::{Contradiction, Directory, Gradebook, GradebookFault, Rules, Student, StudentKey};
 use grader::course::Course;
 use platforms::person::Person;
 use platforms::roster::ScoresFault;
 use platforms::table::TableFault;
 
+use self::columns::Tables;
+use self::exercises::Exercises;
+use crate::deadlines::unmatched_extensions;
 use crate::fault::ClassFault;
 use crate::people;
 use crate::summary::called;
@@ -100,7 +106,12 @@ impl From<Score> for Cell {
 enum Topic {
     NotGraded,
     Open,
+    NotDue,
+    OldDownload,
+    AwaitsCanvas,
+    UnmatchedExtensions,
     OtherOnPlatform,
+    LateWithoutPenalty,
     UnknownIds,
     Missing,
     BelowMinimum,
@@ -122,19 +133,23 @@ struct Sources<'a> {
     /// All students of the gradebook, by name; those who have left too.
     students: &'a [Student],
     excused: &'a BTreeSet<(StudentKey, &'a str)>,
+    rules: &'a Rules,
+    rules_path: &'a Path,
 }
 
 impl Sources<'_> {
     /// The students whose mark depends on `item`.
     fn concerned<'s>(&'s self, item: &'s str) -> impl Iterator<Item = &'s Student> {
         let students = self.students.iter();
-        students.filter(move |it| it.is_listed && !self.excused.contains(&(it.key, item)))
+        students.filter(move |student| {
+            student.is_listed && !self.excused.contains(&(student.key, item))
+        })
     }
 }
 
 impl<'a> Term<'a> {
     /// Computes the marks by `rules`, which were read from `rules_path`. Without `rosters`, the class is that of the last
-    /// list which the gradebook has seen. Nothing is graded.
+    /// list which the gradebook has seen. Nothing is graded, and the rosters are stored only if all input is accepted.
     ///
     /// # Errors
     ///
@@ -147,15 +162,26 @@ impl<'a> Term<'a> {
         rosters: &[PathBuf],
         contradiction: Contradiction,
     ) -> Result<Self, TermFault> {
+        gradebook.all_or_nothing(|gradebook| {
+            enter_rosters(gradebook, rules, rosters, contradiction)?;
+            Self::compute(gradebook, course, rules, rules_path)
+        })?
+    }
+
+    fn compute(
+        gradebook: &Gradebook,
+        course: &Course,
+        rules: &'a Rules,
+        rules_path: &Path,
+    ) -> Result<Self, TermFault> {
         let in_rules = |fault: String| TermFault::input(rules_path, fault);
         let scheme = rules
             .scheme()
             .ok_or_else(|| in_rules(NO_SCHEME.to_owned()))?;
         let weighting = scheme.resolve(course).map_err(in_rules)?;
         crate::order::check_names(rules, course)?;
-        enter_rosters(gradebook, rules, rosters, contradiction)?;
         let mut students = gradebook.students()?;
-        students.sort_by_key(|student| student.person.name.to_lowercase());
+        students.sort_by_cached_key(|student| student.person.name.to_lowercase());
         let left = gradebook.leavers()?;
         if students
             .iter()
@@ -165,9 +191,10 @@ impl<'a> Term<'a> {
                 "the last roster hides the students' names; give one that shows them with --roster";
             return Err(TermFault::input(gradebook.path(), fault));
         }
+        let directory = Directory::new(&students);
         let mut excused = BTreeSet::new();
         for excuse in &scheme.excused {
-            let student = gradebook.student(&excuse.student);
+            let student = directory.find(&excuse.student);
             let key = student
                 .map_err(|fault| in_rules(format!("[[final.excused]]: {fault}")))?
                 .key;
@@ -176,17 +203,30 @@ impl<'a> Term<'a> {
         let sources = Sources {
             students: &students,
             excused: &excused,
+            rules,
+            rules_path,
         };
         let mut notes = Notes::default();
-        let standings = crate::standings::peek(gradebook, rules, course, crate::Detail::Points)?;
         let mut items = BTreeMap::new();
+        // The tables come first: a wrong one is refused before all attempts are read.
+        let mut tables = Tables::new(&sources);
+        for group in &weighting.groups {
+            for item in &group.items {
+                if let Some(column) = scheme.columns.get(&item.name) {
+                    let cells = tables.cells(&item.name, column, group.is_bonus, &mut notes)?;
+                    items.insert(item.name.clone(), cells);
+                }
+            }
+        }
+        let standings = crate::standings::peek(gradebook, rules, course, None)?;
+        let exercises = Exercises::new(gradebook, &standings, &sources, &directory)?;
         for item in weighting.items() {
-            let name = item.name.as_str();
-            let cells = match scheme.columns.get(name) {
-                Some(column) => columns::cells(name, column, rules_path, &sources, &mut notes)?,
-                None => exercises::cells(name, &standings, gradebook, &sources, &mut notes)?,
-            };
-            items.insert(name.to_owned(), cells);
+            if !scheme.columns.contains_key(&item.name) {
+                items.insert(item.name.clone(), exercises.cells(&item.name, &mut notes)?);
+            }
+        }
+        for id in unmatched_extensions(gradebook, rules)? {
+            notes.add(Topic::UnmatchedExtensions, id);
         }
         for one in standings
             .iter()
@@ -232,22 +272,40 @@ const NO_SCHEME: &str = "there is no scheme for the final mark. To take that of 
                          [[final.groups]]\nplan = \"6-weeks\"";
 
 impl Row {
+    /// The mark for the platform, if it is lower than the student's own.
+    fn lowered_mark(&self) -> Option<&Exact> {
+        let mark = self.mark.for_platform.as_ref();
+        mark.filter(|_| self.mark.for_platform != self.mark.rounded)
+    }
+
     fn add_notes(&self, weighting: &Weighting<'_>, notes: &mut Notes) {
         let name = called(&self.student.person);
         let mut missing = Vec::new();
+        let mut failed = Vec::new();
         for (group, result) in weighting.groups.iter().zip(&self.mark.groups) {
-            let items = group.items.iter().enumerate();
+            let items = group.items.iter().enumerate().filter(|_| !group.is_bonus);
             let kept = items.filter(|(place, _)| !result.dropped.contains(place));
             let kept = kept.map(|(_, item)| item.name.as_str());
             missing.extend(kept.filter(|item| self.cells[*item].score == Score::Missing));
             if result.is_failed {
-                notes.add(Topic::BelowMinimum, format!("{name}: {}", group.name));
+                failed.push(group.name.as_str());
             }
+        }
+        if !failed.is_empty() {
+            let lowered = self
+                .lowered_mark()
+                .map(|mark| format!("; the platform gets {mark}"));
+            let line = format!(
+                "{name}: {}{}",
+                failed.join(", "),
+                lowered.unwrap_or_default()
+            );
+            notes.add(Topic::BelowMinimum, line);
         }
         if !missing.is_empty() {
             notes.add(Topic::Missing, format!("{name}: {}", missing.join(", ")));
         }
-        let is_open = self.cells.values().any(|cell| cell.score == Score::Open);
+        let is_open = self.cells.values().any(|cell| cell.score.is_open());
         if self.mark.exact.is_none() && !is_open {
             notes.add(
                 Topic::Open,

@@ -6,8 +6,8 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use classroom::{
-    ClassFault, Order, OverlayFault, Overlays, Part, Progress, Run, Sandbox, Standings,
-    without_leavers,
+    Class, ClassFault, Intake, Order, OverlayFault, Overlays, Part, Progress, Run, Sandbox,
+    Standings, without_leavers,
 };
 use commands::cli::{ClassArgs, GradeArgs, OverwriteArgs};
 use commands::confinement::Confinement;
@@ -27,6 +27,15 @@ const INTERRUPTED: i32 = 130;
 /// Why a merge has anything to run.
 const MISSING_RESULTS: &str = "\nSome hand-ins have no result in the gradebooks of --results-of. Name all parts, and use \
                                the same download, options and version of splitbrain and rustc as they did.";
+
+/// Why a run has entered nothing.
+struct Stop(Failure);
+
+impl From<ClassFault> for Stop {
+    fn from(fault: ClassFault) -> Self {
+        Self(failure(fault))
+    }
+}
 
 struct Machine(Confinement);
 
@@ -57,12 +66,21 @@ pub fn grade(
     let outputs = Outputs::open(whole)?;
     let maximum = maximum_of_grades(whole)?;
     let session = Session::open(program)?.with_diagnosis(has_diagnosis);
+    let (exercises, named) = (&arguments.exercises, arguments.overlay.as_deref());
+    let intake = Intake::read(&Class {
+        course: session.course(),
+        exercises,
+        path: class,
+        rosters: &whole.roster,
+        rules: &rules,
+        prefix: whole.prefix.as_deref(),
+    });
+    let intake = intake.map_err(failure)?;
+    let parts = whole.results_of.iter().map(|path| open_part(path));
+    let parts: Vec<Gradebook> = parts.collect::<Result<_, _>>()?;
     let book = whole.gradebook.clone();
     let book = book.unwrap_or_else(|| beside(class, "gradebook.db"));
     let mut gradebook = Gradebook::open(&book).map_err(Failure::usage)?;
-    let parts = whole.results_of.iter().map(|path| open_part(path));
-    let parts: Vec<Gradebook> = parts.collect::<Result<_, _>>()?;
-    let (exercises, named) = (&arguments.exercises, arguments.overlay.as_deref());
     let overlays = Overlays::choose(session.course(), exercises, named, &gradebook, &parts);
     let mut overlays = overlays.map_err(overlay_failure)?;
     let course = overlays.course().map_err(overlay_failure)?;
@@ -98,9 +116,12 @@ pub fn grade(
             };
             let progress = crate::progress::Line::new();
             let show = |at: Progress| progress.show(at);
-            classroom::run_in(&machine, &order, &gradebook, &show)
+            let check = |run: &Run, gradebook: &Gradebook| {
+                upload::check(whole, overwrite, run, gradebook).map_err(Stop)
+            };
+            classroom::run_checked(&machine, &order, intake, &gradebook, &show, check)
         })
-        .map_err(failure)?
+        .map_err(|Stop(failure)| failure)?
         .map_err(|refused| {
             let mut failure = machine.0.refusal(&refused.exercises);
             if !whole.results_of.is_empty() {

@@ -8,8 +8,9 @@ use commands::cli::{ClassArgs, OverwriteArgs};
 use commands::exit::{FINDINGS, Failure, SUCCESS};
 use commands::session::Session;
 use commands::{Program, output};
-use gradebook::{Contradiction, Rules};
+use gradebook::{Contradiction, Gradebook, Rules};
 use grader::output_file::Outlet;
+use platforms::grades::Filled;
 
 use crate::class::{self, beside, overlay_failure};
 use crate::outputs::{flavour, graded, tell};
@@ -57,38 +58,52 @@ pub fn write(
         true => Contradiction::TrustTheList,
         false => Contradiction::Ask,
     };
-    let term = Term::new(
-        &mut gradebook,
-        &course,
-        &rules,
-        &rules_path,
-        &arguments.roster,
-        contradiction,
-    );
-    let term = term.map_err(failure)?;
+    let upload = match &arguments.grades {
+        Some(file) => {
+            let outlet = Outlet::open(&graded(file)).map_err(Failure::usage)?;
+            Some((file, outlet))
+        }
+        None => None,
+    };
+    // The roster and the records are stored only if every input is accepted.
+    let computed = gradebook.all_or_nothing(|gradebook| {
+        for export in arguments.roster.iter().chain(&arguments.grades) {
+            Term::note_scores(gradebook, export).map_err(failure)?;
+        }
+        let term = Term::new(
+            gradebook,
+            &course,
+            &rules,
+            &rules_path,
+            &arguments.roster,
+            contradiction,
+        );
+        let term = term.map_err(failure)?;
+        let filled = arguments.grades.as_ref().map(|file| {
+            fill(
+                &term,
+                file,
+                arguments.column.as_deref(),
+                overwrite,
+                gradebook,
+            )
+        });
+        let filled = filled.transpose()?;
+        Ok((term, filled))
+    });
+    let (term, filled) = computed.map_err(|fault| class::failure(fault.into()))??;
 
     let mut said = term.summary();
     tell(
         &mut said,
         Some(to),
         "the marks, each with its explanation",
-        &[],
+        &term.notes_on_table(),
     );
-    if let Some(file) = &arguments.grades {
-        let path = graded(file);
-        let outlet = Outlet::open(&path).map_err(Failure::usage)?;
-        let overwrite = upload::students(overwrite, &gradebook)?;
-        let mut records = gradebook
-            .upload_records(Term::RECORDS)
-            .map_err(Failure::setup)?;
-        let filled = term.fill(file, arguments.column.as_deref(), &overwrite, &mut records);
-        let filled = filled.map_err(failure)?;
-        gradebook
-            .keep_upload_records(Term::RECORDS, &records)
-            .map_err(Failure::setup)?;
+    if let Some(((file, outlet), filled)) = upload.zip(filled) {
         outlet.write_bytes(&filled.bytes).map_err(Failure::setup)?;
         let what = format!("{} marks, ready to upload", filled.filled);
-        tell(&mut said, Some(&path), &what, &filled.notes);
+        tell(&mut said, Some(&graded(file)), &what, &filled.notes);
     }
     table
         .write_bytes(&term.csv(flavour(arguments)))
@@ -99,6 +114,27 @@ pub fn write(
     } else {
         FINDINGS
     })
+}
+
+/// Fills the marks into a platform's file, and records that in the gradebook.
+fn fill(
+    term: &Term<'_>,
+    file: &Path,
+    column: Option<&str>,
+    overwrite: &OverwriteArgs,
+    gradebook: &mut Gradebook,
+) -> Result<Filled, Failure> {
+    let overwrite = upload::students(overwrite, gradebook)?;
+    let mut records = gradebook
+        .upload_records(Term::RECORDS)
+        .map_err(Failure::setup)?;
+    let filled = term
+        .fill(file, column, &overwrite, &mut records)
+        .map_err(failure)?;
+    gradebook
+        .keep_upload_records(Term::RECORDS, &records)
+        .map_err(Failure::setup)?;
+    Ok(filled)
 }
 
 /// `--final exam.csv` is an easy mistake, and would replace the exam's results.

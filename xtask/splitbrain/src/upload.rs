@@ -1,10 +1,10 @@
 //! Prepares the file of `--grades`, and records in the gradebook what it holds.
 
 use classroom::tables::GradesFault;
-use classroom::{Overwrite, Standings, Upload};
+use classroom::{Overwrite, Run, Standings, Upload};
 use commands::cli::{ClassArgs, OverwriteArgs};
 use commands::exit::Failure;
-use gradebook::{Gradebook, Rules};
+use gradebook::{Directory, Gradebook, Rules};
 use platforms::grades::Records;
 
 /// The students that the flags name.
@@ -12,14 +12,33 @@ pub fn students(flags: &OverwriteArgs, gradebook: &Gradebook) -> Result<Overwrit
     if flags.overwrite_all {
         return Ok(Overwrite::All);
     }
-    let students = flags
-        .overwrite
-        .iter()
-        .map(|id| match gradebook.student(id) {
-            Ok(student) => Ok(student.key),
-            Err(fault) => Err(Failure::usage(format!("--overwrite: {fault}"))),
-        });
+    let known = gradebook.students().map_err(Failure::setup)?;
+    let directory = Directory::new(&known);
+    let students = flags.overwrite.iter().map(|id| match directory.find(id) {
+        Ok(student) => Ok(student.key),
+        Err(fault) => Err(Failure::usage(format!("--overwrite: {fault}"))),
+    });
     Ok(Overwrite::Students(students.collect::<Result<_, _>>()?))
+}
+
+/// Refuses the flags that turn out to be wrong only once the hand-ins and their students are known.
+pub fn check(
+    arguments: &ClassArgs,
+    flags: &OverwriteArgs,
+    run: &Run,
+    gradebook: &Gradebook,
+) -> Result<(), Failure> {
+    let Some(file) = &arguments.grades else {
+        return Ok(());
+    };
+    if run.exercises.len() > 1 {
+        let names = run.exercises.iter().map(|exercise| exercise.name.as_str());
+        return Err(Failure::usage(GradesFault::SeveralExercises {
+            path: file.clone(),
+            exercises: names.collect::<Vec<_>>().join(", "),
+        }));
+    }
+    students(flags, gradebook).map(drop)
 }
 
 /// The file of `--grades`, or why it takes no grades. Without that flag, a worksheet among the rosters still tells the

@@ -7,8 +7,14 @@ mod clusters;
 #[path = "installed/confinement.rs"]
 mod confinement;
 #[cfg(target_os = "linux")]
+#[path = "installed/marks.rs"]
+mod marks;
+#[cfg(target_os = "linux")]
 #[path = "installed/overlays.rs"]
 mod overlays;
+#[cfg(target_os = "linux")]
+#[path = "installed/refusals.rs"]
+mod refusals;
 #[cfg(unix)]
 #[path = "installed/repositories.rs"]
 mod repositories;

@@ -3,14 +3,16 @@
 //!
 //! Text from outside is escaped in these files, so every `<` in them begins a tag that `pages` has written.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 use std::io::ErrorKind;
 use std::path::Path;
 
-use grader::text::{Undecodable, decode};
+use grader::text::{Undecodable, decode, read_at_most};
 use platforms::person::Person;
 
 const END: &str = "</section>";
+/// The sheets of more than 10,000 students.
+const LARGEST_MB: u64 = 128;
 
 /// The exam that a folder already holds. The default is no exam.
 #[derive(Default)]
@@ -55,7 +57,7 @@ impl Printed {
                     path.display()
                 )
             };
-            let text = match std::fs::read(path).map(|bytes| decode(&bytes)) {
+            let text = match read_at_most(path, LARGEST_MB).map(|bytes| decode(&bytes)) {
                 Ok(Ok(text)) => text,
                 Ok(Err(Undecodable::Utf16)) => return Err(fault("is saved as UTF-16")),
                 Ok(Err(_)) => return Err(fault("is not saved as UTF-8")),
@@ -105,23 +107,25 @@ impl Printed {
         } else {
             "<section class=\"sheet\""
         };
+        let entries = self.entries.iter().enumerate();
+        let mut places: HashMap<(String, String), usize> = entries
+            .map(|(at, entry)| ((entry.code.clone(), entry.label.clone()), at))
+            .collect();
         for section in text.get(start..end)?.split_terminator(END) {
             section.trim_start().starts_with(opening).then_some(())?;
             let header = between(section, "<header>", "</header>")?;
             let label = unescaped(between(header, ">", "</b>")?);
             let code = between(header, ", sheet ", "</span>")?.to_owned();
-            let known = self
-                .entries
-                .iter()
-                .position(|it| it.code == code && it.label == label);
-            let place = known.unwrap_or_else(|| {
-                self.entries.push(Entry {
-                    label,
-                    code,
-                    ..Entry::default()
+            let place = *places
+                .entry((code.clone(), label.clone()))
+                .or_insert_with(|| {
+                    self.entries.push(Entry {
+                        label,
+                        code,
+                        ..Entry::default()
+                    });
+                    self.entries.len() - 1
                 });
-                self.entries.len() - 1
-            });
             let entry = &mut self.entries[place];
             if is_key {
                 let oral = ["<p><b>Oral check: ", "<p><b>No oral check: "]
@@ -154,24 +158,38 @@ impl Printed {
 
     /// The place of each student's entry. A name may have been corrected since, and a roster may have other columns.
     pub(super) fn entries_of(&self, students: &[Person]) -> Vec<Option<usize>> {
-        let by_main_id =
-            |student: &Person, entry: &Entry| entry.main_ids().contains(&main_id(student));
-        let by_any_id = |student: &Person, entry: &Entry| {
-            let mut lasting = student
+        let mut by_main_id: HashMap<&str, Vec<usize>> = HashMap::new();
+        let mut by_listed_id: HashMap<&str, Vec<usize>> = HashMap::new();
+        for (at, entry) in self.entries.iter().enumerate() {
+            for id in entry.main_ids() {
+                by_main_id.entry(id).or_default().push(at);
+            }
+            for id in &entry.ids {
+                by_listed_id.entry(id).or_default().push(at);
+            }
+        }
+        let mut taken = BTreeSet::new();
+        let mut take_first = |found: Vec<&Vec<usize>>| {
+            let free = found
+                .into_iter()
+                .flatten()
+                .filter(|at| !taken.contains(*at));
+            let first = *free.min()?;
+            taken.insert(first);
+            Some(first)
+        };
+        let mut places: Vec<Option<usize>> = students
+            .iter()
+            .map(|student| take_first(Vec::from_iter(by_main_id.get(main_id(student)))))
+            .collect();
+        for (student, place) in students.iter().zip(&mut places) {
+            let lasting = student
                 .ids
                 .iter()
                 .filter(|id| !id.kind.belongs_to_one_assignment());
-            lasting.any(|id| entry.ids.contains(&id.text) || entry.main_ids().contains(&&*id.text))
-        };
-        let mut places = vec![None; students.len()];
-        let mut free = Vec::from_iter(0..self.entries.len());
-        for is_theirs in [by_main_id as fn(&Person, &Entry) -> bool, by_any_id] {
-            for (student, place) in students.iter().zip(&mut places).filter(|it| it.1.is_none()) {
-                let found = free
-                    .iter()
-                    .position(|at| is_theirs(student, &self.entries[*at]));
-                *place = found.map(|at| free.remove(at));
-            }
+            let found =
+                lasting.flat_map(|id| [by_main_id.get(&*id.text), by_listed_id.get(&*id.text)]);
+            *place = place.or_else(|| take_first(found.flatten().collect()));
         }
         places
     }

@@ -20,6 +20,12 @@ const RELEASED: [&str; 2] = [
     include_str!("tests/released-key.html"),
 ];
 
+/// The same for two students from the next release, whose key lists their ids.
+const RELEASED_WITH_IDS: [&str; 2] = [
+    include_str!("tests/with-ids-sheets.html"),
+    include_str!("tests/with-ids-key.html"),
+];
+
 /// Two topics with so many runs each. The last step of a run is the wrong one, and sends `secret`.
 fn pool(runs: usize, steps: usize) -> Pool {
     let mut pool = Pool::default();
@@ -188,6 +194,24 @@ fn an_exam_of_the_last_release_is_kept_and_takes_latecomers_and_oral_checks() {
     assert!(key[3].contains("Example004") && key[3].ends_with("ill</p>"));
     let again = edit(&more, [&new.sheets, &new.key], "autumn", pool(2, 6)).unwrap();
     assert_eq!((again.sheets, again.key), (new.sheets, new.key));
+}
+
+#[test]
+fn an_exam_whose_key_lists_ids_knows_its_students_by_any_of_them() {
+    // The sheets have their student numbers.
+    let student = |number| Person {
+        name: format!("Student Example00{number}"),
+        ids: vec![Id::new(IdKind::Email, &format!("s00{number}@example.org"))],
+    };
+    let class = exam([2, 1].map(student).into());
+    let same = edit(&class, RELEASED_WITH_IDS, "autumn", Pool::default()).unwrap();
+    assert_eq!([&*same.sheets, &*same.key], RELEASED_WITH_IDS);
+
+    let class = exam([3, 2, 1].map(student).into());
+    let more = edit(&class, RELEASED_WITH_IDS, "autumn", pool(2, 6)).unwrap();
+    assert_eq!((more.kept, more.added), (2, 1));
+    assert_eq!(sections(&more.sheets)[..2], sections(RELEASED_WITH_IDS[0]));
+    assert_eq!(sections(&more.key)[..2], sections(RELEASED_WITH_IDS[1]));
 }
 
 #[test]

@@ -153,7 +153,12 @@ impl Earlier {
 
     /// The Markdown file and the page.
     fn read(&self, prefix: &str) -> Option<(String, String)> {
-        let read = |name| fs::read_to_string(self.path(prefix, name)).ok();
+        /// A larger file is no feedback, and stays.
+        const LARGEST_MB: u64 = 32;
+        let read = |name| {
+            let bytes = grader::text::read_at_most(&self.path(prefix, name), LARGEST_MB);
+            String::from_utf8(bytes.ok()?).ok()
+        };
         read(MARKDOWN).zip(read(PAGE))
     }
 }

@@ -8,6 +8,8 @@ use serde::{Deserialize, Serialize};
 use super::{Compared, SimilarFault, corpus};
 
 const FILE: &str = "pairs.json";
+/// Some 500,000 pairs.
+const LARGEST_MB: u64 = 128;
 /// So many pairs of an exercise are printed.
 const PRINTED: usize = 10;
 
@@ -70,8 +72,9 @@ pub fn read(folder: &Path) -> Result<Vec<Similarity>, SimilarFault> {
     }
     files.sort();
     let read = files.iter().map(|path| {
-        let text = grader::text::read(path).map_err(|error| fault(path, error.to_string()))?;
-        serde_json::from_str(&text).map_err(|error| fault(path, error.to_string()))
+        let bytes = grader::text::read_at_most(path, LARGEST_MB);
+        let bytes = bytes.map_err(|error| fault(path, error.to_string()))?;
+        serde_json::from_slice(&bytes).map_err(|error| fault(path, error.to_string()))
     });
     read.collect()
 }

@@ -1,12 +1,13 @@
 //! What each student has in a column from elsewhere.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
-use std::path::Path;
+use std::collections::{BTreeMap, HashMap};
+use std::path::{Path, PathBuf};
 
-use gradebook::StudentKey;
 use gradebook::scheme::{Column, Exact, Score};
+use gradebook::{Student, StudentKey};
+use platforms::note::excerpt;
 use platforms::person::Id;
-use platforms::roster::{ScoreRow, read_scores};
+use platforms::roster::{ScoreRow, ScoreTable};
 
 use super::{Cell, Notes, Sources, TermFault, Topic};
 use crate::summary::called;
@@ -17,145 +18,230 @@ enum Value {
     Points(Exact),
     Missing,
     Excused,
+    /// There is work, which the platform has not fully graded.
+    Pending,
 }
 
-/// The cells of the students whom the rules do not excuse from the column `name`.
-pub(super) fn cells(
-    name: &str,
-    column: &Column,
-    rules_path: &Path,
-    sources: &Sources<'_>,
-    notes: &mut Notes,
-) -> Result<BTreeMap<StudentKey, Cell>, TermFault> {
-    let students = sources.concerned(name);
-    let Some(file) = &column.file else {
-        notes.add(
-            Topic::NotGraded,
-            format!("{name}: add `file` to [final.columns.{name}]"),
-        );
-        return Ok(students.map(|it| (it.key, Score::Open.into())).collect());
-    };
-    let path = rules_path.with_file_name("").join(file);
-    let values = read(&path, name, column, sources, notes)?;
-    let (file, mut cells) = (file.display(), BTreeMap::new());
-    for student in students {
-        let own = values.get(&student.key).map_or(&[][..], Vec::as_slice);
-        let mut open = |why: String| {
-            notes.add(
-                Topic::Open,
-                format!("{}, {name}: {why}", called(&student.person)),
-            );
-            Cell::from(Score::Open)
-        };
-        let cell = match own.first() {
-            None if column.blank_is_missing => Score::Missing.into(),
-            None => open(format!(
-                "{file} has no result; write the points, `absent` or `excused`"
-            )),
-            Some((_, first)) if own.iter().any(|(_, value)| value != first) => {
-                let lines: Vec<String> = own.iter().map(|(line, _)| line.to_string()).collect();
-                open(format!(
-                    "lines {} of {file} have different results; keep one",
-                    lines.join(" and ")
-                ))
+/// The files of the columns. Each is read once, however many columns it has.
+pub(super) struct Tables<'a> {
+    sources: &'a Sources<'a>,
+    by_id: HashMap<Id, Vec<&'a Student>>,
+    files: HashMap<PathBuf, File<'a>>,
+}
+
+struct File<'a> {
+    table: ScoreTable,
+    /// The student of each row.
+    owners: Vec<Option<&'a Student>>,
+}
+
+impl<'a> Tables<'a> {
+    pub(super) fn new(sources: &'a Sources<'a>) -> Self {
+        let mut by_id: HashMap<Id, Vec<&Student>> = HashMap::new();
+        for student in sources.students {
+            for id in student.ids() {
+                by_id.entry(id.without_zeros()).or_default().push(student);
             }
-            Some((_, Value::Missing)) => Score::Missing.into(),
-            Some((_, Value::Excused)) => Score::Excused.into(),
-            Some((_, Value::Points(points))) => Cell {
-                score: Score::Earned(points / &column.maximum * Exact::hundred()),
-                points: Some(points.clone()),
-                remark: None,
-            },
-        };
-        cells.insert(student.key, cell);
-    }
-    Ok(cells)
-}
-
-/// The values that the file has for each student, with their lines.
-fn read(
-    path: &Path,
-    name: &str,
-    column: &Column,
-    sources: &Sources<'_>,
-    notes: &mut Notes,
-) -> Result<BTreeMap<StudentKey, Vec<(usize, Value)>>, TermFault> {
-    let mut by_id: HashMap<Id, Vec<usize>> = HashMap::new();
-    for (at, student) in sources.students.iter().enumerate() {
-        for id in student.ids() {
-            by_id.entry(id.without_zeros()).or_default().push(at);
+        }
+        Self {
+            sources,
+            by_id,
+            files: HashMap::new(),
         }
     }
-    let (mut values, mut is_of_class) = (BTreeMap::<_, Vec<_>>::new(), false);
-    let rows = read_scores(path, column.header.as_deref().unwrap_or(name))?;
-    for ScoreRow {
-        line, person, text, ..
-    } in &rows
-    {
-        let in_line = |fault: String| TermFault::input(path, format!("line {line}: {fault}"));
-        let owners = person
-            .ids
-            .iter()
-            .filter_map(|id| by_id.get(&id.without_zeros()));
-        let owners: BTreeSet<usize> = owners.flatten().copied().collect();
-        let owners: Vec<_> = owners.into_iter().map(|at| &sources.students[at]).collect();
-        match owners[..] {
-            [] if text.is_empty() => {}
-            [] => notes.add(
-                Topic::UnknownIds,
-                format!(
-                    "{}, line {line}: {} with `{text}`",
-                    path.display(),
-                    called(person)
-                ),
-            ),
-            [student] => {
-                is_of_class = true;
-                if student.is_listed {
-                    let value = value(text, &column.maximum).map_err(in_line)?;
-                    values
-                        .entry(student.key)
-                        .or_default()
-                        .extend(value.map(|it| (*line, it)));
+
+    /// The cells of the students whom the rules do not excuse from the column `name`.
+    pub(super) fn cells(
+        &mut self,
+        name: &str,
+        column: &Column,
+        is_bonus: bool,
+        notes: &mut Notes,
+    ) -> Result<BTreeMap<StudentKey, Cell>, TermFault> {
+        let sources = self.sources;
+        let mut all_open = |why: String| {
+            notes.add(Topic::NotGraded, format!("{name}: {why}"));
+            let students = sources.concerned(name);
+            Ok(students
+                .map(|student| (student.key, Score::Open.into()))
+                .collect())
+        };
+        let Some(file) = &column.file else {
+            return all_open(format!("add `file` to [final.columns.{name}]"));
+        };
+        let path = sources.rules_path.with_file_name("").join(file);
+        let (rows, owners) = self.read(&path, column.header.as_deref().unwrap_or(name))?;
+        if rows.iter().all(|row| row.text == "N/A") {
+            return all_open(format!(
+                "{} has N/A for all students; if Canvas hides these grades, post them and export again",
+                file.display()
+            ));
+        }
+        let values = values(&path, &rows, owners, column, notes)?;
+        let file = file.display();
+        let mut cells = BTreeMap::new();
+        for student in sources.concerned(name) {
+            let own = values.get(&student.key).map_or(&[][..], Vec::as_slice);
+            let mut open = |why: String| {
+                notes.add(
+                    Topic::Open,
+                    format!("{}, {name}: {why}", called(&student.person)),
+                );
+                Cell::from(Score::Open)
+            };
+            let cell = match own.first() {
+                None if column.blank_is_missing || is_bonus => Score::Missing.into(),
+                None => open(format!(
+                    "{file} has no result; write the points, `absent` or `excused`"
+                )),
+                Some((_, first)) if own.iter().any(|(_, value)| value != first) => {
+                    let lines: Vec<String> = own.iter().map(|(line, _)| line.to_string()).collect();
+                    open(format!(
+                        "lines {} of {file} have different results; keep one",
+                        lines.join(" and ")
+                    ))
                 }
-            }
-            [one, other, ..] => {
-                return Err(in_line(format!(
-                    "its ids are those of both {} and {}; was one column sorted alone? Correct the file",
+                Some((line, Value::Pending)) => open(format!(
+                    "line {line} of {file} is not graded yet; grade it on the platform, and export again"
+                )),
+                Some((_, Value::Missing)) => Score::Missing.into(),
+                Some((_, Value::Excused)) => Score::Excused.into(),
+                Some((_, Value::Points(points))) => Cell {
+                    score: Score::Earned(points / &column.maximum * Exact::hundred()),
+                    points: Some(points.clone()),
+                    remark: None,
+                },
+            };
+            cells.insert(student.key, cell);
+        }
+        Ok(cells)
+    }
+
+    /// The rows of a column, and the student of each.
+    fn read(
+        &mut self,
+        path: &Path,
+        header: &str,
+    ) -> Result<(Vec<ScoreRow>, &[Option<&'a Student>]), TermFault> {
+        if !self
+            .files
+            .get(path)
+            .is_some_and(|file| file.table.has_column(header))
+        {
+            let table = ScoreTable::read(path, header)?;
+            let owners = self.owners(path, &table.column(header)?)?;
+            self.files.insert(path.to_owned(), File { table, owners });
+        }
+        let file = &self.files[path];
+        Ok((file.table.column(header)?, &file.owners))
+    }
+
+    fn owners(
+        &self,
+        path: &Path,
+        rows: &[ScoreRow],
+    ) -> Result<Vec<Option<&'a Student>>, TermFault> {
+        let mut owners = Vec::new();
+        for row in rows {
+            let ids = row.person.ids.iter();
+            let mut students = ids
+                .filter_map(|id| self.by_id.get(&id.without_zeros()))
+                .flatten();
+            let owner = students.next().copied();
+            if let Some(one) = owner
+                && let Some(other) = students.find(|other| other.key != one.key)
+            {
+                let fault = format!(
+                    "line {}: its ids are those of both {} and {}; was one column sorted alone? Correct the file",
+                    row.line,
                     called(&one.person),
                     called(&other.person)
-                )));
+                );
+                return Err(TermFault::input(path, fault));
             }
+            owners.push(owner);
         }
+        if owners.iter().all(Option::is_none) {
+            let fault = "no row has an id that the gradebook knows; add a column `email`, `student number` or `username` as in \
+                         the roster, or give a --roster that has both kinds of id";
+            return Err(TermFault::input(path, fault));
+        }
+        Ok(owners)
     }
-    if !is_of_class {
-        let fault = "no row has an id that the gradebook knows; add a column `email`, `student number` or `username` as in \
-                     the roster, or give a --roster that has both kinds of id";
-        return Err(TermFault::input(path, fault));
+}
+
+/// The values that the rows have for each student, with their lines.
+fn values(
+    path: &Path,
+    rows: &[ScoreRow],
+    owners: &[Option<&Student>],
+    column: &Column,
+    notes: &mut Notes,
+) -> Result<BTreeMap<StudentKey, Vec<(usize, Value)>>, TermFault> {
+    let mut values = BTreeMap::<_, Vec<_>>::new();
+    for (row, owner) in rows.iter().zip(owners) {
+        let line = row.line;
+        let value = value(row, column);
+        match owner {
+            Some(student) if student.is_listed => {
+                let value = value
+                    .map_err(|fault| TermFault::input(path, format!("line {line}: {fault}")))?;
+                values
+                    .entry(student.key)
+                    .or_default()
+                    .extend(value.map(|value| (line, value)));
+            }
+            None if value != Ok(None) => {
+                let name = called(&row.person);
+                let text = format!(
+                    "{}, line {line}: {name} with `{}`",
+                    path.display(),
+                    excerpt(&row.text)
+                );
+                notes.add(Topic::UnknownIds, text);
+            }
+            _ => {}
+        }
     }
     Ok(values)
 }
 
-/// Nothing for a blank; Moodle's export has a dash for that.
-fn value(text: &str, maximum: &Exact) -> Result<Option<Value>, String> {
-    let number = match text.to_lowercase().as_str() {
-        "" | "-" => return Ok(None),
+/// Nothing for a blank. Moodle has a dash for that, and Canvas `N/A` if the student was not given the assignment.
+fn value(row: &ScoreRow, column: &Column) -> Result<Option<Value>, String> {
+    let text = row.text.as_str();
+    match text.to_ascii_lowercase().as_str() {
+        _ if row.is_pending => return Ok(Some(Value::Pending)),
+        "" | "-" | "--" | "–" | "—" | "n/a" => return Ok(None),
         "absent" | "missing" => return Ok(Some(Value::Missing)),
-        "excused" | "ex" => return Ok(Some(Value::Excused)),
-        _ if *maximum == Exact::hundred() => text.trim_end_matches('%').trim_end(),
-        _ => text,
+        "excused" | "ex" | "exempt" => return Ok(Some(Value::Excused)),
+        _ => {}
+    }
+    let maximum = &column.maximum;
+    let points = match text.strip_suffix('%') {
+        Some(percent) => {
+            Exact::parse(percent.trim_end()).map(|percent| &percent * maximum / Exact::hundred())
+        }
+        None => Exact::parse(text),
     };
-    let has_three_decimals = number
-        .rsplit_once(['.', ','])
-        .is_some_and(|(_, it)| it.len() == 3);
-    match Exact::parse(number) {
+    let may_have_thousands = || {
+        let parts = text.rsplit_once(['.', ',']);
+        *maximum >= Exact::from(1000)
+            && parts.is_some_and(|(_, end)| end.len() == 3 && !end.ends_with('%'))
+    };
+    match points {
         None => Err(format!(
-            "`{text}` is no result; write the points from 0 to {maximum}, `absent` or `excused`"
+            "`{}` is no result; write the points from 0 to {maximum}, `absent` or `excused`",
+            excerpt(text)
         )),
-        Some(points) if points > *maximum => Err(format!(
-            "{points} is more than the column's maximum, {maximum}; correct it, or `maximum` in class.toml"
-        )),
-        Some(_) if has_three_decimals && *maximum >= Exact::from(1000) => Err(format!(
+        Some(points) if points > maximum + &column.bonus_points => {
+            let bonus = (!column.bonus_points.is_zero())
+                .then(|| format!(", and {} bonus points", column.bonus_points));
+            Err(format!(
+                "{points} is more than the column's maximum, {maximum}{}; correct it, or `maximum` or `bonus-points` in class.toml",
+                bonus.unwrap_or_default()
+            ))
+        }
+        Some(_) if may_have_thousands() => Err(format!(
             "`{text}` can mean thousands or decimals; write it without a separator for thousands, and with two decimals at most"
         )),
         Some(points) => Ok(Some(Value::Points(points))),

@@ -32,6 +32,12 @@ fn total(row: &Row, weighting: &Weighting<'_>) -> String {
         "No final mark yet. So far"
     };
     let rounding = match scheme.rounding {
+        _ if !mark.surplus.is_zero() => {
+            format!(
+                " ({} with bonus points, but no mark is higher)",
+                exact + &mark.surplus
+            )
+        }
         _ if exact == rounded => String::new(),
         Rounding::Down => format!(" ({exact} rounded down)"),
         Rounding::Up => format!(" ({exact} rounded up)"),
@@ -41,10 +47,14 @@ fn total(row: &Row, weighting: &Weighting<'_>) -> String {
         .letter
         .as_ref()
         .map_or(String::new(), |letter| format!(", grade {letter}"));
-    format!(
+    let mut text = format!(
         "{label}: {rounded} of {}{rounding}{letter}.",
         scheme.maximum
-    )
+    );
+    if let Some(lowered) = row.lowered_mark() {
+        text += &format!(" The platform shows {lowered}, which has the same grade.");
+    }
+    text
 }
 
 fn of_group(row: &Row, weighting: &Weighting<'_>, group: &Group, result: &GroupResult) -> String {
@@ -64,6 +74,19 @@ fn of_group(row: &Row, weighting: &Weighting<'_>, group: &Group, result: &GroupR
     let Some(percent) = &result.percent else {
         return format!("{name} does not count: {items}.");
     };
+    if group.is_bonus {
+        let needs = &weighting.scheme.bonus_needs;
+        if result.share.is_zero() {
+            return format!(
+                "{name} does not count, since a bonus needs a mark of {needs} without it: {items}."
+            );
+        }
+        let most = &result.share * &weighting.scheme.maximum / Exact::hundred();
+        let added = &most * percent / Exact::hundred();
+        return format!(
+            "{name} adds {added} of at most {most} to the mark, with {percent}%: {items}."
+        );
+    }
     let sentence = format!(
         "{name} is {}% of the mark, with {percent}%: {items}.",
         result.share
@@ -80,13 +103,16 @@ fn of_item(item: &Item, cell: &Cell, weighting: &Weighting<'_>, is_dropped: bool
     let column = weighting.scheme.columns.get(&item.name);
     let value = match (&cell.score, cell.points.as_ref().zip(column)) {
         (_, Some((points, column))) => format!("{points} of {}", column.maximum),
-        (Score::Earned(percent), _) => percent.to_string(),
+        (Score::Earned(percent) | Score::Provisional(percent), _) => percent.to_string(),
         (score, _) => word(score).to_owned(),
     };
     let mut remarks: Vec<String> = cell.remark.iter().cloned().collect();
     if is_dropped {
         remarks.push("dropped".to_owned());
-    } else if matches!(cell.score, Score::Earned(_) | Score::Missing) {
+    } else if matches!(
+        cell.score,
+        Score::Earned(_) | Score::Provisional(_) | Score::Missing
+    ) {
         remarks.extend((cell.score == Score::Missing).then(|| "counts as 0".to_owned()));
         remarks.extend((item.weight != Exact::from(1)).then(|| format!("weight {}", item.weight)));
     }

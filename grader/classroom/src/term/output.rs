@@ -3,15 +3,18 @@
 use std::path::Path;
 
 use gradebook::scheme::{Exact, Score};
-use platforms::grades::{self, Assignment, Filled, Flavour, Grade, Records, Value};
+use platforms::grades::{self, Assignment, Filled, Flavour, Grade, Note, Records, Value};
+use platforms::person::IdKind;
 use platforms::table::Table;
 
 use super::explanation::{explain, word};
 use super::{Row, Term, TermFault, Topic};
 use crate::page::stats::median;
-use crate::summary::{Group, attention};
+use crate::summary::{Group, attention, called};
 use crate::tables::{IDS, whose};
 use crate::upload::{Overwrite, saved_at};
+
+const PLATFORM_MARK: &str = "platform mark";
 
 impl Row {
     fn final_mark(&self) -> Option<f64> {
@@ -20,6 +23,10 @@ impl Row {
             .as_ref()
             .filter(|_| self.mark.is_final)
             .map(Exact::to_f64)
+    }
+
+    fn platform_mark(&self) -> Option<f64> {
+        self.mark.for_platform.as_ref().map(Exact::to_f64)
     }
 }
 
@@ -51,26 +58,70 @@ impl Term<'_> {
                 )
             }));
         }
-        let number = |number: Option<&Exact>| Value::from(number.map(Exact::to_f64));
+        let has_hurdle = weighting
+            .groups
+            .iter()
+            .any(|group| group.at_least.is_some());
+        columns.extend(has_hurdle.then(|| PLATFORM_MARK.to_owned()));
         let rows = self.rows.iter().map(|row| {
             let mut values = whose(&row.student.person);
             values.push(row.final_mark().into());
             values.extend(has_letters.then(|| row.mark.letter.clone().into()));
-            values.extend(is_open.then(|| number(row.mark.rounded.as_ref())));
+            values.extend(is_open.then(|| row.mark.rounded.as_ref().map(Exact::to_f64).into()));
             values.push(explain(row, weighting).into());
             for (group, result) in weighting.groups.iter().zip(&row.mark.groups) {
+                let number = |number: Option<&Exact>| match group.at_least {
+                    // Rounded to the nearest, a result below the hurdle could be shown as reaching it.
+                    Some(_) => Value::from(number.map(|number| number.to_hundredths().to_f64())),
+                    None => Value::from(number.map(Exact::to_f64)),
+                };
                 values.push(number(result.percent.as_ref()));
                 values.extend(group.items.iter().map(|item| {
                     let cell = &row.cells[&item.name];
                     match &cell.score {
-                        Score::Earned(percent) => number(cell.points.as_ref().or(Some(percent))),
+                        Score::Earned(percent) | Score::Provisional(percent) => {
+                            number(cell.points.as_ref().or(Some(percent)))
+                        }
                         score => word(score).into(),
                     }
                 }));
             }
+            values.extend(has_hurdle.then(|| row.platform_mark().into()));
             values
         });
         grades::csv(&columns, rows, flavour)
+    }
+
+    /// What the instructor must know before a platform imports the [table](Self::csv).
+    #[must_use]
+    pub fn notes_on_table(&self) -> Vec<Note> {
+        let mut notes = Vec::new();
+        if self.rows.iter().any(|row| row.lowered_mark().is_some()) {
+            notes.push(Note {
+                text: format!(
+                    "Import the column `{PLATFORM_MARK}`: with `mark`, students below `at-least` would look as if they had passed"
+                ),
+                people: Vec::new(),
+            });
+        }
+        let people = || self.rows.iter().map(|row| &row.student.person);
+        let has_any = |kind| people().any(|person| person.id(kind).is_some());
+        let lacking = people().filter(|person| person.id(IdKind::Email).is_none());
+        let lacking: Vec<String> = lacking.map(called).collect();
+        if !lacking.is_empty() && (has_any(IdKind::Email) || has_any(IdKind::MoodleParticipant)) {
+            let mut others = IDS.iter().filter(|(_, kind)| *kind != IdKind::GitLogin);
+            let remedy = match others
+                .find(|(_, kind)| people().all(|person| person.id(*kind).is_some()))
+            {
+                Some((column, _)) => format!("map from `{column}` instead"),
+                None => "give a --roster that has their addresses, or remove their rows".to_owned(),
+            };
+            notes.push(Note {
+                text: format!("Without an email address, so Moodle cannot import the table by `email`; {remedy}"),
+                people: lacking,
+            });
+        }
+        notes
     }
 
     /// Fills the final marks into one assignment of a platform's file, as [`Upload`](crate::Upload) does with grades.
@@ -99,7 +150,7 @@ impl Term<'_> {
         }
         let grades = self.rows.iter().map(|row| Grade {
             person: row.student.person.clone(),
-            points: row.final_mark(),
+            points: row.platform_mark(),
             previous: Vec::new(),
             comment: None,
         });
@@ -155,6 +206,20 @@ impl Topic {
         match self {
             Self::NotGraded => "no final marks: not graded yet",
             Self::Open => "no final mark: your decision is needed",
+            Self::NotDue => "no final mark: a hand-in can still change the points",
+            Self::OldDownload => {
+                "no final mark: a hand-in after the last download may change the points; download the exercise and grade it again"
+            }
+            Self::AwaitsCanvas => {
+                "no final mark: Canvas's late policy may deduct points; upload the grades, export Canvas's gradebook again, and \
+                 give it with --roster"
+            }
+            Self::UnmatchedExtensions => {
+                "extensions in the rules whose id does not match exactly one student"
+            }
+            Self::LateWithoutPenalty => {
+                "late, and counted in full; a penalty needs [late], `due` and a roster with the times, or `correct`"
+            }
             Self::OtherOnPlatform => {
                 "the platform has another grade, which does not count here; to count it, use `correct` or [[final.excused]]"
             }

@@ -12,7 +12,7 @@ use crate::check;
 use crate::school::Namespaces::Allowed;
 use crate::school::{RIGHT, School, WRONG};
 
-/// The exercises in the order of their deadlines, each with its week and the day of its deadline in 2026.
+/// The exercises in the order of their deadlines, each with its week and the day of its deadline in 2020.
 const EXERCISES: [(&str, u32, (u32, u32)); 7] = [
     ("quorum", 1, (10, 5)),
     ("leases", 2, (10, 12)),
@@ -33,7 +33,7 @@ fn is_enrolled(student: u32, week: u32) -> bool {
 }
 
 /// These `columns` of each row, joined by commas.
-fn rows(table: &str, columns: &[&str]) -> Vec<String> {
+pub fn rows(table: &str, columns: &[&str]) -> Vec<String> {
     let table = Table::from_bytes(table.as_bytes()).unwrap();
     let columns = columns
         .iter()
@@ -72,7 +72,7 @@ fn grade(school: &School, (exercise, week, (month, day)): (&str, u32, (u32, u32)
         }
         let day = day + days_late.parse::<u32>().unwrap();
         roster += &format!(
-            "Student {student:02},s{student:02}@example.org,0047{student:02},{folder},2026-{month}-{day:02} 12:00\n"
+            "Student {student:02},s{student:02}@example.org,0047{student:02},{folder},2020-{month}-{day:02} 12:00\n"
         );
     }
     school.write("roster.csv", &roster);
@@ -157,7 +157,7 @@ const CANVAS: &str = "Student,ID,SIS Login ID,Section,Quorum (55),Course mark (5
                       Ada,1,ada,A,15.00,\nBob,2,bob,A,EX,\nCy,3,cy,A,,70.00\n";
 
 /// Ada, Bob and Cy are on the roster, and Ada has 0 points in `quorum`, for which nothing is compiled.
-fn small_class() -> School {
+pub fn small_class() -> School {
     let school = School::new();
     school.write("hw/ada_1_901_notes.txt", "");
     school.write("canvas.csv", CANVAS);

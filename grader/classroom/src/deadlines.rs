@@ -1,0 +1,83 @@
+//! Each student's own deadline in each exercise: the rules, their extensions, and the late days that are left.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use gradebook::rules::Conditions;
+use gradebook::{Directory, Enrolment, Gradebook, GradebookFault, Rules, Student, StudentKey};
+use jiff::Timestamp;
+
+/// Goes through the exercises in the order of [`Deadlines::order`].
+pub(crate) struct Deadlines<'a> {
+    rules: &'a Rules,
+    /// How the extensions name each student.
+    names: BTreeMap<StudentKey, Vec<&'a str>>,
+    late_days_used: BTreeMap<StudentKey, u32>,
+}
+
+impl<'a> Deadlines<'a> {
+    pub(crate) fn new(rules: &'a Rules, directory: &Directory<'_>) -> Self {
+        let mut names: BTreeMap<StudentKey, Vec<&str>> = BTreeMap::new();
+        for name in rules.students_with_extensions() {
+            if let Ok(student) = directory.find(name) {
+                names.entry(student.key).or_default().push(name);
+            }
+        }
+        Self {
+            rules,
+            names,
+            late_days_used: BTreeMap::new(),
+        }
+    }
+
+    /// The key that sorts exercises as they take late days: by their deadlines, and those without one last.
+    pub(crate) fn order(&self, exercise: &str) -> (bool, Option<Timestamp>) {
+        let due = self.rules.due(exercise).map(|due| due.timestamp());
+        (due.is_none(), due)
+    }
+
+    /// What holds for a student with this `enrolment`, who has handed in with these `groups`.
+    pub(crate) fn conditions<'s>(
+        &'s self,
+        exercise: &str,
+        student: &'s Student,
+        enrolment: Option<&'s Enrolment>,
+        groups: impl IntoIterator<Item = &'s str>,
+    ) -> Conditions {
+        let mut ids: Vec<&str> = student.ids().map(|id| id.text.as_str()).collect();
+        ids.extend(groups);
+        ids.extend(enrolment.and_then(|enrolment| enrolment.group.as_deref()));
+        ids.extend(self.names.get(&student.key).into_iter().flatten());
+        let mut conditions = self.rules.conditions(exercise, &ids);
+        let used = self.late_days_used.get(&student.key).copied();
+        conditions.late_days = conditions
+            .late_days
+            .saturating_sub(used.unwrap_or_default());
+        conditions
+    }
+
+    pub(crate) fn take_late_days(&mut self, student: StudentKey, days: u32) {
+        *self.late_days_used.entry(student).or_default() += days;
+    }
+}
+
+/// The ids of extensions that name no group and not exactly one student. Such an extension helps no student.
+pub(crate) fn unmatched_extensions(
+    gradebook: &Gradebook,
+    rules: &Rules,
+) -> Result<Vec<String>, GradebookFault> {
+    if rules.students_with_extensions().next().is_none() {
+        return Ok(Vec::new());
+    }
+    let groups = gradebook.groups()?;
+    let groups: BTreeSet<String> = groups.iter().map(|group| group.to_lowercase()).collect();
+    let students = gradebook.students()?;
+    let directory = Directory::new(&students);
+    let names = rules.students_with_extensions();
+    let others = names.filter(|name| !groups.contains(&name.trim().to_lowercase()));
+    let faults = others.filter_map(|name| directory.find(name).err());
+    let lines = faults.map(|fault| match fault {
+        GradebookFault::Unknown(name) => name,
+        fault => fault.to_string(),
+    });
+    Ok(lines.collect())
+}

@@ -1,0 +1,101 @@
+//! The files of a class as they were read, before a gradebook is opened for them.
+
+use std::collections::{BTreeMap, HashMap};
+
+use gradebook::{Enrolment, Gradebook, GradebookFault, Student, StudentKey, Ungraded};
+use grader::course::Exercise;
+use jiff::Timestamp;
+use platforms::download::Download;
+use platforms::person::{Id, Person};
+use platforms::roster::Roster;
+
+use crate::fault::ClassFault;
+use crate::order::{Class, check_names};
+use crate::upload::saved_at;
+
+/// The rosters and the download of a class. Reading them changes nothing, so a wrong file is refused without a trace.
+#[derive(Debug)]
+pub struct Intake {
+    pub(crate) roster: Option<Roster>,
+    pub(crate) download: Download,
+    /// Nothing that was handed in later is in the download.
+    pub(crate) saved_at: Timestamp,
+}
+
+impl Intake {
+    /// Reads the files that `class` names.
+    ///
+    /// # Errors
+    ///
+    /// One of them cannot be used, or an exercise is unknown.
+    pub fn read(class: &Class<'_>) -> Result<Self, ClassFault> {
+        check_names(class.rules, class.course)?;
+        for name in class.exercises {
+            class.course.package_of(name)?;
+        }
+        let (roster, download) = class.open()?;
+        let now = Timestamp::now();
+        Ok(Self {
+            roster,
+            download,
+            // A folder's own time does not change with the files further down.
+            saved_at: if class.path.is_file() {
+                saved_at(class.path).min(now)
+            } else {
+                now
+            },
+        })
+    }
+}
+
+/// Stores what a run knows about `exercises` besides the attempts: why the `ungraded` have no verdict, the extensions and
+/// groups of the `roster`, and the time of the download.
+pub(crate) fn record(
+    gradebook: &mut Gradebook,
+    exercises: &[Exercise],
+    ungraded: &[(&Person, Ungraded)],
+    roster: Option<&Roster>,
+    saved_at: Timestamp,
+) -> Result<(), GradebookFault> {
+    let students = gradebook.students()?;
+    let keys = Keys::of(&students);
+    let ungraded = ungraded
+        .iter()
+        .filter_map(|&(person, reason)| Some((keys.find(person)?, reason)));
+    let ungraded: BTreeMap<StudentKey, Ungraded> = ungraded.collect();
+    let mut enrolments = BTreeMap::new();
+    for enrolled in roster.iter().flat_map(|roster| &roster.people) {
+        let mut enrolment = Enrolment::default();
+        enrolment.group.clone_from(&enrolled.group);
+        enrolment.extended_until = enrolled.extended_until;
+        enrolments.extend(keys.find(&enrolled.person).map(|key| (key, enrolment)));
+    }
+    for exercise in exercises {
+        gradebook.set_ungraded(&exercise.name, &ungraded)?;
+        gradebook.keep_download(&exercise.name, saved_at, &enrolments)?;
+    }
+    Ok(())
+}
+
+/// The students by their ids of today.
+struct Keys<'a>(HashMap<&'a Id, StudentKey>);
+
+impl<'a> Keys<'a> {
+    fn of(students: &'a [Student]) -> Self {
+        let mut keys = HashMap::new();
+        for student in students {
+            keys.extend(student.person.ids.iter().map(|id| (id, student.key)));
+        }
+        Self(keys)
+    }
+
+    fn find(&self, person: &Person) -> Option<StudentKey> {
+        let is_lasting = |id: &Id| !id.kind.belongs_to_one_assignment();
+        let has_lasting = person.ids.iter().any(is_lasting);
+        let mut ids = person
+            .ids
+            .iter()
+            .filter(|id| is_lasting(id) || !has_lasting);
+        ids.find_map(|id| self.0.get(id).copied())
+    }
+}

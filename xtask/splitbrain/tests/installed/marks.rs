@@ -1,0 +1,239 @@
+//! A mark is final only when it is right, and the platform shows it as it is meant.
+
+use std::fs::File;
+use std::process::Output;
+
+use jiff::{Timestamp, ToSpan};
+
+use crate::check;
+use crate::school::Namespaces::Allowed;
+use crate::school::{RIGHT, School};
+use crate::term::{rows, small_class};
+
+const SCHEME: &str = "[[final.groups]]\nitems = [\"quorum\"]\n";
+
+fn marks(school: &School, more: &str) -> Output {
+    school.run(Allowed, &format!("grade --final marks.csv{more}"))
+}
+
+fn column(school: &School, name: &str) -> Vec<String> {
+    rows(&school.read("marks.csv"), &[name])
+}
+
+fn days_ago(days: i64) -> Timestamp {
+    Timestamp::now() - (days * 24).hours()
+}
+
+#[test]
+fn a_mark_stays_open_until_the_students_own_time_is_over() {
+    let school = School::new();
+    school.write("hw/ada/notes.txt", "");
+    school.write(
+        "worksheet.csv",
+        "Identifier,Full name,Username,Group,Status\nParticipant 1,Ada,ada,,Submitted for grading\n\
+         Participant 2,Bob,bob,Night Owls,No submission\n\
+         Participant 3,Cy,cy,,\"No submission - Extension granted until: Friday, 18 December 2099, 11:59 PM\"\n",
+    );
+    check(
+        &school.run(Allowed, "grade quorum --class hw --roster worksheet.csv"),
+        0,
+        "",
+    );
+    let due = format!("due = {}", days_ago(2).strftime("%Y-%m-%d"));
+    let extension =
+        |name: &str| format!("{due}\nextensions = [{{ student = '{name}', due = 2099-01-10 }}]");
+    // Cy has an extension in Moodle throughout.
+    for (rules, expected, says) in [
+        (
+            due.clone(),
+            ["0", "0", ""],
+            "Cy (cy), quorum: until 2099-12-1",
+        ),
+        (String::new(), ["0", "0", ""], "counts as 0 (1)"),
+        (
+            "due = 2099-01-10".to_owned(),
+            ["", "", ""],
+            "Ada (ada), quorum: until 2099-01-10 23:59",
+        ),
+        (
+            format!("{due}\nlate.closes-after = '7d'"),
+            ["", "", ""],
+            "can still change the points (3)",
+        ),
+        (format!("{due}\nlate.per-day = 100"), ["0", "0", ""], "(1)"),
+        (
+            format!("{due}\nlate.per-day = 100\nlate-days = 5"),
+            ["", "", ""],
+            "(3)",
+        ),
+        (
+            extension("bob"),
+            ["0", "", ""],
+            "Bob (bob), quorum: until 2099-01-10",
+        ),
+        (
+            extension("night owls"),
+            ["0", "", ""],
+            "Bob (bob), quorum: until 2099-01-10",
+        ),
+        (
+            extension("bbo"),
+            ["0", "0", ""],
+            "exactly one student (1)\n    bbo",
+        ),
+    ] {
+        school.write("class.toml", &format!("{rules}\n{SCHEME}"));
+        check(&marks(&school, ""), 1, says);
+        assert_eq!(column(&school, "mark"), expected, "{rules}");
+    }
+    check(
+        &school.run(Allowed, "correct cy quorum 50 --reason oral"),
+        0,
+        "",
+    );
+    check(&marks(&school, ""), 0, "3 of 3 students");
+}
+
+#[test]
+fn a_download_from_before_the_deadline_makes_no_mark_final() {
+    let school = School::new();
+    school.write("hw/ada/notes.txt", "");
+    school.write("list.csv", "username\nada\nbob\n");
+    let due = days_ago(3).strftime("%Y-%m-%d");
+    school.write("class.toml", &format!("due = {due}\n{SCHEME}"));
+    // The feedback is a zip with a folder for each student, as a download is.
+    let pack = "grade quorum --class hw --feedback hw.zip --gradebook other.db";
+    check(&school.run(Allowed, pack), 0, "");
+    for (age, code, says) in [
+        (6, 1, "download the exercise and grade it again (2)"),
+        (1, 0, "2 of 2 students"),
+        (6, 0, "2 of 2 students"),
+    ] {
+        let zip = File::options().append(true).open(school.path("hw.zip"));
+        zip.unwrap().set_modified(days_ago(age).into()).unwrap();
+        check(
+            &school.run(Allowed, "grade quorum --class hw.zip --roster list.csv"),
+            0,
+            "",
+        );
+        check(&marks(&school, ""), code, says);
+    }
+}
+
+#[test]
+fn a_late_hand_in_counts_with_the_penalty_of_canvas() {
+    let school = School::new();
+    let export = |ada: &str, bob: &str| {
+        let text = format!(
+            "Student,ID,SIS Login ID,Section,Quorum (55)\nPoints Possible,,,,20.00\nAda,1,ada,A,{ada}\nBob,2,bob,A,{bob}\n"
+        );
+        school.write("canvas.csv", &text);
+    };
+    school.write("hw/ada_LATE_1_901_lib.rs", RIGHT);
+    school.write("hw/bob_2_902_lib.rs", RIGHT);
+    school.write("class.toml", SCHEME);
+    export("", "");
+    let grade = "grade quorum --class hw --roster canvas.csv";
+    check(&school.run(Allowed, grade), 0, "");
+    check(
+        &marks(&school, ""),
+        0,
+        "or `correct` (1)\n    Ada (ada), quorum: 100 of 100",
+    );
+
+    check(
+        &school.run(Allowed, &format!("{grade} --grades canvas.csv")),
+        0,
+        "",
+    );
+    check(
+        &marks(&school, " --roster canvas.csv"),
+        1,
+        "Canvas's late policy may deduct points",
+    );
+    assert_eq!(column(&school, "mark"), ["", "100"]);
+    for (score, code, mark) in [("20.00", 0, "100"), ("0.00", 1, ""), ("16.00", 0, "80")] {
+        export(score, "20.00");
+        check(&marks(&school, " --roster canvas.csv"), code, "");
+        assert_eq!(column(&school, "mark"), [mark, "100"]);
+    }
+    check(&marks(&school, ""), 0, "Nothing needs your attention");
+    assert!(
+        column(&school, "explanation")[0].ends_with("80 (after a late penalty of 20 in Canvas).")
+    );
+}
+
+#[test]
+fn a_student_below_a_hurdle_does_not_pass_on_the_platform_and_a_bonus_comes_on_top() {
+    let school = small_class();
+    school.write(
+        "class.toml",
+        "[final]\nletters = { pass = 50, fail = 0 }\n\
+         groups = [{ items = ['essay'] }, { items = ['exam'], at-least = 50 }, { items = ['talk'], bonus = true, weight = 5 }]\n\
+         columns.essay = { file = 'other.csv', maximum = 20 }\n\
+         columns.exam = { file = 'other.csv', maximum = 300, bonus-points = 30 }\n\
+         columns.talk = { file = 'other.csv', maximum = 10 }\n",
+    );
+    school.write(
+        "other.csv",
+        "login,essay,exam,talk\nada,100.00 %,149.99,N/A\nbob,10,150,4\ncy,20,330,-\neve,N/A,-,\n",
+    );
+    let output = marks(&school, " --grades canvas.csv --column 56 --overwrite cy");
+    check(
+        &output,
+        0,
+        "attention\n  below `at-least`, so they get the lowest letter (1)\n    Ada (ada): exam; the platform gets 49\n",
+    );
+    check(&output, 0, "Import the column `platform mark`");
+    let table = school.read("marks.csv");
+    assert_eq!(
+        rows(&table, &["mark", "letter", "platform mark", "exam (%)"]),
+        ["74.99,fail,49,49.99", "52,pass,52,50", "100,pass,100,110"]
+    );
+    assert_eq!(
+        rows(&school.read("canvas-graded.csv"), &["Course mark (56)"])[1..],
+        ["49", "52", "100"]
+    );
+    let explanations = column(&school, "explanation");
+    for (explanation, expected) in explanations.iter().zip([
+        "grade fail. The platform shows 49",
+        "talk adds 2 of at most 5 to the mark, with 40%: 4 of 10.",
+        "Mark: 100 of 100 (105 with bonus points, but no mark is higher)",
+    ]) {
+        assert!(explanation.contains(expected), "{explanation}");
+    }
+    school.write("other.csv", "login,essay,exam,talk\nada,20,331,\n");
+    check(
+        &marks(&school, ""),
+        2,
+        "331 is more than the column's maximum, 300, and 30 bonus points",
+    );
+}
+
+#[test]
+fn work_that_the_platform_hides_or_has_not_graded_is_not_missing() {
+    let school = small_class();
+    school.write(
+        "class.toml",
+        "[final]\ngroups = [{ items = ['exam'] }]\ncolumns.exam = { file = 'exam.csv', maximum = 60, blank-is-missing = true }\n",
+    );
+    school.write(
+        "exam.csv",
+        "login,exam\nada,30\nbob,Needs Grading\ncy,N/A\n",
+    );
+    check(
+        &marks(&school, ""),
+        1,
+        "line 3 of exam.csv is not graded yet",
+    );
+    assert_eq!(column(&school, "mark"), ["50", "", "0"]);
+    school.write("exam.csv", "login,exam\nada,N/A\nbob,N/A\ncy,N/A\n");
+    check(&marks(&school, ""), 1, "exam.csv has N/A for all students");
+
+    school.write("list.csv", "login,email\nada,ada@example.org\nbob,\n");
+    check(
+        &marks(&school, " --roster list.csv"),
+        1,
+        "Moodle cannot import the table by `email`; map from `username` instead: bob (bob)",
+    );
+}

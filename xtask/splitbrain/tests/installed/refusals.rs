@@ -1,0 +1,104 @@
+//! Input that is refused gets exit code 2 and its cause, and changes nothing.
+
+use std::fs::{self, File};
+
+use crate::check;
+use crate::school::Namespaces::Allowed;
+use crate::school::School;
+use crate::term::small_class;
+
+const SCHEME: &str = "[final]\ngroups = [{ items = ['exam'] }]\ncolumns.exam = { file = 'exam.csv', maximum = 60 }\n";
+
+#[test]
+fn a_refused_command_leaves_the_gradebook_and_the_marks_as_they_were() {
+    let school = small_class();
+    school.write("class.toml", SCHEME);
+    school.write("exam.csv", "login,exam\nada,30\nbob,40\ncy,50\n");
+    let list = "canvas id,email\n1,ada@example.org\n2,bob@example.org\n3,cy@example.org\n";
+    school.write("list.csv", list);
+    check(
+        &school.run(Allowed, "grade --final marks.csv --roster list.csv"),
+        0,
+        "3 of 3",
+    );
+    school.write(
+        "swapped.csv",
+        "canvas id,email\n2,ada@example.org\n1,bob@example.org\n4,di@example.org\n",
+    );
+    school.write("new.csv", "name,login,canvas id\nAda,ada,1\nDi,di,4\n");
+    school.write("wrong.toml", &SCHEME.replace("60", "6"));
+    school.write(
+        "excuse.toml",
+        &format!("{SCHEME}excused = [{{ student = 'eve', from = ['exam'] }}]"),
+    );
+    let state = || {
+        ["gradebook.db", "marks.csv", "canvas-graded.csv"]
+            .map(|name| fs::read(school.path(name)).unwrap())
+    };
+    let before = state();
+    let marks = "grade --final marks.csv --roster";
+    for (command, says) in [
+        (format!("{marks} swapped.csv"), "--trust-roster"),
+        (format!("{marks} new.csv --rules wrong.toml"), "more than the column's maximum"),
+        (format!("{marks} new.csv --rules excuse.toml"), "`eve`"),
+        (format!("{marks} new.csv --grades canvas.csv --column 55"), "has 20 points"),
+        (format!("{marks} new.csv --grades canvas.csv --column 56 --overwrite eve"), "--overwrite: no student"),
+        ("grade quorum --class hw --roster new.csv --grades canvas.csv --column 55 --overwrite eve".to_owned(), "--overwrite: no student"),
+        ("grade quorum leases --class hw --roster new.csv --grades canvas.csv --column 55".to_owned(), "takes the grades of one exercise"),
+        ("grade --class hw --roster new.csv".to_owned(), "no hand-in is named after an exercise"),
+    ] {
+        check(&school.run(Allowed, &command), 2, says);
+        assert!(state() == before, "`{command}` has changed a file");
+    }
+    let command = "grade quorum --class hw --roster class.toml --gradebook other.db";
+    check(&school.run(Allowed, command), 2, "class.toml");
+    assert!(!school.path("other.db").exists());
+}
+
+#[test]
+fn a_file_above_its_limit_is_refused_by_name() {
+    let school = School::new();
+    school.write("hw/ada/notes.txt", "");
+    check(&school.run(Allowed, "grade quorum --class hw"), 0, "");
+    school.write("class.toml", SCHEME);
+    let class = "grade quorum --class hw";
+    for (file, megabytes, command) in [
+        ("exam.csv", 32, "grade --final marks.csv".to_owned()),
+        ("list.csv", 32, format!("{class} --roster list.csv")),
+        ("grades.csv", 32, format!("{class} --grades grades.csv")),
+        ("rules.toml", 1, format!("{class} --rules rules.toml")),
+        (
+            "specs/quorum.json",
+            4,
+            "grade quorum --overlay specs".to_owned(),
+        ),
+        ("tests/quorum/own.rs", 4, format!("{class} --overlay tests")),
+        (
+            "similar/pairs.json",
+            128,
+            format!("{class} --html class.html --similar similar"),
+        ),
+    ] {
+        school.write(file, "");
+        let large = File::options().write(true).open(school.path(file));
+        large.unwrap().set_len((megabytes << 20) + 1).unwrap();
+        let output = school.run(Allowed, &command);
+        check(&output, 2, &format!("larger than {megabytes} MB"));
+        check(&output, 2, file);
+    }
+    let nested = format!("fn a() {{ {}{} }}", "(".repeat(50_000), ")".repeat(50_000));
+    school.write("tests/quorum/own.rs", &nested);
+    check(
+        &school.run(Allowed, &format!("{class} --overlay tests")),
+        2,
+        "nested more than 3000 levels",
+    );
+    for nested in ["[".repeat(100_000), "{ a = ".repeat(100_000)] {
+        school.write("class.toml", &format!("choose = {nested}"));
+        check(
+            &school.run(Allowed, class),
+            2,
+            "class.toml is not a valid file of rules",
+        );
+    }
+}
