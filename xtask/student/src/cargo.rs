@@ -124,10 +124,28 @@ fn build(mut cargo: Command, root: &Path, kind: &str) -> Result<Build, Failure> 
     })?;
     read_build(&events, root, kind).ok_or_else(|| {
         Failure::setup(format!(
-            "cargo has failed, and not because of your Rust code; `cargo test` shows more:\n{}",
+            "cargo has failed, and names no line of your Rust code:\n{}{}",
+            rendered_errors(&events),
             String::from_utf8_lossy(&output.stderr).trim_end()
         ))
     })
+}
+
+/// The compiler's errors, such as that of the linker. Cargo's own output only counts them.
+fn rendered_errors(json_lines: &str) -> String {
+    let mut text = String::new();
+    for line in json_lines.lines() {
+        let event: Value = serde_json::from_str(line).unwrap_or_default();
+        let message = &event["message"];
+        // The level of a crash is `error: internal compiler error`.
+        if message["level"]
+            .as_str()
+            .is_some_and(|level| level.starts_with("error"))
+        {
+            text.extend(message["rendered"].as_str());
+        }
+    }
+    text
 }
 
 fn collect_with_progress(lines: mpsc::Receiver<String>) -> String {
