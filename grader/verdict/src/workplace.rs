@@ -24,7 +24,7 @@ const ABANDONED_AFTER: Duration = Duration::from_secs(600);
 #[derive(Debug)]
 pub struct Workplace {
     folder: PathBuf,
-    _alive: Lock,
+    alive: Option<Lock>,
 }
 
 /// The grader cannot work in its folder.
@@ -64,7 +64,7 @@ impl Workplace {
         let alive = Lock::wait_for(&folder.join(ALIVE))?;
         Ok(Self {
             folder,
-            _alive: alive,
+            alive: Some(alive),
         })
     }
 
@@ -77,6 +77,8 @@ impl Workplace {
 
 impl Drop for Workplace {
     fn drop(&mut self) {
+        // NFS and some file systems of Windows keep the folder of a file that is open.
+        self.alive = None;
         // What cannot be removed now is left to the next run.
         let _ = fs::remove_dir_all(&self.folder);
     }
@@ -111,7 +113,7 @@ fn clear_unfinished(work_folder: &Path) {
 struct Lock {
     #[cfg(unix)]
     _held: nix::fcntl::Flock<File>,
-    #[cfg(not(unix))]
+    #[cfg(windows)]
     _held: File,
 }
 
@@ -120,7 +122,7 @@ impl Lock {
     fn wait_for(path: &Path) -> io::Result<Self> {
         use nix::fcntl::{Flock, FlockArg};
 
-        let held = Flock::lock(file(path)?, FlockArg::LockExclusive);
+        let held = Flock::lock(lock_file().open(path)?, FlockArg::LockExclusive);
         Ok(Self {
             _held: held.map_err(|(_, errno)| errno)?,
         })
@@ -138,24 +140,37 @@ impl Lock {
         }
     }
 
-    /// Without locks, the folder of a run that was killed stays until `target` is cleaned.
-    #[cfg(not(unix))]
+    /// On Windows, the lock is a file that is open without being shared.
+    #[cfg(windows)]
     fn wait_for(path: &Path) -> io::Result<Self> {
-        Ok(Self { _held: file(path)? })
+        use std::os::windows::fs::OpenOptionsExt;
+
+        const ERROR_SHARING_VIOLATION: i32 = 32;
+        loop {
+            match lock_file().share_mode(0).open(path) {
+                Err(error) if error.raw_os_error() == Some(ERROR_SHARING_VIOLATION) => {
+                    std::thread::sleep(Duration::from_millis(20));
+                }
+                opened => return Ok(Self { _held: opened? }),
+            }
+        }
     }
 
-    #[cfg(not(unix))]
-    fn is_free(_path: &Path) -> bool {
-        false
+    #[cfg(windows)]
+    fn is_free(path: &Path) -> bool {
+        use std::os::windows::fs::OpenOptionsExt;
+
+        match OpenOptions::new().read(true).share_mode(0).open(path) {
+            Ok(_) => true,
+            Err(error) => error.kind() == io::ErrorKind::NotFound,
+        }
     }
 }
 
-fn file(path: &Path) -> io::Result<File> {
-    OpenOptions::new()
-        .create(true)
-        .truncate(false)
-        .write(true)
-        .open(path)
+fn lock_file() -> OpenOptions {
+    let mut options = OpenOptions::new();
+    options.create(true).truncate(false).write(true);
+    options
 }
 
 #[cfg(test)]
