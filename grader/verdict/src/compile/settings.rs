@@ -3,9 +3,12 @@
 //!
 //! A profile, compiler flags or a wrapper in somebody's `config.toml` or environment would compile
 //! every submission differently, and change points. Cargo has no switch against its own settings, so
-//! it gets a home of the grader's, in which the rest of the real one is linked, and runs in the root
+//! it gets a home of the grader's, which has the downloads of the real one, and runs in the root
 //! folder, above which there is nothing to read. Settings in the root folder itself cannot be escaped:
 //! where they would change a build, nothing is graded.
+
+#[cfg(any(not(unix), test))]
+mod downloads;
 
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
@@ -133,36 +136,35 @@ fn alters_a_build(name: &OsStr) -> bool {
     a_setting && !ORIGIN_VARIABLES.iter().any(|begin| name.starts_with(begin))
 }
 
-/// Makes `home` a home for cargo: everything of the real one, so that nothing is downloaded twice,
-/// but for its settings.
+/// Makes `home` a home for cargo: without the settings of the real one, but with its downloads, so that
+/// nothing is downloaded twice.
 fn furnish(home: &Path, root: &Path) -> std::io::Result<()> {
     std::fs::create_dir_all(home)?;
     let real = real_home();
-    let entries = real.as_deref().map(std::fs::read_dir);
-    for entry in entries.into_iter().flatten().flatten().flatten() {
-        let link = home.join(entry.file_name());
-        let settings = FILES.iter().any(|file| entry.file_name() == *file);
-        if !settings && !link.exists() {
-            // A link that leads nowhere any more is made anew.
-            let _ = std::fs::remove_file(&link);
-            self::link(&entry.path(), &link)?;
-        }
+    if let Some(real) = &real {
+        #[cfg(unix)]
+        link_all_but_settings(real, home)?;
+        #[cfg(not(unix))]
+        downloads::copy(real, home, &root.join("Cargo.lock"))?;
     }
     std::fs::write(home.join("config.toml"), origins(real, root).to_string())
 }
 
 #[cfg(unix)]
-fn link(original: &Path, link: &Path) -> std::io::Result<()> {
-    match std::os::unix::fs::symlink(original, link) {
-        // Another grader was faster.
-        Err(error) if error.kind() == std::io::ErrorKind::AlreadyExists => Ok(()),
-        done => done,
+fn link_all_but_settings(real: &Path, home: &Path) -> std::io::Result<()> {
+    for entry in std::fs::read_dir(real).into_iter().flatten().flatten() {
+        let link = home.join(entry.file_name());
+        if link.exists() || FILES.iter().any(|file| entry.file_name() == *file) {
+            continue;
+        }
+        // A link that leads nowhere any more is made anew.
+        let _ = std::fs::remove_file(&link);
+        match std::os::unix::fs::symlink(entry.path(), link) {
+            // Another grader was faster.
+            Err(error) if error.kind() == std::io::ErrorKind::AlreadyExists => {}
+            linked => linked?,
+        }
     }
-}
-
-/// Without links, cargo downloads what it needs once more.
-#[cfg(not(unix))]
-fn link(_original: &Path, _link: &Path) -> std::io::Result<()> {
     Ok(())
 }
 
