@@ -44,7 +44,8 @@ export const paragraph = (kind, label, text) =>
  * @param {Attributes} attributes
  */
 export function button(key, label, action, attributes = {}) {
-  const made = html("button", { type: "button", "data-key": key, ...attributes }, ...prose(label));
+  // Without a `tabindex`, Safari does not focus a clicked button, and the arrow keys would turn the book's page.
+  const made = html("button", { type: "button", tabindex: 0, "data-key": key, ...attributes }, ...prose(label));
   made.addEventListener("click", action);
   return made;
 }

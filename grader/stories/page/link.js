@@ -5,6 +5,10 @@
 /** Browsers limit how often a page may change its address. */
 const SETTLE_MS = 200;
 
+/** The limits of a request, as in `src/lines.rs`. */
+const LONGEST_LINK_MIB = 1;
+const MOST_MOVES = 10_000;
+
 /** @type {ReturnType<typeof setTimeout> | undefined} */
 let pendingChange;
 
@@ -15,6 +19,7 @@ export const linkedFigure = () => linkFields().get("run");
 
 /**
  * The run in the address, with `usual` for all that the address leaves out. None if it names another figure.
+ * It throws if the link is above the limits.
  * @param {string} figure
  * @param {Run} usual
  * @returns {Run | undefined}
@@ -22,26 +27,41 @@ export const linkedFigure = () => linkFields().get("run");
 export function linkedRun(figure, usual) {
   const fields = linkFields();
   if (fields.get("run") !== figure) return undefined;
+  const own = fields.getAll("move");
+  if (own.length > MOST_MOVES || location.hash.length > LONGEST_LINK_MIB * 2 ** 20) {
+    throw new Error(
+      `the link is above the limit of ${MOST_MOVES} moves and ${LONGEST_LINK_MIB} MiB; shorten it, and reload the page`,
+    );
+  }
   const step = Number.parseInt(fields.get("step") ?? "", 10);
   return {
     step: step >= 0 ? step : usual.step,
-    own: fields.getAll("move"),
+    own,
     isWithoutRule: fields.get("rule") !== "on",
   };
 }
 
 /**
- * Puts the run into the address, and returns the fragment.
+ * The fragment that names a run.
  * @param {string} figure
  * @param {Run} run
  */
-export function rememberRun(figure, { step, own, isWithoutRule }) {
+export function linkTo(figure, { step, own, isWithoutRule }) {
   const fields = new URLSearchParams({ run: figure, step: String(step) });
   if (!isWithoutRule) fields.set("rule", "on");
   for (const line of own) fields.append("move", line);
+  return `#${fields}`;
+}
+
+/**
+ * Puts the run into the address.
+ * @param {string} figure
+ * @param {Run} run
+ */
+export function rememberRun(figure, run) {
   clearTimeout(pendingChange);
   // A link that the reader follows in the meantime must stay.
   const before = location.hash;
-  pendingChange = setTimeout(() => location.hash === before && history.replaceState(null, "", `#${fields}`), SETTLE_MS);
-  return `#${fields}`;
+  const link = linkTo(figure, run);
+  pendingChange = setTimeout(() => location.hash === before && history.replaceState(null, "", link), SETTLE_MS);
 }

@@ -101,18 +101,18 @@ export function typedMoves({ legend, commands, notation }, play) {
     spellcheck: "false",
     required: true,
   });
-  const form = html("form", {}, field, html("button", {}, "Play"));
+  const form = html("form", {}, field, html("button", { tabindex: 0 }, "Play"));
   form.addEventListener("submit", async (event) => {
     event.preventDefault();
     if (await play(field.value.trim())) form.reset();
   });
   const usages = commands.map(([usage, help]) => html("li", {}, html("code", {}, usage), ": ", ...prose(help)));
   return [
-    html("details", { class: "legend" }, html("summary", {}, "How to read this"), paragraph("", "", legend)),
+    html("details", { class: "legend" }, html("summary", { tabindex: 0 }, "How to read this"), paragraph("", "", legend)),
     html(
       "details",
       {},
-      html("summary", {}, "Type a move"),
+      html("summary", { tabindex: 0 }, "Type a move"),
       form,
       html("ul", {}, ...usages),
       paragraph("", "", notation),

@@ -11,6 +11,9 @@ const SEED = "seed-";
 /** @type {(path: string, request: object) => Promise<any>} */
 async function post(path, request) {
   const response = await fetch(path, { method: "POST", body: JSON.stringify(request) }).catch(() => undefined);
+  // The server gives its reasons as plain text. Any other failure is a forwarder's, whose server has gone.
+  if (response && response.status < 500 && response.headers.get("Content-Type")?.startsWith("text/plain"))
+    throw new Error(await response.text());
   if (!response?.ok)
     throw new Error("The server does not answer. Run `cargo xtask play --web` again, and open its new address.");
   const answer = await response.json();

@@ -2,7 +2,7 @@
 
 /** @import { Board, Chosen, Engine, Outline, Plot, Run, View } from "./types.js" */
 import { button, fill, html, keepingFocus, paragraph, reasonOf } from "./dom.js";
-import { linkedRun, rememberRun } from "./link.js";
+import { linkTo, linkedRun, rememberRun } from "./link.js";
 import { clickableMoves, typedMoves } from "./moves.js";
 import { findingText, sceneText, spokenStep } from "./narration.js";
 import { animateDeliveries, ring, states } from "./ring.js";
@@ -93,6 +93,8 @@ export class Player {
     const player = new Player(setting, run, view);
     parent.append(player.element);
     player.#show(run, view, problem);
+    // The address keeps a move that has failed, so that a reload tries it on the corrected code.
+    if (!problem) rememberRun(setting.id, run);
     return player;
   }
 
@@ -146,6 +148,7 @@ export class Player {
         ? await playPossiblePart(viewOf, wanted)
         : { run: wanted, view: await viewOf(wanted) };
       this.#show(run, view, problem);
+      rememberRun(this.#setting.id, run);
       return !problem;
     };
     this.#waiting++;
@@ -249,8 +252,7 @@ export class Player {
     fill(findings, ...findingText(view, run.own.length === 0 && run.step > 0 && run.step === plot.steps.length));
     fill(this.#parts.problem, problem && paragraph("problem", "", problem));
     this.#timeline.draw(board);
-    // The address keeps a move that has failed, so that a reload tries it on the corrected code.
-    link.href = problem ? location.hash : rememberRun(id, run);
+    link.href = linkTo(id, run);
 
     const setting = `${premise.textContent} ${scene.querySelector(".scene")?.textContent ?? ""}`;
     const said = (/** @type {Element} */ part) =>

@@ -48,6 +48,8 @@ all(document, ".story:not(.hunt)").forEach((story) => {
   function button(name, label, target) {
     const element = controls.appendChild(document.createElement("button"));
     element.name = name;
+    // Without this, Safari does not focus a clicked button, and the arrow keys would turn the page.
+    element.tabIndex = 0;
     element.textContent = label;
     element.addEventListener("click", () => {
       show(target());
