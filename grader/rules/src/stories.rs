@@ -1,8 +1,21 @@
 //! Which sections of a handout have a story. The package `stories` runs them; a grade and a first check do without it.
 
+use std::fs::File;
+use std::io::Read;
 use std::path::Path;
 
 use crate::catalogue::section_number;
+
+/// In bytes. The package `stories` refuses a larger story, and says why.
+const LARGEST_STORY: u64 = 1 << 20;
+
+/// The start of a story's file, up to one byte more than a story may have. A file that cannot be read counts as empty.
+#[must_use]
+pub fn read_bounded(path: &Path) -> Vec<u8> {
+    let mut bytes = Vec::new();
+    let _ = File::open(path).and_then(|file| file.take(LARGEST_STORY + 1).read_to_end(&mut bytes));
+    bytes
+}
 
 /// The section numbers that the stories of the exercise in `folder` name; `None` if it has no story.
 #[must_use]
@@ -10,9 +23,9 @@ pub fn sections(folder: &Path) -> Option<Vec<String>> {
     let mut sections: Option<Vec<String>> = None;
     for entry in std::fs::read_dir(folder.join("stories")).ok()?.flatten() {
         if entry.path().extension().is_some_and(|end| end == "story") {
-            let text = crate::text::read(&entry.path()).unwrap_or_default();
+            let text = crate::text::decode(&read_bounded(&entry.path())).unwrap_or_default();
             let lists = text
-                .lines()
+                .split(['\n', '\r'])
                 .filter_map(|it| it.trim().strip_prefix("sections:"));
             let numbers = lists.flat_map(str::split_whitespace).map(str::to_owned);
             sections.get_or_insert_default().extend(numbers);
@@ -47,7 +60,7 @@ mod tests {
         std::fs::create_dir(folder.path().join("stories")).unwrap();
         std::fs::write(
             folder.path().join("stories/a.story"),
-            "title: A\r\nsections: 1.11 1.5\r\n",
+            "title: A\rsections: 1.11 1.5\r\n",
         )
         .unwrap();
         assert_eq!(
