@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use crate::words::{Vocabulary, first_word, position};
+use crate::lines;
+use crate::words::{Vocabulary, first_word, position, with_plain_spaces};
 
 /// Usage and help.
 const COMMANDS: &[(&str, &str)] = &[
@@ -46,6 +47,9 @@ pub(crate) const NOTATION: &str = "MESSAGES are numbers such as `#3 #4`, or `FRO
 
 /// The simulated clock counts microseconds, and must not overflow in a long game.
 const LONGEST_WAIT: Duration = Duration::from_secs(365 * 24 * 3_600);
+
+/// Of `until` and shorthands within each other. Each level takes room on the stack.
+const DEEPEST_NESTING: usize = 8;
 
 /// Nodes are indices into the list of names.
 pub(crate) enum Command {
@@ -117,7 +121,17 @@ pub(crate) struct Parser<'a> {
 
 impl Parser<'_> {
     /// Commands are separated by `;`. The rest of the line belongs to an `until`.
-    pub(crate) fn line(&self, mut line: &str) -> Result<Vec<Command>, String> {
+    pub(crate) fn line(&self, line: &str) -> Result<Vec<Command>, String> {
+        lines::check_length(line)?;
+        self.nested(&with_plain_spaces(line), 0)
+    }
+
+    fn nested(&self, mut line: &str, depth: usize) -> Result<Vec<Command>, String> {
+        if depth > DEEPEST_NESTING {
+            return Err(format!(
+                "`until` and shorthands are nested more than {DEEPEST_NESTING} deep, which is the limit; use several lines"
+            ));
+        }
         let mut commands = Vec::new();
         while !line.trim().is_empty() {
             if let Some((goal, body)) = line
@@ -126,20 +140,23 @@ impl Parser<'_> {
                 .and_then(|it| it.split_once(": "))
             {
                 let goal: Vec<&str> = goal.split_whitespace().collect();
-                commands.push(Command::Until(self.condition(&goal)?, self.line(body)?));
+                commands.push(Command::Until(
+                    self.condition(&goal)?,
+                    self.nested(body, depth + 1)?,
+                ));
                 break;
             }
             let (first, rest) = line.split_once(';').unwrap_or((line, ""));
             if let [name, arguments @ ..] = first.split_whitespace().collect::<Vec<_>>().as_slice()
             {
-                commands.extend(self.expand(name, arguments)?);
+                commands.extend(self.expand(name, arguments, depth)?);
             }
             line = rest;
         }
         Ok(commands)
     }
 
-    fn expand(&self, name: &str, arguments: &[&str]) -> Result<Vec<Command>, String> {
+    fn expand(&self, name: &str, arguments: &[&str], depth: usize) -> Result<Vec<Command>, String> {
         let index = position("command", name, &names(self.vocabulary))?;
         // An exercise's own shorthand keeps its meaning when a common command of that name is added.
         let mut shorthands = self.vocabulary.shorthands.iter();
@@ -152,7 +169,7 @@ impl Parser<'_> {
         }
         match text.contains('$') {
             true => Err(format!("expected `{usage}`")),
-            false => self.line(&text),
+            false => self.nested(&text, depth + 1),
         }
     }
 

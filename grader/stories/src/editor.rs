@@ -1,6 +1,7 @@
 //! Where the lines of a game come from: a terminal, or a script.
 
-use std::io::{self, BufRead, Write};
+use std::error::Error;
+use std::io::Write;
 
 use rustyline::error::ReadlineError;
 use rustyline::history::DefaultHistory;
@@ -8,7 +9,9 @@ use rustyline::{CompletionType, Config, Context, Editor};
 use spacetime::story::wrap;
 
 use crate::game::Stop;
+use crate::script::Script;
 use crate::session::Session;
+use crate::story::is_prose;
 
 const PROMPT: &str = "play> ";
 const QUIT: [&str; 2] = ["quit", "exit"];
@@ -24,26 +27,19 @@ fn explain(stop: &Stop) -> String {
 /// or a hunt was not won.
 pub(crate) fn play_script(
     mut session: Session<'_>,
-    script: &mut dyn BufRead,
+    mut script: Script,
     out: &mut dyn Write,
-) -> io::Result<u8> {
+) -> Result<u8, Box<dyn Error>> {
     let mut code = 0;
-    for line in script.lines() {
-        let line = line?;
-        let line = line.trim_start_matches('\u{feff}').trim();
-        if QUIT.contains(&line) {
+    let mut has_command = false;
+    while let Some(line) = script.next_line()? {
+        has_command |= !is_prose(&line);
+        if QUIT.contains(&line.as_str()) {
             break;
         }
-        writeln!(
-            out,
-            "{}{line}",
-            if crate::story::is_prose(line) {
-                ""
-            } else {
-                PROMPT
-            }
-        )?;
-        let answer = session.answer(line);
+        let prompt = if is_prose(&line) { "" } else { PROMPT };
+        writeln!(out, "{prompt}{line}")?;
+        let answer = session.answer(&line);
         code = code.max(match answer {
             Ok(_) => u8::from(session.has_findings()),
             Err(Stop::Failed(_)) => 1,
@@ -51,10 +47,11 @@ pub(crate) fn play_script(
         });
         write!(out, "{}", answer.unwrap_or_else(|stop| explain(&stop)))?;
     }
-    Ok(match session.hunt {
-        Some(hunt) if code < 2 => u8::from(hunt.is_won != Some(true)),
-        _ => code,
-    })
+    match session.hunt {
+        Some(hunt) if code < 2 => Ok(u8::from(hunt.is_won != Some(true))),
+        _ if has_command => Ok(code),
+        _ => Err("the script has no command; add one, or play in a terminal".into()),
+    }
 }
 
 pub(crate) fn play_at_terminal(session: Session<'_>, out: &mut dyn Write) -> rustyline::Result<()> {

@@ -36,6 +36,7 @@ impl Start {
     }
 
     pub(crate) fn parse(line: &str) -> Result<Self, String> {
+        crate::lines::check_length(line)?;
         let keyword = words::first_word(line);
         let rest = line.trim()[keyword.len()..].trim();
         match keyword {

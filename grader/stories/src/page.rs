@@ -10,13 +10,14 @@ pub(crate) mod server;
 mod tests;
 mod view;
 
-use std::io::{self, BufRead, Write};
+use std::io::{self, BufRead, Read, Write};
 use std::path::Path;
 
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::hunt::Hunt;
+use crate::lines::{self, LARGEST_TEXT};
 use crate::steered::Protocol;
 use crate::story::{self, Story};
 
@@ -37,15 +38,26 @@ enum Request {
 }
 
 /// Reads a request, and writes its answer or `{"error": …}` as the last line: the code that is played may print too.
+/// Returns the exit code, which is 2 for a request that is too large.
 pub(crate) fn respond(
     protocol: &Protocol,
     folder: &Path,
     input: &mut dyn BufRead,
     out: &mut dyn Write,
-) -> io::Result<()> {
-    let mut text = String::new();
-    input.read_to_string(&mut text)?;
-    let answer = serde_json::from_str(&text)
+) -> io::Result<u8> {
+    let mut request = Vec::new();
+    input
+        .take(LARGEST_TEXT as u64 + 1)
+        .read_to_end(&mut request)?;
+    if request.len() > LARGEST_TEXT {
+        writeln!(
+            out,
+            "{}",
+            json!({ "error": lines::too_large("The request") })
+        )?;
+        return Ok(2);
+    }
+    let answer = serde_json::from_slice(&request)
         .map_err(|error| {
             format!(
                 "The page has sent a request that this version does not know ({error}); reload it."
@@ -56,7 +68,8 @@ pub(crate) fn respond(
         out,
         "\n{}",
         answer.unwrap_or_else(|error| json!({ "error": error }))
-    )
+    )?;
+    Ok(0)
 }
 
 fn answer(protocol: &Protocol, folder: &Path, request: Request) -> Result<Value, String> {

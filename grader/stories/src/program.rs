@@ -10,6 +10,7 @@ use spacetime::story::{FOLDER, main_finding, wrap};
 use crate::game::{Start, Stop};
 use crate::hunt::Hunt;
 use crate::playable::Playable;
+use crate::script::Script;
 use crate::session::Session;
 use crate::steered::Protocol;
 use crate::story::{self, Story};
@@ -19,7 +20,7 @@ use crate::{editor, page, random, run, variations, words};
 const COMMANDS: [&str; 9] = [
     "page", "play", "hunt", "vary", "trace", "why", "test", "record", "random",
 ];
-const USAGE: &str = "expected `play [--seed SEED] [--web]`, `why [SECTION|STORY]`, `test [STORY]`, or a seed to replay";
+const USAGE: &str = "expected `play [--seed SEED] [--web [--port PORT]]`, `why [SECTION|STORY]`, `test [STORY]`, or a seed to replay";
 
 /// The exit code: 0, or 1 if the code that is played has failed. An error exits with 2.
 type Outcome = Result<u8, Box<dyn Error>>;
@@ -33,7 +34,7 @@ pub struct Program {
 }
 
 pub(crate) struct Console<'a> {
-    pub(crate) input: &'a mut dyn BufRead,
+    pub(crate) input: Box<dyn BufRead + Send>,
     pub(crate) out: &'a mut dyn Write,
     pub(crate) is_terminal: bool,
 }
@@ -69,7 +70,7 @@ impl Program {
         }
         let console = Console {
             // Not locked, since the line editor may read it too.
-            input: &mut io::BufReader::new(io::stdin()),
+            input: Box::new(io::BufReader::new(io::stdin())),
             out: &mut io::stdout(),
             is_terminal: io::stdin().is_terminal() && io::stdout().is_terminal(),
         };
@@ -95,18 +96,20 @@ impl Program {
         assert!(all_pass, "{report}");
     }
 
-    pub(crate) fn run(&self, arguments: &[&str], console: Console<'_>) -> Outcome {
+    pub(crate) fn run(&self, arguments: &[&str], mut console: Console<'_>) -> Outcome {
         match arguments {
             ["play"] => self.play(None, console),
             ["play", "--seed", seed] => self.play(Some(words::seed(seed)?), console),
-            ["play", "--web"] => self.serve(None, console.out),
-            ["play", "--seed", seed, "--web"] => self.serve(Some(words::seed(seed)?), console.out),
-            ["page"] => {
-                Ok(
-                    page::respond(&self.protocol, &self.stories, console.input, console.out)
-                        .map(|()| 0)?,
-                )
+            ["play", "--web", options @ ..] => self.serve(None, options, console.out),
+            ["play", "--seed", seed, "--web", options @ ..] => {
+                self.serve(Some(words::seed(seed)?), options, console.out)
             }
+            ["page"] => Ok(page::respond(
+                &self.protocol,
+                &self.stories,
+                &mut console.input,
+                console.out,
+            )?),
             ["why"] => Ok(write!(
                 console.out,
                 "{}",
@@ -202,8 +205,13 @@ impl Program {
         Self::prompt(session, introduction, console)
     }
 
-    fn serve(&self, seed: Option<u64>, out: &mut dyn Write) -> Outcome {
-        page::server::serve(&self.exercise, &self.package, seed, out)?;
+    fn serve(&self, seed: Option<u64>, options: &[&str], out: &mut dyn Write) -> Outcome {
+        let port = match options {
+            [] => 0,
+            ["--port", port] => port.parse().map_err(|_| USAGE)?,
+            _ => return Err(USAGE.into()),
+        };
+        page::server::serve(&self.exercise, &self.package, seed, port, out)?;
         Ok(0)
     }
 
@@ -226,13 +234,14 @@ impl Program {
             &format!("You are the network, and `help` lists your moves. {introduction}"),
         );
         write!(console.out, "{greeting}\n{}", session.state(usize::MAX))?;
-        Ok(match console.is_terminal {
-            true => editor::play_at_terminal(session, console.out).map(|()| 0)?,
-            false => editor::play_script(session, console.input, console.out)?,
-        })
+        if !console.is_terminal {
+            return editor::play_script(session, Script::open(console.input)?, console.out);
+        }
+        editor::play_at_terminal(session, console.out)?;
+        Ok(0)
     }
 
-    fn why(&self, wanted: &str, console: Console<'_>) -> Outcome {
+    fn why(&self, wanted: &str, mut console: Console<'_>) -> Outcome {
         let stories = self.stories()?;
         let wanted = wanted.trim_end_matches(".story");
         let is_wanted = |it: &&Story| {
@@ -248,7 +257,7 @@ impl Program {
         }
         let mut narrator = Narrator {
             out: console.out,
-            keys: console.is_terminal.then_some(console.input),
+            keys: console.is_terminal.then_some(&mut *console.input),
         };
         let mut has_failed = false;
         for (index, story) in chosen.into_iter().enumerate() {

@@ -1,10 +1,13 @@
 //! Reading `.story` files.
 
+use std::fs::File;
+use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
 
 use spacetime::story::{Narration, Scene};
 
 use crate::game::Start;
+use crate::lines;
 use crate::words::{self, Vocabulary, first_word};
 
 pub(crate) const EXTENSION: &str = "story";
@@ -20,6 +23,10 @@ pub(crate) struct Story {
 
 impl Story {
     pub(crate) fn parse(name: &str, text: &str, vocabulary: &Vocabulary) -> Result<Self, String> {
+        Self::read(name, text.as_bytes(), vocabulary)
+    }
+
+    fn read(name: &str, input: impl BufRead, vocabulary: &Vocabulary) -> Result<Self, String> {
         let mut story = Self {
             narration: Narration::default(),
             start: Start::Nodes(words::split(vocabulary.nodes)),
@@ -27,17 +34,14 @@ impl Story {
             moves: Vec::new(),
         };
         name.clone_into(&mut story.narration.name);
-        for (number, line) in (1..).zip(text.trim_start_matches('\u{feff}').lines()) {
-            story
-                .add_line(number, line.trim())
-                .map_err(|error| format!("{name}.{EXTENSION}:{number}: {error}"))?;
+        let file = format!("{name}.{EXTENSION}");
+        lines::read(&file, input, |number, line| story.add_line(number, line))?;
+        if story.moves.iter().all(Vec::is_empty) {
+            return Err(format!(
+                "{file} has no command; add one, or delete the file"
+            ));
         }
-        match story.moves.iter().all(Vec::is_empty) {
-            true => Err(format!(
-                "{name}.{EXTENSION} has no command; add one, or delete the file"
-            )),
-            false => Ok(story),
-        }
+        Ok(story)
     }
 
     pub(crate) fn lines(&self) -> Vec<String> {
@@ -128,13 +132,13 @@ pub(crate) fn named<'a>(stories: &'a [Story], name: &str) -> Result<&'a Story, S
     story.ok_or_else(|| format!("there is no story `{name}`"))
 }
 
-/// The stories in `folder`, in the order of [`parse_all`].
+/// The stories in `folder`, in the order of [`sorted`].
 pub(crate) fn read_all(folder: &Path, vocabulary: &Vocabulary) -> Result<Vec<Story>, String> {
     let unreadable = |path: &Path, error| format!("cannot read {}: {error}", path.display());
     let paths: Vec<PathBuf> = std::fs::read_dir(folder)
         .and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect())
         .map_err(|error| unreadable(folder, error))?;
-    let mut texts = Vec::new();
+    let mut stories = Vec::new();
     for path in paths
         .iter()
         .filter(|path| path.extension().is_some_and(|it| it == EXTENSION))
@@ -142,20 +146,20 @@ pub(crate) fn read_all(folder: &Path, vocabulary: &Vocabulary) -> Result<Vec<Sto
         let name = path.file_stem().unwrap_or_default().to_string_lossy();
         // Editors and macOS leave such files beside the real ones.
         if !name.starts_with('.') {
-            let text = std::fs::read_to_string(path).map_err(|error| unreadable(path, error))?;
-            texts.push((name.into_owned(), text));
+            let file = File::open(path).map_err(|error| unreadable(path, error))?;
+            stories.push(Story::read(&name, BufReader::new(file), vocabulary)?);
         }
     }
-    if texts.is_empty() {
+    if stories.is_empty() {
         return Err(format!(
             "{} has no story; update the workspace to get them back",
             folder.display()
         ));
     }
-    parse_all(&texts, vocabulary)
+    Ok(sorted(stories))
 }
 
-/// The stories with these names and texts, in the order of the handout; saved games come last.
+/// The stories with these names and texts, in the order of [`sorted`].
 pub(crate) fn parse_all(
     texts: &[(String, String)],
     vocabulary: &Vocabulary,
@@ -163,7 +167,11 @@ pub(crate) fn parse_all(
     let parsed = texts
         .iter()
         .map(|(name, text)| Story::parse(name, text, vocabulary));
-    let mut stories = parsed.collect::<Result<Vec<_>, _>>()?;
+    parsed.collect::<Result<_, _>>().map(sorted)
+}
+
+/// In the order of the handout; saved games come last.
+fn sorted(mut stories: Vec<Story>) -> Vec<Story> {
     stories.sort_by_cached_key(|Story { narration, .. }| {
         let numbers = narration
             .sections
@@ -173,5 +181,5 @@ pub(crate) fn parse_all(
         let numbers: Vec<u32> = numbers.filter_map(|number| number.parse().ok()).collect();
         (numbers.is_empty(), numbers, narration.name.clone())
     });
-    Ok(stories)
+    stories
 }

@@ -27,7 +27,8 @@ impl Program {
             &mut io::stdin().lock(),
             &mut io::stdout(),
         ) {
-            Ok(()) => ExitCode::SUCCESS,
+            // The page reads a refusal from the answer, and takes any other exit code for a crash.
+            Ok(_) => ExitCode::SUCCESS,
             Err(_) => ExitCode::FAILURE,
         }
     }

@@ -1,12 +1,16 @@
 //! `why`: the story of a rule without the rule, with it, and on the student's code.
 
-use std::io::{self, BufRead, Write};
+use std::fs::File;
+use std::io::{self, BufRead, Read, Write};
 use std::path::Path;
 
 use spacetime::story::{Finding, Frame, Narration, RECORDED, Recording, main_finding, wrap};
 
 use crate::run::{events_text, fails_earlier};
 use crate::story::Story;
+
+/// In bytes.
+const LARGEST_RECORDING: u64 = 16 << 20;
 
 pub(crate) fn list(exercise: &str, stories: &[Story]) -> String {
     let width = stories
@@ -31,7 +35,19 @@ pub(crate) fn list(exercise: &str, stories: &[Story]) -> String {
 /// None for a story of the student's own.
 pub(crate) fn read_recording(stories: &Path, name: &str) -> Result<Option<Recording>, String> {
     let path = stories.join(RECORDED).join(format!("{name}.json"));
-    let read = || -> io::Result<Recording> { Ok(serde_json::from_slice(&std::fs::read(&path)?)?) };
+    let read = || -> io::Result<Recording> {
+        let mut bytes = Vec::new();
+        File::open(&path)?
+            .take(LARGEST_RECORDING + 1)
+            .read_to_end(&mut bytes)?;
+        if bytes.len() as u64 > LARGEST_RECORDING {
+            return Err(io::Error::other(format!(
+                "it is larger than {} MiB, which is the limit",
+                LARGEST_RECORDING >> 20
+            )));
+        }
+        Ok(serde_json::from_slice(&bytes)?)
+    };
     let recording = path.exists().then(read).transpose();
     recording.map_err(|error| {
         format!(

@@ -1,5 +1,8 @@
 //! The words that a protocol understands, and suggestions for mistyped ones.
 
+/// In bytes. Comparing two words takes time and memory in proportion to the product of their lengths.
+const LONGEST_COMPARED: usize = 100;
+
 /// The constants of a `Playable`, for code that is compiled once for all exercises.
 #[derive(Clone, Copy)]
 pub(crate) struct Vocabulary {
@@ -32,16 +35,24 @@ pub(crate) fn split(text: &str) -> Vec<String> {
     text.split_whitespace().map(str::to_owned).collect()
 }
 
+/// Without tabs and no-break spaces, which text from a web page or a slide has.
+pub(crate) fn with_plain_spaces(text: &str) -> String {
+    text.replace(char::is_whitespace, " ")
+}
+
 /// The index of `word` in `known`, which are all things of the sort `what`.
 pub(crate) fn position(what: &str, word: &str, known: &[impl AsRef<str>]) -> Result<usize, String> {
     let known: Vec<&str> = known.iter().map(AsRef::as_ref).collect();
     known.iter().position(|it| *it == word).ok_or_else(|| {
         let distance =
             |it: &str| strsim::damerau_levenshtein(&word.to_lowercase(), &it.to_lowercase());
-        let advice = match known.iter().min_by_key(|it| distance(it)) {
-            None => "there is none".to_owned(),
+        let comparable = known
+            .iter()
+            .filter(|it| it.len().max(word.len()) <= LONGEST_COMPARED);
+        let advice = match comparable.min_by_key(|it| distance(it)) {
             Some(near) if distance(near) <= near.len() / 3 => format!("did you mean `{near}`?"),
-            Some(_) => format!("expected one of: {}", known.join(", ")),
+            _ if known.is_empty() => "there is none".to_owned(),
+            _ => format!("expected one of: {}", known.join(", ")),
         };
         format!("unknown {what} `{word}`; {advice}")
     })

@@ -170,3 +170,18 @@ fn the_failing_run_of_a_seed_breaks_a_guarantee_in_its_last_step() {
     );
     assert_eq!(ask::<Correct>(&request)["error"], crate::session::PASSES);
 }
+
+#[test]
+fn a_request_above_a_limit_is_refused_by_name() {
+    let nested = "until shop receipts = 1: ".repeat(9) + "drop";
+    let long = "x".repeat(10_001);
+    for (moves, reason) in [
+        (vec!["drop"; 10_001], "10001 moves, and the limit is 10000"),
+        (vec![long.as_str(); 105], "larger than 1 MiB"),
+        (vec![long.as_str()], "10001 bytes, and the limit is 10000"),
+        (vec![nested.as_str()], "more than 8 deep"),
+    ] {
+        let error = view::<Correct>(&moves)["error"].to_string();
+        assert!(error.contains(reason), "expected `{reason}` in {error}");
+    }
+}

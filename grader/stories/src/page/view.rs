@@ -6,6 +6,7 @@ use spacetime::story::{Finding, Node};
 use crate::game::{Game, Start, Stop};
 use crate::guard::{TIME_LIMIT, within};
 use crate::hunt::count_moves;
+use crate::lines::MOST_LINES;
 use crate::session::PASSES;
 use crate::steered::{Message, Protocol};
 use crate::timeline::Entry;
@@ -62,6 +63,12 @@ struct FindingView {
 
 /// The error says why a move cannot be made. The page then keeps the view before it.
 pub(super) fn after(protocol: &Protocol, start: &str, moves: &[String]) -> Result<View, String> {
+    if moves.len() > MOST_LINES {
+        return Err(format!(
+            "This run has {} moves, and the limit is {MOST_LINES}.",
+            moves.len()
+        ));
+    }
     let start = Start::parse(start)?;
     let game = within(TIME_LIMIT, "the start of the game.", || {
         Game::new(protocol, &start)

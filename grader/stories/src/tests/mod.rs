@@ -1,4 +1,5 @@
 mod bank;
+mod input;
 
 use std::fs;
 use std::path::PathBuf;
@@ -24,7 +25,7 @@ pub(crate) const TWICE: &str =
 struct Exercise(tempfile::TempDir);
 
 impl Exercise {
-    fn with_story(text: &str) -> Self {
+    fn with_story(text: impl AsRef<[u8]>) -> Self {
         let exercise = Self(tempfile::tempdir().unwrap());
         fs::create_dir_all(exercise.path("stories/recorded")).unwrap();
         fs::write(exercise.path("stories/retry.story"), text).unwrap();
@@ -40,13 +41,13 @@ impl Exercise {
     fn expect<P: Playable>(
         &self,
         arguments: &str,
-        input: &str,
+        input: impl AsRef<[u8]>,
         code: u8,
         parts: &[&str],
     ) -> String {
         let mut out = Vec::new();
         let console = Console {
-            input: &mut input.as_bytes(),
+            input: Box::new(std::io::Cursor::new(input.as_ref().to_vec())),
             out: &mut out,
             is_terminal: false,
         };
@@ -232,7 +233,7 @@ fn a_picture_keeps_the_players_text_as_text() {
     let path = exercise.path("game.svg");
     exercise.expect::<Correct>(
         "play",
-        &format!("buy <b>&\ndraw {}", path.display()),
+        format!("buy <b>&\ndraw {}", path.display()),
         0,
         &["wrote"],
     );
@@ -306,7 +307,7 @@ fn random_moves_find_the_mistake_and_their_seed_opens_one_move_before_it() {
     );
     let open = format!("play --seed {}", report.split_whitespace().last().unwrap());
     let opened = exercise.expect::<Wrong>(&open, "show", 0, &["about to fail"]);
-    exercise.expect::<Wrong>(&open, &next_move(&opened), 1, &["charged twice"]);
+    exercise.expect::<Wrong>(&open, next_move(&opened), 1, &["charged twice"]);
     exercise.expect::<Correct>(&open, "", 2, &["passes with this seed"]);
 }
 
@@ -321,7 +322,7 @@ fn a_graded_simulation_opens_one_step_before_it_fails() {
     );
     exercise.expect::<Bank<false, true>>(
         "play --seed 0x7",
-        &(next_move(&opened) + "\nsave seven"),
+        next_move(&opened) + "\nsave seven",
         1,
         &[TWICE, "wrote"],
     );

@@ -1,11 +1,16 @@
 //! One request and one response on a connection, which is all that the page needs of HTTP.
 
 use std::io::{self, BufRead, BufReader, Read, Write};
-use std::net::TcpStream;
+use std::net::{Shutdown, TcpStream};
 use std::time::Duration;
 
-/// In bytes, for head and body together. The moves of a long game take a few thousand.
-const LONGEST_REQUEST: u64 = 1 << 20;
+use crate::lines::{self, LARGEST_TEXT};
+
+/// In bytes. A browser sends the cookies of all other servers on loopback too.
+const LONGEST_HEAD: usize = 64 << 10;
+const MOST_HEADERS: usize = 100;
+/// In bytes, of a request that has been refused.
+const MOST_DISCARDED: u64 = 64 << 20;
 const READ_TIMEOUT: Duration = Duration::from_secs(30);
 
 pub(super) struct Request {
@@ -25,16 +30,19 @@ impl Request {
     }
 }
 
-/// None if the request is malformed or too long.
-pub(super) fn read(connection: &TcpStream) -> io::Result<Option<Request>> {
+/// The inner error is the response to a request that is malformed or too large.
+pub(super) fn read(connection: &TcpStream) -> io::Result<Result<Request, Response>> {
     connection.set_read_timeout(Some(READ_TIMEOUT))?;
-    let mut input = BufReader::new(connection.take(LONGEST_REQUEST));
+    let mut input = BufReader::new(connection).take(LONGEST_HEAD as u64);
     let mut head = Vec::new();
     while !head.ends_with(b"\r\n\r\n") && input.read_until(b'\n', &mut head)? > 0 {}
-    let mut headers = [httparse::EMPTY_HEADER; 64];
+    let mut headers = [httparse::EMPTY_HEADER; MOST_HEADERS];
     let mut parsed = httparse::Request::new(&mut headers);
-    if !parsed.parse(&head).is_ok_and(|it| it.is_complete()) {
-        return Ok(None);
+    match parsed.parse(&head) {
+        Ok(httparse::Status::Complete(_)) => {}
+        Err(httparse::Error::TooManyHeaders) => return Ok(Err(head_too_large())),
+        _ if head.len() == LONGEST_HEAD => return Ok(Err(head_too_large())),
+        _ => return Ok(Err(malformed())),
     }
     let header = |it: &httparse::Header<'_>| {
         (
@@ -48,13 +56,37 @@ pub(super) fn read(connection: &TcpStream) -> io::Result<Option<Request>> {
         headers: parsed.headers.iter().map(header).collect(),
         body: Vec::new(),
     };
-    match request.header("content-length").unwrap_or("0").parse() {
-        Ok(length) if length < LONGEST_REQUEST => {
-            input.take(length).read_to_end(&mut request.body)?
-        }
-        _ => return Ok(None),
+    let Ok(length) = request.header("content-length").unwrap_or("0").parse() else {
+        return Ok(Err(malformed()));
     };
-    Ok(Some(request))
+    if length > LARGEST_TEXT as u64 {
+        let reason = format!("{}.", lines::too_large("The request"));
+        return Ok(Err(Response::refusal("413 Content Too Large", &reason)));
+    }
+    input.set_limit(length);
+    input.read_to_end(&mut request.body)?;
+    if input.limit() > 0 {
+        return Ok(Err(malformed()));
+    }
+    Ok(Ok(request))
+}
+
+fn malformed() -> Response {
+    Response::refusal("400 Bad Request", "The request is malformed.")
+}
+
+fn head_too_large() -> Response {
+    let reason = format!(
+        "A request may have {MOST_HEADERS} headers, and {} KiB before its body. Delete your cookies for this address.",
+        LONGEST_HEAD >> 10
+    );
+    Response::refusal("431 Request Header Fields Too Large", &reason)
+}
+
+/// Closing a connection with unread input resets it, and the client would lose the response.
+pub(super) fn discard_rest(connection: &TcpStream) -> io::Result<()> {
+    connection.shutdown(Shutdown::Write)?;
+    io::copy(&mut connection.take(MOST_DISCARDED), &mut io::sink()).map(drop)
 }
 
 pub(super) struct Response {

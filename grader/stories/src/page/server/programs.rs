@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::io::{self, BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::sync::{PoisonError, RwLock};
 
 use serde_json::Value;
 
@@ -13,8 +14,9 @@ const LINES_KEPT: usize = 3;
 pub(super) struct Programs {
     manifest: PathBuf,
     target: PathBuf,
-    /// Where cargo writes the simulation. On Windows, the server runs as a copy beside it.
-    simulation: std::sync::Mutex<PathBuf>,
+    /// Where cargo writes the simulation. On Windows, the server runs as a copy beside it. Windows cannot replace a
+    /// program that is running, so a build and the requests of another tab wait for each other.
+    simulation: RwLock<PathBuf>,
 }
 
 impl Programs {
@@ -39,6 +41,10 @@ impl Programs {
         ]);
         cargo.arg("--manifest-path").arg(&self.manifest);
         cargo.arg("--target-dir").arg(&self.target);
+        let mut simulation = self
+            .simulation
+            .write()
+            .unwrap_or_else(PoisonError::into_inner);
         let output = cargo.stdin(Stdio::null()).output();
         let output = output.map_err(|error| {
             format!("cargo does not start: {error}; check your installation of Rust")
@@ -47,14 +53,16 @@ impl Programs {
         let built = messages
             .map_while(Result::ok)
             .find_map(|it| Some(PathBuf::from(it["executable"].as_str()?)));
-        *testbed::lock(&self.simulation) =
-            built.ok_or_else(|| String::from_utf8_lossy(&output.stderr).into_owned())?;
+        *simulation = built.ok_or_else(|| String::from_utf8_lossy(&output.stderr).into_owned())?;
         Ok(())
     }
 
     /// The process ends itself if the code does not return in time.
     pub(super) fn ask(&self, request: &[u8]) -> Result<String, String> {
-        let program = testbed::lock(&self.simulation).clone();
+        let program = self
+            .simulation
+            .read()
+            .unwrap_or_else(PoisonError::into_inner);
         match run(&program, request) {
             Ok((true, mut lines)) => Ok(lines.pop_back().unwrap_or_default()),
             Ok((false, lines)) => Err(format!(
