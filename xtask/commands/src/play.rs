@@ -1,9 +1,12 @@
 //! `cargo xtask play` and `why` on the reference solution, for lectures.
 
 use std::io::IsTerminal;
-use std::process::{Command, ExitStatus};
+use std::path::PathBuf;
+use std::process::{Command, ExitStatus, Stdio};
 
-use verdict::course::SIMULATION;
+use rules::running_copy::RunningCopy;
+use serde_json::Value;
+use verdict::course::{Course, SIMULATION};
 
 use crate::exit::{Failure, SETUP_FAULT, USAGE};
 use crate::program::Program;
@@ -18,21 +21,42 @@ pub fn run<'a>(
     let session = Session::open(program)?;
     let course = session.course();
     let name = session.playable(exercise)?.name;
+    let simulation = RunningCopy::new(build(course, &format!("{name}-{SIMULATION}"))?);
+    let path = simulation.path();
+    let status = Command::new(path)
+        .args(arguments)
+        .current_dir(course.root())
+        .status()
+        .map_err(|error| Failure::setup(format!("cannot run {}: {error}", path.display())))?;
+    Ok(exit_code(status))
+}
+
+/// The path of the package's program. Cargo prints its progress and its errors itself.
+fn build(course: &Course, package: &str) -> Result<PathBuf, Failure> {
     let mut cargo = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     cargo.current_dir(course.root());
-    cargo.args(["run", "--package", &format!("{name}-{SIMULATION}")]);
+    cargo.args(["build", "--package", package]);
+    cargo.arg("--message-format=json-render-diagnostics");
     cargo.args((!std::io::stderr().is_terminal()).then_some("--quiet"));
     if !course.is_checkout() {
         cargo
             .arg("--target-dir")
             .arg(course.work_folder().join("play"));
     }
-    let status = cargo.arg("--").args(arguments).status().map_err(|error| {
+    let output = cargo.stderr(Stdio::inherit()).output().map_err(|error| {
         Failure::setup(format!(
             "cargo does not start: {error}; check your installation of Rust"
         ))
     })?;
-    Ok(exit_code(status))
+    serde_json::Deserializer::from_slice(&output.stdout)
+        .into_iter::<Value>()
+        .map_while(Result::ok)
+        .find_map(|message| message["executable"].as_str().map(PathBuf::from))
+        .ok_or_else(|| {
+            Failure::setup(format!(
+                "cargo cannot build {package}; see its errors above"
+            ))
+        })
 }
 
 pub fn exit_code(status: ExitStatus) -> u8 {

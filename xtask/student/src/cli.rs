@@ -35,7 +35,7 @@ Usage: cargo xtask COMMAND [EXERCISE]
   hint [EXERCISE] [SECTION]         Show one more hint for the first failing test, or for a section
                                     of the handout (1.4) or a criterion of your report (merging)
   why [EXERCISE] [SECTION|STORY]    Show what goes wrong without a rule, and try it on your code
-  play [EXERCISE] [--web] [--seed SEED]
+  play [EXERCISE] [--web [--port PORT]] [--seed SEED]
                                     Be the network for your code, with --web in the browser;
                                     --seed takes over a failing run
   quiz [EXERCISE | CHAPTER]         Answer the questions of a handout or a chapter
@@ -65,21 +65,37 @@ pub struct Request {
 
 #[derive(Debug, PartialEq, Eq)]
 pub enum Command {
-    Check { all: bool },
+    Check {
+        all: bool,
+    },
     Watch,
-    Hint { section: Option<String> },
+    Hint {
+        section: Option<String>,
+    },
     Quiz,
-    Progress { reports: Vec<PathBuf> },
+    Progress {
+        reports: Vec<PathBuf>,
+    },
     Submit,
     Reset,
     Replay(replay::Request),
     Next,
-    Play { seed: Option<String>, web: bool },
-    Why { story: Option<String> },
-    Hunt { number: Option<String> },
+    Play {
+        seed: Option<String>,
+        web: bool,
+        port: Option<u16>,
+    },
+    Why {
+        story: Option<String>,
+    },
+    Hunt {
+        number: Option<String>,
+    },
     Grade,
     Solution,
-    Book { open: bool },
+    Book {
+        open: bool,
+    },
 }
 
 impl Request {
@@ -110,6 +126,7 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
     };
     let (mut words, mut all, mut reports) = (Vec::new(), false, Vec::new());
     let (mut seed, mut web, mut open, mut debugger) = (None, false, false, None);
+    let mut port = None;
     while let Some(argument) = parser.next()? {
         match (name.as_str(), argument) {
             (_, Arg::Short('h') | Arg::Long("help")) => return Ok(None),
@@ -117,6 +134,7 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
             ("progress", Arg::Long("add")) => reports.extend(parser.values()?.map(PathBuf::from)),
             ("play", Arg::Long("seed")) => seed = Some(parser.value()?.string()?),
             ("play", Arg::Long("web")) => web = true,
+            ("play", Arg::Long("port")) => port = Some(parser.value()?.parse()?),
             ("replay", Arg::Long("debugger")) => debugger = Some(parser.value()?.parse()?),
             ("book", Arg::Long("open")) => open = true,
             (_, Arg::Value(word)) => words.push(word.string()?),
@@ -147,7 +165,8 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
             debugger,
         }),
         "next" => Command::Next,
-        "play" => Command::Play { seed, web },
+        "play" if port.is_some() && !web => return Err("`--port` needs `--web`".into()),
+        "play" => Command::Play { seed, web, port },
         "why" => Command::Why { story: words.pop() },
         "hunt" => Command::Hunt { number: detail() },
         "grade" => Command::Grade,
@@ -204,6 +223,8 @@ mod tests {
             ("check a b", "unexpected argument `b`"),
             ("progress a", "unexpected argument `a`"),
             ("reset", "name the exercise to reset"),
+            ("play --port 8000", "`--port` needs `--web`"),
+            ("play --web --port 70000", "cannot parse argument \"70000\""),
             ("quiz --all", "invalid option '--all'"),
         ] {
             let message = parsed(line).unwrap_err();

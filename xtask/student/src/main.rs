@@ -71,8 +71,8 @@ fn run() -> Result<u8, Failure> {
         Command::Solution => course::solution(&workspace, exercise()?),
         Command::Hunt { number } => course::hunt(&workspace, exercise()?, number.as_deref()),
         Command::Book { open } => course::book(&workspace, *open),
-        Command::Play { seed, web } => {
-            simulation::play(&workspace, exercise()?, seed.as_deref(), *web)
+        Command::Play { seed, web, port } => {
+            simulation::play(&workspace, exercise()?, seed.as_deref(), *web, *port)
         }
         Command::Why { story } => simulation::why(&workspace, exercise()?, story.as_deref()),
         Command::Replay(request) => replay::command(&workspace, exercise()?, request),

@@ -4,6 +4,7 @@ use std::process::Command;
 
 use rules::catalogue::Exercise;
 use rules::rerun::Program;
+use rules::running_copy::RunningCopy;
 
 use crate::cargo::{self, Binary, Build};
 use crate::check;
@@ -52,19 +53,17 @@ pub fn play(
     exercise: &Exercise,
     seed: Option<&str>,
     in_browser: bool,
+    port: Option<u16>,
 ) -> Result<u8, Failure> {
     let package = require(workspace, exercise, "game", |it| {
         workspace.story_package(it)
     })?;
-    let seed = seed.into_iter().flat_map(|seed| ["--seed", seed]);
-    run(
-        workspace,
-        package,
-        ["play"]
-            .into_iter()
-            .chain(seed)
-            .chain(in_browser.then_some("--web")),
-    )
+    let port = port.map(|port| port.to_string());
+    let mut arguments = vec!["play"];
+    arguments.extend(seed.iter().flat_map(|seed| ["--seed", seed]));
+    arguments.extend(in_browser.then_some("--web"));
+    arguments.extend(port.iter().flat_map(|port| ["--port", port]));
+    run(workspace, package, arguments.into_iter())
 }
 
 pub fn why(workspace: &Workspace, exercise: &Exercise, story: Option<&str>) -> Result<u8, Failure> {
@@ -112,19 +111,12 @@ fn run<'a>(
     package: &str,
     arguments: impl Iterator<Item = &'a str>,
 ) -> Result<u8, Failure> {
-    let built = build(workspace, package, false)?.path;
-    // Windows cannot replace a program that is running, and `watch` builds this one again while a game is open.
-    let copy = built.with_extension(format!("{}.exe", std::process::id()));
-    let is_copied = cfg!(windows) && std::fs::copy(&built, &copy).is_ok();
-    let program = if is_copied { copy } else { built };
-    let status = Command::new(&program)
+    let program = RunningCopy::new(build(workspace, package, false)?.path);
+    let program = program.path();
+    let status = Command::new(program)
         .args(arguments)
         .current_dir(workspace.root())
-        .status();
-    if is_copied {
-        let _ = std::fs::remove_file(&program);
-    }
-    let status = status
+        .status()
         .map_err(|error| Failure::setup(format!("cannot run {}: {error}", program.display())))?;
     // 101 is a panic.
     let code = status.code().and_then(|code| u8::try_from(code).ok());

@@ -86,6 +86,9 @@ fn play_and_why_pass_on_arguments_and_input_and_show_no_warning() {
     let played = workspace.run_with_input("play --seed 0x1", "undo");
     played.expect(0, &["<play --seed 0x1> undo"]);
     assert!(!played.text.contains("never_used"), "{}", played.text);
+    workspace
+        .run("play --port 8000 --web")
+        .expect(0, &["<play --web --port 8000>"]);
     workspace.run("why quorum").expect(0, &["<why>"]);
     workspace.run("why nine").expect(0, &["<why nine>"]);
     workspace.run("why quorum 1.2").expect(0, &["<why 1.2>"]);
@@ -96,6 +99,21 @@ fn play_and_why_pass_on_arguments_and_input_and_show_no_warning() {
     Workspace::new()
         .run("why")
         .expect(2, &["quorum has no story"]);
+}
+
+#[test]
+fn an_error_of_the_linker_is_shown_and_not_blamed_on_the_student() {
+    let workspace = with_a_story();
+    workspace.solve("nodes / 2 + 1");
+    workspace.write(
+        "crates/quorum/simulation/src/main.rs",
+        "#[link(name = \"not_installed\")]\nunsafe extern \"C\" {}\nfn main() {}\n",
+    );
+    for command in ["play", "check"] {
+        workspace
+            .run(command)
+            .expect(3, &["linking with", "not_installed"]);
+    }
 }
 
 #[test]
