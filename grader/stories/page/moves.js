@@ -108,7 +108,12 @@ export function typedMoves({ legend, commands, notation }, play) {
   });
   const usages = commands.map(([usage, help]) => html("li", {}, html("code", {}, usage), ": ", ...prose(help)));
   return [
-    html("details", { class: "legend" }, html("summary", { tabindex: 0 }, "How to read this"), paragraph("", "", legend)),
+    html(
+      "details",
+      { class: "legend" },
+      html("summary", { tabindex: 0 }, "How to read this"),
+      paragraph("", "", legend),
+    ),
     html(
       "details",
       {},

@@ -30,6 +30,8 @@ fn stories_and_hunts_run_in_the_book() {
     reader.browser.look_like(1280, 900, "light");
     reader.wins_a_hunt_by_clicks();
     reader.takes_over_on_a_phone_and_shares_the_run();
+    reader.gets_a_link_to_the_run_that_the_switch_has_shortened();
+    reader.has_focus_and_colours_in_an_older_safari();
     reader.goes_on_after_code_that_crashes_or_never_returns();
     // Painting would take most of the time of these thousand moves.
     reader.browser.look_like(600, 300, "light");
@@ -226,6 +228,8 @@ impl Reader<'_> {
         self.wait_for_figure("two-leaders");
         assert_eq!(self.text(parts), shown);
         self.assert_shows(".problem", "crash <img src=x> is not possible");
+        let shown_link = self.browser.eval("figure.querySelector('.permalink').hash");
+        assert_eq!(shown_link, link, "the link leaves out the impossible move");
 
         self.browser
             .call("Emulation.setEmulatedMedia", json!({ "media": "print" }));
@@ -237,6 +241,35 @@ impl Reader<'_> {
         );
         self.browser
             .call("Emulation.setEmulatedMedia", json!({ "media": "" }));
+    }
+
+    fn gets_a_link_to_the_run_that_the_switch_has_shortened(&mut self) {
+        // Node 3 becomes a second leader only without the rule.
+        let fragment = "#run=two-leaders&step=99&move=given+3+role+%3D+Leader";
+        self.open("raft-core-stories", fragment);
+        self.wait_for_figure("two-leaders");
+        assert_eq!(self.text(".problem"), "");
+        self.click(&["switch"]);
+        self.assert_shows(".problem", "The run stops before that move.");
+        let link = self.browser.eval("figure.querySelector('.permalink').hash");
+        assert!(link.as_str().unwrap().ends_with("&rule=on"), "{link}");
+        self.browser.wait_for(&format!("location.hash == {link}"));
+    }
+
+    /// Safari focuses a clicked button only if it has a `tabindex`, and lacks `light-dark()` before version 17.5.
+    fn has_focus_and_colours_in_an_older_safari(&mut self) {
+        self.open("raft-core-stories", "");
+        self.start("two-leaders");
+        let unfocused =
+            "figure.querySelectorAll(':is(.live, .controls) button:not([tabindex])').length";
+        assert_eq!(self.browser.eval(unfocused), 0);
+        let style = std::fs::read_to_string(self.html.join("live/page.css")).unwrap();
+        self.browser.eval(&format!(
+            "document.querySelector('link[href$=\"live/page.css\"]').outerHTML = '<style>' + {} + '</style>'",
+            json!(style.replace("light-dark(", "unknown("))
+        ));
+        let colour = "getComputedStyle(figure.querySelector('[data-key=next]')).backgroundColor";
+        assert_ne!(self.browser.eval(colour), "rgba(0, 0, 0, 0)");
     }
 
     fn goes_on_after_code_that_crashes_or_never_returns(&mut self) {

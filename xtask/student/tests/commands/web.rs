@@ -45,9 +45,9 @@ pub fn shows_two_leaders_until_the_code_is_corrected(root: &Path, correct: impl 
         .expect("an address");
 
     let mut browser = Browser::start();
-    let page_after_loading = |browser: &mut Browser| {
+    let page_after_loading = |browser: &mut Browser, address: &str, moves: &str| {
         browser.visit("about:blank");
-        browser.visit(&format!("{address}#run=two-leaders&step=99"));
+        browser.visit(&format!("{address}#run=two-leaders&step=99{moves}"));
         // Cargo takes as long as the machine makes it, so this wait has only the limit of the whole test.
         browser.eval("new Promise(done => setInterval(() => document.querySelector('.ring, pre') && done(), 50))");
         browser.eval(
@@ -55,13 +55,14 @@ pub fn shows_two_leaders_until_the_code_is_corrected(root: &Path, correct: impl 
         )
     };
     assert_eq!(
-        page_after_loading(&mut browser),
+        page_after_loading(&mut browser, &address, ""),
         json!(["✗ Broken guarantee", "Leader", "Follower", "Leader"])
     );
     browser.assert_accessible();
     correct();
+    let by_name = address.replace("127.0.0.1", "localhost");
     assert_eq!(
-        page_after_loading(&mut browser),
+        page_after_loading(&mut browser, &by_name, ""),
         json!([
             "✓ Every guarantee holds.",
             "Leader",
@@ -69,6 +70,9 @@ pub fn shows_two_leaders_until_the_code_is_corrected(root: &Path, correct: impl 
             "Candidate"
         ])
     );
+    page_after_loading(&mut browser, &address, &"&move=drop".repeat(10_001));
+    let refusal = browser.eval("document.querySelector('pre').textContent");
+    assert!(refusal.to_string().contains("10000 moves"), "{refusal}");
     assert_eq!(json!(browser.complaints()), json!([]));
 
     let (host, secret) = address["http://".len()..].split_once('/').unwrap();
