@@ -28,6 +28,7 @@ mod imports;
 mod kept;
 mod marks;
 mod owner;
+mod parameters;
 mod prototype;
 mod reach;
 mod regions;

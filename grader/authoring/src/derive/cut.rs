@@ -4,7 +4,6 @@ use std::ops::Range;
 
 use quote::ToTokens;
 use syn::spanned::Spanned;
-use syn::visit::Visit;
 
 use crate::lexed::Lexed;
 use crate::syntax::child;
@@ -15,6 +14,7 @@ use super::book::Book;
 use super::comments::{empty_sections, with_its_lines};
 use super::marks::given_comment;
 use super::owner::Owner;
+use super::parameters;
 use super::retention::{Retention, RetentionPlan};
 
 /// What a file becomes.
@@ -168,7 +168,8 @@ impl Cutter<'_> {
             let line = &self.file.text[self.lexed.line_start(start)..];
             line[..line.len() - line.trim_start().len()].to_owned()
         };
-        self.cut.edits.extend(unchanged_parameters(signature));
+        let parameters = parameters::without_mut(&self.file.text, signature);
+        self.cut.edits.extend(parameters);
         match fill(signature, owner, self.book, self.filling) {
             Some(Body::Nothing) if lines.is_empty() => {
                 self.cut.edits.push(Edit::replace(range, "{}"));
@@ -230,34 +231,4 @@ impl Cutter<'_> {
             }
         }
     }
-}
-
-/// The edits that take the `mut` from parameters, which no derived body changes.
-fn unchanged_parameters(signature: &syn::Signature) -> Vec<Edit> {
-    struct Finder(Vec<Edit>);
-    impl Finder {
-        fn remove(&mut self, mutability: Option<&syn::Token![mut]>, next: proc_macro2::Span) {
-            if let Some(word) = mutability {
-                let range = word.span().byte_range().start..next.byte_range().start;
-                self.0.push(Edit::replace(range, ""));
-            }
-        }
-    }
-    impl Visit<'_> for Finder {
-        fn visit_receiver(&mut self, receiver: &syn::Receiver) {
-            self.remove(receiver.mutability.as_ref(), receiver.self_token.span());
-        }
-
-        fn visit_pat_ident(&mut self, pattern: &syn::PatIdent) {
-            // `ref mut` is another thing.
-            if pattern.by_ref.is_none() {
-                self.remove(pattern.mutability.as_ref(), pattern.ident.span());
-            }
-        }
-    }
-    let mut finder = Finder(Vec::new());
-    for input in &signature.inputs {
-        finder.visit_fn_arg(input);
-    }
-    finder.0
 }

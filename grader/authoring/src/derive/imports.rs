@@ -11,8 +11,8 @@ use rules::source::{Edit, apply};
 use super::comments::with_its_lines;
 use super::retention::RetentionPlan;
 
-/// The width at which a list of imports is broken.
-const WIDTH: usize = 100;
+/// The width at which rustfmt breaks a line.
+pub(super) const WIDTH: usize = 100;
 
 /// The text without the imports whose names no longer occur in it. `before` is the file as its
 /// author wrote it: a name that occurred nowhere even there is a trait used by its methods, and
@@ -199,8 +199,10 @@ impl Pruned {
         let margin = " ".repeat(indent);
         let mut text = format!("{head}{}::{{\n{margin}   ", self.path.join("::"));
         let mut column = indent + 3;
-        for name in &self.group {
-            if column + name.len() + 2 > WIDTH {
+        for (place, name) in (1..).zip(&self.group) {
+            // Only the comma behind the last name may stand in the last column.
+            let width = WIDTH - usize::from(place < self.group.len());
+            if column + name.len() + 2 > width {
                 text.push_str(&format!("\n{margin}   "));
                 column = indent + 3;
             }

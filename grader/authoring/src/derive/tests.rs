@@ -22,6 +22,24 @@ fn check(reference: &str, names: &[&str], expect: &str) {
     assert_eq!(files["src/lib.rs"], expect);
 }
 
+#[test]
+fn a_signature_that_fits_into_a_line_without_its_mut_is_joined() {
+    let broken = |mutable: &str, name: &str, body: &str| {
+        format!("pub fn f(\n    {mutable}{name}: u8,\n    b: u8,\n) -> u8 {{\n    {body}\n}}\n")
+    };
+    let fitting = "a".repeat(72);
+    let joined = format!("pub fn f({fitting}: u8, b: u8) -> u8 {{");
+    assert_eq!(joined.len(), 100);
+    let expected = format!("{joined}\n    todo!()\n}}\n");
+    check(&broken("mut ", &fitting, "b"), &[], &expected);
+    let long = "a".repeat(73);
+    check(
+        &broken("mut ", &long, "b"),
+        &[],
+        &broken("", &long, "todo!()"),
+    );
+}
+
 fn check_stub(reference: &str, expect: &str) {
     let tree = tree(&[("src/lib.rs", reference)]);
     let files = default_stub(&tree, &Kept::default(), PublicTests::Removed);

@@ -1,0 +1,77 @@
+//! The parameters of an emptied function.
+
+use syn::spanned::Spanned;
+use syn::visit::Visit;
+
+use super::imports::WIDTH;
+use rules::source::{Edit, apply};
+
+/// The edits that take the `mut` from parameters, which no derived body changes. The signature stays as rustfmt writes it.
+pub(super) fn without_mut(text: &str, signature: &syn::Signature) -> Vec<Edit> {
+    let mut finder = Finder(Vec::new());
+    for input in &signature.inputs {
+        finder.visit_fn_arg(input);
+    }
+    if finder.0.is_empty() {
+        return Vec::new();
+    }
+    match on_one_line(text, signature) {
+        Some(edit) => vec![edit],
+        None => finder.edits(0),
+    }
+}
+
+/// Joins a list that has a line for each parameter, if the signature fits into one line without its `mut`s.
+fn on_one_line(text: &str, signature: &syn::Signature) -> Option<Edit> {
+    let list = signature.paren_token.span.join().byte_range();
+    if !text[list.clone()].contains('\n') || text[list.clone()].contains("//") {
+        return None;
+    }
+    let mut parameters = Vec::new();
+    for input in &signature.inputs {
+        let range = input.span().byte_range();
+        let mut finder = Finder(Vec::new());
+        finder.visit_fn_arg(input);
+        parameters.push(apply(&text[range.clone()], finder.edits(range.start)));
+    }
+    let joined = format!("({})", parameters.join(", "));
+    let before = text[..list.start].rsplit('\n').next()?;
+    let after = text[list.end..].lines().next()?;
+    let line = format!("{before}{joined}{after}");
+    let has_whole_output = !text[signature.output.span().byte_range()].contains('\n');
+    let fits = line.chars().count() <= WIDTH && !line.contains('\n') && has_whole_output;
+    fits.then(|| Edit::replace(list, joined))
+}
+
+/// The place of each `mut`, with the space behind it.
+struct Finder(Vec<std::ops::Range<usize>>);
+
+impl Finder {
+    fn note(&mut self, mutability: Option<&syn::Token![mut]>, next: proc_macro2::Span) {
+        if let Some(word) = mutability {
+            self.0
+                .push(word.span().byte_range().start..next.byte_range().start);
+        }
+    }
+
+    /// For the part of the text that begins at `offset`.
+    fn edits(self, offset: usize) -> Vec<Edit> {
+        let places = self.0.into_iter();
+        places
+            .map(|place| Edit::replace(place.start - offset..place.end - offset, ""))
+            .collect()
+    }
+}
+
+impl Visit<'_> for Finder {
+    fn visit_receiver(&mut self, receiver: &syn::Receiver) {
+        self.note(receiver.mutability.as_ref(), receiver.self_token.span());
+    }
+
+    fn visit_pat_ident(&mut self, pattern: &syn::PatIdent) {
+        // `ref mut` is another thing.
+        if pattern.by_ref.is_none() {
+            self.note(pattern.mutability.as_ref(), pattern.ident.span());
+        }
+    }
+}
