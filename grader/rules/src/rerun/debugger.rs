@@ -24,9 +24,13 @@ pub struct Stack {
 }
 
 impl Rerun {
-    /// Makes the run once more in gdb. `None` if gdb cannot be started.
+    /// Makes the run once more in gdb. `None` if gdb shows no stack: it is missing, or may not trace programs here.
     #[must_use]
     pub fn stack(&self) -> Option<Stack> {
+        // gdb does not read the debug information of Rust's usual toolchain for Windows.
+        if cfg!(windows) {
+            return None;
+        }
         match self.sample(1)? {
             stack if stack.frames.is_empty() && !self.finished.has_ended => self.sample(SAMPLES),
             stack => Some(stack),
@@ -73,6 +77,11 @@ impl Rerun {
         gdb.args(commands.iter().flat_map(|command| ["-ex", command]));
         gdb.arg(&program.path);
         let finished = process::watch(gdb, program.limit + STARTING, &|| false).ok()?;
+        // Where it may not trace the program, gdb still exits with 0.
+        finished
+            .output
+            .lines()
+            .find(|line| line.starts_with("#0 "))?;
         let mut threads = finished.output.split("\nThread ").map(|thread| {
             let lines = thread.lines().filter(|line| line.starts_with('#'));
             // The grader has put a `main` into the student's `lib.rs`.
