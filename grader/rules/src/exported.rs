@@ -8,6 +8,14 @@ use serde::{Deserialize, Serialize};
 use crate::catalogue;
 use crate::source::Files;
 
+mod comments;
+mod limit;
+mod link;
+
+pub use comments::is_same_code;
+pub use limit::{LARGEST_FILE, read_at_most};
+pub use link::CourseLink;
+
 /// The checksums of all that the last export wrote.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -17,7 +25,8 @@ pub struct Record {
     pub is_unfinished: bool,
     /// The instructor's overlay, seen from the workspace.
     pub overlay: Option<String>,
-    /// Only a learner's workspace has it.
+    /// Only a learner's workspace has it. It names no place, unless an earlier version has put one here. Such a place stays:
+    /// another computer may depend on it, and a change could conflict with that computer's own.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub course: Option<CourseLink>,
     /// The [`checksum`] of `Cargo.lock` after cargo had dropped what the workspace does not need.
@@ -25,18 +34,11 @@ pub struct Record {
     /// By exercise, [`Record::tests_of`] when the workspace had no record yet. Recorded results that name no
     /// tests belong to these.
     pub earlier_tests: BTreeMap<String, String>,
+    /// By exercise, the earlier values of [`Record::tests_of`] since which only comments have changed.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub equivalent_tests: BTreeMap<String, Vec<String>>,
     /// The [`checksum`] of each file, by its path in the workspace.
     pub files: BTreeMap<String, String>,
-}
-
-/// Where a learner's workspace finds the course that grades it. Both paths are seen from the workspace.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub struct CourseLink {
-    /// `None` if the program carries the course.
-    pub checkout: Option<String>,
-    /// `None` for the `cargo xtask` of the checkout.
-    pub program: Option<String>,
 }
 
 impl Record {
@@ -54,17 +56,32 @@ impl Record {
     /// One checksum of the public tests, the stories and the prototype of an exercise.
     #[must_use]
     pub fn tests_of(&self, exercise: &str) -> String {
-        let public = format!("crates/{exercise}/public/");
-        let contract = catalogue::contract_path(exercise);
-        let stories = format!("crates/{exercise}/stories/");
-        let is_story = |path: &str| path.starts_with(&stories) && path.ends_with(".story");
         let files = self.files.iter();
-        let tests = files
-            .filter(|(path, _)| path.starts_with(&public) || is_story(path) || **path == contract);
+        let tests = files.filter(|(path, _)| Self::is_test_of(exercise, path));
         let lines: String = tests
             .flat_map(|(path, sum)| [path, " ", sum, "\n"])
             .collect();
         checksum(lines.as_bytes())
+    }
+
+    /// Whether a file is among those of [`Record::tests_of`].
+    #[must_use]
+    pub fn is_test_of(exercise: &str, path: &str) -> bool {
+        let inside = path
+            .strip_prefix("crates/")
+            .and_then(|rest| rest.strip_prefix(exercise));
+        match inside {
+            Some(path) if path.starts_with("/stories/") => path.ends_with(".story"),
+            Some(path) => path.starts_with("/public/"),
+            None => path.starts_with("tools/") && path == catalogue::contract_path(exercise),
+        }
+    }
+
+    /// Whether a result for the tests with this checksum holds for those of today.
+    #[must_use]
+    pub fn has_tests(&self, exercise: &str, tests: &str) -> bool {
+        let mut equivalent = self.equivalent_tests.get(exercise).into_iter().flatten();
+        tests == self.tests_of(exercise) || equivalent.any(|earlier| earlier == tests)
     }
 }
 

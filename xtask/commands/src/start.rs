@@ -21,6 +21,7 @@ pub fn run(to: &Path, program: &dyn Program) -> Result<u8, Failure> {
         .map_err(|error| Failure::setup(format!("cannot find this program's own path: {error}")))?;
     anstream::eprintln!("Preparing starters, lessons and tests…");
     let (exported, renewal) = export::start(course, to, path.as_deref()).map_err(failure)?;
+    export::remember_course(course, path.as_deref());
     if let Err(note) = make_repository(to) {
         anstream::eprintln!("note: {note}");
     }

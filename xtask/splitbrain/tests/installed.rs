@@ -46,6 +46,7 @@ impl Machine {
             .args(arguments)
             .current_dir(self.here.path())
             .env("XDG_CACHE_HOME", self.cache.path())
+            .env("XDG_STATE_HOME", self.cache.path().join("state"))
             .stdout(Stdio::piped())
             .stderr(Stdio::piped());
         command

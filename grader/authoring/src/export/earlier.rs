@@ -2,13 +2,15 @@
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
+use std::io::ErrorKind;
 use std::path::{Component, Path};
 
+use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use serde_json::Value;
 
+use super::fault::ExportFault;
 use rules::catalogue;
-use rules::exported::{Given, Record};
+use rules::exported::{Given, LARGEST_FILE, Record, read_at_most};
 use rules::source::{Files, ROOT_FILE, read_modules};
 use verdict::course::Course;
 
@@ -33,7 +35,14 @@ pub(super) struct Earlier {
 }
 
 impl Earlier {
-    pub(super) fn read(workspace: &Path) -> Self {
+    pub(super) fn read(workspace: &Path) -> Result<Self, ExportFault> {
+        // Without the record an update goes on, so one that is too large must not pass for a missing one.
+        let path = workspace.join(Record::PATH);
+        if let Err(error) = read_at_most(&path, LARGEST_FILE)
+            && error.kind() == ErrorKind::FileTooLarge
+        {
+            return Err(ExportFault::Update { path, error });
+        }
         let starters = starters(&read(&workspace.join(catalogue::PATH)).unwrap_or_default());
         let mut record = read_json(&workspace.join(Record::PATH))
             .unwrap_or_else(|| reconstruct(workspace, &starters));
@@ -41,11 +50,11 @@ impl Earlier {
         let is_name = |part: Component<'_>| matches!(part, Component::Normal(_));
         let files = &mut record.files;
         files.retain(|path, _| Path::new(path).components().all(is_name));
-        Self {
+        Ok(Self {
             record,
             given: read_json(&workspace.join(Given::PATH)).unwrap_or_default(),
             starters,
-        }
+        })
     }
 
     /// The exercises of the course that the workspace has. Removing the folder of one withdraws it.
@@ -71,11 +80,24 @@ impl Earlier {
 
 /// The checksums of the starters in the text of a catalogue. The rest of it may have the format of another version.
 pub(super) fn starters(catalogue: &str) -> BTreeMap<String, String> {
-    let catalogue: Value = serde_json::from_str(catalogue).unwrap_or_default();
-    let exercises = catalogue["exercises"].as_array().into_iter().flatten();
-    let text = |value: &Value| value.as_str().map(str::to_owned);
+    #[derive(Default, Deserialize)]
+    struct Catalogue {
+        exercises: Vec<Exercise>,
+    }
+    #[derive(Deserialize)]
+    struct Exercise {
+        spec: Spec,
+        starter: Option<String>,
+    }
+    #[derive(Deserialize)]
+    struct Spec {
+        #[serde(rename = "crate")]
+        package: String,
+    }
+    let catalogue: Catalogue = serde_json::from_str(catalogue).unwrap_or_default();
+    let exercises = catalogue.exercises.into_iter();
     exercises
-        .filter_map(|it| Some((text(&it["spec"]["crate"])?, text(&it["starter"])?)))
+        .filter_map(|exercise| Some((exercise.spec.package, exercise.starter?)))
         .collect()
 }
 
@@ -125,5 +147,5 @@ fn read_json<T: DeserializeOwned>(path: &Path) -> Option<T> {
 }
 
 pub(super) fn read(path: &Path) -> Option<String> {
-    rules::text::decode(&std::fs::read(path).ok()?).ok()
+    rules::text::decode(&read_at_most(path, LARGEST_FILE).ok()?).ok()
 }

@@ -69,6 +69,9 @@ impl ExportFault {
     /// Whether the caller asked for what cannot be, rather than the course being at fault.
     #[must_use]
     pub fn is_usage(&self) -> bool {
+        if let Self::Update { error, .. } = self {
+            return error.kind() == std::io::ErrorKind::FileTooLarge;
+        }
         matches!(
             self,
             Self::Destination { .. }

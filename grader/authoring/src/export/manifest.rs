@@ -64,8 +64,8 @@ pub(super) fn read(path: &Path) -> Result<DocumentMut, ManifestFault> {
 
 /// The manifest of the students' workspace: ours, less what the exported crates do not use. `crates` are the names of
 /// the packages in `crates/`, and `tools` the folders of the other members. Of those, `cargo test` runs only the
-/// simulations, which hold the stories. On Windows it also leaves out the crates whose manifests in `files` name the
-/// Kafka client, which does not build there.
+/// simulations, which hold the stories. It also leaves out the crates whose manifests in `files` name the Kafka
+/// client, which does not build on Windows: the workspace may be used on another system than it was made on.
 pub(super) fn workspace(
     root: DocumentMut,
     used: &Used,
@@ -82,9 +82,11 @@ pub(super) fn workspace(
             let manifest = files.get(&format!("{folder}/Cargo.toml"));
             manifest.is_some_and(|text| text.contains("rdkafka"))
         };
+        // Cargo refuses an empty list.
+        let has_others = !crates.iter().all(needs_kafka);
         let portable = crates
             .iter()
-            .filter(|folder| !(cfg!(windows) && needs_kafka(folder)));
+            .filter(|folder| !(has_others && needs_kafka(folder)));
         lists.push((
             "default-members",
             portable.chain(simulations).cloned().collect(),

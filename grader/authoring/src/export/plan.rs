@@ -8,11 +8,16 @@ use std::path::Path;
 use super::earlier::Earlier;
 use super::fault::ExportFault;
 use super::lock::LOCK;
-use rules::exported::checksum;
+use rules::exported::{LARGEST_FILE, checksum, read_at_most};
 use rules::source::Files;
 
 /// Files that students adapt, and that the workspace works without.
-const SETTINGS: [&str; 2] = [".gitignore", ".vscode/settings.json"];
+const SETTINGS: [&str; 4] = [
+    ".gitattributes",
+    ".gitignore",
+    "rustfmt.toml",
+    ".vscode/settings.json",
+];
 /// The words that are followed by the name of an item.
 const DECLARING: [&str; 8] = [
     "fn", "struct", "enum", "trait", "type", "const", "static", "mod",
@@ -150,7 +155,8 @@ fn compare<'a>(
     let new_sum = new.map(|text| checksum(text.as_bytes()));
     let exported = earlier.record.files.get(path);
     let pruned = earlier.record.pruned_lock.as_ref().filter(|_| path == LOCK);
-    let state = match std::fs::read(workspace.join(path)).map(|bytes| checksum(&bytes)) {
+    let bytes = read_at_most(&workspace.join(path), LARGEST_FILE);
+    let state = match bytes.map(|bytes| checksum(&bytes)) {
         Ok(sum) if Some(&sum) == new_sum.as_ref() => State::Current,
         Ok(sum) if [exported, pruned].contains(&Some(&sum)) => State::Untouched,
         Ok(_) => State::Edited,

@@ -129,11 +129,11 @@ cargo xtask check {example}
 | `quiz` | Asks the questions of the handout, or of the chapter that you name. |
 {finishing}
 | `reset EXERCISE` | Brings the starter back, and keeps your version in the exercise's folder, in `.before-reset-1`. |
-| `progress` | Shows how far you are. `--add report.json` records a grade. |
+| `progress` | Shows how far you are. `--add report.json` records a grade, and `--json` is for scripts. |
 
 Without the name of an exercise, a command takes the folder that you are in, else the exercise that
-you used last, else the first that is not done. Your progress is in the folder `progress`. Commit it to
-have it on other computers: git merges it without conflicts.
+you used last, else the first that is not done. Your progress is in the folder `progress`. Add its new
+files to your commits, with `git add --all`, to have it on other computers: it merges without conflicts.
 
 "
     )

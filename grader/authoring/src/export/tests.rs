@@ -155,6 +155,7 @@ fn students_get_starters_handouts_and_public_tests_and_nothing_else() {
         paths,
         [
             ".cargo/config.toml",
+            ".gitattributes",
             ".gitignore",
             ".vscode/settings.json",
             "Cargo.lock",
@@ -174,6 +175,22 @@ fn students_get_starters_handouts_and_public_tests_and_nothing_else() {
         ]
     );
     assert_eq!(files["crates/quorum/src/lib.rs"], STARTER);
+}
+
+#[test]
+fn plain_cargo_test_leaves_out_the_kafka_client_on_every_system() {
+    let files = Files::from([("crates/queues/Cargo.toml".to_owned(), "rdkafka".to_owned())]);
+    for (crates, expected) in [
+        (&["queues", "quorum"][..], "quorum"),
+        (&["queues"], "queues"),
+    ] {
+        let crates = crates.iter().map(|name| (*name).to_owned()).collect();
+        let root = "[workspace]".parse().unwrap();
+        let tools = ["tools/student".to_owned()];
+        let text = super::manifest::workspace(root, &Default::default(), &crates, &tools, &files);
+        let list = format!("default-members = [\n    \"crates/{expected}\",\n]");
+        assert!(text.contains(&list), "expected {list} in:\n{text}");
+    }
 }
 
 #[test]
@@ -428,7 +445,7 @@ fn an_export_over_a_students_work_renews_all_but_that_work() {
     write(
         course.root(),
         "spec/quorum.contract.rs",
-        "/// Half and one.\npub fn majority(nodes: usize) -> usize;\n",
+        "pub fn majority(members: usize) -> usize;\n",
     );
     let (_, changed) = update(&course, &[], &to).unwrap();
     assert_eq!(changed.changed_contracts, ["quorum"]);

@@ -11,7 +11,7 @@ use super::fault::ExportFault;
 use super::lock::{self, LOCK};
 use super::plan::Plan;
 use rules::catalogue;
-use rules::exported::{Given, Record};
+use rules::exported::{Given, Record, is_same_code};
 use rules::source::Files;
 
 /// All that an update did. Paths are seen from the workspace.
@@ -50,6 +50,9 @@ pub(super) fn apply(
     let mut record = earlier.record.clone();
     record.set_files(files);
     (record.is_unfinished, record.overlay) = (false, overlay);
+    for name in present {
+        carry_over_results(workspace, earlier, &mut record, name, files);
+    }
     let mut renewal = describe(workspace, earlier, &record, present, files);
     let added = exercises.iter().filter(|name| !present.contains(name));
     renewal.added = added.cloned().collect();
@@ -87,14 +90,12 @@ fn describe(
     let mut renewal = Renewal::default();
     for name in present {
         let path = catalogue::contract_path(name);
-        if earlier::read(&workspace.join(&path)).is_some_and(|old| Some(&old) != files.get(&path)) {
+        if let (Some(old), Some(new)) = (earlier::read(&workspace.join(&path)), files.get(&path))
+            && !is_equivalent(&path, &old, new)
+        {
             renewal.changed_contracts.push(name.clone());
         }
-        let tests = match earlier.record.files.contains_key(&path) {
-            true => Some(earlier.record.tests_of(name)),
-            false => earlier.record.earlier_tests.get(name).cloned(),
-        };
-        if tests.is_some_and(|old| old != record.tests_of(name)) {
+        if earlier_tests(earlier, name).is_some_and(|old| !record.has_tests(name, &old)) {
             renewal.changed_tests.push(name.clone());
         }
     }
@@ -106,6 +107,52 @@ fn describe(
         })
         .collect();
     renewal
+}
+
+/// The checksum of an exercise's tests before the update.
+fn earlier_tests(earlier: &Earlier, name: &str) -> Option<String> {
+    let record = &earlier.record;
+    if record.files.contains_key(&catalogue::contract_path(name)) {
+        Some(record.tests_of(name))
+    } else {
+        record.earlier_tests.get(name).cloned()
+    }
+}
+
+/// Lets the results of earlier checks hold if only comments have changed in the exercise's tests and prototype.
+fn carry_over_results(
+    workspace: &Path,
+    earlier: &Earlier,
+    record: &mut Record,
+    name: &str,
+    files: &Files,
+) {
+    let before = earlier_tests(earlier, name).filter(|old| *old != record.tests_of(name));
+    let Some(before) = before else {
+        return;
+    };
+    let mut equivalent = Files::new();
+    for (path, new) in files {
+        if Record::is_test_of(name, path) {
+            let old = earlier::read(&workspace.join(path));
+            let old = old.filter(|old| is_equivalent(path, old, new));
+            equivalent.extend(old.map(|old| (path.clone(), old)));
+        }
+    }
+    let tests = files.keys().filter(|path| Record::is_test_of(name, path));
+    // The checksum shows that these files are all that were exported, and untouched.
+    let mut found = Record::default();
+    found.set_files(&equivalent);
+    if equivalent.len() == tests.count() && found.tests_of(name) == before {
+        let known = record.equivalent_tests.entry(name.to_owned());
+        known.or_default().push(before);
+    } else {
+        record.equivalent_tests.remove(name);
+    }
+}
+
+fn is_equivalent(path: &str, old: &str, new: &str) -> bool {
+    old == new || path.ends_with(".rs") && is_same_code(old, new)
 }
 
 /// Without a record, only the catalogue knows whether the starter of a source has changed.

@@ -132,6 +132,21 @@ fn each_update_keeps_its_own_copy_of_an_edited_file_that_it_replaces() {
 }
 
 #[test]
+fn a_change_of_comments_is_no_change_of_the_prototype_or_the_tests() {
+    for term in [Term::new(), Term::new().without_record()] {
+        let contract = "spec/quorum.contract.rs";
+        for path in [contract, PUBLIC] {
+            let text = rules::text::read(&term.course.root().join(path)).unwrap();
+            term.author(path, &format!("// Corrected.\n{text}"));
+        }
+        let renewal = term.update();
+        assert!(term.read(PUBLIC).contains("Corrected"));
+        assert_eq!(renewal.changed_contracts, NONE);
+        assert_eq!(renewal.changed_tests, NONE);
+    }
+}
+
+#[test]
 fn a_checkout_with_other_line_ends_is_untouched() {
     let term = Term::new();
     for path in [

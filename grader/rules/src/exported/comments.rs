@@ -1,0 +1,67 @@
+//! Whether two versions of a given file differ in more than comments.
+
+use std::str::FromStr;
+
+use proc_macro2::{TokenStream, TokenTree};
+
+/// The one comment that a contract's reader understands: the struct may have further fields.
+const PRIVATE_FIELDS: &str = "/* private";
+
+/// Whether two Rust texts are the same but for comments, doc comments and white space.
+#[must_use]
+pub fn is_same_code(one: &str, other: &str) -> bool {
+    code(one).is_some_and(|tokens| Some(tokens) == code(other))
+}
+
+/// The tokens without doc comments; `None` if the text is not made of Rust's tokens.
+fn code(text: &str) -> Option<Vec<String>> {
+    let text = text.replace(PRIVATE_FIELDS, "private_fields /*");
+    let mut words: Vec<String> = Vec::new();
+    let mut open = vec![TokenStream::from_str(&text).ok()?.into_iter()];
+    while let Some(level) = open.last_mut() {
+        match level.next() {
+            Some(TokenTree::Group(group)) => {
+                let before = words.iter().rev().take(2).position(|word| word == "#");
+                match before.filter(|_| is_doc_attribute(group.stream())) {
+                    Some(distance) => words.truncate(words.len() - distance - 1),
+                    None => {
+                        words.push(format!("open {:?}", group.delimiter()));
+                        open.push(group.stream().into_iter());
+                    }
+                }
+            }
+            Some(token) => words.push(token.to_string()),
+            None => {
+                words.push("close group".to_owned());
+                open.pop();
+            }
+        }
+    }
+    Some(words)
+}
+
+fn is_doc_attribute(inside: TokenStream) -> bool {
+    matches!(inside.into_iter().next(), Some(TokenTree::Ident(name)) if name == "doc")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::is_same_code;
+
+    #[test]
+    fn only_comments_and_white_space_do_not_count() {
+        let text = "#[derive(Debug)] pub struct A { pub b: u8 } const C: &str = \"// d\";";
+        for (from, to, expected) in [
+            ("pub b", "\n/// Doc.\n// Remark.\npub  b", true),
+            ("#[derive", "//! Module.\n/** Doc. */ #[derive", true),
+            ("u8", "u16", false),
+            ("Debug", "Clone", false),
+            ("// d", "// e", false),
+            ("u8", "u8 /* private fields */", false),
+            ("}", "", false),
+        ] {
+            let changed = text.replace(from, to);
+            assert_eq!(is_same_code(text, &changed), expected, "{changed}");
+        }
+    }
+}
