@@ -47,18 +47,18 @@ pub fn record(
     exercise: &Exercise,
     outcome: &Outcome,
 ) -> Result<(), Failure> {
-    state::record(workspace.root(), &exercise.spec.package, |it| {
-        it.public = Some(outcome.share(exercise));
-        it.story_fails = matches!(
+    let result = state::Change::Check {
+        public: Some(outcome.share(exercise)),
+        tests: workspace.tests_checksum(exercise),
+        story_fails: matches!(
             outcome,
             Outcome::Tested {
                 story_fails: true,
                 ..
             }
-        );
-        it.tests = workspace.tests_checksum(exercise);
-    })
-    .map(drop)
+        ),
+    };
+    state::record(workspace.root(), &exercise.spec.package, Some(result))
 }
 
 /// Checks the exercise as it is on the disk.
@@ -67,7 +67,7 @@ pub fn run(
     exercise: &Exercise,
     is_obsolete: IsObsolete<'_>,
 ) -> Result<Checked, Failure> {
-    match sources::library(&workspace.folder(exercise)) {
+    match sources::library(&workspace.folder(exercise))? {
         Ok(library) => run_on(workspace, exercise, &library, is_obsolete),
         Err(message) => Ok(Outcome::Unreadable(vec![message]).into()),
     }
@@ -125,7 +125,7 @@ pub fn public_test(
     exercise: &Exercise,
     test: &PublicTest,
 ) -> Result<Option<Program>, Failure> {
-    let library = sources::library(&workspace.folder(exercise)).map_err(Failure::findings)?;
+    let library = sources::library(&workspace.folder(exercise))?.map_err(Failure::findings)?;
     let given = workspace.given(exercise)?;
     let compiled = Solution::new(workspace, exercise, &given)?.compile(&library)?;
     let compiled = compiled.inspect_err(|it| terminal::print(&findings(exercise, it, false)));

@@ -39,15 +39,16 @@ Usage: cargo xtask COMMAND [EXERCISE]
                                     Be the network for your code, with --web in the browser;
                                     --seed takes over a failing run
   quiz [EXERCISE | CHAPTER]         Answer the questions of a handout or a chapter
-  progress [--add REPORT.json]      Show how far you are; --add records a graded report
+  progress [--add REPORT.json] [--json]
+                                    Show how far you are; --add records a graded report
   {finishing}
   reset EXERCISE                    Bring the starter back, and keep your version beside it
 
 Without EXERCISE: the folder that you are in, else the exercise that you used last, else the first
 that is not done.
 
-Exit codes: 0 success; 1 your code is at fault; 2 the command is wrong; 3 the machine or the
-workspace is at fault; 70 a bug in this program.
+Exit codes: 0 success; 1 your code is at fault; 2 the command is wrong, or an input is above its
+limit; 3 the machine or the workspace is at fault; 70 a bug in this program.
 "
     )
 }
@@ -69,7 +70,7 @@ pub enum Command {
     Watch,
     Hint { section: Option<String> },
     Quiz,
-    Progress { reports: Vec<PathBuf> },
+    Progress { reports: Vec<PathBuf>, json: bool },
     Submit,
     Reset,
     Replay(replay::Request),
@@ -80,6 +81,29 @@ pub enum Command {
     Grade,
     Solution,
     Book { open: bool },
+}
+
+impl Command {
+    /// Whether it may compile an exercise in the workspace.
+    pub fn builds(&self) -> bool {
+        match self {
+            Self::Check { .. }
+            | Self::Watch
+            | Self::Submit
+            | Self::Replay(_)
+            | Self::Play { .. }
+            | Self::Why { .. }
+            | Self::Grade => true,
+            Self::Hint { section } => section.is_none(),
+            Self::Quiz
+            | Self::Progress { .. }
+            | Self::Reset
+            | Self::Next
+            | Self::Hunt { .. }
+            | Self::Solution
+            | Self::Book { .. } => false,
+        }
+    }
 }
 
 impl Request {
@@ -110,11 +134,13 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
     };
     let (mut words, mut all, mut reports) = (Vec::new(), false, Vec::new());
     let (mut seed, mut web, mut open, mut debugger) = (None, false, false, None);
+    let mut json = false;
     while let Some(argument) = parser.next()? {
         match (name.as_str(), argument) {
             (_, Arg::Short('h') | Arg::Long("help")) => return Ok(None),
             ("check" | "replay", Arg::Long("all")) => all = true,
             ("progress", Arg::Long("add")) => reports.extend(parser.values()?.map(PathBuf::from)),
+            ("progress", Arg::Long("json")) => json = true,
             ("play", Arg::Long("seed")) => seed = Some(parser.value()?.string()?),
             ("play", Arg::Long("web")) => web = true,
             ("replay", Arg::Long("debugger")) => debugger = Some(parser.value()?.parse()?),
@@ -138,7 +164,7 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
         "watch" => Command::Watch,
         "hint" => Command::Hint { section: detail() },
         "quiz" => Command::Quiz,
-        "progress" => Command::Progress { reports },
+        "progress" => Command::Progress { reports, json },
         "submit" => Command::Submit,
         "reset" => Command::Reset,
         "replay" => Command::Replay(replay::Request {

@@ -1,6 +1,8 @@
 //! `grade`, `solution`, `hunt`, `book` and the hidden tests of `replay` in a learner's workspace. The course's own program does the work, in its own folders, so
 //! that nothing hidden gets into the workspace.
 
+mod link;
+
 use std::path::Path;
 use std::process::{Command, Stdio};
 
@@ -11,7 +13,8 @@ use serde_json::Value;
 use crate::exit::{FINDINGS, Failure, SUCCESS};
 use crate::terminal::{self, wrap};
 use crate::workspace::Workspace;
-use crate::{cargo, check, progress, simulation, state};
+use crate::{check, input, progress, simulation, state};
+use link::program;
 
 pub fn grade(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure> {
     let mut program = program(
@@ -40,7 +43,8 @@ pub fn grade(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure> 
     let grade = progress::grade_in(&report).ok_or_else(|| {
         Failure::setup("the grader has stopped without a report, so no grade was recorded")
     })?;
-    state::record(workspace.root(), package, |it| it.graded = Some(grade))?;
+    let result = state::Change::Graded(Some(grade));
+    state::record(workspace.root(), package, Some(result))?;
     terminal::print(&advice(workspace, exercise, &report));
     terminal::print(match grade.passed {
         true => {
@@ -54,7 +58,7 @@ pub fn grade(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure> 
 /// What else bears on the failures in the JSON `report`: a story that fails too, a run to take over, and the hints.
 fn advice(workspace: &Workspace, exercise: &Exercise, report: &Path) -> String {
     let report: Value =
-        serde_json::from_slice(&std::fs::read(report).unwrap_or_default()).unwrap_or_default();
+        serde_json::from_str(&input::text_if_any(report).unwrap_or_default()).unwrap_or_default();
     let (verdict, package) = (&report["verdicts"][0], &exercise.spec.package);
     let findings = || verdict["findings"].as_array().into_iter().flatten();
     let has = |start| {
@@ -115,8 +119,8 @@ pub fn hidden_test(
             });
         }
     }
-    let text = rules::text::read(&call).map_err(Failure::setup)?;
-    serde_json::from_str(&text).map(Some).map_err(|error| {
+    let bytes = input::read(&call, input::LARGEST_FILE)?.map_err(Failure::setup)?;
+    serde_json::from_slice(&bytes).map(Some).map_err(|error| {
         Failure::setup(format!(
             "cannot read the test's command line that the course has written ({error}); update this workspace with `cargo xtask start` in the course"
         ))
@@ -186,40 +190,6 @@ pub fn book(workspace: &Workspace, open: bool) -> Result<u8, Failure> {
     run(program
         .arg("--to")
         .arg(workspace.root().join("target/book")))
-}
-
-/// The course's program without arguments. The workspace of a class answers with `refusal`.
-fn program(workspace: &Workspace, refusal: &str) -> Result<Command, Failure> {
-    let root = workspace.root();
-    let link = workspace
-        .course_link()
-        .ok_or_else(|| Failure::usage(format!("{refusal}; see `cargo xtask --help`")))?;
-    let folder = root.join(link.checkout.as_deref().unwrap_or("."));
-    if link.checkout.is_some() && !folder.join("spec/course.json").is_file() {
-        return Err(lost(&folder, root));
-    }
-    let Some(path) = link.program.as_ref().map(|path| root.join(path)) else {
-        let mut cargo = cargo::command(&folder);
-        // A build from nothing shows its progress.
-        cargo.args(folder.join("target/xtask").is_dir().then_some("--quiet"));
-        cargo.arg("xtask");
-        return Ok(cargo);
-    };
-    if !path.is_file() {
-        return Err(lost(&path, root));
-    }
-    let mut program = Command::new(path);
-    program.current_dir(folder);
-    Ok(program)
-}
-
-fn lost(path: &Path, root: &Path) -> Failure {
-    Failure::setup(format!(
-        "the course is no longer at {}; run `cargo xtask start \"{}\"` in a checkout of it, or the same with `splitbrain`; your \
-         code and progress stay",
-        path.display(),
-        root.display()
-    ))
 }
 
 fn run(program: &mut Command) -> Result<u8, Failure> {

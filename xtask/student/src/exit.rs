@@ -22,7 +22,7 @@ impl Failure {
         Self::new(FINDINGS, message)
     }
 
-    /// The command line is wrong.
+    /// The command line is wrong, or an input is above its limit.
     pub fn usage(message: impl ToString) -> Self {
         Self::new(USAGE, message)
     }

@@ -109,12 +109,11 @@ fn show(workspace: &Workspace, exercise: &Exercise, heading: &str) -> Result<u8,
     let rows = exercise.spec.criteria.iter();
     let rows = rows.filter(|row| section_number(&row.passage) == number);
     let hints: Vec<&String> = rows.flat_map(|row| &row.hints).collect();
-    let mut shown = 0;
-    state::record(workspace.root(), package, |progress| {
-        let count = progress.hints.entry(number.to_owned()).or_default();
-        *count = count.saturating_add(1).min(hints.len());
-        shown = *count;
-    })?;
+    let counts = state::load(workspace.root())?.of(package).hints;
+    let before = counts.get(number).copied().unwrap_or(0);
+    let shown = before.saturating_add(1).min(hints.len());
+    let count = state::Change::Hints([(number.to_owned(), shown)].into());
+    state::record(workspace.root(), package, (shown > before).then_some(count))?;
     let mut text = format!("{BOLD}{package}{BOLD:#}, {heading}");
     if shown > 0 {
         text += &format!(", hint {shown} of {}", hints.len());

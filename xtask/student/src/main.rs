@@ -6,6 +6,8 @@ mod cli;
 mod course;
 mod exit;
 mod hint;
+mod input;
+mod moved;
 mod next;
 mod progress;
 mod quiz;
@@ -44,6 +46,9 @@ fn run() -> Result<u8, Failure> {
     };
     let workspace = Workspace::find()?;
     request.prefer_exercise(|name| workspace.named(name).is_some());
+    if request.command.builds() {
+        moved::remove_stale_builds(&workspace)?;
+    }
     let exercise = || {
         let state = state::load(workspace.root())?;
         workspace.choose(request.exercise.as_deref(), &state)
@@ -60,7 +65,7 @@ fn run() -> Result<u8, Failure> {
             Some(chapter) => quiz::of_chapter(&workspace, chapter),
             None => quiz::command(&workspace, exercise()?),
         },
-        Command::Progress { reports } => progress::command(&workspace, reports),
+        Command::Progress { reports, json } => progress::command(&workspace, reports, *json),
         Command::Submit => submit::command(&workspace, exercise()?),
         Command::Reset => reset::command(&workspace, exercise()?),
         Command::Next => next::command(

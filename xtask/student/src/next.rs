@@ -58,6 +58,6 @@ pub fn command(workspace: &Workspace, chosen: Option<&Exercise>) -> Result<u8, F
         false => "check",
     };
     terminal::print(&format!("{text}\n    cargo xtask {verb} {package}\n"));
-    state::record(workspace.root(), package, |_| {})?;
+    state::record(workspace.root(), package, None)?;
     Ok(SUCCESS)
 }

@@ -7,14 +7,14 @@ use rules::outline::Chapter;
 use rules::spec::Question;
 
 use crate::exit::{Failure, SUCCESS};
-use crate::state::{self, Share};
+use crate::state::{self, Change, Share};
 use crate::terminal::{self, BAD, BOLD, GOOD, wrap};
 use crate::workspace::Workspace;
 
 pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure> {
     let package = &exercise.spec.package;
-    if let Some(share) = ask_all(package, &exercise.spec.quiz) {
-        state::record(workspace.root(), package, |it| it.quiz = Some(share))?;
+    if let Some(share) = ask_all(package, &exercise.spec.quiz)? {
+        state::record(workspace.root(), package, Some(Change::Quiz(Some(share))))?;
     }
     Ok(SUCCESS)
 }
@@ -28,12 +28,12 @@ pub fn of_chapter(workspace: &Workspace, chapter: &Chapter) -> Result<u8, Failur
             chapter.path()
         ))
     })?;
-    ask_all(name, &quiz);
+    ask_all(name, &quiz)?;
     Ok(SUCCESS)
 }
 
 /// The share of right answers; `None` if the quiz has ended early.
-fn ask_all(name: &str, quiz: &[Question]) -> Option<Share> {
+fn ask_all(name: &str, quiz: &[Question]) -> Result<Option<Share>, Failure> {
     let total = quiz.len();
     terminal::print(&format!(
         "{BOLD}{name}{BOLD:#}: answer with a letter and Enter; q ends the quiz\n"
@@ -44,9 +44,9 @@ fn ask_all(name: &str, quiz: &[Question]) -> Option<Share> {
             "\n{}",
             wrap(&format!("{number} of {total}  {}", question.question), "")
         ));
-        let Some(answer) = ask(question) else {
+        let Some(answer) = ask(question)? else {
             terminal::print("The quiz has ended early; the result is not recorded.\n");
-            return None;
+            return Ok(None);
         };
         let verdict = if answer == question.answer {
             passed += 1;
@@ -60,11 +60,11 @@ fn ask_all(name: &str, quiz: &[Question]) -> Option<Share> {
         terminal::print(&format!("{verdict}\n{}", wrap(&question.explanation, "  ")));
     }
     terminal::print(&format!("\n{passed} of {total} answers were right.\n"));
-    Some(Share { passed, total })
+    Ok(Some(Share { passed, total }))
 }
 
 /// The chosen answer; `None` if the student quits or the input ends.
-fn ask(question: &Question) -> Option<usize> {
+fn ask(question: &Question) -> Result<Option<usize>, Failure> {
     for (place, choice) in question.choices.iter().enumerate() {
         terminal::print(&format!(
             "  {}  {}",
@@ -75,14 +75,16 @@ fn ask(question: &Question) -> Option<usize> {
     let count = question.choices.len();
     loop {
         terminal::print("> ");
-        let line = terminal::read_line();
+        let line = terminal::read_line()?;
         if line.is_none() || !std::io::stdin().is_terminal() {
             terminal::print(&format!("{}\n", line.as_deref().unwrap_or_default()));
         }
-        let line = line.filter(|line| line != "q")?;
+        let Some(line) = line.filter(|line| line != "q") else {
+            return Ok(None);
+        };
         let typed = line.trim_end_matches([')', '.']);
         if let Some(answer) = (0..count).find(|place| letter(*place).to_string() == typed) {
-            return Some(answer);
+            return Ok(Some(answer));
         }
         terminal::print(&format!("Type a letter from a to {}.\n", letter(count - 1)));
     }

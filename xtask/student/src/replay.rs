@@ -93,9 +93,8 @@ pub fn command(
         .iter()
         .map(|it| format!(" {it}"))
         .collect::<String>();
-    text += &format!(
-        "To stop in your code (or with lldb, or editor):\n    cargo xtask replay {package}{wanted} --debugger gdb\n"
-    );
+    let again = format!("cargo xtask replay {package}{wanted}");
+    text += &debugger::advice(&again, std::env::consts::OS);
     if kind == Kind::Simulation
         && workspace.story_package(exercise).is_some()
         && let Some(seed) = simulation::seed_in(&rerun.result)

@@ -49,9 +49,12 @@ pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure
             Failure::setup(format!("cannot remove {}: {error}", path.display()))
         })?;
     }
-    state::record(workspace.root(), package, |it| {
-        (it.public, it.tests, it.story_fails) = (None, None, false)
-    })?;
+    let unchecked = state::Change::Check {
+        public: None,
+        tests: None,
+        story_fails: false,
+    };
+    state::record(workspace.root(), package, Some(unchecked))?;
     terminal::print(&wrap(&text, ""));
     Ok(SUCCESS)
 }

@@ -3,64 +3,92 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use rules::exported::checksum;
+use rules::exported::{checksum, read_at_most};
 use rules::source::{Files, ROOT_FILE, read_modules};
 use rules::text::{Undecodable, decode};
+
+use crate::exit::Failure;
+use crate::input;
 
 /// The grader's bounds for a solution; sizes are in bytes.
 const LARGEST_FILE: usize = 1 << 20;
 const LARGEST_LIBRARY: usize = 4 << 20;
 const MOST_FILES: usize = 500;
 
-/// `src/lib.rs` and the files that its `mod` declarations lead to. The error is a message for the student.
-pub fn library(folder: &Path) -> Result<Files, String> {
-    let files = read_modules(ROOT_FILE, |path| read(folder, path))?;
-    if files.is_empty() {
-        let path = folder.join(ROOT_FILE);
-        return Err(format!(
+/// Why a source is not read.
+enum Unread {
+    /// The grader would not take it either. The message is for the student.
+    Finding(String),
+    Refused(Failure),
+}
+
+/// `src/lib.rs` and the files that its `mod` declarations lead to. The inner error is a message for the student.
+pub fn library(folder: &Path) -> Result<Result<Files, String>, Failure> {
+    let mut count = 0;
+    let mut size = 0;
+    let files = read_modules(ROOT_FILE, |path| {
+        let Some(text) = read(folder, path)? else {
+            return Ok(None);
+        };
+        count += 1;
+        size += text.len();
+        if text.len() > LARGEST_FILE || size > LARGEST_LIBRARY || count > MOST_FILES {
+            return Err(Unread::Finding(format!(
+                "{path} is too much: the grader takes at most {MOST_FILES} source files, {} MiB in each and {} MiB in all; \
+                 make src/ smaller",
+                LARGEST_FILE >> 20,
+                LARGEST_LIBRARY >> 20
+            )));
+        }
+        Ok(Some(text))
+    });
+    match files {
+        Ok(files) if files.is_empty() => Ok(Err(format!(
             "{} is missing; restore it from git, or bring the starter back with `cargo xtask reset`",
-            path.display()
-        ));
+            folder.join(ROOT_FILE).display()
+        ))),
+        Ok(files) => Ok(Ok(files)),
+        Err(Unread::Finding(message)) => Ok(Err(message)),
+        Err(Unread::Refused(failure)) => Err(failure),
     }
-    let sizes = files.values().map(String::len);
-    let is_too_large =
-        sizes.clone().any(|size| size > LARGEST_FILE) || sizes.sum::<usize>() > LARGEST_LIBRARY;
-    if is_too_large || files.len() > MOST_FILES {
-        return Err(format!(
-            "the grader takes at most {MOST_FILES} source files, {} MiB in each and {} MiB in all; make src/ smaller",
-            LARGEST_FILE >> 20,
-            LARGEST_LIBRARY >> 20
-        ));
-    }
-    Ok(files)
 }
 
 /// The Rust files in `src/` and `tests/`, in which the student's own tests may stand, and why others cannot be read.
-pub fn test_files(folder: &Path) -> (Files, Vec<String>) {
-    let (mut files, mut faults) = (Files::new(), Vec::new());
-    for path in ["src", "tests"]
+pub fn test_files(folder: &Path) -> Result<(Files, Vec<String>), Failure> {
+    let mut files = Files::new();
+    let mut faults = Vec::new();
+    let mut size = 0;
+    for whole in ["src", "tests"]
         .iter()
         .flat_map(|inner| all_files(&folder.join(inner)))
     {
-        let path = path
-            .strip_prefix(folder)
-            .unwrap_or(&path)
-            .to_string_lossy()
-            .replace('\\', "/");
-        if path.ends_with(".rs") {
-            match read(folder, &path) {
-                Ok(text) => files.extend(text.map(|text| (path, text))),
-                Err(fault) => faults.push(fault),
+        let path = whole.strip_prefix(folder).unwrap_or(&whole);
+        let path = path.to_string_lossy().replace('\\', "/");
+        if !path.ends_with(".rs") {
+            continue;
+        }
+        match read(folder, &path) {
+            Ok(Some(text)) => {
+                size += text.len() as u64;
+                files.insert(path, text);
             }
+            Ok(None) => {}
+            Err(Unread::Finding(fault)) => faults.push(fault),
+            Err(Unread::Refused(failure)) => return Err(failure),
+        }
+        if size > input::LARGEST_FILE {
+            let limit = input::LARGEST_FILE >> 20;
+            let cause = format!("with it, src/ and tests/ are over the limit of {limit} MiB");
+            return Err(input::refuse(whole.display(), &cause));
         }
     }
-    (files, faults)
+    Ok((files, faults))
 }
 
 /// The paths of the `given` files that are changed or missing in the folder.
 pub fn edited<'a>(folder: &Path, given: &'a Files) -> impl Iterator<Item = &'a str> {
     let is_given = move |path: &str, text: &str| {
-        std::fs::read(folder.join(path))
+        read_at_most(&folder.join(path), input::LARGEST_FILE)
             .is_ok_and(|bytes| checksum(&bytes) == checksum(text.as_bytes()))
     };
     let edited = given
@@ -80,19 +108,20 @@ pub fn remove(path: &Path) -> std::io::Result<()> {
     Ok(())
 }
 
-fn read(folder: &Path, path: &str) -> Result<Option<String>, String> {
-    match std::fs::read(folder.join(path)) {
-        Ok(bytes) => decode(&bytes).map(Some).map_err(|fault| match fault {
-            Undecodable::Utf16 => format!("{path} is saved as UTF-16; save it as UTF-8"),
-            Undecodable::NotUtf8 { line, .. } => {
-                format!("{path}:{line}: this line is not UTF-8; save the file as UTF-8")
-            }
-        }),
-        Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) => {
-            Ok(None)
+fn read(folder: &Path, path: &str) -> Result<Option<String>, Unread> {
+    let bytes = input::read(&folder.join(path), input::LARGEST_FILE).map_err(Unread::Refused)?;
+    let fault = match bytes.map(|bytes| decode(&bytes)) {
+        Ok(Ok(text)) => return Ok(Some(text)),
+        Ok(Err(Undecodable::Utf16)) => format!("{path} is saved as UTF-16; save it as UTF-8"),
+        Ok(Err(Undecodable::NotUtf8 { line, .. })) => {
+            format!("{path}:{line}: this line is not UTF-8; save the file as UTF-8")
         }
-        Err(error) => Err(format!("cannot read {path}: {error}")),
-    }
+        Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) => {
+            return Ok(None);
+        }
+        Err(error) => format!("cannot read {path}: {error}"),
+    };
+    Err(Unread::Finding(fault))
 }
 
 /// All files below `folder`, sorted, without build results and names that begin with a dot.

@@ -27,8 +27,8 @@ const GIVEN: [&str; 8] = [
 
 pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure> {
     let (package, folder) = (&exercise.spec.package, workspace.folder(exercise));
-    let library = sources::library(&folder).map_err(Failure::findings)?;
-    let (mut files, unreadable) = sources::test_files(&folder);
+    let library = sources::library(&folder)?.map_err(Failure::findings)?;
+    let (mut files, unreadable) = sources::test_files(&folder)?;
     files.extend(library.clone());
     let archive = pack(package, &files).map_err(Failure::bug)?;
     let name = format!("{package}.zip");

@@ -1,8 +1,10 @@
 //! Output and input. Colours are dropped where the output is no terminal.
 
-use std::io::{BufRead, IsTerminal, Write};
+use std::io::{BufRead, IsTerminal, Read, Write};
 
 use anstyle::{AnsiColor, Style};
+
+use crate::exit::Failure;
 
 pub const BAD: Style = AnsiColor::Red.on_default().bold();
 pub const GOOD: Style = AnsiColor::Green.on_default().bold();
@@ -14,6 +16,9 @@ const WIDTH: usize = 100;
 
 /// The most characters that are shown of a line that a test has printed.
 const LONGEST_LINE: usize = 500;
+
+/// The most bytes in a line that is typed.
+const LONGEST_INPUT: u64 = 64 << 10;
 
 /// A closed output is no error: its reader has seen enough.
 pub fn print(text: &str) {
@@ -98,8 +103,15 @@ pub fn last_lines(lines: &[String], most: usize) -> (String, usize) {
 }
 
 /// The next line of the input, trimmed and in lower case; `None` at its end.
-pub fn read_line() -> Option<String> {
+pub fn read_line() -> Result<Option<String>, Failure> {
     let mut line = Vec::new();
-    let length = std::io::stdin().lock().read_until(b'\n', &mut line).ok()?;
-    (length > 0).then(|| String::from_utf8_lossy(&line).trim().to_lowercase())
+    let mut input = std::io::stdin().lock().take(LONGEST_INPUT + 1);
+    match input.read_until(b'\n', &mut line) {
+        Ok(0) | Err(_) => Ok(None),
+        Ok(_) if input.limit() == 0 => Err(Failure::usage(format!(
+            "a line of the input is longer than the limit of {} KiB; type one letter, and then Enter",
+            LONGEST_INPUT >> 10
+        ))),
+        Ok(_) => Ok(Some(String::from_utf8_lossy(&line).trim().to_lowercase())),
+    }
 }

@@ -6,11 +6,16 @@ use rules::catalogue::{self, Catalogue, Exercise};
 use rules::contract::Contract;
 use rules::exported::{CourseLink, Given, Record};
 use rules::outline::{self, Chapter, Outline, Placement, Quizzes};
-use rules::text::nearest;
+use rules::source::{DEEPEST, Files, SourceTree};
+use rules::text::{decode, nearest};
 use serde::de::DeserializeOwned;
 
 use crate::exit::Failure;
+use crate::input;
 use crate::state::State;
+
+/// In bytes, as for a source of the student.
+const LARGEST_CONTRACT: u64 = 1 << 20;
 
 pub struct Workspace {
     root: PathBuf,
@@ -37,9 +42,9 @@ impl Workspace {
             ))
         })?;
         Ok(Self {
-            catalogue: read_json(root, catalogue::PATH)?,
-            record: read_json(root, Record::PATH).ok(),
-            outline: read_json(root, Outline::PATH).unwrap_or_default(),
+            catalogue: read_json(root, catalogue::PATH)?.map_err(damaged)?,
+            record: read_json(root, Record::PATH)?.ok(),
+            outline: read_json(root, Outline::PATH)?.unwrap_or_default(),
             root: root.to_owned(),
             current,
         })
@@ -47,6 +52,10 @@ impl Workspace {
 
     pub fn root(&self) -> &Path {
         &self.root
+    }
+
+    pub fn title(&self) -> &str {
+        &self.catalogue.title
     }
 
     pub fn course_link(&self) -> Option<&CourseLink> {
@@ -79,7 +88,7 @@ impl Workspace {
 
     pub fn quizzes(&self) -> Result<Quizzes, Failure> {
         match self.root.join(Chapter::QUIZZES_PATH).exists() {
-            true => read_json(&self.root, Chapter::QUIZZES_PATH),
+            true => read_json(&self.root, Chapter::QUIZZES_PATH)?.map_err(damaged),
             false => Ok(Quizzes::new()),
         }
     }
@@ -120,8 +129,8 @@ impl Workspace {
 
     /// The given packages, among them the exercise and all that it uses.
     pub fn given(&self, exercise: &Exercise) -> Result<Given, Failure> {
-        let (given, name): (Given, _) =
-            (read_json(&self.root, Given::PATH)?, &exercise.spec.package);
+        let given: Given = read_json(&self.root, Given::PATH)?.map_err(damaged)?;
+        let name = &exercise.spec.package;
         let package = given.packages.get(name);
         if package.is_some_and(|it| it.uses.iter().all(|used| given.packages.contains_key(used))) {
             return Ok(given);
@@ -139,7 +148,7 @@ impl Workspace {
         let (name, progress) = (&exercise.spec.package, state.of(&exercise.spec.package));
         self.record.as_ref().is_some_and(|record| {
             let checked = progress.tests.as_ref().or(record.earlier_tests.get(name));
-            progress.public.is_some() && checked != Some(&record.tests_of(name))
+            progress.public.is_some() && !checked.is_some_and(|tests| record.has_tests(name, tests))
         })
     }
 
@@ -161,7 +170,13 @@ impl Workspace {
 
     pub fn contract(&self, exercise: &Exercise) -> Result<Contract, Failure> {
         let path = catalogue::contract_path(&exercise.spec.package);
-        Contract::load(&self.root.join(path)).map_err(damaged)
+        let text = read_text(&self.root, &path, LARGEST_CONTRACT)?.map_err(damaged)?;
+        let parsed = SourceTree::parse(&Files::from([(path.clone(), text.clone())]));
+        if parsed.is_err_and(|errors| errors.iter().any(|error| error.too_deep)) {
+            let cause = format!("it is nested deeper than the limit of {DEEPEST} levels");
+            return Err(input::refuse(path, &cause));
+        }
+        Contract::parse(&text, &self.root.join(path)).map_err(damaged)
     }
 
     /// The exercise that is named; else that of the current folder, the one used last, or the first that is not done.
@@ -218,11 +233,21 @@ impl Workspace {
     }
 }
 
-fn read_json<T: DeserializeOwned>(root: &Path, path: &str) -> Result<T, Failure> {
-    let text =
-        rules::text::read(&root.join(path)).map_err(|error| damaged(format!("{path}: {error}")))?;
-    serde_json::from_str(text.trim_start_matches('\u{feff}'))
-        .map_err(|error| damaged(format!("{path}: {error}")))
+/// The inner error says how the file is damaged.
+fn read_text(root: &Path, path: &str, limit: u64) -> Result<Result<String, String>, Failure> {
+    Ok(match input::read(&root.join(path), limit)? {
+        Ok(bytes) => decode(&bytes).map_err(|_| format!("{path} is not saved as UTF-8")),
+        Err(error) => Err(format!("{path}: {error}")),
+    })
+}
+
+fn read_json<T: DeserializeOwned>(root: &Path, path: &str) -> Result<Result<T, String>, Failure> {
+    let text = match read_text(root, path, input::LARGEST_FILE)? {
+        Ok(text) => text,
+        Err(cause) => return Ok(Err(cause)),
+    };
+    input::check_nesting(path, &text)?;
+    Ok(serde_json::from_str(&text).map_err(|error| format!("{path}: {error}")))
 }
 
 fn damaged(cause: impl std::fmt::Display) -> Failure {

@@ -139,7 +139,7 @@ impl<'a> Solution<'a> {
 
     /// The compiler explains a syntax error better than our parser.
     fn explain_syntax(&self, library: &Files, errors: &[SyntaxError]) -> Result<Checked, Failure> {
-        let (mut files, _) = sources::test_files(&self.workspace.folder(self.exercise));
+        let (mut files, _) = sources::test_files(&self.workspace.folder(self.exercise))?;
         files.extend(library.clone());
         let path_of = |error: &SyntaxError| format!("crates/{}/{}", self.package, error.path);
         let mut explained = match self.stage().build(&files, Earlier::Starters)? {
@@ -189,7 +189,7 @@ impl<'a> Solution<'a> {
     fn build_with_own(&self, staged: &Files) -> Result<Result<Binary, Vec<String>>, Failure> {
         let mut own = Vec::new();
         for name in &self.earlier {
-            match sources::library(&self.workspace.folder_of(name)) {
+            match sources::library(&self.workspace.folder_of(name))? {
                 Ok(library) => own.push((*name, library)),
                 Err(message) => return Ok(Err(vec![format!("{name}: {message}")])),
             }

@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use rules::exported::{Given, checksum};
+use rules::exported::{Given, checksum, read_at_most};
 use rules::source::{Files, ROOT_FILE};
 
 use crate::cargo::{self, Build};
@@ -142,7 +142,7 @@ fn lay_out(folder: &Path, files: &Files) -> Result<(), Failure> {
         }
     }
     for (path, text) in wanted {
-        if !std::fs::read(&path).is_ok_and(|old| old == text.as_bytes()) {
+        if !read_at_most(&path, text.len() as u64).is_ok_and(|old| old == text.as_bytes()) {
             state::replace(&path, text.as_bytes())?;
         }
     }

@@ -8,7 +8,7 @@ use serde_json::json;
 
 use crate::exit::{Failure, SUCCESS};
 use crate::workspace::Workspace;
-use crate::{state, terminal};
+use crate::{input, state, terminal};
 
 const LAUNCH_FILE: &str = ".vscode/launch.json";
 /// The first line of a launch file that may be replaced.
@@ -60,7 +60,8 @@ impl Debugger {
             .find(|it| works(it));
         let mut debugger = Command::new(found.ok_or_else(|| {
             Failure::setup(format!(
-                "{name} does not start; install it, or choose another `--debugger`: gdb, lldb or editor"
+                "{name} does not start; install it, or choose another `--debugger`: {}",
+                choices(std::env::consts::OS).join(" or ")
             ))
         })?);
         debugger.args((self == Self::Gdb).then_some("--quiet"));
@@ -74,10 +75,55 @@ impl Debugger {
         terminal::print(
             "Set a breakpoint with `b FILE:LINE`, such as `b lib.rs:40`, and start with `run`. Then `bt` shows the calls.\n",
         );
-        let status = program.prepare(&mut debugger).status();
-        status.map_err(|error| Failure::setup(format!("{name} does not start: {error}")))?;
+        hand_over_terminal(program.prepare(&mut debugger))
+            .map_err(|error| Failure::setup(format!("{name} does not start: {error}")))?;
         Ok(SUCCESS)
     }
+}
+
+/// The values of `--debugger` that work on a system, the usual one first. On macOS, gdb must be signed and lacks Apple's
+/// processors. On Windows, it does not read the debug information of Rust's usual toolchain.
+fn choices(system: &str) -> &'static [&'static str] {
+    match system {
+        "macos" => &["lldb", "editor"],
+        "windows" => &["editor", "lldb"],
+        _ => &["gdb", "lldb", "editor"],
+    }
+}
+
+/// How to run the command `replay` in a debugger on a system, as [`std::env::consts::OS`] names it.
+pub fn advice(replay: &str, system: &str) -> String {
+    let choices = choices(system);
+    format!(
+        "To stop in your code (or with {}):\n    {replay} --debugger {}\n",
+        choices[1..].join(", or "),
+        choices[0]
+    )
+}
+
+/// A terminal sends Ctrl-C to all its processes, and it would end this one. So the debugger takes this one's place.
+#[cfg(unix)]
+fn hand_over_terminal(debugger: &mut Command) -> std::io::Result<()> {
+    use std::os::unix::process::CommandExt;
+
+    Err(debugger.exec())
+}
+
+/// A console sends Ctrl-C to all its processes, and it would end this one. So this one ignores it, as cargo does.
+#[cfg(windows)]
+#[allow(unsafe_code)]
+fn hand_over_terminal(debugger: &mut Command) -> std::io::Result<()> {
+    #[link(name = "kernel32")]
+    unsafe extern "system" {
+        fn SetConsoleCtrlHandler(handler: extern "system" fn(u32) -> i32, add: i32) -> i32;
+    }
+    // Unlike a null handler, this is not inherited by the debugger.
+    extern "system" fn ignore(_event: u32) -> i32 {
+        1
+    }
+    // SAFETY: the handler has the signature that Windows expects, touches nothing, and lives as long as the process.
+    unsafe { SetConsoleCtrlHandler(ignore, 1) };
+    debugger.status().map(drop)
 }
 
 /// Writes a launch configuration for VS Code with CodeLLDB, unless the student has one. Other editors need the same facts.
@@ -94,7 +140,8 @@ fn for_an_editor(workspace: &Workspace, program: &Program) -> Result<u8, Failure
         "sourceLanguages": ["rust"],
     });
     let path = workspace.root().join(LAUNCH_FILE);
-    let is_ours = !path.exists() || rules::text::read(&path).is_ok_and(|it| it.starts_with(OURS));
+    let is_ours =
+        !path.exists() || input::text_if_any(&path).is_some_and(|text| text.starts_with(OURS));
     let advice = if is_ours {
         let file = json!({ "version": "0.2.0", "configurations": [&configuration] });
         state::replace(&path, format!("{OURS}\n{file:#}\n").as_bytes())?;
@@ -113,4 +160,19 @@ fn for_an_editor(workspace: &Workspace, program: &Program) -> Result<u8, Failure
         terminal::wrap(&advice, "")
     ));
     Ok(SUCCESS)
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn gdb_is_recommended_only_where_it_works() {
+        for (system, usual) in [("linux", "gdb"), ("macos", "lldb"), ("windows", "editor")] {
+            let advice = super::advice("replay", system);
+            assert!(
+                advice.ends_with(&format!("--debugger {usual}\n")),
+                "{advice}"
+            );
+            assert_eq!(advice.contains("gdb"), system == "linux", "{advice}");
+        }
+    }
 }

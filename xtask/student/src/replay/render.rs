@@ -3,6 +3,7 @@
 use rules::rerun::{Line, Rerun, Transcript};
 use rules::source::{Enclosing, Place};
 
+use crate::input;
 use crate::terminal::{BAD, FAINT, last_lines, wrap};
 use crate::workspace::Workspace;
 
@@ -69,7 +70,11 @@ pub fn failure(workspace: &Workspace, rerun: &Rerun, has_own_result: bool) -> St
         ),
     });
     text + &match rerun.stack().map(|stack| stack.frames).as_deref() {
-        None => "  With gdb installed, this command shows the line.\n".to_owned(),
+        None if cfg!(target_os = "linux") => wrap(
+            "This command shows the line if gdb is installed and may trace programs, which some containers forbid.",
+            "  ",
+        ),
+        None => "  To find the line, run it in a debugger and interrupt it.\n".to_owned(),
         Some([]) => wrap(
             "No function of yours is running. If your code is async, look for an `.await` that nothing completes.",
             "  ",
@@ -81,7 +86,7 @@ pub fn failure(workspace: &Workspace, rerun: &Rerun, has_own_result: bool) -> St
 fn backtrace(workspace: &Workspace, frames: &[Place]) -> String {
     let mut text = String::new();
     for (depth, frame @ Place { file, line, .. }) in frames.iter().take(FRAMES).enumerate() {
-        let source = rules::text::read(&workspace.folder_of(file)).unwrap_or_default();
+        let source = input::text_if_any(&workspace.folder_of(file)).unwrap_or_default();
         let function = Enclosing::of(&source, frame).in_function();
         let code = source
             .lines()

@@ -1,101 +1,159 @@
-//! `progress.json`, in which earlier versions kept the whole state, and which git could not merge.
+//! `progress.json`, in which version 0.2.0 keeps the whole state, and which git cannot merge.
 
 use std::fmt;
 use std::path::Path;
 
+use rules::exported::checksum;
 use serde::de::{Error, MapAccess, Visitor};
-use serde::{Deserialize, Deserializer};
+use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 
-use super::file;
+use super::file::{self, marker};
+use super::git;
 use super::model::{Change, Progress, State};
+use super::record::Entry;
 use crate::exit::Failure;
-use crate::terminal;
+use crate::{input, terminal};
 
-pub const FILE: &str = "progress.json";
-/// Where a damaged file is kept. Earlier versions also moved a file with a merge conflict here.
+const FILE: &str = "progress.json";
+/// Where a damaged file is kept. Version 0.2.0 also moves a file with a merge conflict here.
 const DAMAGED: &str = "progress.json.bad";
 const VERSION: u64 = 1;
+/// In bytes. The results of the whole course take 20 KiB.
+const LARGEST: u64 = 1 << 20;
 /// A conflict that was committed can become part of another. The limit keeps a hostile file from taking forever.
 const MOST_NESTED: usize = 6;
 
-/// A merge conflict is resolved in the file. A file that is damaged in another way is renamed.
-pub fn read(root: &Path) -> Result<State, Failure> {
-    let kept = file::read(&root.join(DAMAGED))?.and_then(Result::ok);
-    let mut state = kept.and_then(|it| parse(&it, 0).ok()).unwrap_or_default();
-    let Some(text) = file::read_text(root, FILE)? else {
-        return Ok(state);
-    };
-    let version = serde_json::from_str::<Value>(&text)
-        .ok()
-        .and_then(|it| it["version"].as_u64());
-    if let Some(version) = version.filter(|version| *version > VERSION) {
-        return Err(Failure::setup(format!(
-            "{FILE} has version {version}, and this workspace reads version {VERSION}; get the newer workspace from your instructor"
-        )));
-    }
-    match parse(&text, 0) {
-        Ok(stored) => {
-            if has_conflict(&text) {
-                let text = serde_json::to_string_pretty(&stored).map_err(Failure::bug)? + "\n";
-                file::replace(&root.join(FILE), text.as_bytes())?;
-                terminal::note(&resolved(FILE));
+pub struct Snapshot {
+    /// The file does not tell when a result was reached, or what it has replaced. So an entry's id follows from the result.
+    pub entries: Vec<Entry>,
+    /// The state of both sides together, if the file has a merge conflict.
+    resolution: Option<State>,
+}
+
+impl Snapshot {
+    /// A file that is damaged, and not just by a merge conflict, is renamed.
+    pub fn read(root: &Path) -> Result<Self, Failure> {
+        let kept = file::read(&root.join(DAMAGED), LARGEST)?.and_then(Result::ok);
+        let mut changes = parse(&kept.unwrap_or_default(), 0).unwrap_or_default();
+        let mut resolution = None;
+        if let Some(text) = file::read_text(root, FILE, LARGEST)? {
+            input::check_nesting(FILE, &text)?;
+            check_version(&text)?;
+            let merged = has_conflict(&text).then(|| merge_in_progress(root));
+            match merged.flatten().map_or_else(|| parse(&text, 0), Ok) {
+                Ok(own) => {
+                    resolution = has_conflict(&text).then(|| State::from_concurrent(own.clone()));
+                    changes.extend(own);
+                }
+                Err(error) => set_aside(root, &error)?,
             }
-            state.merge(stored.changes_since(&State::default()));
         }
-        Err(error) => {
-            let mut names = (1..).map(|number| match number {
-                1 => DAMAGED.to_owned(),
-                _ => format!("{DAMAGED}-{number}"),
+        // Only the last of the exercises that were used last counts.
+        let is_use = |(_, change): &mut (String, Change)| *change == Change::Used {};
+        let last = changes.extract_if(.., is_use).last();
+        let mut entries = Vec::new();
+        for (exercise, change) in changes.into_iter().chain(last) {
+            let result = serde_json::to_vec(&(&exercise, &change)).map_err(Failure::bug)?;
+            entries.push(Entry {
+                id: format!("snapshot-{}", checksum(&result)),
+                time: 0,
+                exercise,
+                change,
+                supersedes: Vec::new(),
             });
-            let kept = names.find(|it| !root.join(it).exists()).unwrap_or_default();
-            std::fs::rename(root.join(FILE), root.join(&kept)).map_err(|error| {
-                Failure::setup(format!("cannot rename the damaged {FILE}: {error}"))
-            })?;
-            terminal::note(&format!(
-                "{FILE} is damaged ({error}); it is kept as {kept}, and its results count again when you have corrected it \
-                 and renamed it back"
-            ));
         }
+        Ok(Self {
+            entries,
+            resolution,
+        })
     }
-    Ok(state)
+
+    pub fn has_conflict(&self) -> bool {
+        self.resolution.is_some()
+    }
+
+    /// The file then has only the better of two results, so the caller has stored both.
+    pub fn resolve_conflict(&self, root: &Path) -> Result<(), Failure> {
+        #[derive(Serialize)]
+        struct Versioned<'a> {
+            version: u64,
+            #[serde(flatten)]
+            state: &'a State,
+        }
+        if let Some(state) = &self.resolution {
+            let versioned = Versioned {
+                version: VERSION,
+                state,
+            };
+            let text = serde_json::to_string_pretty(&versioned).map_err(Failure::bug)? + "\n";
+            file::replace_durably(&root.join(FILE), text.as_bytes())?;
+            terminal::note(&file::resolved(FILE));
+        }
+        Ok(())
+    }
 }
 
-/// The note for a file from which conflict markers were removed.
-pub fn resolved(name: &str) -> String {
-    format!(
-        "{name} had a merge conflict, and now has the progress of both sides; run `git add {name}`"
-    )
+fn check_version(text: &str) -> Result<(), Failure> {
+    let value: Value = serde_json::from_str(text).unwrap_or_default();
+    match value["version"].as_u64() {
+        Some(version) if version > VERSION => Err(Failure::setup(format!(
+            "{FILE} has version {version}, and this workspace reads version {VERSION}; get the newer workspace from your instructor"
+        ))),
+        _ => Ok(()),
+    }
 }
 
-/// The character of which a line that is one of git's conflict markers consists.
-pub fn marker(line: &str) -> Option<char> {
-    let is_repeated = |sign: &char| line.chars().take_while(|it| it == sign).count() >= 7;
-    ['<', '|', '=', '>'].into_iter().find(is_repeated)
+fn set_aside(root: &Path, error: &serde_json::Error) -> Result<(), Failure> {
+    let mut names = (1..).map(|number| match number {
+        1 => DAMAGED.to_owned(),
+        _ => format!("{DAMAGED}-{number}"),
+    });
+    let kept = names
+        .find(|name| !root.join(name).exists())
+        .unwrap_or_default();
+    std::fs::rename(root.join(FILE), root.join(&kept))
+        .map_err(|error| Failure::setup(format!("cannot rename the damaged {FILE}: {error}")))?;
+    terminal::note(&format!(
+        "{FILE} is damaged ({error}); it is kept as {kept}, and its results count again when you have corrected it and \
+         renamed it back"
+    ));
+    Ok(())
 }
 
 fn has_conflict(text: &str) -> bool {
     text.lines().any(|line| marker(line) == Some('<'))
 }
 
-/// The state in `text`, or in both sides of its conflicts together.
-fn parse(text: &str, depth: usize) -> serde_json::Result<State> {
+/// The results of both sides of a merge that has stopped at the file, less those that one side has replaced. The file itself is
+/// a worse source: git merges by lines, and may have applied a change to the wrong exercise.
+fn merge_in_progress(root: &Path) -> Option<Vec<(String, Change)>> {
+    let stage = |number: u8| {
+        let text = git::ask(root, &["cat-file", "blob", &format!(":{number}:./{FILE}")])?;
+        parse(Some(&text).filter(|text| text.len() as u64 <= LARGEST)?, 0).ok()
+    };
+    let base = stage(1).unwrap_or_default();
+    let ours = stage(2)?;
+    let theirs = stage(3)?;
+    let mut changes = [theirs.as_slice(), &ours].concat();
+    changes.retain(|one| !base.contains(one) || ours.contains(one) && theirs.contains(one));
+    Some(changes)
+}
+
+/// The results in `text`, or in both sides of its conflicts, each with its exercise.
+fn parse(text: &str, depth: usize) -> serde_json::Result<Vec<(String, Change)>> {
     let mut changes = Vec::new();
     if depth < MOST_NESTED && has_conflict(text) {
         // Our side comes last, so its last exercise counts.
         for side in ['=', '<'] {
-            let state = parse(&side_after(side, text), depth + 1)?;
-            changes.extend(state.changes_since(&State::default()));
+            changes.extend(parse(&side_after(side, text), depth + 1)?);
         }
     } else {
         let stored: Stored = serde_json::from_str(text)?;
         changes.extend(stored.last.map(|exercise| (exercise, Change::Used {})));
         changes.extend(stored.exercises.0);
     }
-    let mut state = State::default();
-    state.version = VERSION;
-    state.merge(changes);
-    Ok(state)
+    Ok(changes)
 }
 
 #[derive(Deserialize)]
@@ -128,7 +186,7 @@ impl<'de> Visitor<'de> for Results {
         // A `Value` also takes a field that git has kept twice.
         while let Some((exercise, value)) = map.next_entry::<String, Value>()? {
             let progress: Progress = serde_json::from_value(value).map_err(A::Error::custom)?;
-            let changes = progress.changes_since(&Progress::default()).into_iter();
+            let changes = progress.changes().into_iter();
             self.0.extend(changes.map(|it| (exercise.clone(), it)));
         }
         Ok(self)

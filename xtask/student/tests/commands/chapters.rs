@@ -21,14 +21,14 @@ fn next_names_the_chapters_and_quiz_asks_their_questions() {
     let order = "First    docs/book/votes.md\n  Handout  crates/quorum/README.md\n  Then     docs/book/ties.md";
     workspace.run("next").expect(0, &[order]);
 
-    let progress = workspace.read("progress/log.jsonl");
+    let progress = workspace.progress_files();
     workspace
         .run_with_input("quiz votes", "a\n")
         .expect(0, &["Who votes?", "Each has a say.", "1 of 1 answers"]);
     workspace
         .run_with_input("quiz docs/book/votes.md", "b\n")
         .expect(0, &["the answer is a", "0 of 1 answers"]);
-    assert_eq!(workspace.read("progress/log.jsonl"), progress);
+    assert_eq!(workspace.progress_files(), progress);
     workspace.run("quiz ties").expect(2, &["has no quiz"]);
     for command in ["quiz voets", "check votes"] {
         workspace.run(command).expect(2, &["`votes` is a chapter"]);

@@ -12,6 +12,7 @@ const HEARTBEAT: &str = "pub fn on_heartbeat_timeout";
 fn run(program: &str, folder: &Path, arguments: &[&str]) -> Answer {
     let mut command = Command::new(program);
     command.args(arguments).env_remove("CARGO_TARGET_DIR");
+    command.env("XDG_STATE_HOME", env!("CARGO_TARGET_TMPDIR"));
     let output = command.current_dir(folder).output().unwrap();
     let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
     assert!(
@@ -25,7 +26,7 @@ fn run(program: &str, folder: &Path, arguments: &[&str]) -> Answer {
 }
 
 #[test]
-#[ignore = "builds the commands, an exercise and its simulation from nothing, and needs Chromium; CI runs it"]
+#[ignore = "builds the commands, an exercise and its simulation from nothing, and needs Chromium and rustfmt; CI runs it"]
 fn a_learner_gets_from_start_to_the_solution() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path().join("my course");
@@ -39,6 +40,7 @@ fn a_learner_gets_from_start_to_the_solution() {
         &["my course'\n    cargo test -p distributed-fundamentals"],
     );
     run("git", &root, &["log", "--format=%s"]).expect(0, &["Start the course"]);
+    run(env!("CARGO"), &root, &["fmt", "--all", "--check"]).expect(0, &[]);
     let raft = root.join("crates/raft-core");
     let xtask = |line: &str| {
         let arguments: Vec<&str> = ["xtask"].into_iter().chain(line.split(' ')).collect();
@@ -138,6 +140,17 @@ fn a_learner_gets_from_start_to_the_solution() {
         "{written}"
     );
     xtask("progress").expect(0, &["graded 100", "Next: distributed-fundamentals"]);
+
+    // A new clone finds the course that this user has started.
+    run("git", &root, &["clone", "--quiet", ".", "../deep/clone"]).expect(0, &[]);
+    let student = root.join("target/debug/student");
+    let clone = folder.path().join("deep/clone");
+    run(
+        student.to_str().unwrap(),
+        &clone,
+        &["solution", "raft-core"],
+    )
+    .expect(1, &["comes after a pass"]);
 
     let moves = folder.path().join("moves");
     std::fs::write(&moves, "timeout 1\n").unwrap();

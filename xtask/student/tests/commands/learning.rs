@@ -49,6 +49,7 @@ fn an_exercise_is_ready_until_an_update_changes_its_tests() {
     workspace.solve("nodes / 2 + 1");
     workspace.run("check").expect(0, &[]);
     workspace.author("crates/quorum/README.md", |text| text + "\nCorrected.\n");
+    workspace.author(FIRST_STEPS, |text| text + "// Corrected.\n");
     workspace.update();
     workspace.run("progress").expect(0, &ready);
     workspace.author(FIRST_STEPS, |text| text.replace("(4), 3", "(6), 4"));
@@ -110,6 +111,29 @@ fn a_graded_report_gives_the_experience_points() {
     workspace
         .run("progress --add report.html")
         .expect(2, &["the grader's JSON format"]);
+}
+
+/// Scripts read these fields, and the columns of the table.
+#[test]
+fn progress_is_shown_as_json_and_as_a_table() {
+    let workspace = Workspace::new();
+    workspace.write("progress.json", include_str!("progress-1.json"));
+    let json: serde_json::Value =
+        serde_json::from_str(&workspace.run("progress --json").text).unwrap();
+    let expected = serde_json::json!({
+        "schema_version": 1,
+        "exercises": [{
+            "id": "EX00", "exercise": "quorum", "part": null, "elective": false, "status": "not_passed",
+            "public": {"passed": 1, "total": 2}, "graded": {"points": 60.0, "passed": false},
+            "quiz": {"passed": 1, "total": 1}, "hints": {"1.2": 1}, "xp": 10,
+        }],
+        "last": "quorum", "next": "quorum", "xp_earned": 0, "xp_possible": 10,
+    });
+    assert_eq!(json, expected);
+    assert_eq!(
+        workspace.run("progress").text.lines().next(),
+        Some("quorum   public 1/2     graded 60      quiz 1/1     not passed")
+    );
 }
 
 #[test]

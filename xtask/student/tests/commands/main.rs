@@ -2,10 +2,14 @@
 
 mod chapters;
 mod check;
+mod computer;
 mod course;
 mod earlier_exercise;
 mod learner;
 mod learning;
+mod limits;
+#[cfg(unix)]
+mod places;
 mod replay;
 mod reset;
 mod stories;

@@ -1,5 +1,6 @@
 //! `replay` of a public test, and what `check` says about a slip. `course.rs` replays hidden tests and stories.
 
+use crate::computer::Computer;
 use crate::workspace::{NODES, SPEC, Workspace};
 
 const REPLAY: &str = "replay quorum half_is_no_majority";
@@ -20,9 +21,13 @@ fn a_panic_in_a_library_has_the_students_line_and_no_hint() {
         answer.expect(code, &[panic, place, REPLAY]);
         assert!(!answer.text.contains("hint"), "{}", answer.text);
     }
-    workspace
-        .run(REPLAY)
-        .expect(1, &[panic, &format!("{place}, in `majority`")]);
+    let frame = format!("{place}, in `majority`");
+    workspace.run(REPLAY).expect(1, &[panic, &frame]);
+
+    // The debug information names the folder in which it was built.
+    let renamed = Computer::at(&workspace, workspace.root().with_file_name("study"));
+    std::fs::rename(workspace.root(), renamed.root()).unwrap();
+    renamed.answer(REPLAY).expect(1, &[panic, &frame]);
 }
 
 #[test]
@@ -101,6 +106,42 @@ fn check_shows_the_warnings_that_no_todo_and_no_attribute_explains() {
         "{}",
         answer.text
     );
+}
+
+/// The command, where gdb is this shell script.
+#[cfg(unix)]
+fn with_gdb(workspace: &Workspace, script: &str, line: &str) -> crate::workspace::Answer {
+    use std::os::unix::process::CommandExt;
+
+    // A process that another test starts would keep a file of ours open, and Linux then refuses to run it.
+    workspace.write("bin/script", format!("#!/bin/sh\n{script}\n"));
+    let folder = workspace.root().join("bin");
+    let mut install = std::process::Command::new("sh");
+    install.args(["-c", "cp script gdb && chmod +x gdb && cp gdb rust-gdb"]);
+    assert!(install.current_dir(&folder).status().unwrap().success());
+    let path = format!("{}:{}", folder.display(), std::env::var("PATH").unwrap());
+    let mut command = workspace.command(line);
+    crate::workspace::Answer::of(command.env("PATH", path).process_group(0))
+}
+
+#[cfg(unix)]
+#[test]
+fn ctrl_c_belongs_to_the_debugger() {
+    // As a terminal does, it sends the signal to the whole group, which is the command's own.
+    let script = "[ $1 = --batch ] && exit; trap 'echo Quit' INT; kill -INT 0; echo '(gdb)'";
+    let command = format!("{REPLAY} --debugger gdb");
+    with_gdb(&Workspace::new(), script, &command).expect(0, &["Quit\n(gdb)"]);
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn a_gdb_that_may_not_trace_gives_no_diagnosis() {
+    let workspace = Workspace::new();
+    workspace.solve("majority(nodes) + 1");
+    let script = "echo 'ptrace: Operation not permitted.'; echo 'No stack.'";
+    let answer = with_gdb(&workspace, script, REPLAY);
+    answer.expect(1, &["the stack overflowed", "may trace programs"]);
+    assert!(!answer.text.contains(".await"), "{}", answer.text);
 }
 
 #[test]

@@ -1,11 +1,13 @@
 //! `play`, `why`, and the stories in `check`, with a simulation that echoes what it gets.
 
+use crate::computer::Computer;
 use crate::workspace::Workspace;
 
 const PROGRAM: &str = r#"fn never_used() {}
 fn main() {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     println!("<{}> {}", arguments.join(" "), std::io::read_to_string(std::io::stdin()).unwrap());
+    assert!(std::path::Path::new(env!("CARGO_MANIFEST_DIR")).exists());
     let nodes = if arguments.is_empty() { 11 } else { 9 };
     std::process::exit(i32::from(quorum::majority(nodes) != nodes / 2 + 1));
 }"#;
@@ -96,6 +98,16 @@ fn play_and_why_pass_on_arguments_and_input_and_show_no_warning() {
     Workspace::new()
         .run("why")
         .expect(2, &["quorum has no story"]);
+}
+
+#[test]
+fn a_workspace_is_renamed_with_its_builds() {
+    let workspace = with_a_story();
+    workspace.solve("nodes / 2 + 1");
+    workspace.run("check").expect(0, &[]);
+    let renamed = Computer::at(&workspace, workspace.root().with_file_name("study"));
+    std::fs::rename(workspace.root(), renamed.root()).unwrap();
+    renamed.run("check", &["<test>"]);
 }
 
 #[test]

@@ -1,80 +1,7 @@
 //! Progress that git merges.
 
-use std::path::{Path, PathBuf};
-use std::process::Command;
-
+use crate::computer::Computer;
 use crate::workspace::Workspace;
-
-/// A clone of the workspace. No configuration of git is shared between two of them, or comes from the machine.
-struct Computer<'a>(&'a Workspace, PathBuf);
-
-impl<'a> Computer<'a> {
-    fn two(workspace: &'a Workspace) -> [Self; 2] {
-        let desktop = Self(workspace, workspace.root());
-        desktop.git("init --initial-branch=main");
-        desktop.commit();
-        desktop.git("clone . ../laptop");
-        [
-            desktop,
-            Self(workspace, workspace.root().with_file_name("laptop")),
-        ]
-    }
-
-    /// Whether git succeeds.
-    fn tries(&self, line: &str) -> bool {
-        let mut git = Command::new("git");
-        git.args(["-c", "user.name=Ada", "-c", "user.email=ada@example.org"]);
-        git.env("GIT_CONFIG_GLOBAL", "/dev/null")
-            .env("GIT_CONFIG_NOSYSTEM", "1");
-        let output = git
-            .args(line.split(' '))
-            .current_dir(&self.1)
-            .output()
-            .unwrap();
-        println!("git {line}: {output:?}");
-        output.status.success()
-    }
-
-    #[track_caller]
-    fn git(&self, line: &str) {
-        assert!(self.tries(line), "git {line}");
-    }
-
-    fn commit(&self) {
-        self.git("add --all");
-        self.git("commit --allow-empty --message Work");
-    }
-
-    #[track_caller]
-    fn run(&self, line: &str, expected: &[&str]) {
-        let output = self.0.command(line).current_dir(&self.1).output().unwrap();
-        let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-        assert!(output.status.success(), "{text}");
-        for part in expected {
-            assert!(text.contains(part), "expected `{part}` in:\n{text}");
-        }
-    }
-
-    fn grade(&self, points: u8) {
-        let verdict = format!(
-            r#"{{"exercise": "quorum", "outcome": "graded", "points": {points}, "passed": {}}}"#,
-            points >= 70
-        );
-        self.write(
-            "../report.json",
-            &format!(r#"{{"schema_version": 1, "verdicts": [{verdict}]}}"#),
-        );
-        self.run(
-            "progress --add ../report.json",
-            &[&format!("graded {points} ")],
-        );
-        self.commit();
-    }
-
-    fn write(&self, path: impl AsRef<Path>, text: &str) {
-        std::fs::write(self.1.join(path), text).unwrap();
-    }
-}
 
 /// As version 0.2.0 wrote it.
 fn snapshot(points: u8, hints: u8) -> String {
@@ -103,6 +30,125 @@ fn a_merge_and_a_rebase_keep_the_results_of_both_computers() {
         desktop.run("progress", &["graded 60 "]);
         desktop.run("hint 1.2", &["hint 2 of 2"]);
     }
+}
+
+#[test]
+fn two_branches_of_one_computer_merge_without_attributes() {
+    let workspace = Workspace::new();
+    let [desktop, _] = Computer::two(&workspace);
+    desktop.grade(10);
+    desktop.git("switch --create attempt");
+    desktop.grade(90);
+    desktop.git("switch main");
+    desktop.grade(20);
+    desktop.git("merge --no-edit attempt");
+    desktop.run("progress", &["graded 90 "]);
+    assert!(!desktop.tries("grep merge= -- *.gitattributes"));
+}
+
+#[test]
+fn a_pass_that_is_repeated_outlasts_a_failure_on_the_other_computer() {
+    let workspace = Workspace::new();
+    let [desktop, laptop] = Computer::two(&workspace);
+    desktop.grade(90);
+    laptop.git("pull --no-rebase");
+    desktop.grade(90);
+    laptop.grade(20);
+    laptop.git("pull --no-rebase --no-edit");
+    laptop.run("progress", &["graded 90 "]);
+}
+
+#[test]
+fn a_commit_gets_one_file_however_many_commands_have_run() {
+    let workspace = Workspace::new();
+    let [desktop, _] = Computer::two(&workspace);
+    desktop.run("hint 1.2", &[]);
+    desktop.run("hint 1.2", &[]);
+    desktop.answer("check").expect(1, &[]);
+    let committed = workspace.progress_files();
+    desktop.answer("check").expect(1, &[]);
+    assert_eq!(workspace.progress_files(), committed);
+    desktop.grade(10);
+    desktop.grade(20);
+    assert_eq!(workspace.progress_files().len(), 2);
+}
+
+#[test]
+fn commands_that_run_at_once_all_keep_their_results() {
+    let workspace = Workspace::new();
+    let report = r#"{"schema_version": 1, "verdicts":
+        [{"exercise": "quorum", "outcome": "graded", "points": POINTS, "passed": true}]}"#;
+    let points = 70..90;
+    let children = Vec::from_iter(points.clone().map(|points| {
+        let name = format!("{points}.json");
+        workspace.write(&name, report.replace("POINTS", &points.to_string()));
+        let mut command = workspace.command(&format!("progress --add {name}"));
+        command.spawn().unwrap()
+    }));
+    for child in children {
+        let output = child.wait_with_output().unwrap();
+        assert!(output.status.success(), "{output:?}");
+    }
+    let names = workspace.progress_files();
+    let read = |name| workspace.read(&format!("progress/{name}"));
+    let stored: String = names.iter().map(read).collect();
+    for points in points {
+        let result = format!("\"points\":{points}.0");
+        assert!(stored.contains(&result), "expected {result} in:\n{stored}");
+    }
+}
+
+#[test]
+fn a_pass_from_a_computer_that_is_not_updated_counts_until_it_is_graded_again() {
+    let workspace = Workspace::new();
+    workspace.write("progress.json", snapshot(69, 0));
+    let [desktop, laptop] = Computer::two(&workspace);
+    laptop.write("progress.json", &snapshot(100, 0));
+    laptop.commit();
+    desktop.grade(51);
+    desktop.git("pull --no-rebase --no-edit ../laptop");
+    desktop.run("progress", &["graded 100 "]);
+    desktop.grade(40);
+    desktop.run("progress", &["graded 40 "]);
+}
+
+#[test]
+fn a_result_outlasts_the_file_of_version_0_2_0() {
+    let workspace = Workspace::new();
+    workspace.write("progress.json", snapshot(80, 0));
+    workspace.run("next quorum").expect(0, &[]);
+    workspace.run("hint 1.2").expect(0, &[]);
+    workspace.write("progress.json", r#"{"version": 1}"#);
+    workspace.run("progress").expect(0, &["graded 80 "]);
+}
+
+#[test]
+fn lines_of_the_log_with_the_same_time_do_not_replace_each_other() {
+    let workspace = Workspace::new();
+    let log = r#"{"time":8,"exercise":"quorum","graded":{"points":100.0,"passed":true}}
+{"time":8,"exercise":"quorum","graded":{"points":10.0,"passed":false}}
+{"time":9,"exercise":"quorum","graded":{"points":20.0,"passed":false},"replaces":[8]}
+{"time":9,"exercise":"quorum","quiz":{"passed":1,"total":1}}
+{"time":10,"exercise":"quorum","hints":{"1.2":2},"replaces":[9]}"#;
+    workspace.write("progress/log.jsonl", log);
+    workspace
+        .run("progress")
+        .expect(0, &["graded 100 ", "quiz 1/1"]);
+}
+
+/// A student has used each version in turn, and the journal supersedes a result of each. Never change the files.
+#[test]
+fn the_files_of_all_versions_open_together() {
+    let workspace = Workspace::new();
+    workspace.write("progress.json", include_str!("progress-1.json"));
+    workspace.write("progress/log.jsonl", include_str!("log-1.jsonl"));
+    workspace
+        .run("progress")
+        .expect(0, &["public 0/2", "graded 75 ", "quiz 1/1"]);
+    workspace.write("progress/journal.jsonl", include_str!("journal-1.jsonl"));
+    workspace
+        .run("progress")
+        .expect(0, &["public 0/2", "graded 40 ", "quiz 0/1"]);
 }
 
 #[test]
@@ -135,12 +181,37 @@ fn a_conflict_in_the_file_of_the_last_release_opens_whole() {
         }
         assert!(!laptop.tries(&format!("-c merge.conflictStyle={style} pull --no-rebase")));
         // The last release has moved such a file aside.
-        std::fs::rename(laptop.1.join("progress.json"), laptop.1.join(name)).unwrap();
+        std::fs::rename(
+            laptop.root().join("progress.json"),
+            laptop.root().join(name),
+        )
+        .unwrap();
         laptop.run("progress", &["graded 80 "]);
         laptop.run("hint 1.2", &["hint 2 of 2"]);
-        let text = std::fs::read_to_string(laptop.1.join("progress.json")).unwrap_or_default();
+        let text = std::fs::read_to_string(laptop.root().join("progress.json")).unwrap_or_default();
         assert!(!text.contains("<<<<<<<"), "{text}");
     }
+}
+
+#[test]
+fn a_result_that_git_has_put_under_another_exercise_comes_back() {
+    let file = |last: &str, exercise: &str| {
+        snapshot(10, 0)
+            .replace("\"last\": \"quorum", &format!("\"last\": \"{last}"))
+            .replace("\"quorum\": {", &format!("\"{exercise}\": {{"))
+    };
+    let workspace = Workspace::new();
+    workspace.write("progress.json", file("", "quorum"));
+    let [desktop, laptop] = Computer::two(&workspace);
+    desktop.write("progress.json", &snapshot(80, 0));
+    desktop.commit();
+    // The laptop has begun anew, with another exercise.
+    laptop.write("progress.json", &file("clock", "clock"));
+    laptop.commit();
+    assert!(!laptop.tries("pull --no-rebase"));
+    let merged = std::fs::read_to_string(laptop.root().join("progress.json")).unwrap();
+    assert!(!merged.contains("\"quorum\": {"), "{merged}");
+    laptop.run("progress", &["graded 80 "]);
 }
 
 #[test]

@@ -46,6 +46,15 @@ pub struct Answer {
 
 impl Answer {
     #[track_caller]
+    pub fn of(command: &mut Command) -> Self {
+        let output = command.output().unwrap();
+        Self {
+            code: output.status.code().expect("no signal should end it"),
+            text: String::from_utf8([output.stdout, output.stderr].concat()).unwrap(),
+        }
+    }
+
+    #[track_caller]
     pub fn expect(&self, code: i32, parts: &[&str]) {
         assert_eq!(self.code, code, "the exit code of:\n{}", self.text);
         for part in parts {
@@ -93,14 +102,32 @@ impl Workspace {
 
     /// Exports the course again, over the workspace.
     pub fn update(&self) {
+        self.try_update().unwrap();
+    }
+
+    pub fn try_update(&self) -> Result<(), authoring::export::ExportFault> {
         let course = Course::find(&self.folder.path().join("course")).unwrap();
-        authoring::export::update(&course, &[], &self.root()).unwrap();
+        authoring::export::update(&course, &[], &self.root()).map(drop)
     }
 
     /// Makes it a learner's workspace, which runs `program` for a grade.
     pub fn start(&self, program: &Path) {
+        self.start_at(&self.root(), program);
+    }
+
+    /// The same for a clone.
+    pub fn start_at(&self, root: &Path, program: &Path) {
         let course = Course::find(&self.folder.path().join("course")).unwrap();
-        authoring::export::start(&course, &self.root(), Some(program)).unwrap();
+        authoring::export::start(&course, root, Some(program)).unwrap();
+    }
+
+    /// The names of the files in `progress/`, which follow from their contents.
+    pub fn progress_files(&self) -> Vec<String> {
+        let entries = std::fs::read_dir(self.root().join("progress")).unwrap();
+        let names = entries.map(|entry| entry.unwrap().file_name().into_string().unwrap());
+        let mut names: Vec<String> = names.collect();
+        names.sort();
+        names
     }
 
     /// Changes a file of the course, which need not exist.
@@ -148,6 +175,7 @@ impl Workspace {
             .args(line.split_whitespace())
             .current_dir(self.root());
         command
+            .env("XDG_STATE_HOME", self.folder.path())
             .env_remove("CARGO_TARGET_DIR")
             .env_remove("CLICOLOR_FORCE");
         command
@@ -160,11 +188,7 @@ impl Workspace {
     pub fn cargo(&self, line: &str) -> Answer {
         let mut cargo = Command::new(env!("CARGO"));
         cargo.args(line.split_whitespace()).current_dir(self.root());
-        let output = cargo.env_remove("CARGO_TARGET_DIR").output().unwrap();
-        Answer {
-            code: output.status.code().unwrap(),
-            text: String::from_utf8([output.stdout, output.stderr].concat()).unwrap(),
-        }
+        Answer::of(cargo.env_remove("CARGO_TARGET_DIR"))
     }
 
     pub fn run(&self, line: &str) -> Answer {

@@ -1,0 +1,305 @@
+//! Random histories of three computers with wrong clocks, released versions among them, merged by git. A model knows which
+//! results each computer has received, and which were written with knowledge of which.
+//!
+//! `SEEDS=5..100` in the environment tries other histories.
+
+mod computer;
+mod releases;
+
+use std::collections::BTreeSet;
+use std::fs;
+
+use super::{Change, Grade, Share, State, add_at, load};
+use computer::{Computer, Contents};
+
+const STEPS: usize = 60;
+const EXERCISES: [&str; 2] = ["clock", "quorum"];
+const KINDS: [Kind; 4] = [Kind::Grade, Kind::Quiz, Kind::Hints, Kind::Check];
+/// Few, so that computers often agree: in 1970, today, and far ahead.
+const TIMES: [u64; 3] = [0, 1_800_000_000_000, 1 << 60];
+/// The values of results have this many digits, so that none is a part of another.
+const LEAST_VALUE: usize = 10_000_000;
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+enum Version {
+    Snapshot,
+    Log,
+    Current,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+enum Kind {
+    Grade,
+    Quiz,
+    Hints,
+    Check,
+}
+
+impl Kind {
+    /// A greater value is a better result.
+    fn change(self, value: usize) -> Change {
+        let share = Some(Share {
+            passed: value,
+            total: 0,
+        });
+        match self {
+            Self::Grade => Change::Graded(Some(Grade {
+                points: value as f64,
+                passed: true,
+            })),
+            Self::Quiz => Change::Quiz(share),
+            Self::Hints => Change::Hints([("1.2".to_owned(), value)].into()),
+            Self::Check => Change::Check {
+                public: share,
+                tests: None,
+                story_fails: false,
+            },
+        }
+    }
+
+    fn value_in(self, state: &State, exercise: &str) -> Option<usize> {
+        let progress = state.of(exercise);
+        match self {
+            Self::Grade => progress.graded.map(|grade| grade.points as usize),
+            Self::Quiz => progress.quiz.map(|share| share.passed),
+            Self::Hints => progress.hints.get("1.2").copied(),
+            Self::Check => progress.public.map(|share| share.passed),
+        }
+    }
+}
+
+#[derive(Debug)]
+struct Reached {
+    exercise: &'static str,
+    kind: Kind,
+    value: usize,
+    version: Version,
+    /// The results that its writer could read.
+    known: BTreeSet<usize>,
+    /// A released version has removed it from the snapshot.
+    is_erased: bool,
+}
+
+struct History {
+    random: u64,
+    computers: [Computer; 3],
+    versions: [Version; 3],
+    results: Vec<Reached>,
+    /// For each computer, the results that have got there.
+    received: [BTreeSet<usize>; 3],
+}
+
+impl History {
+    fn new(seed: u64) -> Self {
+        let computers = [(); 3].map(|()| Computer::with(&Contents::new()));
+        for computer in &computers {
+            computer.git(&["init", "--template=", "--initial-branch=main"]);
+        }
+        // In the other histories git merges as GitHub does.
+        if seed % 2 == 1 {
+            let attributes = computers[0].root().join(".gitattributes");
+            fs::write(attributes, "log.jsonl merge=union\n").unwrap();
+        }
+        computers[0].commit();
+        computers[1].pull(&computers[0]);
+        computers[2].pull(&computers[0]);
+        let versions = match seed % 5 {
+            0 => [Version::Current; 3],
+            1 => [Version::Current, Version::Log, Version::Log],
+            2 => [Version::Current, Version::Snapshot, Version::Snapshot],
+            _ => [Version::Current, Version::Log, Version::Snapshot],
+        };
+        Self {
+            random: seed,
+            computers,
+            versions,
+            results: Vec::new(),
+            received: Default::default(),
+        }
+    }
+
+    /// SplitMix64.
+    fn below(&mut self, bound: usize) -> usize {
+        self.random = self.random.wrapping_add(0x9e37_79b9_7f4a_7c15);
+        let mut bits = self.random;
+        bits = (bits ^ (bits >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+        bits = (bits ^ (bits >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+        ((bits ^ (bits >> 31)) % bound as u64) as usize
+    }
+
+    fn step(&mut self) {
+        let at = self.below(3);
+        let is_updated = self.versions[at] == Version::Current;
+        match self.below(30) {
+            0..=6 => {
+                let from = (at + 1 + self.below(2)) % 3;
+                self.merge(at, from);
+            }
+            7 => self.versions[at] = Version::Current,
+            8..=11 if is_updated => self.write_twice_at_once(at),
+            12..=14 if is_updated => self.write_and_crash(at),
+            _ => self.write(at, self.received[at].clone()),
+        }
+    }
+
+    /// Runs a command on a computer that has read the results `known`.
+    fn write(&mut self, at: usize, mut known: BTreeSet<usize>) {
+        let version = self.versions[at];
+        let exercise = EXERCISES[self.below(2)];
+        // The log's checks displace those of the snapshot by design.
+        let kind = KINDS[self.below(KINDS.len() - usize::from(version == Version::Snapshot))];
+        // The count of hints only grows.
+        let merit = self.below(1000) * usize::from(kind != Kind::Hints);
+        let value = LEAST_VALUE + merit * 1000 + self.results.len();
+        let time = TIMES[self.below(3)];
+        println!("computer {at}, {version:?}, time {time}: {exercise} {kind:?} {value}");
+        let change = kind.change(value);
+        let before = self.snapshots(at);
+        let root = self.computers[at].root();
+        match version {
+            Version::Snapshot => releases::write_snapshot(root, exercise, &change),
+            Version::Log => releases::write_log(root, time, exercise, &change),
+            Version::Current => {
+                let state = add_at(root, time, vec![(exercise.to_owned(), change)]).unwrap();
+                assert_eq!(kind.value_in(&state, exercise), Some(value));
+            }
+        }
+        self.note_erased(at, &before);
+        known.retain(|other| match version {
+            Version::Snapshot => false,
+            Version::Log => self.results[*other].version == Version::Log,
+            Version::Current => true,
+        });
+        self.received[at].insert(self.results.len());
+        self.results.push(Reached {
+            exercise,
+            kind,
+            value,
+            version,
+            known,
+            is_erased: false,
+        });
+    }
+
+    /// Both commands read before either writes.
+    fn write_twice_at_once(&mut self, at: usize) {
+        println!("two commands at once:");
+        let known = self.received[at].clone();
+        let before = self.computers[at].contents();
+        self.write(at, known.clone());
+        let mut first = self.computers[at].contents();
+        first.retain(|path, _| !before.contains_key(path));
+        for path in first.keys() {
+            fs::remove_file(self.computers[at].root().join(path)).unwrap();
+        }
+        self.computers[at].write(&before);
+        self.write(at, known);
+        self.computers[at].write(&first);
+    }
+
+    /// One command ends before it has removed any file, and another in the middle of its temporary file.
+    fn write_and_crash(&mut self, at: usize) {
+        println!("a crash:");
+        let mut left = self.computers[at].contents();
+        let temporary = format!("progress/0.{}.tmp", self.results.len());
+        left.insert(temporary.into(), b"{\"id\":".to_vec());
+        self.write(at, self.received[at].clone());
+        self.computers[at].write(&left);
+    }
+
+    fn merge(&mut self, at: usize, from: usize) {
+        println!("computer {at} pulls from computer {from}");
+        self.computers[at].commit();
+        self.computers[from].commit();
+        let conflicts = self.computers[at].pull(&self.computers[from]);
+        for conflict in &conflicts {
+            let is_released = conflict.contains("progress.json") || conflict.contains("log.jsonl");
+            assert!(is_released, "expected no conflict: {conflict}");
+        }
+        let arrived = self.received[from].clone();
+        self.received[at].extend(arrived);
+        self.check(at);
+        if conflicts.is_empty() {
+            return;
+        }
+        let before = self.snapshots(at);
+        let root = self.computers[at].root();
+        match self.versions[at] {
+            Version::Snapshot => drop(releases::open_snapshot(root)),
+            Version::Log => releases::resolve_snapshot(root),
+            Version::Current => drop(load(root).unwrap()),
+        }
+        self.note_erased(at, &before);
+        self.check(at);
+    }
+
+    fn snapshots(&self, at: usize) -> String {
+        let read = |name| fs::read_to_string(self.computers[at].root().join(name));
+        let texts = ["progress.json", "progress.json.bad"].map(read);
+        texts.into_iter().flatten().collect()
+    }
+
+    fn note_erased(&mut self, at: usize, before: &str) {
+        if self.versions[at] != Version::Current {
+            let after = self.snapshots(at);
+            for result in &mut self.results {
+                let value = result.value.to_string();
+                result.is_erased |= before.contains(&value) && !after.contains(&value);
+            }
+        }
+    }
+
+    /// No result that still counts is better than the one shown. Without released versions, the best of them is shown.
+    fn check(&self, at: usize) {
+        let state = self.computers[at].shown();
+        for (exercise, kind) in EXERCISES
+            .iter()
+            .flat_map(|one| KINDS.map(|kind| (*one, kind)))
+        {
+            let mut results = Vec::from_iter(
+                self.received[at]
+                    .iter()
+                    .map(|place| (place, &self.results[*place])),
+            );
+            results.retain(|(_, result)| result.exercise == exercise && result.kind == kind);
+            let counting = results.iter().filter(|(place, result)| {
+                !result.is_erased
+                    && results
+                        .iter()
+                        .all(|(_, other)| !other.known.contains(place))
+            });
+            let best = counting.map(|(_, result)| result.value).max();
+            let shown = kind.value_in(&state, exercise);
+            let is_exact = results
+                .iter()
+                .all(|(_, one)| one.version == Version::Current);
+            let is_received = results.iter().any(|(_, one)| Some(one.value) == shown);
+            assert!(
+                shown == best || !is_exact && is_received && shown > best,
+                "computer {at} shows {shown:?} for {exercise} {kind:?}, expected {best:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn no_history_of_three_computers_loses_a_result() {
+    let seeds = std::env::var("SEEDS").unwrap_or_else(|_| "0..5".to_owned());
+    let (first, end) = seeds.split_once("..").expect("a range, such as 5..100");
+    for seed in first.parse().unwrap()..end.parse().unwrap() {
+        println!("seed {seed}");
+        let mut history = History::new(seed);
+        for _ in 0..STEPS {
+            history.step();
+        }
+        history.versions = [Version::Current; 3];
+        for (at, from) in [(0, 1), (0, 2), (1, 0), (2, 0)] {
+            history.merge(at, from);
+        }
+        let states = history.computers.each_ref().map(Computer::shown);
+        assert!(
+            states.iter().all(|state| *state == states[0]),
+            "expected the same on all computers: {states:#?}"
+        );
+    }
+}

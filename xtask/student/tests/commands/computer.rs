@@ -1,0 +1,84 @@
+//! Several computers of one student.
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use crate::workspace::{Answer, Workspace};
+
+/// A clone of the workspace. No configuration of git is shared between two of them, or comes from the machine.
+pub struct Computer<'a>(&'a Workspace, PathBuf);
+
+impl<'a> Computer<'a> {
+    pub fn two(workspace: &'a Workspace) -> [Self; 2] {
+        let desktop = Self::at(workspace, workspace.root());
+        desktop.git("init --initial-branch=main");
+        desktop.commit();
+        desktop.git("clone . ../laptop");
+        [
+            desktop,
+            Self(workspace, workspace.root().with_file_name("laptop")),
+        ]
+    }
+
+    pub fn at(workspace: &'a Workspace, root: PathBuf) -> Self {
+        Self(workspace, root)
+    }
+
+    pub fn root(&self) -> &Path {
+        &self.1
+    }
+
+    /// Whether git succeeds.
+    pub fn tries(&self, line: &str) -> bool {
+        let mut git = Command::new("git");
+        git.args(["-c", "user.name=Ada", "-c", "user.email=ada@example.org"]);
+        git.env("GIT_CONFIG_GLOBAL", "/dev/null")
+            .env("GIT_CONFIG_NOSYSTEM", "1");
+        let output = git
+            .args(line.split(' '))
+            .current_dir(&self.1)
+            .output()
+            .unwrap();
+        println!("git {line}: {output:?}");
+        output.status.success()
+    }
+
+    #[track_caller]
+    pub fn git(&self, line: &str) {
+        assert!(self.tries(line), "git {line}");
+    }
+
+    pub fn commit(&self) {
+        self.git("add --all");
+        self.git("commit --allow-empty --message Work");
+    }
+
+    #[track_caller]
+    pub fn run(&self, line: &str, expected: &[&str]) {
+        self.answer(line).expect(0, expected);
+    }
+
+    pub fn answer(&self, line: &str) -> Answer {
+        Answer::of(self.0.command(line).current_dir(&self.1))
+    }
+
+    pub fn grade(&self, points: u8) {
+        let verdict = format!(
+            r#"{{"exercise": "quorum", "outcome": "graded", "points": {points}, "passed": {}}}"#,
+            points >= 70
+        );
+        self.write(
+            "../report.json",
+            &format!(r#"{{"schema_version": 1, "verdicts": [{verdict}]}}"#),
+        );
+        self.run(
+            "progress --add ../report.json",
+            &[&format!("graded {points} ")],
+        );
+        self.commit();
+    }
+
+    pub fn write(&self, path: impl AsRef<Path>, text: &str) {
+        std::fs::write(self.1.join(path), text).unwrap();
+    }
+}

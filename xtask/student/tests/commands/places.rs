@@ -1,0 +1,86 @@
+//! Where the course is, which differs between computers and changes when the workspace moves.
+
+use std::fs;
+use std::os::unix::fs::PermissionsExt;
+use std::path::PathBuf;
+
+use rules::exported::{CourseLink, Record};
+
+use crate::computer::Computer;
+use crate::workspace::Workspace;
+
+/// A program that says its name in place of the course's.
+fn program(workspace: &Workspace, name: &str) -> PathBuf {
+    let path = workspace.root().with_file_name(format!("{name}-program"));
+    // A process that another test starts would keep a file of ours open, and Linux then refuses to run it.
+    let source = path.with_extension("sh");
+    fs::write(&source, format!("#!/bin/sh\necho built by {name}\n")).unwrap();
+    fs::set_permissions(&source, fs::Permissions::from_mode(0o755)).unwrap();
+    let copy = std::process::Command::new("cp")
+        .arg(source)
+        .arg(&path)
+        .status();
+    assert!(copy.unwrap().success());
+    path
+}
+
+/// What `start` of the release with the log has left in the tracked record.
+fn start_as_released(computer: &Computer<'_>, name: &str) {
+    let path = computer.root().join(Record::PATH);
+    let mut record: Record = serde_json::from_str(&fs::read_to_string(&path).unwrap()).unwrap();
+    let mut link = CourseLink::default();
+    link.program = Some(format!("../{name}-program"));
+    record.course = Some(link);
+    fs::write(path, serde_json::to_string_pretty(&record).unwrap() + "\n").unwrap();
+    computer.commit();
+}
+
+#[test]
+fn each_computer_keeps_its_own_course_and_git_sees_none() {
+    let workspace = Workspace::new();
+    workspace.write(".gitignore", "# The learner's own.\n");
+    workspace.start(&program(&workspace, "desktop"));
+    let [desktop, laptop] = Computer::two(&workspace);
+    assert!(!desktop.tries("grep desktop-program"));
+    let lost = laptop.answer("book");
+    lost.expect(3, &["does not know yet", "cargo xtask start"]);
+
+    workspace.start_at(laptop.root(), &program(&workspace, "laptop"));
+    laptop.git("add --all");
+    laptop.git("diff --cached --exit-code");
+    laptop.run("book", &["built by laptop"]);
+    desktop.run("book", &["built by desktop"]);
+}
+
+#[test]
+fn an_update_on_one_computer_leaves_the_other_its_course() {
+    let workspace = Workspace::new();
+    let [desktop, laptop] = Computer::two(&workspace);
+    start_as_released(&desktop, "desktop");
+    laptop.git("pull --no-rebase --no-edit");
+    program(&workspace, "laptop");
+    start_as_released(&laptop, "laptop");
+
+    workspace.start(&program(&workspace, "desktop"));
+    desktop.commit();
+    laptop.git("pull --no-rebase --no-edit");
+    desktop.git("pull --no-rebase --no-edit ../laptop");
+    laptop.run("book", &["built by laptop"]);
+    desktop.run("book", &["built by desktop"]);
+}
+
+#[test]
+fn a_workspace_finds_its_course_after_a_move_alone_or_with_it() {
+    let workspace = Workspace::new();
+    workspace.start(&program(&workspace, "desktop"));
+    let beside = |name| workspace.root().with_file_name(name);
+    let moved = Computer::at(&workspace, beside("study/my workspace"));
+    fs::create_dir(beside("study")).unwrap();
+    fs::rename(workspace.root(), moved.root()).unwrap();
+    moved.run("book", &["built by desktop"]);
+
+    for name in ["course", "desktop-program"] {
+        fs::rename(beside(name), beside("study").join(name)).unwrap();
+    }
+    moved.run("book", &["built by desktop"]);
+}
