@@ -1,6 +1,6 @@
-//! The phrases by which the message of a failed test tells the grader what kind of failure it is.
+//! The phrases by which the message of a failed test told its kind before there was a [record](crate::failure).
 //!
-//! `testbed` writes them, and a report looks for them in a message.
+//! The grader still reads them in stored reports, and in hidden tests that spell them out. So they never change.
 
 /// Begins the message of a simulated cluster whose invariant was violated.
 pub const BROKEN: &str = "broken: ";
@@ -11,7 +11,7 @@ pub const NO_PROGRESS: &str = "no progress: ";
 /// A step failed that only prepares the situation which the test is about.
 pub const IN_SETUP: &str = "while the test was being set up: ";
 
-/// A call did not return. A test also writes this to standard error, with the calls, as soon as one takes long.
+/// A call did not return.
 pub const NOT_RETURNED: &str = "has not returned";
 
 /// On standard error: the call that took long has returned after all.

@@ -13,6 +13,8 @@ use proptest::test_runner::{
 
 use crate::rerun;
 use crate::seed::Seed;
+use crate::shrink;
+use crate::strategy::plainness;
 use crate::swarm::Swarm;
 
 const RUNS_PER_SWARM_RUN: u32 = 3;
@@ -48,32 +50,80 @@ impl<'a, V: Debug> Strategy for Drawn<'a, V> {
     }
 }
 
+thread_local! {
+    static NEEDS_UNUSUAL_VALUES: Cell<bool> = const { Cell::new(false) };
+}
+
 /// Checks values of `strategy`, first in ordinary runs and then in swarm runs, and shrinks the first one that fails.
+///
+/// If that one has unusual values, the search is first repeated with [plainer](plainness) ones. This changes only how a
+/// test fails, never whether it does.
 pub(crate) fn run<V: Debug>(
     config: Config,
     seed: Seed,
     strategy: &dyn Draw<V>,
     check: &dyn Fn(V) -> Result<(), String>,
 ) -> Result<(), TestError<V>> {
-    let outcomes = Outcomes::default();
-    let result = draw_and_shrink(config, seed, strategy, &|value| {
-        outcomes.begin_run();
-        check(value).map(|()| outcomes.pass_run())
+    let search = |level, check: &dyn Fn(V) -> Result<(), String>| {
+        let outcomes = Outcomes::new(level);
+        let result = plainness::at_level(level, &|| {
+            draw_and_shrink(config.clone(), seed, strategy, &|value| {
+                outcomes.begin_run();
+                check(value).map(|()| outcomes.pass_run())
+            })
+        });
+        outcomes.choose_last_failure();
+        result
+    };
+    // How many plainer levels the first failing value has. Its shrinking waits until these have been tried.
+    let plainer_levels = Cell::new(None);
+    let first = search(plainness::FULL, &|value| {
+        let levels = plainness::levels_below_last_value();
+        if plainer_levels.get() > Some(0) {
+            return Ok(());
+        }
+        let result = check(value);
+        if result.is_err() && plainer_levels.get().is_none() && shrink::is_wanted() {
+            plainer_levels.set(Some(levels));
+        }
+        result
     });
-    outcomes.choose_last_failure();
-    result
+    NEEDS_UNUSUAL_VALUES.set(false);
+    let Some(levels @ 1..) = plainer_levels.get() else {
+        return first;
+    };
+    for level in 0..levels {
+        search(level, check)?;
+    }
+    let shrunk = search(plainness::FULL, &|value| {
+        let is_unusual = plainness::levels_below_last_value() > 0;
+        check(value).inspect_err(|_| NEEDS_UNUSUAL_VALUES.set(is_unusual))
+    });
+    // A failure that depends on the order of a `HashMap` need not come again.
+    shrunk.and(first)
 }
 
-/// The value of the run that [`run`] has described as `outcomes`. No value is checked.
+/// A further line for the failure that [`run`] has just returned, if plainer values did not show it.
+pub(crate) fn note_on_unusual_values() -> &'static str {
+    if NEEDS_UNUSUAL_VALUES.get() {
+        "\nThe test passes with ordinary values, so look at the unusual ones here: empty, zero, very large or not ASCII."
+    } else {
+        ""
+    }
+}
+
+/// The value of the run that [`run`] has described as `description`. No value is checked.
 pub(crate) fn value_of_run<V: Debug>(
     config: Config,
     seed: Seed,
     strategy: &dyn Draw<V>,
-    outcomes: &str,
+    description: &str,
 ) -> Option<V> {
-    let (index, found) = (Cell::new(0), Cell::new(None));
-    let _ = draw_and_shrink(config, seed, strategy, &|value| {
-        let index = index.replace(index.get() + 1);
+    let (level, outcomes) = description.split_once(' ')?;
+    let next_index = Cell::new(0);
+    let found = Cell::new(None);
+    let follow = |value| {
+        let index = next_index.replace(next_index.get() + 1);
         if index == outcomes.len() {
             found.set(Some(value));
         }
@@ -81,6 +131,9 @@ pub(crate) fn value_of_run<V: Debug>(
             Some(&FAILED) => Err(String::new()),
             _ => Ok(()),
         }
+    };
+    let _ = plainness::at_level(level.parse().ok()?, &|| {
+        draw_and_shrink(config.clone(), seed, strategy, &follow)
     });
     found.into_inner()
 }
@@ -88,11 +141,15 @@ pub(crate) fn value_of_run<V: Debug>(
 const PASSED: u8 = b'.';
 const FAILED: u8 = b'x';
 
-/// How each run so far has ended. proptest's next value follows from these and the seed, so they describe a run.
-#[derive(Default)]
+/// How each run so far has ended. proptest's next value follows from these, the level of plainness and the seed, so they
+/// describe a run.
 struct Outcomes(RefCell<Vec<u8>>);
 
 impl Outcomes {
+    fn new(level: usize) -> Self {
+        Self(RefCell::new(format!("{level} ").into_bytes()))
+    }
+
     /// A run counts as failed until it passes, since it may panic.
     fn begin_run(&self) {
         let mut outcomes = self.0.borrow_mut();

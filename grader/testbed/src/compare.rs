@@ -11,7 +11,7 @@ use std::fmt::Debug;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use proptest::strategy::Strategy;
-use spacetime::phrase::PANICS;
+use spacetime::failure::{Kind, Record};
 
 use crate::cases::{Draw, Drawn};
 use crate::recording::Recording;
@@ -77,9 +77,7 @@ impl View {
     pub fn open(&mut self, name: impl Into<String>) {
         self.seen.push((name.into(), Seen::Open, ""));
     }
-}
 
-impl View {
     fn names(&self) -> Vec<String> {
         self.seen.iter().map(|(name, ..)| name.clone()).collect()
     }
@@ -175,9 +173,11 @@ pub fn lockstep_bounds<C>(
 }
 
 fn keep_common_bounds(right: &mut View, found: &mut View) {
-    (*right, *found) = (right.bounds(), found.bounds());
+    *right = right.bounds();
+    *found = found.bounds();
     // What a bound is about may be missing for another reason.
-    let (names, others) = (right.names(), found.names());
+    let names = right.names();
+    let others = found.names();
     right.seen.retain(|(name, ..)| others.contains(name));
     found.seen.retain(|(name, ..)| names.contains(name));
 }
@@ -213,31 +213,38 @@ pub(crate) fn run_steps(
     for index in 0..count {
         let after = index + 1;
         record_progress(after, count);
-        let (mut right, mut found) = (View::default(), View::default());
+        let mut right = View::default();
+        let mut found = View::default();
         let step = catch_unwind(AssertUnwindSafe(|| both(index, &mut right, &mut found)));
         let step = step.map_err(|panic| Difference {
             after,
-            message: format!("{PANICS}{}", text_of(&*panic)),
+            message: Kind::Panic.mark(text_of(&*panic)),
         })?;
         if step == Step::Open {
             return Ok(());
         }
-        if let Some(message) = difference(&right, &found) {
+        if let Some(record) = difference(&right, &found) {
+            let message = record.to_string();
             return Err(Difference { after, message });
         }
     }
     Ok(())
 }
 
-fn difference(right: &View, found: &View) -> Option<String> {
+fn difference(right: &View, found: &View) -> Option<Record> {
     for (index, (name, expected, rule)) in right.seen.iter().enumerate() {
+        let is_false = |words| {
+            let mut record = Record::new(Kind::WrongValue, format_args!("{name} {words}"));
+            record.rule = Some((*rule).to_owned());
+            Some(record)
+        };
         if *expected == Seen::Holds(false) {
-            return Some(format!("{name} is false for the reference too: {rule}"));
+            return is_false("is false for the reference too");
         }
         let shown = found.seen.get(index).filter(|(other, ..)| other == name);
         let shown = shown.map(|(_, seen, _)| seen);
         if shown == Some(&Seen::Holds(false)) && *expected != Seen::Open {
-            return Some(format!("{name} does not hold: {rule}"));
+            return is_false("does not hold");
         }
         if !shown.is_some_and(|shown| expected.allows(shown)) {
             let shown = shown.map_or("missing".to_owned(), Seen::text);
@@ -245,15 +252,11 @@ fn difference(right: &View, found: &View) -> Option<String> {
                 Seen::AtMost(bound) => format!("at most {bound}"),
                 expected => expected.text(),
             };
-            return Some(format!("{name} is {shown}, expected {expected}: {rule}"));
+            return Some(Record::mismatch(name, shown, expected, rule));
         }
     }
-    let extra = found.seen.get(right.seen.len())?;
-    Some(format!(
-        "{} is {}, expected nothing",
-        extra.0,
-        extra.1.text()
-    ))
+    let (name, extra, _) = found.seen.get(right.seen.len())?;
+    Some(Record::mismatch(name, extra.text(), "nothing".into(), ""))
 }
 
 /// For a rule that can be read in several ways: a submission may follow any reading, but the same one
@@ -319,7 +322,7 @@ pub fn compare_with_picture<S, C>(
 
 type StrategySource<C> = Box<dyn FnOnce(&mut dyn FnMut(&dyn Draw<Vec<C>>)) + Send>;
 type Differs<C> = Box<dyn Fn(&[C]) -> Result<(), Difference> + Send>;
-type Record<C> = fn(&[C]) -> Option<Recording>;
+type Recorder<C> = fn(&[C]) -> Option<Recording>;
 
 /// Compiled once for each type of calls.
 #[track_caller]
@@ -328,7 +331,7 @@ fn compare_boxed<C: Clone + Debug + Send + 'static>(
     sequences: u32,
     calls: StrategySource<C>,
     differs: Differs<C>,
-    record: Option<Record<C>>,
+    record: Option<Recorder<C>>,
 ) {
     search::run(
         name,
@@ -407,12 +410,9 @@ mod tests {
     #[test]
     fn a_difference_is_shrunk_to_the_simplest_calls_that_show_it() {
         let failure = compared(|| Counter::new(249)).unwrap_err();
-        let expected = "value is 249, expected 250: it adds up (1.3)";
+        let expected = "value\n  got:      249\n  expected: 250\n  why:      it adds up (1.3)";
         assert!(failure.ends_with(expected), "{failure}");
-        assert!(
-            failure.starts_with("after `"),
-            "two calls at most: {failure}"
-        );
+        assert!(failure.lines().count() <= 7, "two calls at most: {failure}");
     }
 
     #[test]
@@ -425,10 +425,9 @@ mod tests {
                 |calls| lockstep(calls, &mut Counter::new(u32::MAX), &mut Counter::new(249)),
             );
         });
-        assert_eq!(
-            text_of(&*failure.unwrap_err()),
-            "after `100`, `100`, `100`: value is 249, expected 300: it adds up (1.3)"
-        );
+        let message = text_of(&*failure.unwrap_err()).to_owned();
+        let expected = "after these calls:\n  100\n  100\n  100\nvalue\n";
+        assert!(message.starts_with(expected), "{message}");
     }
 
     #[test]
@@ -438,7 +437,8 @@ mod tests {
             found.text("the list of sleepers", "a".to_owned(), "it wakes (1.5)");
             Step::Compare
         });
-        let expected = "the list of sleepers is a, expected empty: it wakes (1.5)";
+        let expected =
+            "the list of sleepers\n  got:      a\n  expected: empty\n  why:      it wakes (1.5)";
         assert_eq!(differs.unwrap_err().message, expected);
     }
 
@@ -449,7 +449,7 @@ mod tests {
             found.at_most("the number of tries", 7.0, "it gives up (1.2)");
             Step::Compare
         });
-        let expected = "the number of tries is 7, expected at most 3: it gives up (1.2)";
+        let expected = "the number of tries\n  got:      7\n  expected: at most 3\n  why:      it gives up (1.2)";
         assert_eq!(differs.unwrap_err().message, expected);
     }
 
@@ -460,11 +460,8 @@ mod tests {
             ..Counter::new(u32::MAX)
         };
         let failure = compared(hangs).unwrap_err();
-        assert!(failure.contains("has not returned"), "{failure}");
-        assert!(
-            failure.trim_end().ends_with('7') || failure.contains("`7`"),
-            "{failure}"
-        );
+        let expected = "  7\nthe last call has not returned";
+        assert!(failure.contains(expected), "{failure}");
     }
 
     #[test]
@@ -479,7 +476,7 @@ mod tests {
         assert!(lockstep(&[1], &mut Clock(1), &mut Clock(2)).is_err());
         assert_eq!(lockstep_bounds(&[1], &mut Clock(1), &mut Clock(2)), Ok(()));
         let broken = lockstep_bounds(&[1], &mut Clock(1), &mut Clock(0)).unwrap_err();
-        let expected = "\"time is not 0\" does not hold: time has begun (1.4)";
+        let expected = "\"time is not 0\" does not hold\n  why:      time has begun (1.4)";
         assert_eq!(broken.message, expected);
     }
 
@@ -513,7 +510,7 @@ mod tests {
     fn bounds_that_panics_keep_from_being_compared_do_not_hold() {
         for panics_from in [0, 10] {
             let expected = format!(
-                "after `{panics_from}`: the submission panics: not written yet\n\
+                "after these calls:\n  {panics_from}\nthe submission panics: not written yet\n\
                  It panics so often that this rule could not be checked."
             );
             assert_eq!(bounds_compared(panics_from), Err(expected));

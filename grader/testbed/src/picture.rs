@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use spacetime::failure::details_follow;
 use spacetime::{Row, Run};
 
 use crate::cause::Cause;
@@ -61,7 +62,7 @@ pub(crate) fn of(schedule: &[Event], marks: &[u64]) -> Option<Run> {
 
 /// Writes the picture in letters, and for a grader also as data.
 pub(crate) fn write(run: &Run, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-    writeln!(f, "{}", run.text())?;
+    writeln!(f, "{}{}", details_follow(), run.text())?;
     match std::env::var_os(spacetime::VARIABLE) {
         Some(_) => f.write_str(&run.in_message()),
         None => Ok(()),

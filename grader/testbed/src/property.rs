@@ -7,6 +7,7 @@ use std::fmt::Debug;
 
 use proptest::strategy::Strategy;
 use proptest::test_runner::{Config, TestError};
+use spacetime::failure::details_follow;
 
 use crate::cases;
 use crate::recording::Recording;
@@ -84,15 +85,19 @@ pub fn property_with_picture<S>(
     search.end(outcome.is_err());
     if let Err(failure) = outcome {
         let base = std::env::var(BASE_SEED_VARIABLE).unwrap_or_default();
+        let note = cases::note_on_unusual_values();
         let recorded = match &failure {
             TestError::Fail(_, value) if shrink::is_wanted() => record(value),
             _ => None,
         };
         let failure = match (recorded, failure) {
-            (Some((broken, picture)), _) => format!("{broken}\n{picture}"),
-            (None, TestError::Fail(broken, value)) => format!("{broken}\nthe input: {value:?}\n"),
+            (Some((broken, picture)), _) => format!("{broken}{note}\n{picture}"),
+            (None, TestError::Fail(broken, value)) => {
+                format!("{broken}\nthe input: {value:?}{note}\n")
+            }
             (None, aborted) => format!("{aborted}\n"),
         };
-        panic!("{failure}(property `{name}`, base seed {base:?})");
+        let details = details_follow();
+        panic!("{failure}{details}(property `{name}`, base seed {base:?})");
     }
 }

@@ -7,7 +7,7 @@ use std::sync::{Arc, Barrier};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use spacetime::phrase::NOT_RETURNED;
+use spacetime::failure::Kind;
 
 use crate::compare::text_of;
 use crate::rerun;
@@ -66,12 +66,15 @@ pub(crate) fn try_race(
     });
     let (sender, receiver) = channel();
     for thread in 0..2 {
-        let (race, sender) = (Arc::clone(&race), sender.clone());
+        let race = Arc::clone(&race);
+        let sender = sender.clone();
         // Not a scoped thread: a deadlocked one could never be joined.
         thread::spawn(move || sender.send(catch_unwind(AssertUnwindSafe(|| race.run(thread)))));
     }
     let made = || [0, 1].map(|thread| race.made[thread].load(SeqCst));
-    let (mut running, mut seen, mut since) = (2, made(), Instant::now());
+    let mut running = 2;
+    let mut seen = made();
+    let mut since = Instant::now();
     while running > 0 {
         match receiver.recv_timeout(stalled_after / 16) {
             Ok(Ok(())) => running -= 1,
@@ -82,9 +85,9 @@ pub(crate) fn try_race(
             Err(_) if made() != seen => (seen, since) = (made(), Instant::now()),
             Err(_) if since.elapsed() < stalled_after || rerun::is_shown() => {}
             Err(_) => {
-                return Err(format!(
-                    "a call {NOT_RETURNED} for {stalled_after:?}, expected no deadlock"
-                ));
+                return Err(Kind::Hang.mark(format_args!(
+                    "a call has not returned for {stalled_after:?}, expected no deadlock"
+                )));
             }
         }
     }
@@ -94,7 +97,8 @@ pub(crate) fn try_race(
 impl Race {
     fn run(&self, thread: usize) {
         self.start.wait();
-        let (began, other) = (Instant::now(), &self.made[1 - thread]);
+        let began = Instant::now();
+        let other = &self.made[1 - thread];
         for round in 0..self.rounds * MOST_TIMES_THE_ROUNDS {
             let is_enough = round >= self.rounds
                 && (self.overlaps.load(SeqCst) >= self.rounds || began.elapsed() > EXTRA_TIME);

@@ -55,8 +55,8 @@ static IS_SILENT: AtomicBool = AtomicBool::new(false);
 static NODE_NAMES: Mutex<Vec<String>> = Mutex::new(Vec::new());
 
 thread_local! {
-    /// Only inside [`with_last_call`].
-    static LAST_CALL: RefCell<Option<String>> = const { RefCell::new(None) };
+    /// Only inside [`with_announcements`].
+    static ANNOUNCED: RefCell<Option<Vec<Announcement>>> = const { RefCell::new(None) };
 }
 
 /// What a search is to do.
@@ -158,25 +158,41 @@ pub(crate) fn is_announcing() -> bool {
 /// `cargo xtask replay` marks the submission's prints with the node, and a comparison names the call if it panics. Nothing
 /// is formatted otherwise: `before_call(format_args!("member {id}"), format_args!("{input:?}"))`.
 pub fn before_call(node: impl Display, call: impl Display) {
-    announce(&node, &call);
+    announce(&node, &call, false);
 }
 
-fn announce(node: &dyn Display, call: &dyn Display) {
+/// As [`before_call`], for a node whose inputs all come from the reference, so that its own calls alone repeat its
+/// failure. A comparison then lists these in place of the drawn calls. Write `call` as a student would: `node2.tick()`.
+pub fn before_isolated_call(node: impl Display, call: impl Display) {
+    announce(&node, &call, true);
+}
+
+pub(crate) struct Announcement {
+    pub(crate) node: String,
+    pub(crate) call: String,
+    pub(crate) is_isolated: bool,
+}
+
+fn announce(node: &dyn Display, call: &dyn Display, is_isolated: bool) {
     if is_announcing() {
         println!("▶ {node}: {}", call.to_string().replace('\n', " "));
     }
-    LAST_CALL.with_borrow_mut(|last| {
-        if let Some(last) = last {
-            *last = format!("{node}: {call}");
+    ANNOUNCED.with_borrow_mut(|announced| {
+        if let Some(announced) = announced {
+            announced.push(Announcement {
+                node: node.to_string(),
+                call: call.to_string(),
+                is_isolated,
+            });
         }
     });
 }
 
-/// Does `work`, and returns the last call that it announced with [`before_call`].
-pub(crate) fn with_last_call(work: &mut dyn FnMut()) -> Option<String> {
-    LAST_CALL.set(Some(String::new()));
+/// Does `work`, and returns the calls that it announced.
+pub(crate) fn with_announcements(work: &mut dyn FnMut()) -> Vec<Announcement> {
+    ANNOUNCED.set(Some(Vec::new()));
     work();
-    LAST_CALL.take().filter(|call| !call.is_empty())
+    ANNOUNCED.take().unwrap_or_default()
 }
 
 /// Gives the nodes 1, 2, … of the next clusters these names in what is announced.

@@ -20,16 +20,12 @@ pub fn check_items<T: Debug + PartialEq>(action: &str, actual: &[T], expected: &
     while index < actual.len() && actual.get(index) == expected.get(index) {
         index += 1;
     }
-    let show = |items: &[T]| match items.get(index) {
-        Some(item) => format!("{item:?}"),
-        None => "nothing".to_owned(),
+    let show = |items: &[T]| {
+        let item = items.get(index).map(|item| format!("{item:?}"));
+        let item = item.as_deref().unwrap_or("nothing");
+        format!("{} items with {item} at index {index}", items.len())
     };
-    assert!(
-        index == actual.len() && index == expected.len(),
-        "{action}: got {} items with {} at index {index}, expected {} items with {} there: {rule}",
-        actual.len(),
-        show(actual),
-        expected.len(),
-        show(expected)
-    );
+    if index < actual.len().max(expected.len()) {
+        crate::check::fail(action, show(actual), show(expected), rule);
+    }
 }

@@ -1,7 +1,7 @@
 //! The strategies of proptest behind one type, for hidden tests.
 //!
 //! Hidden tests are compiled anew with each submission, and each combinator of proptest is a new type with some hundred
-//! generic functions. These have the same names and draw and shrink the same values, but proptest is compiled once, for
+//! generic functions. These have the same names and draw the same values, but proptest is compiled once, for
 //! values of any type. [`from_proptest`] takes any strategy that is missing here.
 //!
 //! ```
@@ -25,6 +25,8 @@
 
 mod basic;
 pub mod edge;
+mod list;
+pub(crate) mod plainness;
 mod untyped;
 
 use std::borrow::Cow;

@@ -59,7 +59,8 @@ pub fn unless_it_panics<C>(
     calls: &[C],
     mut check: impl FnMut(&dyn Fn(usize)) -> Result<(), Difference>,
 ) -> Result<(), Difference> {
-    let (mut result, last) = (Ok(()), Cell::new(calls.len()));
+    let mut result = Ok(());
+    let last = Cell::new(calls.len());
     let begin_call = |number| {
         last.set(number);
         record_progress(number, calls.len());
@@ -138,7 +139,7 @@ mod tests {
         };
         assert_eq!(until_broken(&[1, 9, 5], call), Ok(()));
         let broken = until_broken(&[1, 5], call).unwrap_err();
-        let expected = "number is five, expected less than 5: numbers are small (1.3)";
+        let expected = "number\n  got:      five\n  expected: less than 5\n  why:      numbers are small (1.3)";
         assert_eq!((broken.after, broken.message.as_str()), (2, expected));
     }
 }

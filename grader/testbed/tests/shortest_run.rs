@@ -76,7 +76,7 @@ fn a_comparison_makes_only_its_fewest_calls_and_skips_one_that_passed() {
     assert_eq!(prints(&rerun), ["call 1: adds 200"]);
     assert_eq!(
         rerun.result,
-        "after `200`: the number is 199, expected 200: it is kept"
+        "after these calls:\n  200\nthe number\n  got:      199\n  expected: 200\n  why:      it is kept"
     );
 }
 

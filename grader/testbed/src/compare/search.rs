@@ -4,7 +4,7 @@
 
 use std::any::Any;
 use std::cell::RefCell;
-use std::fmt::{Debug, Write as _};
+use std::fmt::Debug;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{RecvTimeoutError, channel};
@@ -13,7 +13,8 @@ use std::thread;
 use std::time::Duration;
 
 use proptest::test_runner::{Config, TestError};
-use spacetime::phrase::{NOT_RETURNED, PANICS, PANICS_TOO_OFTEN, RETURNED};
+use spacetime::failure::{Kind, Record};
+use spacetime::phrase::PANICS_TOO_OFTEN;
 
 use super::{Difference, coverage};
 use crate::cases::{self, Draw};
@@ -33,8 +34,6 @@ const THREAD_NAME: &str = "comparison";
 const SHRINK_ATTEMPTS: u32 = 4_000;
 /// How long it may take to look for them, in milliseconds: a test has a time limit.
 const SHRINK_TIME: u32 = 4_000;
-/// More calls than this are shown on lines of their own.
-const CALLS_ON_A_LINE: usize = 3;
 
 /// A list of calls of any type.
 pub(super) trait Calls: Any + Debug + Send {
@@ -110,30 +109,32 @@ fn watch(comparison: Comparison, sequences: u32, seed: Seed) -> Option<String> {
         .name(THREAD_NAME.to_owned())
         .spawn(worker)
         .expect("the system starts a thread");
-    let (mut seen, mut stuck_for) = ((0, 0), 0);
+    let mut seen = (0, 0);
+    let mut stuck_for = 0;
     for look in 1.. {
         let received = receiver.recv_timeout(HUNG_AFTER / LOOKS);
-        let (count, calls, done) = match received {
+        let (count, made) = match received {
             Err(RecvTimeoutError::Timeout) => progress.now(),
             _ => Default::default(),
         };
-        let is_stuck = received.is_err() && (count, done) == seen;
+        let is_stuck = received.is_err() && count == seen;
         if !is_stuck && stuck_for > 0 {
-            eprintln!("{RETURNED}");
+            Record::default().tell_grader();
         }
         match received {
             Ok(failure) => return failure,
             Err(RecvTimeoutError::Disconnected) => break,
             Err(RecvTimeoutError::Timeout) => {}
         }
-        (seen, stuck_for) = ((count, done), if is_stuck { stuck_for + 1 } else { 0 });
-        let made = &calls[..done.min(calls.len())];
+        seen = count;
+        stuck_for = if is_stuck { stuck_for + 1 } else { 0 };
+        let mut hang = Record::new(Kind::Hang, "the last call has not returned");
+        hang.calls = made;
         if stuck_for == 1 {
-            // For the grader, in case the test's own time limit comes first.
-            eprintln!("{}", story(made, &format!("the last call {NOT_RETURNED}")));
+            // In case the test's own time limit comes first.
+            hang.tell_grader();
         } else if stuck_for >= LOOKS && look % LOOKS == 0 {
-            let why = format!("the last call {NOT_RETURNED} after {HUNG_AFTER:?}");
-            return Some(story(made, &why));
+            return Some(format!("{hang} after {HUNG_AFTER:?}"));
         }
     }
     Some("the comparison ended without a result".to_owned())
@@ -184,37 +185,39 @@ impl Comparison {
                 outcome = cases::run(config.clone(), seed, strategy, &check);
             }
         });
-        match outcome.err()? {
-            TestError::Fail(why, calls) => {
-                let calls = match shrink::is_wanted() {
-                    true => up_to_the_difference(&*calls, why.message(), &check),
-                    false => calls,
-                };
-                let mut message = why.message().to_owned();
-                if shrink::is_wanted() {
-                    // Once more, so that the last panic and the last prints are those of this run.
-                    let again = &mut || drop(check(calls.prefix(calls.count())));
-                    let last = rerun::with_last_call(&mut || {
-                        let _ = catch_unwind(AssertUnwindSafe(&mut *again));
-                    });
-                    if let Some(last) = last.filter(|_| message.starts_with(PANICS)) {
-                        message = format!("{last}: {message}");
-                    }
-                }
-                progress.start(&*calls);
-                let mut story = story(&calls.texts(), &message);
-                if coverage::panics_are_differences() {
-                    story.push_str(PANICS_TOO_OFTEN);
-                }
-                match shrink::is_wanted()
-                    .then(|| (self.record)(&*calls))
-                    .flatten()
-                {
-                    Some(picture) => Some(format!("{story}\n{picture}")),
-                    None => Some(story),
-                }
+        let (message, mut calls) = match outcome.err()? {
+            TestError::Fail(why, calls) => (why.message().to_owned(), calls),
+            TestError::Abort(why) => return Some(why.message().to_owned()),
+        };
+        let mut record = Record::new(Kind::WrongValue, &message);
+        if coverage::panics_are_differences() {
+            record.note += PANICS_TOO_OFTEN;
+        }
+        if !shrink::is_wanted() {
+            record.calls = calls.texts();
+            return Some(record.to_string());
+        }
+        record.note += cases::note_on_unusual_values();
+        calls = up_to_the_difference(&*calls, &message, &check);
+        record.calls = calls.texts();
+        // Once more, so that the last panic and the last prints are those of this run.
+        let announced = rerun::with_announcements(&mut || {
+            let _ = catch_unwind(AssertUnwindSafe(|| check(calls.prefix(calls.count()))));
+        });
+        match announced.last() {
+            Some(last) if last.is_isolated => {
+                let own = announced.iter().filter(|other| other.node == last.node);
+                record.calls = own.map(|own| own.call.clone()).collect();
             }
-            TestError::Abort(why) => Some(why.message().to_owned()),
+            Some(last) if message.starts_with(&Kind::Panic.mark("")) => {
+                record.what = format!("{}: {}: {message}", last.node, last.call);
+            }
+            _ => {}
+        }
+        progress.start(&*calls);
+        match (self.record)(&*calls) {
+            Some(picture) => Some(format!("{record}\n{picture}")),
+            None => Some(record.to_string()),
         }
     }
 }
@@ -233,20 +236,6 @@ fn up_to_the_difference(
         !matches!(outcome, Ok(Err(found)) if found == message)
     });
     calls.prefix(calls.count().min(too_few + 1))
-}
-
-/// The calls as a student reads them, then what is wrong.
-fn story(calls: &[String], message: &str) -> String {
-    if calls.len() <= CALLS_ON_A_LINE {
-        let calls: Vec<String> = calls.iter().map(|call| format!("`{call}`")).collect();
-        return format!("after {}: {message}", calls.join(", "));
-    }
-    let mut story = format!("after {} calls: {message}", calls.len());
-    for (index, call) in calls.iter().enumerate() {
-        // Writing to a string cannot fail.
-        let _ = write!(story, "\n  {}. {call}", index + 1);
-    }
-    story
 }
 
 thread_local! {
@@ -290,9 +279,12 @@ impl Progress {
         self.done.store(0, Ordering::Relaxed);
     }
 
-    fn now(&self) -> (usize, Vec<String>, usize) {
+    /// The numbers of the list and of the call in it, and the calls up to that one.
+    fn now(&self) -> ((usize, usize), Vec<String>) {
         let current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
-        let calls = current.1.as_deref().map(Calls::texts).unwrap_or_default();
-        (current.0, calls, self.done.load(Ordering::Relaxed))
+        let done = self.done.load(Ordering::Relaxed);
+        let mut calls = current.1.as_deref().map(Calls::texts).unwrap_or_default();
+        calls.truncate(done);
+        ((current.0, done), calls)
     }
 }

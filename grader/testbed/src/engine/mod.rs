@@ -8,7 +8,7 @@ use std::time::Duration;
 use crate::chaos::Chaos;
 use crate::clock::Clock;
 use crate::event::{Event, What};
-use crate::failure::{Broken, MESSAGES_DO_NOT_BREED, TIME_MOVES_ON};
+use crate::failure::Broken;
 use crate::fates::Fates;
 use crate::fault::{Fault, FaultKind, PlannedFault};
 use crate::links::Links;
@@ -235,11 +235,11 @@ impl Engine {
         if self.crowd.steps > bound {
             let who = node.unwrap_or(0);
             let message = format!("{bound} steps at one instant, the last at node {who}");
-            return Err(Broken::new(TIME_MOVES_ON, message));
+            return Err(Broken::stall("time moves on", message));
         }
         if pending as u64 > bound {
             let message = format!("over {bound} messages and timers are pending at once");
-            return Err(Broken::new(MESSAGES_DO_NOT_BREED, message));
+            return Err(Broken::stall("messages do not breed", message));
         }
         Ok(())
     }

@@ -49,13 +49,15 @@ fn search_and_shrink<P: Process>(
     };
     let schedule = search.schedule();
     let number = search.coverage().schedules + 1;
-    let (size_before, rule) = (schedule.len(), broken.rule.clone());
+    let size_before = schedule.len();
+    let rule = broken.rule.clone();
     let (few, reruns) = shrink(schedule, &rule, &mut subject);
     let (broken_again, trace) = subject.record(&few);
     let marks = trace.marks.clone();
     let (schedule, forgotten) = trace.into_events();
     let broken = broken_again.unwrap_or_else(|| broken.clone());
     Err(Box::new(Failure {
+        kind: broken.kind,
         rule: broken.rule,
         message: broken.message,
         origin: Origin::Schedule(number),
@@ -72,7 +74,8 @@ fn search_and_shrink<P: Process>(
 /// The shortest part of `schedule` that still breaks `rule`: steps that are left out just have
 /// not happened yet.
 fn shrink(schedule: Vec<Choice>, rule: &str, arena: &mut dyn Arena) -> (Vec<Choice>, usize) {
-    let (mut runs, mut steps) = (0, 0);
+    let mut runs = 0;
+    let mut steps = 0;
     let effort = Effort::allowed();
     let few = minimise(schedule, &mut |kept: &[Choice]| {
         if effort.is_spent(runs, steps) {

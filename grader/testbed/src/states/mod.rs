@@ -10,7 +10,7 @@ mod seen;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use spacetime::phrase::PANICS;
+use spacetime::failure::Kind;
 
 use crate::compare::text_of;
 use crate::rerun::{self, Search, Task};
@@ -123,7 +123,7 @@ pub fn try_every_state_with_labels<S: Clone + Hash, L>(
 ) -> Result<Covered, Box<Counterexample<L>>> {
     let mut visit = |state: &S, steps: &mut Steps<S, L>| {
         catch_unwind(AssertUnwindSafe(|| visit(state, steps)))
-            .unwrap_or_else(|panic| Err(format!("{PANICS}{}", text_of(&*panic))))
+            .unwrap_or_else(|panic| Err(Kind::Panic.mark(text_of(&*panic))))
     };
     let search = Search::begin();
     let outcome = match search.task() {

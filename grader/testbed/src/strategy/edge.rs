@@ -1,8 +1,9 @@
 //! Ordinary values mixed with those that code tends to treat specially: empty, zero, maximal and non-ASCII.
 //!
-//! Use them wherever the handout allows any value. A failure is shrunk towards the ordinary ones.
+//! Use them wherever the handout allows any value. A failure is shown with ordinary values if these cause one too, and
+//! otherwise says that they do not.
 
-use super::{BoxedStrategy, Strategy, prop_oneof, select};
+use super::{BoxedStrategy, Strategy, plainness, prop_oneof, select, typed};
 
 /// Some of these become equal when they are cut to 8, 16 or 32 bits or stored in an `f64`, and negative in an `i64`.
 pub const NUMBERS: [u64; 10] = [
@@ -40,7 +41,22 @@ pub fn or<S>(ordinary: S, edges: Vec<S::Value>) -> BoxedStrategy<S::Value>
 where
     S: Strategy<Value: Clone>,
 {
-    prop_oneof![3 => ordinary, 1 => select(edges)]
+    let ordinary = ordinary.boxed();
+    let edges = typed(plainness::unusual(select(edges).0, 1));
+    let mixed = prop_oneof![3 => ordinary.clone(), 1 => edges];
+    typed(plainness::by_level(vec![ordinary.0, mixed.0]))
+}
+
+/// Values of `unusual`, for a test whose every run has some, such as the ids of its nodes. After a failure the search is
+/// repeated with each of the `plainer` strategies, in their order, and the first one that fails too is reported.
+#[must_use]
+pub fn with_plainer<T>(
+    unusual: BoxedStrategy<T>,
+    plainer: Vec<BoxedStrategy<T>>,
+) -> BoxedStrategy<T> {
+    let mut levels: Vec<_> = plainer.into_iter().map(|level| level.0).collect();
+    levels.push(plainness::unusual(unusual.0, levels.len()));
+    typed(plainness::by_level(levels))
 }
 
 /// A value of `ordinary`, or `most`, or one of the [`NUMBERS`] below it.

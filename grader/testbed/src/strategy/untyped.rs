@@ -6,6 +6,7 @@ use proptest::collection::SizeRange;
 use proptest::strategy::{BoxedStrategy, Just, Strategy, Union, ValueTree};
 use proptest::test_runner::{Reason, TestRunner};
 
+use super::list::List;
 use crate::random::Random;
 use crate::swarm::{self, Varied};
 
@@ -31,12 +32,16 @@ pub(super) type Tree = Box<dyn ValueTree<Value = Value>>;
 /// Gives the values of a list or a tuple, in order.
 pub(super) type Values<'a> = &'a mut dyn Iterator<Item = Value>;
 
-#[derive(Clone)]
+#[derive(Debug, Clone)]
 pub(super) struct Untyped(BoxedStrategy<Value>);
 
 impl Untyped {
     pub(super) fn of<S: Strategy + 'static>(strategy: S) -> Self {
         Self(strategy.prop_map(Value::of).boxed())
+    }
+
+    pub(super) fn of_untyped(strategy: impl Strategy<Value = Value> + 'static) -> Self {
+        Self(strategy.boxed())
     }
 
     pub(super) fn draw(&self, runner: &mut TestRunner) -> Result<Tree, Reason> {
@@ -71,7 +76,7 @@ impl Untyped {
     }
 
     pub(super) fn list(self, size: SizeRange, join: fn(Values<'_>) -> Value) -> Self {
-        let lists = proptest::collection::vec(self.0, size);
+        let lists = List::new(self.0, size);
         Self(
             lists
                 .prop_map(move |list| join(&mut list.into_iter()))

@@ -56,7 +56,7 @@ fn edge_values_are_drawn_up_to_the_limit() {
 
 #[test]
 #[should_panic(
-    expected = "got 1000 items with nothing at index 1000, expected 4200 items with 1000 there"
+    expected = "1000 items with nothing at index 1000\n  expected: 4200 items with 1000 at"
 )]
 fn a_long_list_is_reported_by_its_first_difference() {
     let events: Vec<usize> = (0..MANY).collect();

@@ -118,11 +118,8 @@ fn a_shortest_way_to_a_broken_rule_is_told_step_by_step() {
     assert_eq!(way.steps.len(), 7, "{way}");
     assert_eq!(way.message, "one has committed, and one has aborted");
     let report = way.to_string();
-    assert!(
-        report.starts_with("one has committed, and one has aborted\nafter 7 steps ("),
-        "{report}"
-    );
-    assert!(report.contains("\n   1. 0 "), "{report}");
+    assert!(report.starts_with("after these calls:\n  0 "), "{report}");
+    assert_eq!(report.lines().nth(8), Some(way.message.as_str()));
     assert_eq!(format!("{way:?}"), report);
 }
 

@@ -1,7 +1,13 @@
-//! The same expression, with the names of proptest and with ours, draws and shrinks the same values.
+//! The same expression, with the names of proptest and with ours, draws the same values, and shrinks them at least as far.
+
+use std::panic::catch_unwind;
 
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
+
+use crate::compare::text_of;
+use crate::strategy::{self, BoxedStrategy, edge};
+use crate::{Difference, compare};
 
 /// Every combinator, by the names that are in scope.
 macro_rules! of_everything {
@@ -68,11 +74,70 @@ fn values_and_their_shrinking_are_those_of_proptest() {
     let mut steps = 0;
     for seed in 0..200 {
         let expected = tried(&of_proptest(), seed);
-        assert_eq!(tried(&ours(), seed), expected, "seed {seed}");
+        assert_eq!(
+            tried(&ours(), seed)[..expected.len()],
+            expected,
+            "seed {seed}"
+        );
         steps += expected.len();
     }
     assert!(
         steps > 2_000,
         "{steps} values, expected that most are shrunk"
+    );
+}
+
+/// The message of a comparison that fails once the `calls` satisfy `fails`.
+fn failure_of(calls: fn() -> BoxedStrategy<Vec<u64>>, fails: fn(&[u64]) -> bool) -> String {
+    let differs = move |calls: &[u64]| {
+        if !fails(calls) {
+            return Ok(());
+        }
+        Err(Difference {
+            after: calls.len(),
+            message: "wrong".to_owned(),
+        })
+    };
+    let failure = catch_unwind(|| compare("shrinking", 200, calls, differs));
+    text_of(&*failure.unwrap_err()).to_owned()
+}
+
+#[test]
+fn calls_that_only_a_greater_value_needed_are_removed() {
+    let calls = || strategy::vec(5..40_u64, 1..60);
+    // The last call refers to the call with its number.
+    let message = failure_of(calls, |calls| calls[calls.len() - 1] <= calls.len() as u64);
+    assert_eq!(
+        message,
+        "after these calls:\n  5\n  5\n  5\n  5\n  5\nwrong"
+    );
+}
+
+#[test]
+fn an_unusual_value_stays_only_if_the_failure_needs_it_and_then_the_message_says_so() {
+    let calls = || strategy::vec(edge::or(strategy::Just(1), vec![1 << 32]), 2);
+    let equal = failure_of(calls, |calls| calls.len() == 2 && calls[0] == calls[1]);
+    assert_eq!(equal, "after these calls:\n  1\n  1\nwrong");
+    let cut = failure_of(calls, |calls| calls[0] as u32 == 0);
+    let expected = "after these calls:\n  4294967296\nwrong\nThe test passes with ordinary values";
+    assert!(cut.starts_with(expected), "{cut}");
+}
+
+#[test]
+fn the_plainest_level_that_fails_is_told() {
+    use crate::strategy::{Just, Strategy};
+    let calls = || {
+        let [small, large, unusual] =
+            [vec![1], vec![1, 2], vec![7, 0]].map(|ids| Just(ids).boxed());
+        edge::with_plainer(unusual, vec![small, large])
+    };
+    let always = failure_of(calls, |_| true);
+    assert_eq!(always, "after these calls:\n  1\nwrong");
+    let of_two = failure_of(calls, |calls| calls.len() == 2);
+    assert_eq!(of_two, "after these calls:\n  1\n  2\nwrong");
+    let with_zero = failure_of(calls, |calls| calls.contains(&0));
+    assert!(
+        with_zero.contains("0\nwrong\nThe test passes"),
+        "{with_zero}"
     );
 }

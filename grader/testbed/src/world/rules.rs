@@ -3,7 +3,7 @@
 use std::any::Any;
 use std::panic::resume_unwind;
 
-use spacetime::phrase::PANICS;
+use spacetime::failure::Kind;
 
 use super::World;
 use crate::compare::text_of;
@@ -85,8 +85,8 @@ impl<P: Process> World<P> {
         if !std::mem::take(&mut self.is_acting) {
             resume_unwind(panic);
         }
-        let message = format!("{PANICS}{}", text_of(&*panic));
-        self.fail_by_step(Broken::new("no node panics", message))
+        let message = Kind::Panic.mark(text_of(&*panic));
+        self.fail_by_step(Broken::of_kind(Kind::Panic, "no node panics", message))
     }
 
     pub(crate) fn check_rules(&mut self) -> Check {

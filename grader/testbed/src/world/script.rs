@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::host::Pending;
 use super::{Answer, World};
 use crate::event::{Millis, What};
-use crate::failure::{Broken, Check, NOT_WITHIN};
+use crate::failure::{Broken, Check};
 use crate::process::{Effects, NodeId, Process};
 use crate::time::{Time, micros};
 
@@ -42,7 +42,10 @@ impl<P: Process> World<P> {
                 );
                 Ok(value)
             }
-            None => self.fail(Broken::new(rule, format!("{NOT_WITHIN}{}", Millis(within)))),
+            None => {
+                let message = format!("not within {}", Millis(within));
+                self.fail(Broken::stall(rule, message))
+            }
         }
     }
 

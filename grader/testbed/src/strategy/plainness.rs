@@ -1,0 +1,56 @@
+//! Drawing without unusual values, to tell a failure that was found with them in plainer terms.
+//!
+//! Level 0 is the plainest. Choosing by level uses no random number, so a search at [`FULL`] draws what it would without levels.
+
+use std::cell::Cell;
+
+use proptest::strategy::{NewTree, Strategy};
+use proptest::test_runner::TestRunner;
+
+use super::untyped::{Tree, Untyped, Value};
+
+/// The level that decides whether a test passes.
+pub(crate) const FULL: usize = usize::MAX;
+
+thread_local! {
+    static LEVEL: Cell<usize> = const { Cell::new(FULL) };
+    static LEVELS_BELOW: Cell<usize> = const { Cell::new(0) };
+}
+
+pub(crate) fn at_level<T>(level: usize, search: &dyn Fn() -> T) -> T {
+    let outer = LEVEL.replace(level);
+    LEVELS_BELOW.set(0);
+    let result = search();
+    LEVEL.set(outer);
+    result
+}
+
+/// How many plainer levels there are for the value that was made since the last call; 0 if nothing in it is unusual.
+pub(crate) fn levels_below_last_value() -> usize {
+    LEVELS_BELOW.take()
+}
+
+/// The same `values`, for which there are so many plainer `levels`.
+pub(super) fn unusual(values: Untyped, levels: usize) -> Untyped {
+    values.map(Box::new(move |value| {
+        LEVELS_BELOW.set(LEVELS_BELOW.get().max(levels));
+        value
+    }))
+}
+
+/// Draws from the strategy of the present level, or from the last one.
+pub(super) fn by_level(levels: Vec<Untyped>) -> Untyped {
+    Untyped::of_untyped(ByLevel(levels))
+}
+
+#[derive(Debug)]
+struct ByLevel(Vec<Untyped>);
+
+impl Strategy for ByLevel {
+    type Tree = Tree;
+    type Value = Value;
+
+    fn new_tree(&self, runner: &mut TestRunner) -> NewTree<Self> {
+        self.0[LEVEL.get().min(self.0.len() - 1)].draw(runner)
+    }
+}
