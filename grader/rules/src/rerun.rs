@@ -20,6 +20,9 @@ const FIND_VARIABLE: &str = "SPLITBRAIN_FIND";
 const SHOW_VARIABLE: &str = "SPLITBRAIN_SHOW";
 /// The environment variable that asks a simulation to print [`END_MARK`] before its result.
 pub const MARK_VARIABLE: &str = "SPLITBRAIN_MARK_RESULT";
+/// The environment variable with which a workspace asks the course for the simplest failure alone. Older workspaces have
+/// no `--verbose`, so they get all.
+pub const BRIEF_VARIABLE: &str = "SPLITBRAIN_BRIEF";
 /// Ends the journal once a search has failed, and the runs in the output of a program.
 pub const END_MARK: &str = "■";
 /// A single run of a search takes milliseconds. One that takes this long hangs.
@@ -79,13 +82,7 @@ impl Program {
         let mut program = self.with("RUST_BACKTRACE", "full");
         program.memory_mib += 512;
         let finished = program.execute(&|| false)?;
-        let transcript = Transcript::read(&finished.output, &self.crates);
-        Ok(Rerun {
-            result: transcript.result(),
-            program,
-            finished,
-            transcript,
-        })
+        Ok(Rerun::of(program, finished))
     }
 
     /// Runs a test that has no search, and has each call announced. `journal` is a file to write to.
@@ -105,42 +102,29 @@ impl Program {
     ///
     /// The program cannot be started, or `journal` cannot be written.
     pub fn run_shortest(&self, journal: &Path) -> io::Result<Rerun> {
-        std::fs::write(journal, "")?;
-        let read = || std::fs::read_to_string(journal).unwrap_or_default();
-        let names_a_run = |text: &str| text.contains(':');
-        let last_change = Mutex::new((String::new(), Instant::now()));
-        let run_hangs = || {
-            let (text, mut last) = (read(), last_change.lock().expect("no holder panics"));
-            if text != last.0 {
-                *last = (text, Instant::now());
-            }
-            names_a_run(&last.0) && !last.0.ends_with(END_MARK) && last.1.elapsed() > RUN_LIMIT
-        };
-        let finder = self.with(FIND_VARIABLE, journal.display());
-        let found = finder.execute(&run_hangs)?;
-        let transcript = Transcript::read(&found.output, &self.crates);
-        let has_run = names_a_run(&read());
-        if found.has_passed() || !found.has_ended && !has_run {
-            return Ok(Rerun {
-                program: match found.has_ended {
-                    true => self.clone(),
-                    false => self.with(SHOW_VARIABLE, journal.display()),
-                },
-                finished: found,
-                result: transcript.result(),
-                transcript,
-            });
-        }
+        let found = self.find_run(journal)?;
+        let has_run = names_a_run(&read_journal(journal));
         let mut shown = self.with(SHOW_VARIABLE, journal.display());
-        if !found.has_ended {
+        if found.finished.has_passed() {
+            return Ok(found);
+        }
+        if !found.finished.has_ended {
+            if !has_run {
+                // It hangs outside of any search, and would only hang again.
+                return Ok(Rerun {
+                    program: shown,
+                    ..found
+                });
+            }
             shown.limit = RUN_LIMIT;
         }
         let mut rerun = shown.run_whole()?;
-        let is_the_same = match has_run {
-            true => rerun.transcript.has_calls(),
-            false => rerun.result == transcript.result(),
+        let fails_alike = if has_run {
+            rerun.transcript.has_calls()
+        } else {
+            rerun.result == found.result
         };
-        if rerun.finished.has_passed() || !is_the_same {
+        if rerun.finished.has_passed() || !fails_alike {
             return self.run_whole();
         }
         // A search would call an assertion that fails inside one of its runs a panic of the submission.
@@ -148,14 +132,49 @@ impl Program {
             [first, _, ..] if first.place.starts_with("hidden/") => {
                 rerun.result.clone_from(&first.message)
             }
-            _ if found.has_ended => rerun.result = transcript.result(),
+            _ if found.finished.has_ended => rerun.result = found.result,
             _ => {}
         }
         Ok(rerun)
     }
+
+    /// Runs the test while it writes each run into `journal`, and stops it if one of them hangs.
+    fn find_run(&self, journal: &Path) -> io::Result<Rerun> {
+        std::fs::write(journal, "")?;
+        let last_change = Mutex::new((String::new(), Instant::now()));
+        let run_hangs = || {
+            let text = read_journal(journal);
+            let (last_text, since) = &mut *last_change.lock().expect("no holder panics");
+            if text != *last_text {
+                last_text.clone_from(&text);
+                *since = Instant::now();
+            }
+            names_a_run(&text) && !text.ends_with(END_MARK) && since.elapsed() > RUN_LIMIT
+        };
+        let finder = self.with(FIND_VARIABLE, journal.display());
+        Ok(Rerun::of(self.clone(), finder.execute(&run_hangs)?))
+    }
+}
+
+fn read_journal(journal: &Path) -> String {
+    std::fs::read_to_string(journal).unwrap_or_default()
+}
+
+fn names_a_run(journal: &str) -> bool {
+    journal.contains(':')
 }
 
 impl Rerun {
+    fn of(program: Program, finished: Finished) -> Self {
+        let transcript = Transcript::read(&finished.output, &program.crates);
+        Self {
+            result: transcript.result(),
+            program,
+            finished,
+            transcript,
+        }
+    }
+
     /// Whether the run hung or crashed, so that only [a debugger](Rerun::stack) can tell where.
     #[must_use]
     pub fn needs_a_debugger(&self) -> bool {

@@ -78,7 +78,8 @@ impl Transcript {
             .split(".\ntest result: ok. ")
             .next()
             .unwrap_or_default();
-        let (mut transcript, mut within) = (Self::default(), Within::Nothing);
+        let mut transcript = Self::default();
+        let mut within = Within::Nothing;
         let mut lines = output.lines();
         while let Some(line) = lines.next() {
             if line == END_MARK {
@@ -190,7 +191,8 @@ pub(super) fn own_frame(line: &str, crates: &Path) -> Option<Place> {
     let folder = format!(" at {}/", crates.display()).replace('\\', "/");
     let line = line.replace('\\', "/");
     let mut parts = line.split_once(&folder)?.1.split(':');
-    let (file, line) = (parts.next()?, parts.next()?.trim().parse().ok()?);
+    let file = parts.next()?;
+    let line = parts.next()?.trim().parse().ok()?;
     let column = parts.next().and_then(|column| column.trim().parse().ok());
     let is_own = file.split('/').nth(1) == Some("src") && !file.contains("/../");
     is_own.then(|| Place::new(file, line, column.unwrap_or(0)))
