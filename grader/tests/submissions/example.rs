@@ -2,7 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use super::trials::{terminal_report, verdict_on};
+use grader::report::{Style, render_brief};
+
+use super::trials::verdict_on;
 
 /// Set it to write today's verdict into the manual.
 const UPDATE: &str = "SPLITBRAIN_UPDATE_MANUAL";
@@ -14,7 +16,11 @@ pub fn the_manual_shows_todays_verdict() -> Result<(), String> {
     hand_in(scratch.path()).map_err(|error| error.to_string())?;
     let mut verdict = verdict_on(scratch.path());
     verdict.folder = Some(SHOWN_AT.to_owned());
-    let found = terminal_report(&verdict);
+    let style = Style {
+        colour: false,
+        width: 100,
+    };
+    let found = render_brief(&[verdict], &style);
     let found = found.trim_end();
 
     let path = root().join("docs/grading.md");

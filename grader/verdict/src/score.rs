@@ -3,10 +3,12 @@
 use std::collections::BTreeMap;
 
 pub(crate) mod failure_group;
+mod finding_kind;
 mod known_mistake;
 mod points;
 mod verdict;
 
+pub use finding_kind::FindingKind;
 pub use points::Points;
 pub use rules::source::Place;
 pub use verdict::{BrokenRule, Finding, Outcome, Provenance, Row, StudentTests, Times, Verdict};

@@ -10,12 +10,13 @@ pub(super) type Symptoms = BTreeMap<String, String>;
 /// How a test failed: its message, which has the calls and the compared values. Of a simulation only the broken rule counts,
 /// because its steps depend on choices that the handout leaves open.
 pub(super) fn symptom(test: &TestResult) -> Option<String> {
-    let message = test.message.as_deref().unwrap_or_default();
-    let symptom = match test.picture {
-        Some(_) => message.lines().next().unwrap_or_default(),
-        None => message,
-    };
-    (!test.passed()).then(|| symptom.to_owned())
+    let record = test.failure()?;
+    if test.picture.is_none() {
+        return test.message.clone();
+    }
+    let what = record.what.lines().next().unwrap_or_default();
+    let values = [record.found, record.expected, record.rule];
+    Some(format!("{} {what} {values:?}", record.calls.len()))
 }
 
 /// Whether `whole` has each of the symptoms in `part`.

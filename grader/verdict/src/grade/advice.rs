@@ -1,10 +1,11 @@
 //! Advice beside the points: what a verdict without any most likely means.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
 use crate::course::Course;
 use crate::score::failure_group::NOT_WRITTEN;
-use crate::score::{Finding, Outcome, Place, Points, TestResult, Verdict};
+use crate::score::{Finding, FindingKind, Outcome, Place, Points, TestResult, Verdict};
 use rules::contract::{Contract, Item};
 use rules::source::{Enclosing, Files, SourceTree};
 
@@ -80,6 +81,23 @@ pub(super) fn nothing_written(verdict: &Verdict, files: &Files) -> Option<Findin
         (finding.place, finding.source_line) = (Some(place), Some(line));
     }
     Some(finding)
+}
+
+/// Points to `why`, if an essential rule is broken and the exercise in `folder` has stories.
+pub(super) fn stories_of_broken_rules(verdict: &Verdict, folder: &Path) -> Option<Finding> {
+    if verdict.broken_rules.is_empty() || verdict.points == Some(Points::ZERO) {
+        return None;
+    }
+    let failed = verdict.broken_rules.iter().flat_map(|rule| &rule.tests);
+    let rows = failed.filter_map(|name| {
+        let mut rows = verdict.criteria.iter();
+        rows.find(|row| row.tests.iter().any(|test| test.name == *name))
+    });
+    let headings = rows.map(|row| row.passage.as_str());
+    let command = rules::stories::why_command(&verdict.exercise, folder, headings)?;
+    let message = "a story shows what goes wrong without a rule, and then runs on your code";
+    let subject = FindingKind::EssentialRule.title();
+    Some(Finding::new(subject, message, Some(&command)))
 }
 
 /// The function in which `test` ended: its name, where it begins, and its first line.

@@ -98,7 +98,8 @@ impl Tried {
 }
 
 fn kept_or_tried(prepared: &Prepared, profile: Profile) -> Option<String> {
-    let (name, digest) = (&prepared.kit.exercise.name, digest(prepared));
+    let name = &prepared.kit.exercise.name;
+    let digest = digest(prepared);
     let cache = Cache::new(&prepared.kit.work_folder, "controls");
     if let Some(answer) = cache.get::<Option<String>>(name, &digest) {
         return answer;

@@ -68,7 +68,8 @@ impl<'a> Examiner<'a> {
     pub fn fingerprint(&mut self, exercise: &Exercise, files: &Files) -> Option<String> {
         self.prepare(exercise);
         let prepared = self.prepared.get(&exercise.name)?.as_ref().ok()?;
-        let (kit, spec) = (&prepared.kit, prepared.spec());
+        let kit = &prepared.kit;
+        let spec = prepared.spec();
         let mut digest = Digest::default();
         digest.add(JUDGEMENT.to_le_bytes());
         digest.add(&exercise.name);
@@ -199,6 +200,8 @@ impl<'a> Examiner<'a> {
             None => failure_findings::findings(&verdict, &submission.files),
         };
         verdict.findings.extend(findings);
+        let stories = advice::stories_of_broken_rules(&verdict, &exercise.folder);
+        verdict.findings.extend(stories);
         verdict.folder = Some(submission.folder.display().to_string());
         verdict
     }

@@ -1,76 +1,80 @@
 //! The findings that a report begins with: what kind of failure the tests saw, each reason once.
 
-use spacetime::phrase::BROKEN;
-
 use crate::report::{sanitize, sentence};
-use crate::run::{FailureKind, Status, TestResult};
-use crate::score::failure_group::{
-    BROKEN_GUARANTEE, FailureGroup, HANG, PANIC, STALL, TODO, WRONG_VALUE,
-};
-use crate::score::{Finding, Verdict};
+use crate::run::Status;
+use crate::score::failure_group::FailureGroup;
+use crate::score::{Finding, FindingKind, Verdict};
 use rules::source::{Enclosing, Files};
+
+// A finding shows so much of a failure. The test's own message is whole.
+const MOST_CALLS: usize = 10;
+/// The calls before a hang have not been shrunk, so most of them do not matter.
+const MOST_CALLS_OF_A_HANG: usize = 3;
+const MOST_LINES: usize = 8;
+const LONGEST_VALUE: usize = 160;
 
 /// One finding for each group of failed tests. `files` are the submission's.
 pub(super) fn findings(verdict: &Verdict, files: &Files) -> Vec<Finding> {
     let groups = verdict.failure_groups();
-    groups
-        .iter()
-        .map(|it| finding(verdict, it, files))
-        .collect()
+    groups.iter().map(|group| finding(group, files)).collect()
 }
 
-pub(super) fn finding(verdict: &Verdict, group: &FailureGroup<'_>, files: &Files) -> Finding {
-    let test = group.tests[0];
-    let text = test.place.as_ref().and_then(|place| files.get(&place.file));
-    let at = test.place.as_ref().map_or(String::new(), |place| {
-        let function = Enclosing::of(text.map_or("", String::as_str), place).in_function();
-        format!(" at {}:{}{function}", place.file, place.line)
-    });
-    let subject = match (group.kind, test.status) {
-        _ if group.is_todo() => format!("{TODO}{at}"),
-        (FailureKind::Panic, _) => format!("{PANIC}{at}"),
-        (FailureKind::Hang, Status::TimedOut) if at.is_empty() => format!("{HANG} in time"),
-        (FailureKind::Hang, _) if at.is_empty() => HANG.to_owned(),
-        (FailureKind::Hang, _) => format!("{HANG}: it was stopped{at}"),
-        (FailureKind::Stall, _) => format!("{STALL}: your code makes no progress"),
-        _ if breaks_a_guarantee(verdict, test) => BROKEN_GUARANTEE.to_owned(),
-        _ => WRONG_VALUE.to_owned(),
+pub(super) fn finding(group: &FailureGroup<'_>, files: &Files) -> Finding {
+    let test = group.example;
+    let mut finding = Finding::new(group.kind.title(), message(group), None);
+    let is_hang = group.kind == FindingKind::Hang;
+    if let Some(place) = &test.place {
+        let text = files.get(&place.file).map_or("", String::as_str);
+        let function = Enclosing::of(text, place).in_function();
+        let stopped = if is_hang { ": it was stopped" } else { "" };
+        finding.subject += &format!("{stopped} at {}:{}{function}", place.file, place.line);
+        let index = (place.line as usize).checked_sub(1);
+        finding.source_line = index.and_then(|index| Some(text.lines().nth(index)?.to_owned()));
+        finding.place = Some(place.clone());
+    } else if is_hang && test.status == Status::TimedOut {
+        finding.subject += " in time";
+    }
+    finding
+}
+
+fn message(group: &FailureGroup<'_>) -> String {
+    let mut record = group.record.clone();
+    let most_calls = match group.kind {
+        FindingKind::Hang => MOST_CALLS_OF_A_HANG,
+        _ => MOST_CALLS,
     };
-    let name = sentence(&test.name);
-    let mut message = match group.tests.len() {
-        1 => format!("In the test \"{name}\":\n"),
-        count => format!("In {count} tests, such as \"{name}\":\n"),
+    if record.calls.len() > most_calls + 1 {
+        let earlier = record.calls.len() - most_calls;
+        let remark = format!("… {earlier} earlier calls");
+        record.calls.splice(..earlier, [remark]);
+    }
+    record.shorten_values(LONGEST_VALUE);
+    for text in [&mut record.what, &mut record.note] {
+        if let Some((end, _)) = text.match_indices('\n').nth(MOST_LINES) {
+            text.replace_range(end.., "\n  …");
+        }
+    }
+    let name = sentence(&group.example.name);
+    let mut message = match group.count {
+        1 => format!("In the test \"{name}\":\n{record}"),
+        count => format!("In {count} tests, such as \"{name}\":\n{record}"),
     };
-    message += &group.excerpt().0;
-    let printed = sanitize::last_lines(test.output.as_deref().unwrap_or_default());
+    let printed = sanitize::last_lines(group.example.printed());
     if !printed.is_empty() {
         message += &format!("\nit printed:\n  {}", printed.join("\n  "));
     }
-    let source_line = test.place.as_ref().zip(text).and_then(|(place, text)| {
-        let index = (place.line as usize).checked_sub(1)?;
-        text.lines().nth(index).map(str::to_owned)
-    });
-    Finding {
-        place: test.place.clone(),
-        source_line,
-        ..Finding::new(&subject, message, None)
-    }
-}
-
-fn breaks_a_guarantee(verdict: &Verdict, test: &TestResult) -> bool {
-    let mut essential = verdict.broken_rules.iter().flat_map(|rule| &rule.tests);
-    let is_invariant = |message: &String| message.starts_with(BROKEN);
-    essential.any(|name| *name == test.name) || test.message.as_ref().is_some_and(is_invariant)
+    message
 }
 
 #[cfg(test)]
 mod tests {
     use rules::spec::{EssentialRule, Spec};
+    use spacetime::failure::{Kind, Record};
 
-    use super::super::{Options, verdict::verdict};
-    use super::{Files, Status, TestResult, Verdict, findings};
-    use crate::report::{Format, Style, render};
-    use crate::score::{Place, Points};
+    use super::super::{Options, advice, verdict::verdict};
+    use super::{Files, Status, Verdict, findings};
+    use crate::report::{Format, Style, render, render_brief};
+    use crate::score::{Place, Points, TestResult};
 
     const ESSENTIAL: &str = "decisions::a_majority_decides";
     const OTHER: &str = "majorities::a_majority_is_more_than_half";
@@ -156,6 +160,104 @@ mod tests {
             assert_eq!(report.contains("being checked"), !is_broken, "{report}");
             assert_eq!(report.matches(message).count(), 1, "{report}");
         }
+    }
+
+    /// A failed test with the record that `testbed` would send. Its message says nothing.
+    fn recorded(name: &str, kind: Kind, calls: &[&str], rule: &str) -> TestResult {
+        let mut record = Record::mismatch("the time", "0".into(), "1".into(), rule);
+        record.kind = kind;
+        record.calls = calls.iter().map(|call| (*call).to_owned()).collect();
+        let mut json = serde_json::to_value(failed(name, Status::Failed, "…", None)).unwrap();
+        json["failure"] = serde_json::to_value(record).unwrap();
+        serde_json::from_value(json).unwrap()
+    }
+
+    /// The names of the tests in the findings of a verdict with these failures, of which none is essential.
+    fn told(failures: &[(&str, Kind, &[&str])]) -> Vec<String> {
+        let (mut verdict, _) = graded(Vec::new());
+        let tests = failures.iter();
+        let tests = tests.map(|(name, kind, calls)| recorded(name, *kind, calls, name));
+        verdict.criteria[0].tests = tests.collect();
+        let groups = verdict.failure_groups();
+        let names = groups.iter().map(|group| group.example.name.clone());
+        names.collect()
+    }
+
+    #[test]
+    fn the_fewest_calls_with_small_numbers_come_first() {
+        let failures: [(&str, Kind, &[&str]); 4] = [
+            ("large", Kind::WrongValue, &["set(4096)"]),
+            ("setup", Kind::Setup, &["a"]),
+            ("three", Kind::WrongValue, &["a", "b", "c"]),
+            ("two", Kind::Stall, &["a", "b"]),
+        ];
+        assert_eq!(told(&failures), ["two", "three", "large", "setup"]);
+    }
+
+    #[test]
+    fn a_situation_that_was_never_reached_is_told_only_if_nothing_else_failed() {
+        let unreached: (&str, Kind, &[&str]) = ("unreached", Kind::Unreached, &[]);
+        assert_eq!(told(&[unreached]), ["unreached"]);
+        assert_eq!(told(&[unreached, ("setup", Kind::Setup, &[])]), ["setup"]);
+    }
+
+    #[test]
+    fn a_broken_essential_rule_is_shown_whole_and_a_simpler_failure_gets_a_line() {
+        let (verdict, full) = graded(vec![
+            recorded(OTHER, Kind::WrongValue, &["half()"], "a half (1.2)"),
+            recorded(
+                ESSENTIAL,
+                Kind::WrongValue,
+                &["vote(1)", "vote(2)"],
+                "once (1.3)",
+            ),
+        ]);
+        let brief = render_brief(std::slice::from_ref(&verdict), &Style::default());
+        let expected = "
+  ✗ A broken guarantee
+    In the test \"a majority decides\":
+    after these calls:
+      vote(1)
+      vote(2)
+    the time
+      got:      0
+      expected: 1
+      why:      once (1.3)
+";
+        assert!(brief.contains(expected), "{brief}");
+        let line = "\n  ✗ A wrong value. In the test \"a majority is more than half\"\n";
+        assert!(brief.contains(line) && !brief.contains("half()"), "{brief}");
+        assert!(full.contains(expected) && full.contains("half()"), "{full}");
+    }
+
+    #[test]
+    fn json_has_the_kinds_and_the_essential_rule_that_other_reports_leave_out() {
+        let passed = TestResult {
+            status: Status::Passed,
+            ..TestResult::not_run(OTHER)
+        };
+        let broken = recorded(ESSENTIAL, Kind::WrongValue, &["vote(1)"], "once");
+        let (mut verdict, _) = graded(vec![broken, passed]);
+        let folder = tempfile::tempdir().unwrap();
+        std::fs::create_dir(folder.path().join("stories")).unwrap();
+        std::fs::write(folder.path().join("stories/a.story"), "title: A").unwrap();
+        let stories = advice::stories_of_broken_rules(&verdict, folder.path());
+        verdict.findings.extend(stories);
+        for format in Format::ALL {
+            let report = render(std::slice::from_ref(&verdict), format, &Style::default());
+            assert_eq!(
+                report.contains("xtask why"),
+                format == Format::Json,
+                "{report}"
+            );
+        }
+        let findings = &serde_json::to_value(&verdict).unwrap()["findings"];
+        assert_eq!(findings[0]["kind"], "broken_guarantee");
+        let found = ["kind", "subject", "remedy"].map(|field| findings[1][field].as_str().unwrap());
+        assert_eq!(
+            found,
+            ["essential_rule", "essential rule", "cargo xtask why quorum"]
+        );
     }
 
     #[test]

@@ -152,7 +152,18 @@ pub(super) fn run_within(
         cases: cases.to_vec(),
         controls,
     };
-    run::run(&plan, deadlines, None)
+    let mut results = run::run(&plan, deadlines, None)?;
+    for result in &mut results {
+        result.heed_phrases(&|phrase| spells_out(&kit.hidden.files, phrase));
+    }
+    Ok(results)
+}
+
+/// Whether hidden tests write one of the [old phrases](spacetime::phrase) themselves.
+fn spells_out(tests: &Files, phrase: &str) -> bool {
+    let lines = tests.values().flat_map(|text| text.lines());
+    let mut code = lines.filter(|line| !line.trim_start().starts_with("//"));
+    code.any(|line| line.contains(phrase.trim_end()) || line.contains("spacetime::"))
 }
 
 /// The sandbox in which the exercise's hidden tests run, for another `binary`.
@@ -170,9 +181,10 @@ pub fn runner_spec(kit: &BuildContext, binary: &Path, options: &Options) -> Runn
 
 fn environment(options: &Options) -> Vec<(String, String)> {
     let mut environment = vec![(SEED_VARIABLE.to_owned(), options.seed.clone())];
-    let (name, value) = match options.shrink {
-        true => (spacetime::VARIABLE, "1"),
-        false => (SHRINK_VARIABLE, "0"),
+    let (name, value) = if options.shrink {
+        (spacetime::VARIABLE, "1")
+    } else {
+        (SHRINK_VARIABLE, "0")
     };
     environment.push((name.to_owned(), value.to_owned()));
     environment

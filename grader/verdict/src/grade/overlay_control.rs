@@ -19,7 +19,8 @@ static ANSWERS: Mutex<BTreeMap<String, Result<(), Stopped>>> = Mutex::new(BTreeM
 
 /// The tests that the overlay adds, or lets run under other limits.
 pub(super) fn affected_tests(prepared: &Prepared) -> BTreeSet<&str> {
-    let (kit, spec) = (&prepared.kit, prepared.spec());
+    let kit = &prepared.kit;
+    let spec = prepared.spec();
     if kit.exercise.overlay_origin().is_none() {
         return BTreeSet::new();
     }

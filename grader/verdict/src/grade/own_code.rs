@@ -5,15 +5,13 @@ use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use spacetime::phrase::NOT_RETURNED;
-
 use super::debug_build::DebugBuild;
 use super::failure_findings;
 use super::options::Options;
 use crate::course::{Course, Exercise};
-use crate::run::{FailureKind, Status, TestResult};
+use crate::run::Status;
 use crate::score::failure_group::FailureGroup;
-use crate::score::{Place, Verdict};
+use crate::score::{Finding, FindingKind, Place, Verdict};
 use crate::submission::Submission;
 use rules::rerun::{Line, Rerun};
 use rules::source::{Enclosing, Files};
@@ -31,66 +29,56 @@ pub fn add_backtraces_and_commands(
     path: &Path,
     options: &Options,
 ) {
-    let has_failures = verdict.findings.iter().any(|it| it.is_about_failed_tests());
-    let submission = Submission::read(path, &exercise.name, course.entries());
-    let Some(Submission { files, .. }) = submission.ok().filter(|_| has_failures) else {
+    if !verdict.findings.iter().any(Finding::is_about_failed_tests) {
+        return;
+    }
+    let Ok(Submission { files, .. }) = Submission::read(path, &exercise.name, course.entries())
+    else {
         return;
     };
     let build = LazyCell::new(|| DebugBuild::of(course, exercise, path, options).ok());
-    let (mut places, mut details) = (BTreeMap::new(), BTreeMap::new());
-    for group in verdict
-        .failure_groups()
-        .iter()
-        .filter(|group| needs_a_backtrace(group))
-    {
-        let test = group.tests[0];
-        let rerun = build.as_ref().and_then(|build| {
-            options.report_step(&exercise.name, "looking for the line");
-            let program = build.program(&test.name);
-            program
-                .run_shortest(&program.path.with_extension("run"))
-                .ok()
-        });
-        let Some(rerun) = rerun else { continue };
-        let frames = frames(group.kind, &rerun, &files);
-        details.insert(test.name.clone(), details_of(test, &rerun, &frames, &files));
-        // Tests with one panic have one place. Tests that hang need not.
-        let count = if group.kind == FailureKind::Panic {
-            usize::MAX
-        } else {
-            1
-        };
-        let names = group.tests.iter().take(count).map(|test| test.name.clone());
-        places.extend(names.map(|name| (name, frames.first().cloned())));
+    let mut places = BTreeMap::new();
+    let mut details = BTreeMap::new();
+    for group in verdict.failure_groups() {
+        if !needs_a_backtrace(&group) {
+            continue;
+        }
+        let Some(build) = &*build else { break };
+        options.report_step(&exercise.name, "looking for the line");
+        let name = &group.example.name;
+        let program = build.program(name);
+        if let Ok(rerun) = program.run_shortest(&program.path.with_extension("run")) {
+            let frames = frames(group.kind, &rerun, &files);
+            details.insert(name.clone(), details_of(&group, &rerun, &frames, &files));
+            // The other tests of the group were not run again, and may fail at other lines.
+            places.extend(frames.first().map(|place| (name.clone(), place.clone())));
+        }
     }
     for test in verdict.criteria.iter_mut().flat_map(|row| &mut row.tests) {
-        test.place = test.place.take().or(places.remove(&test.name).flatten());
+        test.place = test.place.take().or(places.remove(&test.name));
     }
     let mut findings = Vec::new();
     for group in verdict.failure_groups() {
-        let (mut finding, name) = (
-            failure_findings::finding(verdict, &group, &files),
-            &group.tests[0].name,
-        );
+        let name = &group.example.name;
+        let mut finding = failure_findings::finding(&group, &files);
         finding.message.extend(details.remove(name));
         finding.remedy = Some(format!("cargo xtask replay {} {name}", exercise.name));
         findings.push(finding);
     }
-    verdict.findings.retain(|it| !it.is_about_failed_tests());
+    verdict.findings.retain(|old| !old.is_about_failed_tests());
     verdict.findings.splice(..0, findings);
 }
 
 /// A panic that no search has caught comes without a call.
 fn needs_a_backtrace(group: &FailureGroup<'_>) -> bool {
-    let test = group.tests[0];
+    let test = group.example;
     let lacks_place_or_call = test.place.is_none() || test.status == Status::Panicked;
-    let is_panic = group.kind == FailureKind::Panic && !group.is_todo();
-    group.kind == FailureKind::Hang || is_panic && lacks_place_or_call
+    group.kind == FindingKind::Hang || group.kind == FindingKind::Panic && lacks_place_or_call
 }
 
 /// The learner's calls that were under way at the panic or the hang, the one at fault first.
-fn frames(kind: FailureKind, rerun: &Rerun, files: &Files) -> Vec<Place> {
-    let (mut frames, may_loop) = if kind == FailureKind::Panic {
+fn frames(kind: FindingKind, rerun: &Rerun, files: &Files) -> Vec<Place> {
+    let (mut frames, may_loop) = if kind == FindingKind::Panic {
         let panic = rerun.transcript.students_panic();
         (panic.map(|it| it.frames.clone()).unwrap_or_default(), false)
     } else {
@@ -119,22 +107,15 @@ fn frames(kind: FailureKind, rerun: &Rerun, files: &Files) -> Vec<Place> {
 }
 
 /// Further lines for the finding: the callers, and of a hang the call that the test itself could not name.
-fn details_of(test: &TestResult, rerun: &Rerun, frames: &[Place], files: &Files) -> String {
+fn details_of(group: &FailureGroup<'_>, rerun: &Rerun, frames: &[Place], files: &Files) -> String {
     let mut text = String::new();
-    let last_call = rerun
-        .transcript
-        .lines
-        .iter()
-        .rev()
-        .find_map(|line| match line {
+    if rerun.needs_a_debugger() && group.record.calls.is_empty() {
+        let mut lines = rerun.transcript.lines.iter().rev();
+        text.extend(lines.find_map(|line| match line {
             Line::Call(node, call) => Some(format!("\nThe last call, {node}: {call}")),
             _ => None,
-        });
-    let names_the_call = test
-        .message
-        .as_ref()
-        .is_some_and(|it| it.contains(NOT_RETURNED));
-    text.extend(last_call.filter(|_| rerun.needs_a_debugger() && !names_the_call));
+        }));
+    }
     for caller in frames.iter().skip(1).take(MOST_CALLERS) {
         let function = Enclosing::of(text_of(files, caller), caller).in_function();
         text += &format!(

@@ -103,7 +103,8 @@ impl Prepared {
 
 /// Every test that the spec names exists, and every test that exists is in the spec.
 fn agree(course: &Course, exercise: &Exercise, hidden: &Suite) -> Result<(), PreparedFault> {
-    let (spec, path) = (&exercise.spec, exercise.spec_path());
+    let spec = &exercise.spec;
+    let path = exercise.spec_path();
     let file = path.strip_prefix(course.root()).unwrap_or(&path).display();
     if let Some(row) = spec.criteria.iter().find(|row| row.tests.is_empty()) {
         return Err(PreparedFault::Tests(format!(

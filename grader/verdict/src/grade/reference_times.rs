@@ -25,7 +25,8 @@ pub(super) fn of(kit: &BuildContext, options: &Options) -> ReferenceTimes {
     let Ok(Some(reference)) = reference else {
         return ReferenceTimes::new();
     };
-    let (name, fingerprint) = (&kit.exercise.name, fingerprint(kit, &reference, options));
+    let name = &kit.exercise.name;
+    let fingerprint = fingerprint(kit, &reference, options);
     let cache = Cache::new(&kit.work_folder, "reference-times");
     let known: Option<BTreeMap<String, u64>> = cache.get(name, &fingerprint);
     let milliseconds = known.or_else(|| {

@@ -89,11 +89,10 @@ fn scored(spec: &Spec, verdict: Verdict, results: Vec<TestResult>) -> Verdict {
     let mut summary = wording::summary(outcome, points, spec.passing_score);
     let is_capped = points.is_some_and(|points| points < sum) && !unproven.is_empty();
     let broken_rules = score::seen_broken(unproven, &results);
-    if is_capped {
-        summary.push_str(match broken_rules.is_empty() {
-            true => ", since an essential rule could not be checked",
-            false => ", since an essential rule is broken",
-        });
+    if is_capped && broken_rules.is_empty() {
+        summary.push_str(", since an essential rule could not be checked");
+    } else if is_capped {
+        summary.push_str(", since an essential rule is broken");
     }
     if let Some(tests) = student_tests {
         summary.push_str(&format!("; your own tests score {} of 100", tests.score));

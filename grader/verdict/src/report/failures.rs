@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 
 use super::sanitize::{self, Limit};
 use super::words::sentence;
-use crate::score::{FailureKind, Row, Status, TestResult, Verdict};
+use crate::score::failure_group::finding_kind;
+use crate::score::{FailureKind, Finding, FindingKind, Row, Status, TestResult, Verdict};
+use spacetime::failure::Kind;
 
 /// Why a criterion lost points of which no test failed.
 const WITHHELD: &str = "Its tests passed, but the points are withheld.";
@@ -41,24 +43,17 @@ pub(super) fn message(test: &TestResult, limit: Limit) -> Vec<String> {
 
 /// Whether the criterion's rule in the handout bears on its failures. It does not explain a panic or a hang.
 pub(super) fn concerns_its_passage(row: &Row) -> bool {
-    let kinds: Vec<FailureKind> = row
-        .tests
-        .iter()
-        .filter_map(TestResult::failure_kind)
-        .collect();
-    let is_panic_or_hang =
-        |kind: &FailureKind| matches!(kind, FailureKind::Panic | FailureKind::Hang);
-    kinds.is_empty() || !kinds.iter().all(is_panic_or_hang)
+    let kinds = row.tests.iter().filter_map(TestResult::failure_kind);
+    let mut kinds = kinds.peekable();
+    kinds.peek().is_none()
+        || !kinds.all(|kind| matches!(kind, FailureKind::Panic | FailureKind::Hang))
 }
 
 /// What was told of failed tests so far, so that one reason is told once in the whole report.
 #[derive(Debug, Default)]
 pub struct Told<'a> {
     groups: Vec<(&'a TestResult, &'a Row)>,
-    /// The tests whose failure a finding tells, each with the words that refer to that finding.
-    in_findings: Vec<(&'a str, String)>,
-    /// The test whose stall a finding tells.
-    first_stall: Option<&'a str>,
+    findings: Vec<&'a Finding>,
 }
 
 /// One paragraph on why a criterion lost points.
@@ -73,67 +68,74 @@ pub(super) enum Reason<'a> {
 impl<'a> Told<'a> {
     /// What the findings of `verdict` have told.
     pub(super) fn after_findings(verdict: &'a Verdict) -> Self {
-        let mut told = Self::default();
-        if !verdict.findings.iter().any(|it| it.is_about_failed_tests()) {
-            return told;
+        let mut findings = Vec::from_iter(&verdict.findings);
+        findings.retain(|finding| finding.is_about_failed_tests());
+        Self {
+            groups: Vec::new(),
+            findings,
         }
-        for group in verdict.failure_groups() {
-            let words = match (group.kind, &group.tests[0].place) {
-                _ if group.is_todo() => "a `todo!()`".to_owned(),
-                (FailureKind::Panic, Some(at)) => format!("the panic at {}:{}", at.file, at.line),
-                (FailureKind::Panic, None) => "the panic".to_owned(),
-                (FailureKind::Hang, _) => "a call that does not return".to_owned(),
-                (FailureKind::Stall, _) => "the stall".to_owned(),
-                _ => "the failure".to_owned(),
-            };
-            if group.kind == FailureKind::Stall {
-                told.first_stall = Some(&group.tests[0].name);
-            }
-            let (_, is_whole) = group.excerpt();
-            let tests = group.tests.iter().skip(usize::from(!is_whole));
-            told.in_findings
-                .extend(tests.map(|test| (test.name.as_str(), words.clone())));
-        }
-        told
     }
 
     /// Why the tests of `row` that ran cost points, as every report tells it.
     pub(super) fn reasons(&mut self, row: &'a Row) -> Vec<Reason<'a>> {
-        let mut groups = groups(row);
+        let groups = groups(row);
         if groups.is_empty() && not_run(row).is_none() {
             return vec![Reason::Remark(WITHHELD.to_owned())];
         }
-        let mut above: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-        groups.retain_mut(|group| {
-            group.retain(|test| {
-                let found = self.in_findings.iter().find(|(name, _)| *name == test.name);
-                let name = format!("\"{}\"", sentence(&test.name));
-                found
-                    .map(|(_, words)| above.entry(words).or_default().push(name))
-                    .is_none()
-            });
-            !group.is_empty()
-        });
-        let remark = |(words, names): (&str, Vec<String>)| match names.as_slice() {
-            [name] => Reason::Remark(format!("{name}: {words}, see above.")),
-            _ => Reason::Remark(format!("{} tests: {words}, see above.", names.len())),
-        };
-        let remarks: Vec<Reason<'a>> = above.into_iter().map(remark).collect();
-        let reason = |(at, group): (usize, Vec<&'a TestResult>)| match self.again(row, &group) {
-            Some(again) => Reason::Remark(again),
-            None if at == 0 && !self.is_a_further_stall(group[0]) => {
-                Reason::Failed(group, Limit::MESSAGE)
+        let mut reasons = Vec::new();
+        let mut above: BTreeMap<String, Vec<&TestResult>> = BTreeMap::new();
+        for group in groups {
+            if let Some(words) = self.reference_to_finding(group[0]) {
+                above.entry(words).or_default().extend(group);
+            } else if let Some(again) = self.again(row, &group) {
+                reasons.push(Reason::Remark(again));
+            } else if reasons.is_empty() && !self.is_a_further_stall(group[0]) {
+                reasons.push(Reason::Failed(group, Limit::MESSAGE));
+            } else {
+                reasons.push(Reason::Failed(group, Limit::FURTHER));
             }
-            None => Reason::Failed(group, Limit::FURTHER),
-        };
-        let reasons = groups.into_iter().enumerate().map(reason);
-        reasons.chain(remarks).collect()
+        }
+        for (words, tests) in above {
+            reasons.push(Reason::Remark(match tests.as_slice() {
+                [test] => format!("\"{}\": {words}, see above.", sentence(&test.name)),
+                _ => format!("{} tests: {words}, see above.", tests.len()),
+            }));
+        }
+        reasons
     }
 
-    /// The last events of one stalled run are enough.
+    /// The words that refer to the finding which tells the failure of `test`, if one does.
+    fn reference_to_finding(&self, test: &TestResult) -> Option<String> {
+        let record = test.failure()?;
+        let kind = finding_kind(&record)?;
+        let message = test.message.as_deref()?.trim_end();
+        let tells_it = |finding: &&Finding| {
+            let has_its_cause = match kind {
+                FindingKind::Panic => test.place.is_some() && finding.place == test.place,
+                FindingKind::Hang | FindingKind::Todo => finding.kind() == kind,
+                _ => false,
+            };
+            finding.message.contains(message) || has_its_cause && !is_example(finding, test)
+        };
+        if !self.findings.iter().any(tells_it) {
+            let follows = record.kind == Kind::Unreached && !self.findings.is_empty();
+            return follows.then(|| "not checked because of another failure".to_owned());
+        }
+        Some(match (kind, &test.place) {
+            (FindingKind::Todo, _) => "a `todo!()`".to_owned(),
+            (FindingKind::Panic, Some(at)) => format!("the panic at {}:{}", at.file, at.line),
+            (FindingKind::Panic, None) => "the panic".to_owned(),
+            (FindingKind::Hang, _) => "a call that does not return".to_owned(),
+            (FindingKind::Stall, _) => "the stall".to_owned(),
+            _ => "the failure".to_owned(),
+        })
+    }
+
+    /// The last events of the stalled runs that the findings name are enough.
     fn is_a_further_stall(&self, test: &TestResult) -> bool {
         test.failure_kind() == Some(FailureKind::Stall)
-            && self.first_stall.is_some_and(|first| first != test.name)
+            && !self.findings.is_empty()
+            && !self.findings.iter().any(|found| is_example(found, test))
     }
 
     /// If the reason for which `group`, tests of `row`, failed was told before, a sentence that says
@@ -154,6 +156,11 @@ impl<'a> Told<'a> {
             before.name
         ))
     }
+}
+
+fn is_example(finding: &Finding, test: &TestResult) -> bool {
+    let name = format!("\"{}\":\n", sentence(&test.name));
+    finding.message.contains(&name)
 }
 
 fn alike(one: &TestResult, other: &TestResult) -> bool {

@@ -114,11 +114,11 @@ fn of_verdict(verdict: &Verdict) -> Vec<Annotation> {
             .collect(),
     }];
     // Each failed test has an annotation, at its place.
-    let findings = verdict
-        .findings
-        .iter()
-        .filter(|it| !it.is_about_failed_tests());
-    annotations.extend(findings.map(|finding| of_finding(verdict, finding, level_of_loss)));
+    let mut findings = verdict.shown_findings();
+    findings.retain(|finding| !finding.is_about_failed_tests());
+    for finding in &findings {
+        annotations.push(of_finding(verdict, finding, level_of_loss));
+    }
     for row in words::rows_with_news(verdict) {
         let groups = failures::groups(row).into_iter();
         annotations.extend(groups.map(|group| of_tests(verdict, row, &group, level_of_loss)));

@@ -216,9 +216,10 @@ fn tests(verdict: &Verdict, alone: bool, presentation: Presentation) -> Vec<Test
     let mut told = Told::after_findings(verdict);
     let rows = words::rows_with_news(verdict).into_iter();
     rows.map(|row| Test {
-        name: sanitize::line(&match alone {
-            true => row.name.clone(),
-            false => format!("{} {}", verdict.id, row.name),
+        name: sanitize::line(&if alone {
+            row.name.clone()
+        } else {
+            format!("{} {}", verdict.id, row.name)
         }),
         tags: vec![sanitize::line(&row.category)],
         score: Some(presentation.scale(row.points)),

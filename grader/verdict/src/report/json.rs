@@ -84,7 +84,8 @@ fn bounded(verdict: &Verdict) -> Verdict {
         texts.extend(it.place.iter_mut().map(|place| &mut place.file));
     }
     for it in verdict.criteria.iter_mut().flat_map(|row| &mut row.tests) {
-        texts.extend(it.message.iter_mut().chain(&mut it.output));
+        it.map_printed(|text| sanitize::bounded(&text, LONGEST_TEXT));
+        texts.extend(&mut it.message);
         texts.extend(it.place.iter_mut().map(|place| &mut place.file));
     }
     for text in texts {

@@ -124,7 +124,10 @@ fn case(verdict: &Verdict, row: &Row, test: &TestResult, class: String) -> Case 
         Status::NotRun => End::Skipped,
         _ => {
             let mut lines = reasons::of_test(test, Limit::MESSAGE);
-            let first = lines.first().cloned().unwrap_or_default();
+            // The calls come first in the message, and say nothing without what follows them.
+            let what = test.failure().unwrap_or_default().what;
+            let first = what.lines().chain(words::remark(test)).next();
+            let first = sanitize::line(first.unwrap_or_default());
             lines.push(String::new());
             lines.push(reasons::passage(row));
             End::Failed(first, lines.join("\n"))

@@ -7,7 +7,7 @@ use super::failures::{self, Reason, Told};
 use super::sanitize::{self, Limit};
 use super::terminal;
 use super::words::{self, Mark};
-use crate::score::{Finding, Row, TestResult, Verdict};
+use crate::score::{Row, TestResult, Verdict};
 
 /// Each verdict; of several, a table of all first.
 pub(super) fn render(verdicts: &[Verdict]) -> String {
@@ -93,7 +93,9 @@ fn in_full(blocks: &mut Vec<String>, verdict: &Verdict) {
         ));
     }
     blocks.extend(words::held_back(verdict));
-    findings(blocks, &verdict.findings);
+    if !verdict.findings.is_empty() {
+        blocks.push(fenced(&terminal::listing(&verdict.shown_findings()), ""));
+    }
     let rows = words::rows_with_news(verdict);
     if !rows.is_empty() {
         blocks.push(criteria(&rows));
@@ -106,12 +108,6 @@ fn in_full(blocks: &mut Vec<String>, verdict: &Verdict) {
         blocks.push(prose(&words::ignored(&verdict.ignored)));
     }
     blocks.push(format!("<sub>{}</sub>", prose(&words::times(verdict))));
-}
-
-fn findings(blocks: &mut Vec<String>, findings: &[Finding]) {
-    if !findings.is_empty() {
-        blocks.push(fenced(&terminal::listing(findings), ""));
-    }
 }
 
 fn criteria(rows: &[&Row]) -> String {
@@ -177,11 +173,8 @@ fn failure(blocks: &mut Vec<String>, group: &[&TestResult], limit: Limit) {
     if !message.is_empty() {
         blocks.push(fenced(&message.join("\n"), "  "));
     }
-    if let Some(output) = first
-        .output
-        .as_deref()
-        .filter(|text| !text.trim().is_empty())
-    {
+    let output = first.printed();
+    if !output.trim().is_empty() {
         blocks.push("  It printed:".to_owned());
         blocks.push(fenced(&sanitize::last_lines(output).join("\n"), "  "));
     }

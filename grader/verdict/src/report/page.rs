@@ -11,6 +11,7 @@ use rules::text::fill;
 const NARROWEST: usize = 60;
 /// The widest: longer lines are hard to read.
 const WIDEST: usize = 100;
+const LONGEST_LABEL: usize = "expected:".len();
 
 /// What a piece of text is, which decides its colour.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -134,19 +135,33 @@ pub(super) fn fit(text: &str, columns: usize) -> String {
     kept
 }
 
-/// Breaks one line into lines of at most `room` columns, between words where it can; they keep the
-/// line's indentation.
+/// Breaks one line into lines of at most `room` columns, between words where it can. An indented line goes on further to
+/// the right, and behind its label if it has one, such as `got:`.
 fn wrap(line: &str, room: usize) -> Vec<String> {
     if line.width() <= room {
         return vec![line.to_owned()];
     }
-    let indent = " ".repeat((line.len() - line.trim_start_matches(' ').len()).min(room / 2));
-    let room = room - indent.len();
-    let words = line.split(' ').filter(|word| !word.is_empty());
-    fill(words.flat_map(|word| pieces(word, room)), room)
-        .into_iter()
-        .map(|line| format!("{indent}{line}"))
-        .collect()
+    let mut text = line.trim_start_matches(' ');
+    let mut hang = 0;
+    if text.len() < line.len() {
+        match text.split_once(' ') {
+            Some((label, rest)) if label.ends_with(':') && label.len() <= LONGEST_LABEL => {
+                text = rest.trim_start_matches(' ');
+            }
+            _ => hang = 2,
+        }
+    }
+    let mut start = fit(&line[..line.len() - text.len()], room / 2);
+    let indent = start.width() + hang;
+    let words = text.split(' ').filter(|word| !word.is_empty());
+    let mut lines = fill(
+        words.flat_map(|word| pieces(word, room - indent)),
+        room - indent,
+    );
+    for line in &mut lines {
+        line.insert_str(0, &std::mem::replace(&mut start, " ".repeat(indent)));
+    }
+    lines
 }
 
 /// `word`, cut wherever it would be wider than `room` columns.
@@ -195,8 +210,13 @@ mod tests {
     }
 
     #[test]
-    fn indentation_is_kept() {
-        check("  left: 1 right: 2", 12, &["  left: 1", "  right: 2"]);
+    fn an_indented_line_goes_on_further_to_the_right() {
+        check("  tick(one, two)", 14, &["  tick(one,", "    two)"]);
+        check(
+            "  got:  1 and 2 and 3",
+            16,
+            &["  got:  1 and 2", "        and 3"],
+        );
     }
 
     #[test]

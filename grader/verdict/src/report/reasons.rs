@@ -24,7 +24,7 @@ pub(super) fn of_verdict(verdict: &Verdict) -> String {
     let summary = sanitize::line(&words::summary(verdict));
     paragraphs.extend(Some(summary).filter(|summary| !summary.is_empty()));
     if !verdict.findings.is_empty() {
-        paragraphs.push(terminal::listing(&verdict.findings));
+        paragraphs.push(terminal::listing(&verdict.shown_findings()));
     }
     paragraphs.join("\n\n")
 }
@@ -41,7 +41,7 @@ pub(super) fn of_test(test: &TestResult, limit: Limit) -> Vec<String> {
     if let Some(place) = &test.place {
         lines.push(format!("at {}", sanitize::line(&place.to_string())));
     }
-    let output = test.output.as_deref().unwrap_or_default();
+    let output = test.printed();
     if !output.trim().is_empty() {
         lines.push("it printed:".to_owned());
         let printed = sanitize::last_lines(output);

@@ -69,7 +69,8 @@ pub fn lines(raw: &str, limit: Limit) -> Vec<String> {
 /// The end of what a test printed, as lines that can be shown: its last prints are those that lead to its failure.
 #[must_use]
 pub fn last_lines(raw: &str) -> Vec<String> {
-    let (raw, Limit { lines, chars }) = (raw.trim_end(), Limit::OUTPUT);
+    let raw = raw.trim_end();
+    let Limit { lines, chars } = Limit::OUTPUT;
     let by_lines = raw
         .rmatch_indices('\n')
         .nth(lines - 1)

@@ -1,11 +1,12 @@
 //! The report for a person at a terminal.
 
-use super::failures::Told;
+use super::failures::{self, Told};
 use super::format::Style;
 use super::page::{Page, Tone};
+use super::reasons;
 use super::sanitize;
 use super::words;
-use crate::score::{Outcome, Verdict};
+use crate::score::{FailureKind, Finding, FindingKind, Outcome, Verdict};
 
 mod criteria;
 mod findings;
@@ -16,15 +17,22 @@ pub(super) use findings::{MOST as MOST_FINDINGS, code_and_columns_before, listin
 /// The columns of the bar that shows the points.
 const BAR: usize = 50;
 
-/// Each verdict in full; of several, those in full that lost points, and a line for each at the end.
-pub(super) fn render(verdicts: &[Verdict], style: &Style) -> String {
+/// Each verdict; of several, those that lost points, and a line for each at the end.
+pub(super) fn render(verdicts: &[Verdict], style: &Style, is_brief: bool) -> String {
     let mut page = Page::new(style);
     let alone = verdicts.len() == 1;
     for verdict in verdicts
         .iter()
         .filter(|verdict| alone || !summary::is_full(verdict))
     {
-        in_full(&mut page, verdict);
+        heading(&mut page, verdict);
+        broken_rules(&mut page, verdict);
+        if is_brief && findings_tell_all_kinds(verdict) {
+            simplest_failure(&mut page, verdict);
+        } else {
+            all_failures(&mut page, verdict);
+        }
+        conclusion(&mut page, verdict);
         if !alone {
             page.blank();
         }
@@ -35,16 +43,53 @@ pub(super) fn render(verdicts: &[Verdict], style: &Style) -> String {
     page.finish()
 }
 
-fn in_full(page: &mut Page, verdict: &Verdict) {
-    heading(page, verdict);
-    broken_rules(page, verdict);
-    findings::list(page, &verdict.findings);
+fn all_failures(page: &mut Page, verdict: &Verdict) {
+    findings::list(page, &verdict.shown_findings());
     let rows = words::rows_with_news(verdict);
     if !rows.is_empty() {
         criteria::table(page, &rows, Told::after_findings(verdict));
         page.blank();
     }
-    conclusion(page, verdict);
+}
+
+/// A test whose process ended in an unusual way has no finding, so only the table tells of it.
+fn findings_tell_all_kinds(verdict: &Verdict) -> bool {
+    let mut tests = verdict.criteria.iter().flat_map(|row| &row.tests);
+    verdict
+        .findings
+        .first()
+        .is_some_and(Finding::is_about_failed_tests)
+        && tests.all(|test| test.failure_kind() != Some(FailureKind::Other))
+}
+
+/// The first finding with its picture and its section of the handout, and a line for each other failure.
+fn simplest_failure(page: &mut Page, verdict: &Verdict) {
+    let mut others = verdict.shown_findings();
+    let mut first = others.remove(0);
+    if let Some(group) = verdict.failure_groups().first() {
+        if let Some(run) = &group.example.picture {
+            first.message += &format!("\n{}", run.text());
+        }
+        let mut rows = verdict.criteria.iter();
+        if let Some(row) = rows.find(|row| row.tests.contains(group.example))
+            && failures::concerns_its_passage(row)
+        {
+            first.message += &format!("\n{}", reasons::passage(row));
+        }
+    }
+    findings::one(page, &first);
+    page.blank();
+    let (whole, in_lines): (Vec<_>, Vec<_>) = others
+        .into_iter()
+        .partition(|finding| finding.kind() == FindingKind::Other);
+    for finding in &in_lines {
+        findings::in_a_line(page, finding);
+    }
+    page.line(&page.paint(Tone::Quiet, "  `--verbose` shows every failure in full."));
+    page.blank();
+    findings::list(page, &whole);
+    criteria::losses(page, &verdict.criteria);
+    page.blank();
 }
 
 fn heading(page: &mut Page, verdict: &Verdict) {
@@ -103,7 +148,8 @@ fn tone_of(verdict: &Verdict) -> Tone {
 /// A line of 100 points: the earned ones heavy, a stroke where passing begins.
 fn bar(page: &mut Page, tone: Tone, points: f64, passing_score: u32) {
     let cells = |points: f64| ((points / 100.0 * BAR as f64) as usize).min(BAR);
-    let (earned, passing) = (cells(points), cells(f64::from(passing_score)).min(BAR - 1));
+    let earned = cells(points);
+    let passing = cells(f64::from(passing_score)).min(BAR - 1);
     let mut line = String::from("  ");
     for (from, to) in [(0, passing), (passing + 1, BAR)] {
         let heavy = earned.clamp(from, to) - from;

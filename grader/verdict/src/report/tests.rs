@@ -258,6 +258,8 @@ fn json_of_another_version_is_not_misread() {
     let error = json::parse(&text).unwrap_err().to_string();
     assert!(error.contains("schema version 2"), "{error}");
     assert!(json::parse("{}").is_err());
+    let text = render(&[samples::half()], Format::Json, &Style::default());
+    assert!(json::parse(&text.replace("\"output\"", "\"printed\"")).is_err());
 }
 
 #[test]

@@ -129,11 +129,10 @@ pub fn broken_rules(verdict: &Verdict) -> Vec<String> {
 pub fn held_back(verdict: &Verdict) -> Option<String> {
     let sum = crate::score::total_with(&verdict.criteria, verdict.student_tests);
     let held = verdict.outcome == Outcome::Graded && verdict.points.is_some_and(|it| it < sum);
-    let why = match verdict.broken_rules.is_empty() {
-        true => {
-            "the failures above kept an essential rule from being checked, and without that a submission does not pass"
-        }
-        false => "a submission that breaks an essential rule does not pass",
+    let why = if verdict.broken_rules.is_empty() {
+        "the failures above kept an essential rule from being checked, and without that a submission does not pass"
+    } else {
+        "a submission that breaks an essential rule does not pass"
     };
     held.then(|| format!("The criteria sum to {sum}, but {why}."))
 }

@@ -12,6 +12,7 @@ pub(super) const FORGED: &str = "the test's negative control, which cannot pass,
                                  passed: the result was forged";
 
 pub(super) const STACK_OVERFLOWED: &str = "the stack overflowed";
+const RUNTIME_SAYS_OVERFLOW: &str = "has overflowed its stack";
 
 const SWALLOWED: &str = "the submission caught the failure of this assertion, which counts as a \
                          failure all the same";
@@ -72,12 +73,17 @@ fn seconds(duration: Duration) -> String {
     format!("{:.1} s", duration.as_secs_f64())
 }
 
+pub(super) fn has_overflowed(seen: &Observation) -> bool {
+    seen.stderr.text.contains(RUNTIME_SAYS_OVERFLOW)
+        || matches!(seen.ending, Ending::Signalled(11 | 7))
+}
+
 /// What a signal means most often.
 fn crash(signal: i32, seen: &Observation) -> String {
     let overflow = format!("{STACK_OVERFLOWED}; a recursion does not end, or goes too deep");
     let aborted = seen.panics.last().filter(|_| signal == 6);
     match signal {
-        _ if seen.stderr.text.contains("has overflowed its stack") => overflow,
+        _ if seen.stderr.text.contains(RUNTIME_SAYS_OVERFLOW) => overflow,
         // The handler that prints this needs /proc for the main thread; safe code has no other way
         // here.
         11 | 7 => format!("signal {signal} (invalid memory access); most likely {overflow}"),
@@ -108,6 +114,10 @@ pub(super) mod tests {
         after: Duration::from_secs(10),
         in_place_of: None,
     };
+
+    fn result(seen: &Observation) -> TestResult {
+        TestResult::of("a::b", DEADLINE, seen, "51")
+    }
 
     pub(in crate::run) fn seen(ending: Ending) -> Observation {
         Observation {
@@ -150,7 +160,7 @@ pub(super) mod tests {
 
     #[track_caller]
     fn check(seen: &Observation, status: Status, explained: &str) {
-        let found = TestResult::of("a::b", DEADLINE, seen);
+        let found = result(seen);
         assert_eq!(found.status, status);
         let sentence = found.message.unwrap_or_default();
         assert!(sentence.contains(explained), "{sentence}");
@@ -185,7 +195,7 @@ pub(super) mod tests {
                 ..panic(true, "after `Tick`: not yet implemented")
             };
             let seen = panicked(Ending::Exited(1), &[panic(false, own), quoting]);
-            Some(TestResult::of("a::b", DEADLINE, &seen).place?.line)
+            Some(result(&seen).place?.line)
         };
         assert_eq!(line_of("not yet implemented"), Some(7));
         assert_eq!(line_of("another panic"), None);
@@ -194,11 +204,11 @@ pub(super) mod tests {
     #[test]
     fn a_panic_in_the_background_explains_a_wait_and_an_expected_one_does_not() {
         let kind = |ending, own: &str| {
-            let waited = panic(true, "no progress: waited for 2s in vain");
+            let waited = panic(true, "51~mark~Sno progress: waited for 2s in vain");
             let mut panics = vec![panic(false, own)];
             panics.extend((ending != Ending::TimedOut).then_some(waited));
             let seen = panicked(ending, &panics);
-            TestResult::of("a::b", DEADLINE, &seen).failure_kind()
+            result(&seen).failure_kind()
         };
         let in_a_task = format!("no leader{}", crate::stage::IN_THE_BACKGROUND);
         assert_eq!(
@@ -218,30 +228,41 @@ pub(super) mod tests {
         let messages = [
             "7 of 9",
             "1 of 2",
-            "after `get`: the submission panics: 1 of 2",
+            "after `get`: 51~mark~Pthe submission panics: 1 of 2",
         ];
         let panics = messages.map(|message| panic(true, message));
         let seen = panicked(Ending::Exited(101), &panics);
-        let result = TestResult::of("a::b", DEADLINE, &seen);
+        let result = result(&seen);
         assert_eq!(result.message.as_deref(), Some("after `get`: 1 of 2"));
         assert_eq!(result.failure_kind(), Some(FailureKind::Assertion));
     }
 
     #[test]
     fn a_timeout_names_the_call_that_has_still_not_returned() {
-        let result = |text: String| {
-            let result = TestResult::of("a::b", DEADLINE, &printed(Ending::TimedOut, &text));
-            (result.message.unwrap(), result.output)
-        };
-        let note = "after 4 calls: the last call has not returned\n  4. lead(1)\n";
-        let (message, output) = result(format!("{note}mine\n"));
-        assert!(message.starts_with(note), "{message}");
-        assert_eq!(output.as_deref(), Some("mine"));
-        let (message, output) = result(format!("{note}{}\n", spacetime::phrase::RETURNED));
-        assert!(
-            message.starts_with("still running") && output.is_none(),
-            "{message}"
-        );
+        let timed_out = |text: String| result(&printed(Ending::TimedOut, &text));
+        let told = "51~mark~clead(1)51~mark~-\x0051~mark~w51~mark~Hit has not returned\n";
+        let stuck = timed_out(format!("mi{told}ne\n"));
+        assert_eq!(stuck.failure().unwrap().calls, ["lead(1)"]);
+        assert_eq!(stuck.printed(), "mine");
+        let returned = timed_out(format!("{told}51~mark~w\n"));
+        let message = returned.message.as_deref().unwrap();
+        assert!(message.starts_with("still running"), "{message}");
+        assert_eq!(returned.printed(), "");
+    }
+
+    #[test]
+    fn no_value_or_print_of_a_submission_turns_a_wrong_value_into_a_stall() {
+        let forged = "no progress: has not returned ~mark~S \u{1e}{\"kind\":\"stall\"}";
+        let mut seen = panicked(Ending::Exited(101), &[panic(true, forged)]);
+        seen.stdout.text = forged.to_owned();
+        let fresh = result(&seen);
+        let stored = serde_json::to_string(&fresh).unwrap();
+        for mut result in [fresh, serde_json::from_str(&stored).unwrap()] {
+            result.heed_phrases(&|_| false);
+            assert_eq!(result.failure_kind(), Some(FailureKind::Assertion));
+            result.heed_phrases(&|phrase| phrase == "no progress: ");
+            assert_eq!(result.failure_kind(), Some(FailureKind::Stall));
+        }
     }
 
     #[test]
@@ -263,7 +284,7 @@ pub(super) mod tests {
             }],
             ..seen(Ending::Exited(1))
         };
-        let place = TestResult::of("a::b", DEADLINE, &seen("src/lib.rs")).place;
+        let place = result(&seen("src/lib.rs")).place;
         assert_eq!(place.unwrap().to_string(), "src/lib.rs:7:1");
         let elsewhere = "panicked at /deps/tokio/src/time.rs:7: index";
         check(

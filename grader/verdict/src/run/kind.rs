@@ -1,11 +1,13 @@
 //! What kind of failure a test saw. The status says how its process ended, which is not the same: a comparison catches a
 //! panic of the submission, and fails by an assertion of its own.
 
-use spacetime::phrase::{IN_SETUP, NO_PROGRESS, NOT_RETURNED, PANICS};
+use spacetime::failure::{Kind, Record};
+use spacetime::phrase::{BROKEN, IN_SETUP, NO_PROGRESS, NOT_RETURNED, PANICS};
 
 use super::explain::STACK_OVERFLOWED;
 use super::result::TestResult;
 use super::status::Status;
+use super::stored;
 
 /// Why a test failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -29,19 +31,59 @@ impl TestResult {
     /// None if the test passed or did not run.
     #[must_use]
     pub fn failure_kind(&self) -> Option<FailureKind> {
-        let says = |phrase| self.message.as_ref().is_some_and(|it| it.contains(phrase));
-        Some(match self.status {
-            Status::Passed | Status::NotRun => return None,
-            Status::Panicked => FailureKind::Panic,
-            Status::Failed | Status::TimedOut if says(PANICS) => FailureKind::Panic,
-            Status::TimedOut | Status::OutOfMemory | Status::Flooded => FailureKind::Hang,
-            Status::Crashed if says(STACK_OVERFLOWED) => FailureKind::Hang,
-            Status::Failed if says(NOT_RETURNED) => FailureKind::Hang,
-            Status::Failed if self.place.is_some() => FailureKind::Panic,
-            Status::Failed if says(NO_PROGRESS) => FailureKind::Stall,
-            Status::Failed if says(IN_SETUP) => FailureKind::Setup,
-            Status::Failed | Status::Swallowed => FailureKind::Assertion,
+        Some(match self.failure()?.kind {
+            Kind::Panic => FailureKind::Panic,
+            Kind::Hang => FailureKind::Hang,
+            Kind::Stall | Kind::Unreached => FailureKind::Stall,
+            Kind::WrongValue | Kind::BrokenGuarantee => FailureKind::Assertion,
+            Kind::Setup => FailureKind::Setup,
             _ => FailureKind::Other,
         })
+    }
+
+    /// How the test failed; none if it passed or did not run. Of a result that was stored without a record, only the kind
+    /// and the message are known.
+    #[must_use]
+    pub fn failure(&self) -> Option<Record> {
+        if matches!(self.status, Status::Passed | Status::NotRun) {
+            return None;
+        }
+        stored::split(&self.output).failure.or_else(|| {
+            let mut record = Record::default();
+            record.what = self.message_without_picture();
+            record.kind = self.kind_by_phrases(&record.what, &|_| true);
+            Some(record)
+        })
+    }
+
+    /// Lets the phrases for which `is_the_tests` holds give a kind to a failure that has no mark. Another phrase in the
+    /// message comes from the submission.
+    pub(crate) fn heed_phrases(&mut self, is_the_tests: &dyn Fn(&str) -> bool) {
+        let parts = stored::split(&self.output);
+        if self.status == Status::Failed
+            && let Some(mut record) = parts.failure
+            && record.kind <= Kind::BrokenGuarantee
+        {
+            let said = format!("{}{}", record.what, record.note);
+            record.kind = record.kind.max(self.kind_by_phrases(&said, is_the_tests));
+            self.output = stored::join(parts.output, Some(record));
+        }
+    }
+
+    fn kind_by_phrases(&self, message: &str, counts: &dyn Fn(&str) -> bool) -> Kind {
+        let says = |phrase| message.contains(phrase) && counts(phrase);
+        match self.status {
+            Status::Panicked => Kind::Panic,
+            Status::Failed | Status::TimedOut if says(PANICS) => Kind::Panic,
+            Status::TimedOut | Status::OutOfMemory | Status::Flooded => Kind::Hang,
+            Status::Crashed if says(STACK_OVERFLOWED) => Kind::Hang,
+            Status::Failed if says(NOT_RETURNED) => Kind::Hang,
+            Status::Failed if self.place.is_some() => Kind::Panic,
+            Status::Failed if says(NO_PROGRESS) => Kind::Stall,
+            Status::Failed if says(IN_SETUP) => Kind::Setup,
+            Status::Failed if message.starts_with(BROKEN) => Kind::BrokenGuarantee,
+            Status::Failed | Status::Swallowed => Kind::WrongValue,
+            _ => Kind::Other,
+        }
     }
 }

@@ -3,13 +3,14 @@
 use serde::{Deserialize, Serialize};
 
 use super::deadlines::{Deadline, ShortenedBecause};
-use super::explain;
 use super::status::{self, Status, cause};
+use super::{explain, stored};
 use crate::stage::{IN_THE_BACKGROUND, Staged};
 use rules::source::Place;
 use sandbox::{Ending, Observation, PanicReport};
 use spacetime::Run;
-use spacetime::phrase::{NOT_RETURNED, PANICS, PANICS_TOO_OFTEN, RETURNED};
+use spacetime::failure::{Kind, Record};
+use spacetime::phrase::PANICS_TOO_OFTEN;
 
 /// What came of one hidden test.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -24,7 +25,10 @@ pub struct TestResult {
     pub message: Option<String>,
     /// Where in the submission it happened, if it did there.
     pub place: Option<Place>,
-    /// The last part of what the code printed; only for tests that did not pass.
+    // Programs build this struct, so it can get no further field. In JSON these are two: `output` and `failure`.
+    /// What the test's process left behind, if it did not pass. Read it with `printed` and `failure`.
+    #[serde(flatten, with = "stored")]
+    #[cfg_attr(feature = "schema", schemars(with = "stored::Parts"))]
     pub output: Option<String>,
     /// How long it took, in milliseconds.
     pub elapsed_ms: u64,
@@ -58,6 +62,17 @@ impl TestResult {
         self.status == Status::Passed
     }
 
+    /// The last part of what the code printed; empty for a test that passed.
+    #[must_use]
+    pub fn printed(&self) -> &str {
+        stored::printed(&self.output)
+    }
+
+    pub(crate) fn map_printed(&mut self, map: impl FnOnce(String) -> String) {
+        let parts = stored::split(&self.output);
+        self.output = stored::join(parts.output.map(map), parts.failure);
+    }
+
     /// The message without the letters that draw its picture.
     pub(crate) fn message_without_picture(&self) -> String {
         let message = self.message.clone().unwrap_or_default();
@@ -67,10 +82,10 @@ impl TestResult {
         }
     }
 
-    /// What a run with this deadline comes to.
-    pub(super) fn of(name: &str, deadline: Deadline, seen: &Observation) -> Self {
+    /// What a run with this deadline comes to. The marks in its messages begin with `secret`.
+    pub(super) fn of(name: &str, deadline: Deadline, seen: &Observation, secret: &str) -> Self {
         let status = status::of(seen);
-        let result = Self {
+        let mut result = Self {
             status,
             elapsed_ms: u64::try_from(seen.elapsed.as_millis()).unwrap_or(u64::MAX),
             ..Self::not_run(name)
@@ -78,35 +93,43 @@ impl TestResult {
         if status == Status::Passed {
             return result;
         }
-        let message = assertion_with_calls(seen).filter(|_| status == Status::Failed);
+        let panic_mark = Kind::Panic.mark_with(Some(secret));
+        let message = assertion_with_calls(seen, &panic_mark).filter(|_| status == Status::Failed);
         let message = message.unwrap_or_else(|| explain::explain(status, deadline, seen));
         let (mut message, picture) = Run::of_message(&message);
-        let (stderr, stuck_call) = without_notes(&seen.stderr.text);
-        if let Some(call) = stuck_call.filter(|_| status == Status::TimedOut) {
-            message = format!("{call}\n{message}");
+        let (stderr, told) = Record::split_told(&seen.stderr.text, secret);
+        if let Some(told) = told
+            && status == Status::TimedOut
+            && Record::read(&told, secret).0.kind == Kind::Hang
+        {
+            message = format!("{told}\n{message}");
         }
         let panic = submissions_panic(status, seen);
-        if let Some(panic) =
-            panic.filter(|_| status != Status::Panicked && !message.contains(PANICS))
+        if let Some(panic) = panic
+            && status != Status::Panicked
+            && !message.contains(&panic_mark)
         {
-            let text = &panic.message;
-            message = match message.split_once(text) {
-                Some((before, after)) => format!("{before}{PANICS}{text}{after}"),
-                None => format!("{PANICS}{text}\nThen the test failed: {message}"),
-            };
+            message = with_panic(&message, &panic.message);
         }
-        let timed_out = seen.ending == Ending::TimedOut;
-        Self {
-            message: Some(message),
-            picture,
-            place: panic.and_then(place),
-            output: output([&seen.stdout.text, &stderr]),
-            shortened: deadline
-                .in_place_of
-                .filter(|_| timed_out)
-                .map(|(_, why)| why),
-            ..result
+        let (mut record, message) = Record::read(&message, secret);
+        record.panic = panic.map(|panic| Record::read(&panic.message, secret).1);
+        record.kind = match status {
+            _ if panic.is_some() => Kind::Panic,
+            Status::Failed => record.kind,
+            Status::Swallowed => Kind::WrongValue,
+            Status::TimedOut | Status::OutOfMemory | Status::Flooded => Kind::Hang,
+            Status::Crashed if explain::has_overflowed(seen) => Kind::Hang,
+            _ => Kind::Other,
+        };
+        let (_, stdout) = Record::read(&seen.stdout.text, secret);
+        result.message = Some(message);
+        result.picture = picture;
+        result.place = panic.and_then(place);
+        result.output = stored::join(output([&stdout, &stderr]), Some(record));
+        if seen.ending == Ending::TimedOut {
+            result.shortened = deadline.in_place_of.map(|(_, why)| why);
         }
+        result
     }
 
     /// The result of a test whose negative control, which cannot pass, brought a proof that it had.
@@ -131,15 +154,23 @@ fn place(panic: &PanicReport) -> Option<Place> {
 
 /// A search takes an assertion that fails inside one of its runs for a panic of the submission. It is none, but the
 /// search's message has the calls that lead to it.
-fn assertion_with_calls(seen: &Observation) -> Option<String> {
+fn assertion_with_calls(seen: &Observation, panic_mark: &str) -> Option<String> {
     let [.., inner, last] = seen.panics.as_slice() else {
         return None;
     };
-    let (calls, _) = last
-        .message
-        .split_once(&format!("{PANICS}{}", inner.message))?;
-    let rest = last.message[calls.len() + PANICS.len()..].replace(PANICS_TOO_OFTEN, "");
-    (inner.hidden && last.hidden).then(|| format!("{calls}{rest}"))
+    let quoted = format!("{panic_mark}{}{}", Kind::Panic.label(), inner.message);
+    let (calls, rest) = last.message.split_once(&quoted)?;
+    let rest = rest.replace(PANICS_TOO_OFTEN, "");
+    (inner.hidden && last.hidden).then(|| format!("{calls}{}{rest}", inner.message))
+}
+
+/// The `message` of a test that does not know that the submission has panicked with this `text`.
+fn with_panic(message: &str, text: &str) -> String {
+    let panics = Kind::Panic.label();
+    match message.split_once(text) {
+        Some((before, after)) => format!("{before}{panics}{text}{after}"),
+        None => format!("{panics}{text}\nThen the test failed: {message}"),
+    }
 }
 
 /// The panic of the submission that made the test fail: one that ended the test, one that a hidden test has caught and
@@ -163,22 +194,6 @@ fn submissions_panic(status: Status, seen: &Observation) -> Option<&PanicReport>
         Status::TimedOut => panics.find(in_background),
         _ => None,
     }
-}
-
-/// Standard error without a comparison's notes on slow calls, and the note on the call that has still not returned.
-fn without_notes(stderr: &str) -> (String, Option<String>) {
-    let (mut rest, mut note, mut is_in_note) = (String::new(), None::<String>, false);
-    for line in stderr.lines() {
-        let begins_note = line.starts_with("after ") && line.ends_with(NOT_RETURNED);
-        is_in_note = begins_note || is_in_note && line.starts_with("  ");
-        match &mut note {
-            _ if begins_note => note = Some(line.to_owned()),
-            Some(note) if is_in_note => note.extend(["\n", line]),
-            _ if line == RETURNED => note = None,
-            _ => rest.extend([line, "\n"]),
-        }
-    }
-    (rest, note)
 }
 
 fn output(streams: [&str; 2]) -> Option<String> {

@@ -1,155 +1,148 @@
 //! The failures that a report begins with. Tests that fail for one reason form a group, and each group is one of
 //! the verdict's findings.
 
-use std::cmp::Reverse;
+use spacetime::failure::{Kind, Record};
 
-use spacetime::phrase::PANICS;
+use super::finding_kind::FindingKind;
+use super::verdict::{Outcome, Verdict};
+use crate::run::{ShortenedBecause, TestResult};
 
-use super::verdict::{Finding, Outcome, Verdict};
-use crate::run::{FailureKind, ShortenedBecause, Status, TestResult};
+/// Further groups of one kind are left to the table of criteria, unless they break an essential rule.
+const MOST_OF_A_KIND: usize = 3;
+/// A check that describes its run in words is as simple as a list of so many calls.
+const CALLS_OF_A_DESCRIPTION: usize = 6;
+/// A failure with a greater number in it is harder to follow than any without.
+const LARGEST_PLAIN_NUMBER: f64 = 1_000.0;
 
-/// More panics than this are left to the table of criteria.
-const MOST_PANICS: usize = 3;
-/// A longer message is cut in its finding, and whole in the table of criteria.
-const MOST_LINES: usize = 10;
-
-/// How the subjects of their findings begin.
-pub(crate) const PANIC: &str = "Your code panics";
-pub(crate) const HANG: &str = "A call does not return";
-pub(crate) const STALL: &str = "A stall";
-pub(crate) const BROKEN_GUARANTEE: &str = "A broken guarantee";
-pub(crate) const WRONG_VALUE: &str = "A wrong value";
-pub(crate) const TODO: &str = "Your code reaches a `todo!()`";
-
-/// What a test says that ended at a `todo!()`.
+/// What Rust says of a `todo!()`.
 pub(crate) const NOT_WRITTEN: &str = "not yet implemented";
 
 /// Tests that have failed for one reason.
 #[derive(Debug)]
 pub(crate) struct FailureGroup<'a> {
-    pub(crate) kind: FailureKind,
-    /// Sorted by [`rank`].
-    pub(crate) tests: Vec<&'a TestResult>,
-}
-
-impl Finding {
-    /// Whether it tells how tests have failed: by a panic, a hang, a stall, a broken guarantee or a wrong value.
-    #[must_use]
-    pub fn is_about_failed_tests(&self) -> bool {
-        let subjects = [PANIC, HANG, STALL, BROKEN_GUARANTEE, WRONG_VALUE, TODO];
-        subjects.iter().any(|it| self.subject.starts_with(it))
-    }
+    pub(crate) kind: FindingKind,
+    /// The test with the simplest failure.
+    pub(crate) example: &'a TestResult,
+    /// How the example has failed.
+    pub(crate) record: Record,
+    pub(crate) count: usize,
+    /// The essential rule that the tests saw broken.
+    essential_rule: Option<&'a str>,
 }
 
 impl Verdict {
-    /// Panics by their place, then a hang, then a stall and the shortest wrong value or broken guarantee. What is not
+    /// Broken essential rules, then panics, a hang, and the other failures, each with the simplest first. What is not
     /// written yet is no mistake, and comes last.
     pub(crate) fn failure_groups(&self) -> Vec<FailureGroup<'_>> {
-        let rows = self.criteria.iter();
-        let mut failed: Vec<(FailureKind, &TestResult)> = rows
-            .filter(|_| self.outcome == Outcome::Graded)
-            .flat_map(|row| &row.tests)
-            .filter(|test| test.shortened != Some(ShortenedBecause::TimeIsUp))
-            .filter_map(|test| Some((test.failure_kind()?, test)))
-            .collect();
-        failed.sort_by_key(|(_, test)| rank(test));
+        if self.outcome != Outcome::Graded {
+            return Vec::new();
+        }
+        let tests = self.criteria.iter().flat_map(|row| &row.tests);
+        let mut failures: Vec<_> = tests.filter_map(|test| self.group_of_one(test)).collect();
+        let says_more = |failure: &FailureGroup<'_>| failure.record.kind != Kind::Unreached;
+        if failures.iter().any(says_more) {
+            failures.retain(says_more);
+        }
+        // A tie keeps the order of the spec, where basic tests come first.
+        failures.sort_by_cached_key(|failure| (failure.urgency(), failure.complexity()));
         let mut groups: Vec<FailureGroup<'_>> = Vec::new();
-        for (kind, test) in failed {
-            let kind = match kind {
-                FailureKind::Setup => FailureKind::Assertion,
-                FailureKind::Other => continue,
-                kind => kind,
-            };
-            let is_same = |group: &&mut FailureGroup<'_>| {
-                group.kind == kind && reason(kind, group.tests[0]) == reason(kind, test)
-            };
-            match groups.iter_mut().find(is_same) {
-                Some(group) => group.tests.push(test),
-                None => groups.push(FailureGroup {
-                    kind,
-                    tests: vec![test],
-                }),
+        for failure in failures {
+            let mut of_its_kind = groups.iter_mut().filter(|group| group.kind == failure.kind);
+            if let Some(group) = of_its_kind.find(|group| group.reason() == failure.reason()) {
+                group.count += 1;
+            } else if failure.has_room_among(&groups) {
+                groups.push(failure);
             }
         }
-        groups.sort_by_key(|group| {
-            let count = Some(group.tests.len()).filter(|_| group.kind != FailureKind::Assertion);
-            (group.is_todo(), group.kind, Reverse(count))
-        });
-        let mut kept = Vec::new();
-        groups.retain(|group| {
-            let kind = (group.is_todo(), group.kind);
-            kept.push(kind);
-            let most = if group.kind == FailureKind::Panic {
-                MOST_PANICS
-            } else {
-                1
-            };
-            kept.iter().filter(|other| **other == kind).count() <= most
-        });
         groups
+    }
+
+    fn group_of_one<'a>(&'a self, test: &'a TestResult) -> Option<FailureGroup<'a>> {
+        if test.shortened == Some(ShortenedBecause::TimeIsUp) {
+            return None;
+        }
+        let mut broken_rules = self.broken_rules.iter();
+        let broken = broken_rules.find(|rule| rule.tests.contains(&test.name));
+        let record = test.failure()?;
+        let kind = match finding_kind(&record)? {
+            FindingKind::WrongValue if broken.is_some() => FindingKind::BrokenGuarantee,
+            kind => kind,
+        };
+        Some(FailureGroup {
+            kind,
+            example: test,
+            record,
+            count: 1,
+            essential_rule: broken.map(|broken| broken.rule.as_str()),
+        })
     }
 }
 
-/// What tests of one kind have in common if they fail for one reason.
-fn reason(kind: FailureKind, test: &TestResult) -> String {
-    let message = test.message.as_deref().unwrap_or_default();
-    let text = match (kind, &test.place) {
-        (FailureKind::Panic, _) if message.contains(NOT_WRITTEN) => NOT_WRITTEN,
-        (FailureKind::Panic, Some(place)) => return place.to_string(),
-        (FailureKind::Panic, None) => {
-            let after_phrase = message.split_once(PANICS).or(message.split_once(": "));
-            let panic = after_phrase.map_or(message, |(_, panic)| panic);
-            // One line fails with other numbers in each test.
-            let first_line = panic.lines().next().unwrap_or_default();
-            return first_line.replace(char::is_numeric, "");
-        }
-        (FailureKind::Hang, _) => "",
-        (FailureKind::Stall, _) => message,
-        _ => return message.to_owned(),
-    };
-    text.lines().next().unwrap_or_default().to_owned()
+/// The kind of finding that tells this failure, if there is one.
+pub(crate) fn finding_kind(record: &Record) -> Option<FindingKind> {
+    Some(match record.kind {
+        Kind::Panic if panic_message(record).contains(NOT_WRITTEN) => FindingKind::Todo,
+        Kind::Panic => FindingKind::Panic,
+        Kind::Hang => FindingKind::Hang,
+        Kind::Stall | Kind::Unreached => FindingKind::Stall,
+        Kind::BrokenGuarantee => FindingKind::BrokenGuarantee,
+        Kind::WrongValue | Kind::Setup => FindingKind::WrongValue,
+        _ => return None,
+    })
 }
 
-/// Sorts the test with the fewest calls first, or without a list of calls the one with the shortest message. A tie keeps
-/// the order of the spec, where basic tests come first.
-fn rank(test: &TestResult) -> (bool, bool, usize) {
-    let message = test.message_without_picture();
-    let calls = message
-        .strip_prefix("after ")
-        .and_then(|rest| match rest.starts_with('`') {
-            true => Some(rest.split("`: ").next()?.split("`, `").count()),
-            false => rest.split_once(" calls: ")?.0.parse().ok(),
-        });
-    let says_less = test.status == Status::Panicked || test.shortened.is_some();
-    (calls.is_none(), says_less, calls.unwrap_or(message.len()))
+fn panic_message(record: &Record) -> &str {
+    record.panic.as_ref().unwrap_or(&record.what)
 }
 
 impl FailureGroup<'_> {
-    pub(crate) fn is_todo(&self) -> bool {
-        self.kind == FailureKind::Panic && reason(self.kind, self.tests[0]) == NOT_WRITTEN
+    fn urgency(&self) -> u8 {
+        match self.kind {
+            _ if self.essential_rule.is_some() => 0,
+            FindingKind::Panic => 1,
+            FindingKind::Hang => 2,
+            FindingKind::Todo => 4,
+            _ => 3,
+        }
     }
 
-    /// The message of the first test, as far as a finding has room for it, and whether that is all of it.
-    pub(crate) fn excerpt(&self) -> (String, bool) {
-        let message = self.tests[0].message_without_picture();
-        let all: Vec<&str> = message.trim_end().lines().collect();
-        let is_event = |line: &&&str| line.contains(" ms  ");
-        let is_fault_summary = |line: &&&str| {
-            line.starts_with("faults that it takes")
-                || line.starts_with("shrunk from ")
-                || line.starts_with("no fault is needed")
+    /// Orders failures by how hard they are to follow.
+    fn complexity(&self) -> impl Ord + use<> {
+        let record = &self.record;
+        let says_little = record.calls.is_empty() && record.rule.is_none();
+        let text = record.to_string();
+        let numbers = text.split(|letter: char| !letter.is_ascii_digit());
+        let has_large_number = numbers
+            .flat_map(str::parse::<f64>)
+            .any(|number| number > LARGEST_PLAIN_NUMBER);
+        let calls = match record.calls.len() {
+            0 => CALLS_OF_A_DESCRIPTION,
+            count => count,
         };
-        let shown = all
-            .iter()
-            .take_while(|line| !is_event(line) && !is_fault_summary(line));
-        let mut shown: Vec<&str> = shown.copied().collect();
-        if shown.len() > MOST_LINES {
-            // The first line says what is wrong, and the last ones are the calls just before it.
-            shown.splice(1..shown.len() - (MOST_LINES - 2), ["  …"]);
-        }
-        (
-            shown.join("\n"),
-            shown == all && self.tests[0].picture.is_none(),
-        )
+        let steps = self.example.picture.as_ref().map(|run| run.rows.len());
+        let is_setup = record.kind == Kind::Setup;
+        (is_setup, says_little, has_large_number, calls, steps)
+    }
+
+    /// What failures of one kind have in common if they have one reason.
+    fn reason(&self) -> String {
+        let record = &self.record;
+        let text = match (self.kind, &self.example.place) {
+            (FindingKind::Hang | FindingKind::Todo, _) => "",
+            (FindingKind::Panic, Some(place)) => return place.to_string(),
+            (FindingKind::Panic, None) => panic_message(record),
+            _ => {
+                let rule = self.essential_rule.or(record.rule.as_deref());
+                rule.unwrap_or(&record.what)
+            }
+        };
+        // One check fails with other numbers in each test.
+        let first_line = text.lines().next().unwrap_or_default();
+        first_line.replace(char::is_numeric, "")
+    }
+
+    fn has_room_among(&self, groups: &[Self]) -> bool {
+        let of_its_kind = groups.iter().filter(|group| group.kind == self.kind);
+        self.essential_rule.is_some() || of_its_kind.count() < MOST_OF_A_KIND
     }
 }

@@ -1,10 +1,9 @@
 //! How a verdict holds a diagnosis: as a finding, which every report shows. The package `authoring` makes the diagnosis.
 
+use super::finding_kind::FindingKind;
 use super::points::Points;
 use super::verdict::{Finding, Outcome, Verdict};
 use crate::run::Status;
-
-const SUBJECT: &str = "This looks like a known mistake: ";
 
 impl Finding {
     /// In the remedy of a known mistake, a command and a backtick follow this: the command that tells the mistake's story.
@@ -13,13 +12,14 @@ impl Finding {
     /// A guess that the submission has the mistake with this `title`.
     #[must_use]
     pub fn of_known_mistake(title: &str, explanation: &str, remedy: &str) -> Self {
-        Self::new(&format!("{SUBJECT}{title}"), explanation, Some(remedy))
+        let subject = format!("{}{title}", FindingKind::KnownMistake.title());
+        Self::new(&subject, explanation, Some(remedy))
     }
 
     /// The title of the mistake, if this finding is such a guess.
     #[must_use]
     pub fn known_mistake(&self) -> Option<&str> {
-        self.subject.strip_prefix(SUBJECT)
+        self.subject.strip_prefix(FindingKind::KnownMistake.title())
     }
 }
 

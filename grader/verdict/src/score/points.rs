@@ -102,7 +102,8 @@ impl Sum for Points {
 
 impl fmt::Display for Points {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (whole, rest) = (self.hundredths / 100, self.hundredths % 100);
+        let whole = self.hundredths / 100;
+        let rest = self.hundredths % 100;
         let text = match rest {
             0 => whole.to_string(),
             rest if rest % 10 == 0 => format!("{whole}.{}", rest / 10),

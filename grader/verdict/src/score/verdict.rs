@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::finding_kind::{self, FindingKind};
 use super::points::Points;
 use crate::run::{Status, TestResult};
 use rules::source::Place;
@@ -49,8 +50,8 @@ pub struct Verdict {
     /// The score of the tests that the student has written, if the spec asks for it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub student_tests: Option<StudentTests>,
-    /// What a stage before the tests found: refusals, breaches of contract, compiler errors. Where tests have failed: each
-    /// kind of failure once.
+    /// What a stage before the tests found: refusals, breaches of contract, compiler errors. Where tests have failed: the
+    /// simplest failures, each reason once.
     pub findings: Vec<Finding>,
     /// What was handed in but plays no part, such as a manifest.
     pub ignored: Vec<String>,
@@ -77,6 +78,13 @@ impl Verdict {
     pub fn set_ignored(&mut self, mut paths: Vec<String>) {
         paths.retain(|path| self.student_tests.is_none() || !path.starts_with("tests/"));
         self.ignored = paths;
+    }
+
+    /// The findings for people, whose reports name a broken essential rule in their first lines.
+    pub(crate) fn shown_findings(&self) -> Vec<Finding> {
+        let mut findings = self.findings.clone();
+        findings.retain(|finding| finding.kind() != FindingKind::EssentialRule);
+        findings
     }
 
     /// Whether nothing was lost.
@@ -190,6 +198,8 @@ pub struct Row {
 #[serde(deny_unknown_fields)]
 pub struct Finding {
     /// The rule, item or compiler code that it is about, such as `no-process` or `E0308`.
+    #[serde(flatten, with = "finding_kind")]
+    #[cfg_attr(feature = "schema", schemars(with = "finding_kind::Heading"))]
     pub subject: String,
     /// Where it stands, if at one place.
     pub place: Option<Place>,
@@ -212,6 +222,19 @@ impl Finding {
             remedy: remedy.map(str::to_owned),
             source_line: None,
         }
+    }
+
+    /// What it is about.
+    #[must_use]
+    pub fn kind(&self) -> FindingKind {
+        FindingKind::of_subject(&self.subject)
+    }
+
+    /// Whether it tells how tests have failed: by a panic, a hang, a stall, a broken guarantee or a wrong value.
+    #[must_use]
+    pub fn is_about_failed_tests(&self) -> bool {
+        use FindingKind::{EssentialRule, KnownMistake, Other};
+        !matches!(self.kind(), KnownMistake | EssentialRule | Other)
     }
 }
 

@@ -4,6 +4,7 @@ use super::names::Names;
 use super::plan::StagedTest;
 use super::suite::{Runtime, Suite, TestFn};
 use rules::source::{Files, ROOT_FILE};
+use spacetime::failure::Kind;
 
 /// The child's side of the proof protocol. Not a module of this crate: it is compiled into every
 /// staged binary, with the names in capitals filled in.
@@ -176,7 +177,7 @@ fn harness(suites: &[(&str, &Suite)], entries: &[String], names: &Names) -> Stri
     let has_tasks = tests.any(|test| test.runtime != Runtime::Plain)
         || texts.any(|text| signs.iter().any(|sign| text.contains(sign)));
     let mut text = TEMPLATE
-        .replace("QUOTES_A_PANIC", spacetime::phrase::PANICS)
+        .replace("QUOTES_A_PANIC", &Kind::Panic.mark_with(Some("")))
         .replace("IN_THE_BACKGROUND", IN_THE_BACKGROUND)
         .replace("/* IN A TASK */", if has_tasks { IN_A_TASK } else { "" })
         .replace("HIDDEN_PREFIX", &names.folder)

@@ -34,7 +34,7 @@ pub fn fragment(verdict: &Verdict, heading: u8) -> String {
     for remark in [Some(words::summary(verdict)), words::held_back(verdict)] {
         paragraph(&mut html, &remark.unwrap_or_default());
     }
-    findings::list(&mut html, &verdict.findings);
+    findings::list(&mut html, &verdict.shown_findings());
     let rows = words::rows_with_news(verdict);
     if !rows.is_empty() {
         criteria(&mut html, &rows);
@@ -156,7 +156,7 @@ fn failure(html: &mut String, group: &[&TestResult], limit: Limit) {
         let place = text(&place.to_string());
         add!(html, "<p>at <code>{place}</code></p>");
     }
-    let output = first.output.as_deref().unwrap_or_default();
+    let output = first.printed();
     if !output.trim().is_empty() {
         paragraph(html, "It printed:");
         quoted(html, &sanitize::last_lines(output));

@@ -2,6 +2,7 @@
 
 use crate::report::failures::{self, Reason, Told};
 use crate::report::page::{Page, Tone, fit, pad, pad_left, width};
+use crate::report::reasons;
 use crate::report::sanitize::{self, Limit};
 use crate::report::words::{self, Mark};
 use crate::score::{Row, TestResult};
@@ -32,6 +33,25 @@ pub(super) fn table<'a>(page: &mut Page, rows: &[&'a Row], mut told: Told<'a>) {
             details(page, row, &mut told);
         }
     }
+}
+
+/// One line for each criterion that lost points, and one for all others.
+pub(super) fn losses(page: &mut Page, rows: &[Row]) {
+    let mut lost = Vec::from_iter(rows);
+    lost.retain(|row| Mark::of(row) != Mark::Full);
+    let columns = Columns::of(&lost, page.width());
+    for row in &lost {
+        head(page, row, &columns);
+    }
+    let others = match rows.len() - lost.len() {
+        0 => return,
+        1 => "the other criterion".to_owned(),
+        count => format!("the {count} other criteria"),
+    };
+    page.line(&format!(
+        "  {} {others}",
+        page.paint(Tone::Good, Mark::Full.sign())
+    ));
 }
 
 impl Columns {
@@ -105,8 +125,7 @@ fn details<'a>(page: &mut Page, row: &'a Row, told: &mut Told<'a>) {
         return;
     }
     let corner = page.paint(Tone::Quiet, "    └ ");
-    let read = format!("Handout, \"{}\": {}", row.passage, row.expect);
-    page.paragraph(&corner, "      ", Tone::Plain, &read);
+    page.paragraph(&corner, "      ", Tone::Plain, &reasons::passage(row));
 }
 
 /// Tests that failed alike: their sentences, then what happened.
@@ -131,18 +150,11 @@ fn failure(page: &mut Page, edge: &str, group: &[&TestResult], limit: Limit) {
         let place = sanitize::line(&place.to_string());
         page.paragraph(&format!("{inner}at "), &inner, Tone::Place, &place);
     }
-    if let Some(output) = first
-        .output
-        .as_deref()
-        .filter(|text| !text.trim().is_empty())
-    {
+    let output = first.printed();
+    if !output.trim().is_empty() {
         page.paragraph(&inner, &inner, Tone::Quiet, "it printed:");
         let quoted = sanitize::last_lines(output).join("\n");
-        page.paragraph(
-            &format!("{inner}  "),
-            &format!("{inner}  "),
-            Tone::Quiet,
-            &quoted,
-        );
+        let indent = format!("{inner}  ");
+        page.paragraph(&indent, &indent, Tone::Quiet, &quoted);
     }
 }

@@ -1,7 +1,7 @@
 //! What the stages before the tests found, each as the compiler would show it.
 
 use crate::report::format::Style;
-use crate::report::page::{Page, Tone, pad_left, width};
+use crate::report::page::{Page, Tone, fit, pad_left, width};
 use crate::report::sanitize;
 use crate::report::words;
 use crate::score::{Finding, Place};
@@ -31,17 +31,29 @@ pub(crate) fn listing(findings: &[Finding]) -> String {
     page.finish().trim_end().to_owned()
 }
 
-fn one(page: &mut Page, finding: &Finding) {
-    let sign = match finding.known_mistake() {
+/// The subject of `finding`, and of failed tests which ones they are.
+pub(super) fn in_a_line(page: &mut Page, finding: &Finding) {
+    let mut line = finding.subject.clone();
+    if finding.is_about_failed_tests() {
+        let tests = finding.message.lines().next().unwrap_or_default();
+        line = fit(
+            &sanitize::line(&format!("{line}. {}", tests.trim_end_matches(':'))),
+            page.width() - 4,
+        );
+    }
+    page.paragraph(&sign(page, finding), "    ", Tone::Plain, &line);
+}
+
+fn sign(page: &Page, finding: &Finding) -> String {
+    match finding.known_mistake() {
         Some(_) => page.paint(Tone::Strong, "  ? "),
         None => page.paint(Tone::Bad, "  ✗ "),
-    };
-    page.paragraph(
-        &sign,
-        "    ",
-        Tone::Strong,
-        &sanitize::line(&finding.subject),
-    );
+    }
+}
+
+pub(super) fn one(page: &mut Page, finding: &Finding) {
+    let subject = sanitize::line(&finding.subject);
+    page.paragraph(&sign(page, finding), "    ", Tone::Strong, &subject);
     page.paragraph("    ", "    ", Tone::Plain, &finding.message);
     if let Some(place) = &finding.place {
         excerpt(page, place, finding.source_line.as_deref());
@@ -49,9 +61,10 @@ fn one(page: &mut Page, finding: &Finding) {
     if let Some(remedy) = &finding.remedy {
         let arrow = page.paint(Tone::Good, "    → ");
         // A command stays on one line, so that it can be copied.
-        match remedy.starts_with("cargo xtask replay ") {
-            true => page.line(&format!("{arrow}{}", sanitize::line(remedy))),
-            false => page.paragraph(&arrow, "      ", Tone::Plain, remedy),
+        if remedy.starts_with("cargo xtask replay ") {
+            page.line(&format!("{arrow}{}", sanitize::line(remedy)));
+        } else {
+            page.paragraph(&arrow, "      ", Tone::Plain, remedy);
         }
     }
 }
@@ -71,7 +84,7 @@ fn excerpt(page: &mut Page, place: &Place, code: Option<&str>) {
     let gutter = format!("    {} │ ", pad_left(&place.line.to_string(), 4));
     let empty = format!("{} │ ", " ".repeat(width(&gutter) - 3));
     let room = page.width().saturating_sub(width(&gutter));
-    let code_shown = crate::report::page::fit(&code, room);
+    let code_shown = fit(&code, room);
     page.line(&format!("{}{code_shown}", page.paint(Tone::Quiet, &gutter)));
     if let Some(before) = before.filter(|before| *before < room.saturating_sub(1)) {
         let caret = format!("{}{}", " ".repeat(before), page.paint(Tone::Bad, "^"));

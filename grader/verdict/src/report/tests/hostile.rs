@@ -11,7 +11,7 @@ pub(super) fn nasty(verdict: &Verdict) -> Verdict {
     fn spoil(value: &mut Value, key: &str) {
         match value {
             // These are no free text.
-            Value::String(_) if ["outcome", "status", "credit"].contains(&key) => {}
+            Value::String(_) if ["outcome", "status", "credit", "kind"].contains(&key) => {}
             Value::String(text) => *text = samples::NASTY.to_owned(),
             Value::Array(items) => items.iter_mut().for_each(|item| spoil(item, key)),
             Value::Object(fields) => fields.iter_mut().for_each(|(key, item)| spoil(item, key)),
