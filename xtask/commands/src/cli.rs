@@ -56,6 +56,8 @@ pub struct Invocation {
     pub keep_survivors: bool,
     /// Whether `grade --no-diagnosis` is asked for.
     pub no_diagnosis: bool,
+    /// Whether `grade --verbose` is asked for.
+    pub verbose: bool,
     /// The name after `export --plan`.
     pub plan: Option<String>,
     /// The flags `similar --earlier` and `--reference`.
@@ -99,12 +101,16 @@ pub fn parse_invocation(name: &'static str, version: Option<&'static str>) -> In
         .long("no-diagnosis")
         .action(ArgAction::SetTrue)
         .help("Do not name known mistakes in reports and on the class page");
+    let verbose = Arg::new("verbose")
+        .long("verbose")
+        .action(ArgAction::SetTrue)
+        .help("Print every failure in full, as a file or another format has it [default: only the simplest one]");
     let plan = Arg::new("plan").long("plan").value_name("NAME").conflicts_with("gradescope")
         .help("Take the exercises of a plan in spec/course.json, besides those that are named: 6-weeks, 14-weeks or core");
     let command =
         GradescopeArgs::add_to(Cli::command()).mut_subcommands(|verb| match verb.get_name() {
             "mutants" => verb.args([&messages, &public, &keep_survivors]),
-            "grade" => verb.arg(&no_diagnosis),
+            "grade" => verb.args([&no_diagnosis, &verbose]),
             "export" => verb.arg(&plan),
             _ => verb,
         });
@@ -130,6 +136,9 @@ pub fn parse_invocation(name: &'static str, version: Option<&'static str>) -> In
             no_diagnosis: matches
                 .subcommand_matches("grade")
                 .is_some_and(|matches| matches.get_flag("no-diagnosis")),
+            verbose: matches
+                .subcommand_matches("grade")
+                .is_some_and(|matches| matches.get_flag("verbose")),
             plan: matches
                 .subcommand_matches("export")
                 .and_then(|matches| matches.get_one("plan").cloned()),

@@ -20,6 +20,7 @@ pub fn run(
     arguments: &GradeArgs,
     results: &ResultsArgs,
     has_diagnosis: bool,
+    is_verbose: bool,
     program: &dyn Program,
 ) -> Result<u8, Failure> {
     if arguments.format != Some(Format::Gradescope) && *results != ResultsArgs::default() {
@@ -69,6 +70,9 @@ pub fn run(
     };
     let text = match format {
         Format::Gradescope => report::gradescope::render(&verdicts, results.presentation()),
+        Format::Terminal if output.is_none() && !is_verbose => {
+            report::render_brief(&verdicts, &style)
+        }
         _ => report::render(&verdicts, format, &style),
     };
     output::deliver(&text, outlet.as_ref())?;
@@ -123,7 +127,11 @@ pub fn run_own(
         }
     }
     let render = |format| report::render(&verdicts, format, &output::style());
-    output::print(&render(Format::Terminal))?;
+    if std::env::var_os(rules::rerun::BRIEF_VARIABLE).is_some() {
+        output::print(&report::render_brief(&verdicts, &output::style()))?;
+    } else {
+        output::print(&render(Format::Terminal))?;
+    }
     outlet
         .write(&render(Format::Json))
         .map_err(Failure::setup)?;
