@@ -10,7 +10,7 @@ use crate::exit::Failure;
 use crate::replay;
 
 const FOR_LEARNERS: &str = "\
-grade [EXERCISE]                  Run the hidden tests, and record the grade
+grade [EXERCISE] [--verbose]      Run the hidden tests, and record the grade
   solution [EXERCISE]               After a pass, put the reference solution beside your code
   hunt [EXERCISE] [NUMBER]          Find the mistake in a running cluster, without seeing its code
   book [--open]                     Build the lessons and handouts for the browser";
@@ -77,7 +77,7 @@ pub enum Command {
     Play { seed: Option<String>, web: bool },
     Why { story: Option<String> },
     Hunt { number: Option<String> },
-    Grade,
+    Grade { verbose: bool },
     Solution,
     Book { open: bool },
 }
@@ -113,7 +113,7 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
     while let Some(argument) = parser.next()? {
         match (name.as_str(), argument) {
             (_, Arg::Short('h') | Arg::Long("help")) => return Ok(None),
-            ("check" | "replay", Arg::Long("all")) => all = true,
+            ("check" | "replay", Arg::Long("all")) | ("grade", Arg::Long("verbose")) => all = true,
             ("progress", Arg::Long("add")) => reports.extend(parser.values()?.map(PathBuf::from)),
             ("play", Arg::Long("seed")) => seed = Some(parser.value()?.string()?),
             ("play", Arg::Long("web")) => web = true,
@@ -150,7 +150,7 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
         "play" => Command::Play { seed, web },
         "why" => Command::Why { story: words.pop() },
         "hunt" => Command::Hunt { number: detail() },
-        "grade" => Command::Grade,
+        "grade" => Command::Grade { verbose: all },
         "solution" => Command::Solution,
         "book" => Command::Book { open },
         _ => {

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use rules::catalogue::Exercise;
-use rules::rerun::Program;
+use rules::rerun::{BRIEF_VARIABLE, Program};
 use serde_json::Value;
 
 use crate::exit::{FINDINGS, Failure, SUCCESS};
@@ -13,11 +13,12 @@ use crate::terminal::{self, wrap};
 use crate::workspace::Workspace;
 use crate::{cargo, check, progress, simulation, state};
 
-pub fn grade(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure> {
+pub fn grade(workspace: &Workspace, exercise: &Exercise, verbose: bool) -> Result<u8, Failure> {
     let mut program = program(
         workspace,
         "your instructor grades; `check` runs the public tests",
     )?;
+    program.envs((!verbose).then_some((BRIEF_VARIABLE, "1")));
     let (package, folder) = (&exercise.spec.package, workspace.folder(exercise));
     // For the whole folder, the report would list given files, such as `proto/`, as unused.
     let submission = match exercise.spec.student_tests_percent {
@@ -57,15 +58,9 @@ fn advice(workspace: &Workspace, exercise: &Exercise, report: &Path) -> String {
         serde_json::from_slice(&std::fs::read(report).unwrap_or_default()).unwrap_or_default();
     let (verdict, package) = (&report["verdicts"][0], &exercise.spec.package);
     let findings = || verdict["findings"].as_array().into_iter().flatten();
-    let has = |start| {
-        findings().any(|it| {
-            it["subject"]
-                .as_str()
-                .is_some_and(|it| it.starts_with(start))
-        })
-    };
+    let has = |kind: &str| findings().any(|finding| finding["kind"] == kind);
     let mut text = String::new();
-    if verdict["broken_rules"].is_array() || has("This looks like a known mistake") {
+    if verdict["broken_rules"].is_array() || has("known_mistake") {
         text.extend(check::failing_story(workspace, exercise).map(|it| format!("\n{it}\n")));
     }
     let rows = verdict["criteria"].as_array().into_iter().flatten();
@@ -80,7 +75,7 @@ fn advice(workspace: &Workspace, exercise: &Exercise, report: &Path) -> String {
             "\nTo take over a failed run just before its last step:\n    cargo xtask play {package} --seed {seed}\n"
         );
     }
-    if has("A wrong value") || has("A broken guarantee") || has("A stall") {
+    if has("wrong_value") || has("broken_guarantee") || has("stall") {
         text +=
             "\nFor a hint, name a section or a criterion of the report: cargo xtask hint SECTION\n";
     }

@@ -115,13 +115,19 @@ fn a_learner_gets_from_start_to_the_solution() {
         "{}",
         graded.text
     );
+    let report = std::fs::read_to_string(root.join("target/reports/raft-core.json")).unwrap();
+    let places = report.matches("\"column\"").count();
+    assert_eq!(
+        places, 2,
+        "only the replayed test and its finding have a line"
+    );
     let mut lines = graded.text.lines();
     let command = lines
         .find_map(|line| line.split_once("→ cargo xtask "))
         .unwrap()
         .1;
     let replayed = xtask(command);
-    replayed.expect(1, &["│ [member 7] beat", &place]);
+    replayed.expect(1, &["│ [member 1] beat", &place]);
     assert_eq!(
         replayed.text.matches("] beat").count(),
         1,
