@@ -4,7 +4,7 @@ use super::members::agree;
 use super::observed::Topic;
 use super::{
     Core, append, appends, applied, ask, check_eq, command, entries, follower, in_setup, leader,
-    log_of, matches_up_to, no_progress, refusal, replicate, stall_if, vote,
+    log_of, matches_up_to, no_progress, no_progress_if, refusal, replicate, vote,
 };
 
 #[test]
@@ -17,7 +17,7 @@ fn an_entry_is_committed_when_a_majority_holds_it() {
         for holders in 2..=size {
             node.handle_append_entries_response(holders, matches_up_to(1, 1));
             check_eq(
-                &stall_if(
+                &no_progress_if(
                     holders >= needed,
                     &format!(
                         "is_committed(1) with the entry on {holders} of {size} members, the leader included"
@@ -218,7 +218,7 @@ fn an_entry_of_the_leaders_term_commits_all_before_it() {
         }
     }
     check_eq(
-        &stall_if(
+        &no_progress_if(
             nodes[0].commit_index() == 0 && all.is_empty(),
             "(commit_index, applied) of member 1 at Figure 8 (e), after it has sent entry 3 of term 4 to members 2 and 3 of 5",
         ),
@@ -272,7 +272,7 @@ fn thousands_of_entries_are_repaired_and_applied() {
         let is_behind =
             right.starts_with(&commands) && commands.len() as u64 == member.commit_index();
         testbed::check_items(
-            &stall_if(
+            &no_progress_if(
                 is_behind,
                 &format!("What {role} has applied after up to 400 heartbeats and round trips"),
             ),

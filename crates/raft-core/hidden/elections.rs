@@ -2,7 +2,7 @@
 
 use super::members::agree;
 use super::observed::Topic;
-use super::{append, candidate, check_eq, no_progress, stall_if, vote};
+use super::{append, candidate, check_eq, no_progress, no_progress_if, vote};
 use crate::RaftState;
 
 /// §5.2: "votes from a majority of the servers in the full cluster for the same term".
@@ -19,7 +19,7 @@ fn a_majority_of_the_whole_cluster_elects_a_leader() {
                 RaftState::Candidate
             };
             check_eq(
-                &stall_if(
+                &no_progress_if(
                     votes >= needed,
                     &format!("The state with {votes} of {size} votes, its own included"),
                 ),

@@ -49,8 +49,7 @@ pub(super) struct Step<'a> {
 impl Step<'_> {
     /// A value of this step, as a failure names it.
     pub(super) fn name(&self, value: &str) -> String {
-        let (id, before, input) = (self.id, self.before, self.input);
-        format!("member {id}, {before}, handles {input}. Then {value}")
+        format!("{value} after the last call (before it: {})", self.before)
     }
 
     /// The state after the input.

@@ -2,7 +2,7 @@
 
 use super::members::agree;
 use super::observed::Topic;
-use super::{append, applied, check_eq, entries, follower, log_of, member, stall_if};
+use super::{append, applied, check_eq, entries, follower, log_of, member, no_progress_if};
 
 /// §5.3: "If the follower does not find an entry in its log with the same index and term, then it
 /// refuses the new entries".
@@ -32,7 +32,7 @@ fn entries_behind_an_entry_that_is_not_shared_are_refused() {
     let mut node = follower(2, 3, &log, 5);
     node.handle_append_entries(append(6, 1, (6, 4), entries(7, &[6]), 0));
     check_eq(
-        &stall_if(
+        &no_progress_if(
             log_of(&node) == log,
             &format!(
                 "The log of a follower that had the log {log:?} and got a new entry after entry 6 of term 4"
@@ -118,7 +118,7 @@ fn a_follower_confirms_and_commits_only_up_to_the_messages_end() {
         let is_behind =
             found.0 <= Some(2) && found.1 <= 2 && found.2 == [1_001, 1_002][..found.1 as usize];
         check_eq(
-            &stall_if(
+            &no_progress_if(
                 is_behind,
                 &format!(
                     "(conflict_index, commit_index, applied) of a follower with the log [1, 1, 2, 2] that gets the \
@@ -153,7 +153,7 @@ fn a_follower_applies_each_committed_entry_once_and_in_order() {
         commits.push(node.commit_index());
     }
     check_eq(
-        &stall_if(
+        &no_progress_if(
             all.is_empty() && node.commit_index() == 0,
             "What a follower applied over seven messages, three of them late or repeated",
         ),

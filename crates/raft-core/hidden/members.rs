@@ -6,7 +6,7 @@ use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, subsequence, vec};
+use testbed::strategy::{BoxedStrategy, Strategy, edge, prop_oneof, subsequence, vec};
 use testbed::{BrokenRule, Difference, Step as Lockstep};
 
 use super::facts::{Fact, Step};
@@ -15,8 +15,10 @@ use super::sent;
 
 testbed::sides!("members_side.rs");
 
-/// More members than any cluster has here; no id means "none".
-const IDS: [u64; 5] = [7, 0, 99, 71, 1 << 32];
+/// No id means "none", and ids need not be small or in order.
+const UNUSUAL_IDS: Ids = &[7, 0, 99, 71, 1 << 32];
+/// The ids with which a failure is told, if they show it too.
+const PLAIN_IDS: Ids = &[1, 2, 3, 4, 5];
 /// How many histories are tried.
 const SEQUENCES: u32 = 225;
 /// How many messages may still arrive late.
@@ -24,14 +26,17 @@ const RECENT: usize = 24;
 /// More messages than this in one call mean that the members never agree.
 const MOST_MESSAGES: usize = 400;
 
-/// Members are places in `IDS`.
+type Ids = &'static [u64];
+
+/// Members are places in `ids`.
 #[derive(Clone)]
 enum Call {
-    /// The first call: a cluster of so many members.
-    New(usize),
+    /// The first call: a cluster of these members.
+    New(Ids),
     /// A member's election timer fires. Its messages reach `voters`, and their answers come back. Then as for
     /// `Heartbeat`.
     Election {
+        ids: Ids,
         member: usize,
         voters: Vec<usize>,
         commands: usize,
@@ -40,6 +45,7 @@ enum Call {
     /// So many commands are proposed to a member, then its heartbeat timer fires. Its messages reach `followers`, and
     /// their answers come back.
     Heartbeat {
+        ids: Ids,
         member: usize,
         commands: usize,
         followers: Vec<usize>,
@@ -48,14 +54,15 @@ enum Call {
     Late(usize),
 }
 
+/// A report has these texts only if a call does not return. Otherwise it lists the calls on the member that failed.
 impl fmt::Debug for Call {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let others = |member: usize, places: &[usize]| -> Vec<u64> {
+        let others = |ids: Ids, member: usize, places: &[usize]| -> Vec<u64> {
             let others = places.iter().filter(|&&place| place != member);
-            others.map(|&place| IDS[place]).collect()
+            others.map(|&place| ids[place]).collect()
         };
-        let (member, commands, followers) = match self {
-            Self::New(size) => return write!(f, "a cluster of the members {:?}", &IDS[..*size]),
+        let (ids, member, commands, followers) = match self {
+            Self::New(ids) => return write!(f, "a cluster of the members {ids:?}"),
             Self::Late(back) => {
                 return write!(
                     f,
@@ -64,26 +71,28 @@ impl fmt::Debug for Call {
                 );
             }
             Self::Election {
+                ids,
                 member,
                 voters,
                 commands,
                 followers,
             } => {
-                let voters = others(*member, voters);
+                let voters = others(ids, *member, voters);
                 write!(
                     f,
                     "member {} has an election timeout and reaches {voters:?}, then",
-                    IDS[*member]
+                    ids[*member]
                 )?;
-                (member, commands, followers)
+                (ids, member, commands, followers)
             }
             Self::Heartbeat {
+                ids,
                 member,
                 commands,
                 followers,
             } => {
-                write!(f, "member {}", IDS[*member])?;
-                (member, commands, followers)
+                write!(f, "member {}", ids[*member])?;
+                (ids, member, commands, followers)
             }
         };
         if *commands > 0 {
@@ -92,35 +101,41 @@ impl fmt::Debug for Call {
         write!(
             f,
             " has a heartbeat timeout and reaches {:?}",
-            others(*member, followers)
+            others(ids, *member, followers)
         )
     }
 }
 
 fn calls() -> BoxedStrategy<Vec<Call>> {
-    prop_oneof![calls_of(3), calls_of(4), calls_of(5)]
+    let of_any_size =
+        |ids: Ids| prop_oneof![calls_of(&ids[..3]), calls_of(&ids[..4]), calls_of(ids)];
+    let plainer = vec![calls_of(&PLAIN_IDS[..3]), of_any_size(PLAIN_IDS)];
+    edge::with_plainer(of_any_size(UNUSUAL_IDS), plainer)
 }
 
-fn calls_of(size: usize) -> BoxedStrategy<Vec<Call>> {
+fn calls_of(ids: Ids) -> BoxedStrategy<Vec<Call>> {
+    let size = ids.len();
     let some = || subsequence(Vec::from_iter(0..size), 0..=size);
-    let election =
-        (0..size, some(), 0..4_usize, some()).prop_map(|(member, voters, commands, followers)| {
-            Call::Election {
-                member,
-                voters,
-                commands,
-                followers,
-            }
-        });
-    let heartbeat =
-        (0..size, 0..4_usize, some()).prop_map(|(member, commands, followers)| Call::Heartbeat {
+    let election = (0..size, some(), 0..4_usize, some()).prop_map(
+        move |(member, voters, commands, followers)| Call::Election {
+            ids,
+            member,
+            voters,
+            commands,
+            followers,
+        },
+    );
+    let heartbeat = (0..size, 0..4_usize, some()).prop_map(move |(member, commands, followers)| {
+        Call::Heartbeat {
+            ids,
             member,
             commands,
             followers,
-        });
+        }
+    });
     let late = (0..RECENT).prop_map(Call::Late);
     vec(prop_oneof![2 => election, 1 => heartbeat, 2 => late], 1..14)
-        .prop_map(move |calls| [vec![Call::New(size)], calls].concat())
+        .prop_map(move |calls| [vec![Call::New(ids)], calls].concat())
 }
 
 /// A member as the reference and as the submission.
@@ -135,7 +150,7 @@ struct Pair {
 }
 
 struct Network {
-    ids: Vec<u64>,
+    ids: Ids,
     members: Vec<Pair>,
     /// All messages, with their receivers.
     sent: Vec<(usize, Input)>,
@@ -150,14 +165,19 @@ enum End {
 }
 
 impl Network {
-    fn new(size: usize) -> Self {
-        let ids = IDS[..size].to_vec();
+    fn new(ids: Ids) -> Self {
         let pair = |&id: &u64| {
-            let reference: reference_side::Core = Member::new(id, &ids);
+            testbed::before_isolated_call(
+                format_args!("member {id}"),
+                format_args!(
+                    "let mut raft = RaftCore::new(RaftConfig {{ node_id: {id}, cluster: vec!{ids:?}, .. }})"
+                ),
+            );
+            let reference: reference_side::Core = Member::new(id, ids);
             Pair {
                 state: reference.shows(),
                 reference,
-                submission: Member::new(id, &ids),
+                submission: Member::new(id, ids),
                 known: BTreeMap::new(),
                 votes: BTreeMap::new(),
             }
@@ -172,8 +192,8 @@ impl Network {
 
     fn call(&mut self, call: &Call, topic: Topic, seen: &AtomicUsize) -> Result<(), End> {
         let (member, commands, followers) = match call {
-            Call::New(size) => {
-                *self = Self::new(*size);
+            Call::New(ids) => {
+                *self = Self::new(ids);
                 return Ok(());
             }
             Call::Election {
@@ -181,6 +201,7 @@ impl Network {
                 voters,
                 commands,
                 followers,
+                ..
             } => {
                 self.deliver(*member, Input::ElectionTimeout, voters, topic, seen)?;
                 (*member, commands, followers)
@@ -189,6 +210,7 @@ impl Network {
                 member,
                 commands,
                 followers,
+                ..
             } => (*member, commands, followers),
             Call::Late(message) => {
                 let late = self.sent.iter().rev().nth(*message).cloned();
@@ -240,7 +262,7 @@ impl Network {
     ) -> Result<Vec<(usize, Input)>, End> {
         let id = self.ids[member];
         let pair = &mut self.members[member];
-        testbed::before_call(format_args!("member {id}"), input);
+        testbed::before_isolated_call(format_args!("member {id}"), input);
         let (right, found) = (pair.reference.take(input), pair.submission.take(input));
         let (state, found_state) = (pair.reference.shows(), pair.submission.shows());
         if pair.is_other_choice(input, &right, &found, &found_state) {
@@ -257,12 +279,19 @@ impl Network {
         };
         let (expected, shown) = (step(&state, &right), step(&found_state, &found));
         compare(&shown, expected.state_facts(), shown.state_facts(), seen)?;
-        compare(
+        let safety = compare(
             &shown,
             expected.safety_facts(&expected),
             shown.safety_facts(&expected),
             seen,
-        )?;
+        );
+        if let Err(End::Difference(mut broken)) = safety {
+            // "True" alone does not say what has gone wrong.
+            for (side, state) in [("your member", &found_state), ("the reference", &state)] {
+                broken.what += &format!("\n  {side} is now {state}, commit_index {}", state.commit);
+            }
+            return Err(End::Difference(broken));
+        }
         // A member that has refused a vote still has it, which its state does not show.
         if state != found_state || topic.is_safety() && right.vote != found.vote {
             return Err(End::Open);
@@ -400,7 +429,7 @@ pub(super) fn agree(name: &str, topic: Topic) {
     let seen = seen.load(Ordering::Relaxed);
     testbed::check(
         seen > 0,
-        &testbed::no_progress(
+        &testbed::never_reached(
             "the number of steps in random histories in which a member did what this criterion is about",
         ),
         &seen,
@@ -409,7 +438,7 @@ pub(super) fn agree(name: &str, topic: Topic) {
 }
 
 fn differs(calls: &[Call], topic: Topic, seen: &AtomicUsize) -> Result<(), Difference> {
-    let mut network = Network::new(0);
+    let mut network = Network::new(&[]);
     testbed::lockstep_with(calls, |call, right, found| {
         match network.call(call, topic, seen) {
             Ok(()) => Lockstep::Compare,

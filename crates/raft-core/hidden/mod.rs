@@ -30,7 +30,7 @@ mod voting;
 mod simulation;
 
 use ::raft_core as reference;
-use testbed::{check_eq, in_setup, no_progress};
+use testbed::{check_eq, in_setup, no_progress, no_progress_if};
 
 use crate::{
     AppendEntriesRequest, AppendEntriesResponse, LogEntry, RaftConfig, RaftCore, RaftOutput,
@@ -41,15 +41,6 @@ use crate::{
 type Core = RaftCore<u32>;
 type Outputs = Vec<RaftOutput<u32>>;
 type Entries = Vec<LogEntry<u32>>;
-
-/// Marks `action` as a stall if a wrong result can only be that the member does too little, which is always safe.
-fn stall_if(does_too_little: bool, action: &str) -> String {
-    if does_too_little {
-        no_progress(action)
-    } else {
-        action.to_owned()
-    }
-}
 
 /// A new member of `cluster`, which has its first id.
 fn first_of(cluster: &[u64]) -> Core {

@@ -1,6 +1,6 @@
 //! What a member is given, returns and shows, in types that are the same for both sides.
 
-use std::fmt::{self, Display, Formatter};
+use std::fmt::{self, Debug, Display, Formatter};
 use std::time::Duration;
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -131,52 +131,89 @@ impl Outputs {
     }
 }
 
+/// Writes a struct as Rust does, with `..` for the fields that are 0, `None` or empty, unless that value says something.
+fn write_struct(f: &mut Formatter<'_>, name: &str, fields: &[(&str, &dyn Debug)]) -> fmt::Result {
+    let mut shown = Vec::new();
+    for (field, value) in fields {
+        let value = format!("{value:?}");
+        let is_default = ["0", "None", "[]"].contains(&value.as_str());
+        if !is_default || ["candidate_id", "leader_id", "conflict_index"].contains(field) {
+            shown.push(format!("{field}: {value}"));
+        }
+    }
+    if shown.len() < fields.len() {
+        shown.push("..".to_owned());
+    }
+    write!(f, "{name} {{ {} }}", shown.join(", "))
+}
+
+/// An entry by its index and term.
+struct Entry(u64, u64);
+
+impl Debug for Entry {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        write!(f, "{{ index: {}, term: {} }}", self.0, self.1)
+    }
+}
+
 impl Display for Ask {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        write!(
-            f,
-            "{{term {}, candidate_id {}, last_log_index {}, last_log_term {}}}",
-            self.term, self.candidate, self.last.0, self.last.1
-        )
+        let fields: [(&str, &dyn Debug); 4] = [
+            ("term", &self.term),
+            ("candidate_id", &self.candidate),
+            ("last_log_index", &self.last.0),
+            ("last_log_term", &self.last.1),
+        ];
+        write_struct(f, "RequestVoteRequest", &fields)
     }
 }
 
 impl Display for Append {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let terms: Vec<u64> = self.entries.iter().map(|entry| entry.0).collect();
-        write!(
-            f,
-            "{{term {}, leader_id {}, prev_log_index {}, prev_log_term {}, entries of the terms {terms:?}, leader_commit {}}}",
-            self.term, self.leader, self.prev.0, self.prev.1, self.commit
-        )
+        let mut entries = Vec::new();
+        for (offset, (term, _)) in (1..).zip(&self.entries) {
+            entries.push(Entry(self.prev.0.saturating_add(offset), *term));
+        }
+        let fields: [(&str, &dyn Debug); 6] = [
+            ("term", &self.term),
+            ("leader_id", &self.leader),
+            ("prev_log_index", &self.prev.0),
+            ("prev_log_term", &self.prev.1),
+            ("entries", &entries),
+            ("leader_commit", &self.commit),
+        ];
+        write_struct(f, "AppendEntriesRequest", &fields)
     }
 }
 
 impl Display for Appended {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        write!(
-            f,
-            "{{term {}, success {}, conflict_index {:?}, conflict_term {:?}}}",
-            self.term, self.success, self.index, self.conflict_term
-        )
+        let fields: [(&str, &dyn Debug); 4] = [
+            ("term", &self.term),
+            ("success", &self.success),
+            ("conflict_index", &self.index),
+            ("conflict_term", &self.conflict_term),
+        ];
+        write_struct(f, "AppendEntriesResponse", &fields)
     }
 }
 
+/// The call as a student would write it.
 impl Display for Input {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            Self::ElectionTimeout => f.write_str("on_election_timeout()"),
-            Self::HeartbeatTimeout => f.write_str("on_heartbeat_timeout()"),
-            Self::Propose(command) => write!(f, "propose({command})"),
-            Self::RequestVote(ask) => write!(f, "the RequestVote {ask}"),
-            Self::VoteOf(from, Vote { term, granted }) => {
-                write!(
-                    f,
-                    "the response {{term {term}, vote_granted {granted}}} of member {from}"
-                )
+            Self::ElectionTimeout => f.write_str("raft.on_election_timeout()"),
+            Self::HeartbeatTimeout => f.write_str("raft.on_heartbeat_timeout()"),
+            Self::Propose(command) => write!(f, "raft.propose({command})"),
+            Self::RequestVote(ask) => write!(f, "raft.handle_request_vote({ask})"),
+            Self::VoteOf(from, Vote { term, granted }) => write!(
+                f,
+                "raft.handle_request_vote_response({from}, RequestVoteResponse {{ term: {term}, vote_granted: {granted} }})"
+            ),
+            Self::AppendEntries(append) => write!(f, "raft.handle_append_entries({append})"),
+            Self::AnswerOf(from, answer) => {
+                write!(f, "raft.handle_append_entries_response({from}, {answer})")
             }
-            Self::AppendEntries(append) => write!(f, "the AppendEntries {append}"),
-            Self::AnswerOf(from, answer) => write!(f, "the response {answer} of member {from}"),
         }
     }
 }
@@ -184,10 +221,10 @@ impl Display for Input {
 impl Display for State {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let terms: Vec<u64> = self.log.iter().map(|entry| entry.1).collect();
-        write!(
-            f,
-            "a {} in term {} with entries of the terms {terms:?}",
-            self.role, self.term
-        )
+        write!(f, "a {} in term {}", self.role, self.term)?;
+        if !terms.is_empty() {
+            write!(f, " with entries of the terms {terms:?}")?;
+        }
+        Ok(())
     }
 }

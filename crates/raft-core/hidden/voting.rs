@@ -3,7 +3,7 @@
 use super::members::agree;
 use super::observed::Topic;
 use super::{
-    append, ask, candidate, check_eq, entries, first_of, follower, leader, member, stall_if,
+    append, ask, candidate, check_eq, entries, first_of, follower, leader, member, no_progress_if,
 };
 
 #[test]
@@ -17,7 +17,7 @@ fn a_member_votes_once_per_term() {
             answers.push(response.vote_granted);
         }
         check_eq(
-            &stall_if(
+            &no_progress_if(
                 answers[..2] != [true; 2] && answers[2..] != [true; 2],
                 &format!(
                     "vote_granted for {first} and {second} in term 1, then for {second} and {first} in \
@@ -89,7 +89,7 @@ fn only_an_up_to_date_candidate_gets_the_vote() {
         let mut node = follower(1, 3, &[1, 1, 2], 5);
         let (response, _) = node.handle_request_vote(ask(6, 2, last));
         check_eq(
-            &stall_if(
+            &no_progress_if(
                 granted,
                 &format!(
                     "vote_granted of a member with the log [1, 1, 2] for a candidate whose last entry is \
