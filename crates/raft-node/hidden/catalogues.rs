@@ -301,9 +301,12 @@ impl<N> Catalogue<N> {
                     tries += 1;
                     assert!(
                         tries < 500,
-                        "GET {path} at node {} is not answered with 200 within 10 s, expected an answer since \
-                         all nodes are running, and a new leader first commits an empty entry (1.4)",
-                        node + 1
+                        "{}",
+                        testbed::no_progress(format!(
+                            "GET {path} at node {} is not answered with 200 within 10 s, expected an answer since \
+                             all nodes are running, and a new leader first commits an empty entry (1.4)",
+                            node + 1
+                        ))
                     );
                     self.wait(20);
                 }
