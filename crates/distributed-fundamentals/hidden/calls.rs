@@ -80,18 +80,7 @@ impl Ends {
 impl fmt::Debug for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::NewCaller(setup) => write!(
-                f,
-                "a new Caller with first_key {}, retry_count {}, backoff_base_ms {}, try_timeout {} ms, seed {} and RetryBudget::new({}); each call has {} ms and a body of {} bytes",
-                setup.first_key,
-                setup.retry_count,
-                setup.backoff_base_ms,
-                setup.try_timeout_ms,
-                setup.seed,
-                setup.burst,
-                setup.time_ms,
-                setup.body().len()
-            ),
+            Self::NewCaller(setup) => setup.describe(f),
             Self::Call { tries } if tries.len() > 9 => write!(
                 f,
                 "call(), whose first try gets {:?}, try {} {:?}, and all between {:?}",
@@ -150,6 +139,32 @@ const MAX_BACKOFF: Duration = Duration::from_secs(60);
 const DAY_MS: u64 = 86_400_000;
 
 impl Setup {
+    /// Leaves out the settings that have their plainest value.
+    fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "a new Caller with retry_count {}, try_timeout {} ms",
+            self.retry_count, self.try_timeout_ms
+        )?;
+        for (name, value) in [
+            ("first_key", self.first_key),
+            ("backoff_base_ms", self.backoff_base_ms),
+            ("seed", self.seed),
+        ] {
+            if value > 0 {
+                write!(f, ", {name} {value}")?;
+            }
+        }
+        write!(f, " and RetryBudget::new({})", self.burst)?;
+        if self.time_ms != DAY_MS {
+            write!(f, "; each call has {} ms", self.time_ms)?;
+        }
+        if self.seed > 0 {
+            write!(f, "; each body has {} bytes", self.body().len())?;
+        }
+        Ok(())
+    }
+
     fn body(&self) -> &'static [u8] {
         match self.seed {
             0 => b"one tea",

@@ -41,12 +41,17 @@ pub(super) enum Call {
 impl fmt::Debug for Call {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Tick { clock, nodes } => write!(f, "clock{clock}.tick() for each of {nodes:?}"),
+            Self::Tick { clock, nodes } => {
+                let ticks = nodes
+                    .iter()
+                    .map(|node| format!("clock{clock}.tick({node:?})"));
+                f.write_str(&ticks.collect::<Vec<_>>().join("; "))
+            }
             Self::Merge {
                 clock,
                 other,
                 local_node,
-            } => write!(f, "clock{clock}.merge(clock{other}, {local_node:?})"),
+            } => write!(f, "clock{clock}.merge(&clock{other}, {local_node:?})"),
             Self::Clone { clock, of } => write!(f, "clock{clock} = clock{of}.clone()"),
             Self::Read { clock, json } => {
                 let json = json.replace('\n', "\\n");

@@ -9,6 +9,8 @@ use api::{ClockError, VectorClock};
 
 pub struct Clocks {
     clocks: [VectorClock; 3],
+    /// Which clocks no call has changed.
+    is_new: [bool; 3],
     /// All nodes that the calls name.
     nodes: BTreeSet<String>,
     shown: &'static [Shown],
@@ -18,6 +20,7 @@ impl Clocks {
     pub fn new(shown: &'static [Shown]) -> Self {
         Self {
             clocks: [(); 3].map(|()| VectorClock::new()),
+            is_new: [true; 3],
             nodes: NODES.map(str::to_owned).into(),
             shown,
         }
@@ -31,6 +34,11 @@ impl Clocks {
 
 impl Side<Call> for Clocks {
     fn apply(&mut self, call: &Call, view: &mut View) {
+        let (Call::Tick { clock, .. }
+        | Call::Merge { clock, .. }
+        | Call::Clone { clock, .. }
+        | Call::Read { clock, .. }) = call;
+        self.is_new[*clock] = false;
         match call {
             Call::Tick { clock, nodes } => {
                 self.nodes.extend(nodes.iter().cloned());
@@ -82,8 +90,15 @@ impl Side<Call> for Clocks {
                 view.equal(name("known_nodes()"), clock.known_nodes(), rule);
             }
             if self.shown.contains(&Shown::Order) {
-                let other = &self.clocks[(number + 1) % 3];
-                let name = |method: &str| name(&format!("{method}(clock{})", (number + 1) % 3));
+                let next = (number + 1) % 3;
+                let other = &self.clocks[next];
+                let new = match (self.is_new[number], self.is_new[next]) {
+                    (true, true) => ", where both are VectorClock::new()",
+                    (true, false) => ", where the first is VectorClock::new()",
+                    (false, true) => ", where the second is VectorClock::new()",
+                    (false, false) => "",
+                };
+                let name = |method: &str| name(&format!("{method}(&clock{next}){new}"));
                 let rule = "by all counts of both clocks, where a missing count is 0 (1.5)";
                 view.equal(name("compare"), clock.compare(other), rule);
                 view.equal(name("happened_before"), clock.happened_before(other), rule);
