@@ -67,7 +67,7 @@ fn run() -> Result<u8, Failure> {
             &workspace,
             request.exercise.is_some().then(exercise).transpose()?,
         ),
-        Command::Grade { verbose } => course::grade(&workspace, exercise()?, verbose),
+        Command::Grade { verbose } => course::grade(&workspace, exercise()?, *verbose),
         Command::Solution => course::solution(&workspace, exercise()?),
         Command::Hunt { number } => course::hunt(&workspace, exercise()?, number.as_deref()),
         Command::Book { open } => course::book(&workspace, *open),
