@@ -620,8 +620,11 @@ pub(super) fn agree(name: &str, topic: Topic) {
     let seen = seen.load(Ordering::Relaxed);
     assert!(
         seen > 0,
-        "this criterion could not be checked: in each history, m1's list was wrong before the first step that the \
-         criterion is about. Correct the member list first (1.3, 1.7)"
+        "{}",
+        testbed::never_reached(
+            "this criterion could not be checked: in each history, m1's list was wrong before the first step that the \
+             criterion is about. Correct the member list first (1.3, 1.7)"
+        )
     );
 }
 

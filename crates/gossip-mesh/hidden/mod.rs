@@ -250,7 +250,10 @@ fn tick_until_ping_of(
             _ => answer(node, &actions),
         }
     }
-    panic!("m1 did not ping m{target} in {limit} ticks, although every live member has its turn");
+    let message = format!(
+        "m1 did not ping m{target} in {limit} ticks, although every live member has its turn"
+    );
+    panic!("{}", testbed::no_progress(message));
 }
 
 /// Lets the probe of `target` fail, by both of its timers, and says what the second one did.
