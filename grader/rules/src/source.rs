@@ -42,10 +42,23 @@ impl SourceTree {
     ///
     /// One [`SyntaxError`] for each file that is not Rust, or is nested deeper than [`DEEPEST`].
     pub fn parse(files: &Files) -> Result<Self, Vec<SyntaxError>> {
+        let empty = Self {
+            files: BTreeMap::new(),
+        };
+        empty.with_texts(files)
+    }
+
+    /// As [`parse`](Self::parse), but a file that this tree has with the same text is not parsed again.
+    ///
+    /// # Errors
+    ///
+    /// As for [`parse`](Self::parse).
+    pub fn with_texts(&self, files: &Files) -> Result<Self, Vec<SyntaxError>> {
         let mut parsed = BTreeMap::new();
         let mut errors = Vec::new();
         for (path, text) in files {
-            match SourceFile::parse(path, text) {
+            let known = self.file(path).filter(|file| file.text == *text).cloned();
+            match known.map_or_else(|| SourceFile::parse(path, text), Ok) {
                 Ok(file) => drop(parsed.insert(path.clone(), file)),
                 Err(error) => errors.push(error),
             }

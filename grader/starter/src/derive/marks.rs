@@ -46,6 +46,10 @@ pub(super) fn given_comment(
     attributes: &[syn::Attribute],
     lexed: &Lexed<'_>,
 ) -> Option<Range<usize>> {
+    // The place of an item is costly to find: `syn` prints all its tokens for that.
+    if !lexed.text().contains("given") {
+        return None;
+    }
     let start = item.span().byte_range().start;
     let from = lexed.code_before(start).map_or(0, |token| token.range.end);
     let outer = attributes

@@ -59,7 +59,7 @@ pub(super) fn open(reference: &SourceTree) -> Result<Opened, Vec<DeriveFault>> {
     if !faults.is_empty() {
         return Err(faults);
     }
-    let tree = SourceTree::parse(&files).map_err(|errors| {
+    let tree = reference.with_texts(&files).map_err(|errors| {
         let fault = |error: rules::source::SyntaxError| DeriveFault {
             line: first_region(reference, &error.path),
             message: format!(
@@ -97,6 +97,9 @@ fn marker(text: &str) -> Option<Marker<'_>> {
 
 /// One edit for each region, and one for each `// starter:` line outside of them.
 fn edits(file: &SourceFile) -> Result<Vec<Edit>, DeriveFault> {
+    if !file.text.contains("solution") && !file.text.contains("starter:") {
+        return Ok(Vec::new());
+    }
     let lexed = Lexed::new(&file.text);
     let mut edits = Vec::new();
     let mut open: Option<(usize, String)> = None;
