@@ -1,6 +1,6 @@
 //! Packs the course into the program: `course.tar.gz`, and a list of its files to know it again by.
 
-#[path = "../../grader/verdict/src/course/files.rs"]
+#[path = "../../grader/course/src/files.rs"]
 mod files;
 
 use std::error::Error;

@@ -47,7 +47,7 @@ pub(crate) fn start_program() -> Command {
     cargo_run(
         "--package xtask --bin xtask-start --features start --profile xtask",
         "xtask/xtask-start",
-        "cargo builds the program that writes workspaces and recognises known mistakes now",
+        "cargo builds the program that recognises known mistakes and writes workspaces now",
     )
 }
 

@@ -1,4 +1,4 @@
-//! `cargo xtask` with the feature `start`. It has a name of its own, since cargo builds it while `xtask` is running.
+//! `xtask` with the feature `start`, which also names known mistakes. It has a name of its own, since cargo builds it while `xtask` is running.
 
 use std::process::ExitCode;
 

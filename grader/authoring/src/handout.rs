@@ -8,13 +8,8 @@ use std::path::Path;
 
 use rules::spec::Spec;
 
-mod breach;
-mod contents;
-mod document;
-mod example;
 mod facts;
 mod length;
-mod parse;
 pub(crate) mod paths;
 mod prototype;
 mod quiz;
@@ -22,11 +17,10 @@ pub(crate) mod secrets;
 mod sections;
 mod words;
 
-pub use breach::HandoutBreach;
-pub use contents::{Block, Heading, Link, Passage, Span, Table};
-pub use document::{Handout, HandoutFault};
-pub use example::Example;
-pub(crate) use words::section_number;
+pub use starter::handout::{
+    Block, Example, Handout, HandoutBreach, HandoutFault, Heading, Link, Passage, Span, Table,
+};
+pub(crate) use starter::handout::{anchors, section_number};
 
 /// What keeps `handout` from being read in one sitting: more words than `most` (3,000 if the spec
 /// does not say), or lines that are too long.

@@ -24,7 +24,11 @@ impl Exercise {
     }
 
     /// The spec and tests that the course itself has for this exercise.
-    pub(crate) fn spec_without_overlay(&self) -> Result<Spec, CourseFault> {
+    ///
+    /// # Errors
+    ///
+    /// The spec or a hidden test file cannot be read.
+    pub fn spec_without_overlay(&self) -> Result<Spec, CourseFault> {
         let spec = Spec::load(&spec_path(&self.name, &self.spec_folder, None))?;
         Ok(spec.with_tests(&names_of_tests(&hidden_files(
             &self.name,
@@ -34,7 +38,8 @@ impl Exercise {
     }
 
     /// Where an author finds the hidden test file with this path.
-    pub(crate) fn place_of_hidden(&self, file: &str) -> String {
+    #[must_use]
+    pub fn place_of_hidden(&self, file: &str) -> String {
         let inner = Path::new(&self.name).join(file);
         match &self.overlay {
             Some(overlay) if overlay.path.join(&inner).is_file() => {
@@ -131,7 +136,7 @@ pub(super) fn hidden_files(
 mod tests {
     use std::path::Path;
 
-    use crate::course::Course;
+    use crate::Course;
 
     #[test]
     fn tests_are_added_and_a_spec_is_replaced() {

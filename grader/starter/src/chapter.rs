@@ -3,15 +3,16 @@
 
 use std::io::{self, ErrorKind};
 
+use course::Course;
 use rules::outline::{Chapter, Quizzes};
-use verdict::course::Course;
 
-/// A course need not have these two files.
-pub(crate) const GLOSSARY: &str = "docs/book/glossary.md";
-pub(crate) const QUIZZES: &str = "docs/book/quizzes.json";
+/// The glossary. A course need not have one.
+pub const GLOSSARY: &str = "docs/book/glossary.md";
+/// The questions of the chapters. A course need not have any.
+pub const QUIZZES: &str = "docs/book/quizzes.json";
 
 /// The text of a chapter.
-pub(crate) fn read(course: &Course, chapter: &Chapter) -> io::Result<String> {
+pub fn read(course: &Course, chapter: &Chapter) -> io::Result<String> {
     let is_allowed = |it: char| matches!(it, 'a'..='z' | '0'..='9' | '-');
     if !chapter.name.chars().all(is_allowed) {
         return Err(io::Error::other(
@@ -22,11 +23,12 @@ pub(crate) fn read(course: &Course, chapter: &Chapter) -> io::Result<String> {
 }
 
 /// The main heading of a page.
-pub(crate) fn title(text: &str) -> Option<&str> {
+pub fn title(text: &str) -> Option<&str> {
     text.lines().find_map(|line| line.strip_prefix("# "))
 }
 
-pub(crate) fn quizzes(course: &Course) -> io::Result<Quizzes> {
+/// The questions in [`QUIZZES`], or none if that file is missing.
+pub fn quizzes(course: &Course) -> io::Result<Quizzes> {
     match rules::text::read(&course.root().join(QUIZZES)) {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(Quizzes::new()),
         text => Ok(serde_json::from_str(&text?)?),
@@ -34,10 +36,7 @@ pub(crate) fn quizzes(course: &Course) -> io::Result<Quizzes> {
 }
 
 /// The glossary, with the exercise behind each term as a link. `pages` has the name and the link's target of each exercise.
-pub(crate) fn linked_glossary<'a>(
-    text: String,
-    pages: impl Iterator<Item = (&'a str, String)>,
-) -> String {
+pub fn linked_glossary<'a>(text: String, pages: impl Iterator<Item = (&'a str, String)>) -> String {
     pages.fold(text, |text, (name, page)| {
         text.replace(&format!("({name})"), &format!("([{name}]({page}))"))
     })

@@ -1,12 +1,14 @@
-//! What the tests of this package share.
+//! What the tests of this package and of `authoring` share.
+
+#![allow(dead_code, reason = "each of the two packages uses only some")]
 
 use std::path::Path;
 use std::process::Command;
 
+use course::Course;
 use rules::source::{Files, ROOT_FILE, SourceTree};
 use rules::spec::Spec;
 use tempfile::TempDir;
-use verdict::course::Course;
 
 pub(crate) fn files(list: &[(&str, &str)]) -> Files {
     let files = list.iter().map(|&(path, text)| (path.into(), text.into()));

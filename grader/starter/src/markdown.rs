@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::path::{Component, Path, PathBuf};
 
 /// `text` with each place replaced. The places are in order and do not overlap.
-pub(crate) fn replaced(text: &str, edits: Vec<(Range<usize>, String)>) -> String {
+pub fn replaced(text: &str, edits: Vec<(Range<usize>, String)>) -> String {
     let mut text = text.to_owned();
     for (place, new) in edits.into_iter().rev() {
         text.replace_range(place, &new);
@@ -13,13 +13,13 @@ pub(crate) fn replaced(text: &str, edits: Vec<(Range<usize>, String)>) -> String
 }
 
 /// The text that a reader sees of the link with this `source`, as Markdown.
-pub(crate) fn label(source: &str) -> Option<&str> {
+pub fn label(source: &str) -> Option<&str> {
     let end = (source.rfind("](").or(source.rfind("]["))).or(source.rfind(']'))?;
     source.get(1..end)
 }
 
 /// The path without `.` and `..`.
-pub(crate) fn plain(path: &Path) -> PathBuf {
+pub fn plain(path: &Path) -> PathBuf {
     let mut plain = PathBuf::new();
     for part in path.components() {
         match part {

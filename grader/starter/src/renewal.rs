@@ -1,13 +1,12 @@
-//! What `export` and `start` say about an update, and about their faults.
+//! What `export` and `start` say about an update.
 
 use std::path::Path;
 
-use authoring::export;
-
-use crate::exit::Failure;
+use crate::export;
 
 const MOST_TOOLS_LISTED: usize = 10;
 
+/// The lines that tell the user what `renewal` did to the workspace at `to`.
 pub fn describe(renewal: &export::Renewal, to: &Path) -> String {
     let renewed = match renewal.renewed.len() {
         0 => "no file had to be renewed".to_owned(),
@@ -76,13 +75,5 @@ fn list(heading: &str, paths: &[String]) -> String {
     match lines.is_empty() {
         true => lines,
         false => format!("{heading}:\n{lines}"),
-    }
-}
-
-pub fn failure(fault: export::ExportFault) -> Failure {
-    if fault.is_usage() {
-        Failure::usage(fault)
-    } else {
-        Failure::setup(fault)
     }
 }

@@ -1,53 +1,40 @@
 //! `cargo xtask start`: a learner's workspace.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use authoring::export;
-use verdict::course::files::{repository_around, run_git};
+use course::Course;
+use course::files::{repository_around, run_git};
 
-use crate::exit::{Failure, SUCCESS};
-use crate::output;
-use crate::program::Program;
-use crate::renewal::{describe, failure};
-use crate::session::Session;
+use crate::export::{self, ExportFault};
+use crate::renewal::describe;
 
-pub fn run(to: &Path, program: &dyn Program) -> Result<u8, Failure> {
-    let session = Session::open(program)?;
-    let course = session.course();
-    // Cargo can build the program of a checkout again; any other is called by its path.
-    let is_built_by_cargo = program.version().is_none() && course.root().join("xtask").is_dir();
-    let path = (!is_built_by_cargo).then(std::env::current_exe).transpose();
-    let path = path
-        .map_err(|error| Failure::setup(format!("cannot find this program's own path: {error}")))?;
-    anstream::eprintln!("Preparing starters, lessons and tests…");
-    let (exported, renewal) = export::start(course, to, path.as_deref()).map_err(failure)?;
+/// Writes or updates the workspace at `to`, and returns the text that tells the learner what to do next. `path` is the
+/// program that the workspace calls for a grade; without one, it calls `cargo xtask` in the course.
+///
+/// # Errors
+///
+/// As for [`export::start`].
+pub fn run(course: &Course, to: &Path, path: Option<PathBuf>) -> Result<String, ExportFault> {
+    eprintln!("Preparing starters, lessons and tests…");
+    let (exported, renewal) = export::start(course, to, path.as_deref())?;
     if let Err(note) = make_repository(to) {
-        anstream::eprintln!("note: {note}");
+        eprintln!("note: {note}");
     }
-    let (news, command) = match (renewal, exported.exercises.first()) {
-        (None, Some(first)) => {
-            let has_lesson = exported
-                .files
-                .contains(&format!("crates/{first}/LESSON.md"));
-            let page = if has_lesson { "LESSON.md" } else { "README.md" };
-            let news = format!(
-                "Your workspace is ready, and its README.md explains the commands.\n\
-                 Begin with crates/{first}/{page}. Its tests fail until you write the code:\n"
-            );
-            (news, format!("cargo test -p {first}"))
-        }
-        (renewal, _) => (
-            renewal.map(|it| describe(&it, to)).unwrap_or_default(),
-            "cargo xtask next".to_owned(),
-        ),
+    let enter = format!("    cd {}", quoted(to));
+    let (None, Some(first)) = (&renewal, exported.exercises.first()) else {
+        let news = renewal.map(|it| describe(&it, to)).unwrap_or_default();
+        return Ok(format!("{news}\n{enter}\n    cargo xtask next\n"));
     };
-    output::print(&format!("{news}\n    cd {}\n    {command}\n", quoted(to)))?;
-    Ok(SUCCESS)
-}
-
-pub fn write_solution(exercise: &str, to: &Path, program: &dyn Program) -> Result<u8, Failure> {
-    export::write_solution(Session::open(program)?.course(), exercise, to).map_err(failure)?;
-    Ok(SUCCESS)
+    let has_lesson = exported
+        .files
+        .contains(&format!("crates/{first}/LESSON.md"));
+    let page = if has_lesson { "LESSON.md" } else { "README.md" };
+    Ok(format!(
+        "Your workspace is ready, and its README.md explains the commands.\n\
+         Begin with crates/{first}/{page}. Its tests fail until you write the code:\n\n\
+         {enter}\n    cargo test -p {first}\n\n\
+         When they pass, run `cargo xtask grade` for your grade, and then `cargo xtask next`.\n"
+    ))
 }
 
 /// Puts the workspace under version control, or returns a note that says why it has not.

@@ -6,7 +6,7 @@ use rules::source::{SourceFile, SourceTree};
 use syn::visit::Visit;
 
 /// The name and visibility of an item that has both.
-pub(crate) fn name_of(item: &syn::Item) -> Option<(String, &syn::Visibility)> {
+pub fn name_of(item: &syn::Item) -> Option<(String, &syn::Visibility)> {
     let (name, vis) = match item {
         syn::Item::Const(item) => (&item.ident, &item.vis),
         syn::Item::Enum(item) => (&item.ident, &item.vis),
@@ -23,7 +23,7 @@ pub(crate) fn name_of(item: &syn::Item) -> Option<(String, &syn::Visibility)> {
 }
 
 /// Whether `impl Trait` stands anywhere in the type.
-pub(crate) fn mentions_impl(of: &syn::Type) -> bool {
+pub fn mentions_impl(of: &syn::Type) -> bool {
     struct Finder(bool);
     impl Visit<'_> for Finder {
         fn visit_type_impl_trait(&mut self, _: &syn::TypeImplTrait) {
@@ -36,7 +36,7 @@ pub(crate) fn mentions_impl(of: &syn::Type) -> bool {
 }
 
 /// Whether the attributes derive one of `traits`.
-pub(crate) fn derives_any(attributes: &[syn::Attribute], traits: &[&str]) -> bool {
+pub fn derives_any(attributes: &[syn::Attribute], traits: &[&str]) -> bool {
     let mut found = false;
     for attribute in attributes.iter().filter(|a| a.path().is_ident("derive")) {
         // A derive that cannot be read is the compiler's to report.
@@ -49,22 +49,23 @@ pub(crate) fn derives_any(attributes: &[syn::Attribute], traits: &[&str]) -> boo
     found
 }
 
-pub(crate) fn is_public(visibility: &syn::Visibility) -> bool {
+/// Whether it is a plain `pub`.
+pub fn is_public(visibility: &syn::Visibility) -> bool {
     matches!(visibility, syn::Visibility::Public(_))
 }
 
 /// The last segment of a path, without its arguments.
-pub(crate) fn last_name(path: &syn::Path) -> Option<String> {
+pub fn last_name(path: &syn::Path) -> Option<String> {
     Some(path.segments.last()?.ident.to_string())
 }
 
 /// The path of the module `name` inside `module`.
-pub(crate) fn child(module: &[String], name: &syn::Ident) -> Vec<String> {
+pub fn child(module: &[String], name: &syn::Ident) -> Vec<String> {
     [module, &[name.to_string()]].concat()
 }
 
 /// The path from the crate's root that `segments` mean in `module`. Imports are not followed.
-pub(crate) fn resolve(module: &[String], segments: Vec<String>) -> Vec<String> {
+pub fn resolve(module: &[String], segments: Vec<String>) -> Vec<String> {
     let mut path = module.to_vec();
     for segment in segments {
         match segment.as_str() {
@@ -78,7 +79,7 @@ pub(crate) fn resolve(module: &[String], segments: Vec<String>) -> Vec<String> {
 }
 
 /// The items of a file and of its inline modules, in order, each with the path of its module.
-pub(crate) fn items_of(file: &SourceFile) -> Vec<(Vec<String>, &syn::Item)> {
+pub fn items_of(file: &SourceFile) -> Vec<(Vec<String>, &syn::Item)> {
     fn add<'a>(
         all: &mut Vec<(Vec<String>, &'a syn::Item)>,
         module: &[String],
@@ -99,9 +100,10 @@ pub(crate) fn items_of(file: &SourceFile) -> Vec<(Vec<String>, &syn::Item)> {
 }
 
 /// The items of each module that has some, by the module's path.
-pub(crate) type Modules<'a> = BTreeMap<Vec<String>, Vec<&'a syn::Item>>;
+pub type Modules<'a> = BTreeMap<Vec<String>, Vec<&'a syn::Item>>;
 
-pub(crate) fn modules_of(tree: &SourceTree) -> Modules<'_> {
+/// The items of a crate, by module.
+pub fn modules_of(tree: &SourceTree) -> Modules<'_> {
     let mut modules = Modules::new();
     for (module, item) in tree.files().flat_map(items_of) {
         modules.entry(module).or_default().push(item);
@@ -110,7 +112,7 @@ pub(crate) fn modules_of(tree: &SourceTree) -> Modules<'_> {
 }
 
 /// The free functions and the methods in impls, but none that stands inside another.
-pub(crate) fn functions_of(file: &syn::File) -> Vec<(&syn::Signature, &syn::Block)> {
+pub fn functions_of(file: &syn::File) -> Vec<(&syn::Signature, &syn::Block)> {
     struct Finder<'a>(Vec<(&'a syn::Signature, &'a syn::Block)>);
     impl<'a> Visit<'a> for Finder<'a> {
         fn visit_item_fn(&mut self, item: &'a syn::ItemFn) {

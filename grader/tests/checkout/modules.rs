@@ -21,7 +21,14 @@ const STAGES: [&str; 7] = [
 ];
 
 /// The parts of the grader: each may use those before it.
-const PARTS: [&str; 4] = ["sandbox", "rules", "verdict", "authoring"];
+const PARTS: [&str; 6] = [
+    "sandbox",
+    "rules",
+    "course",
+    "starter",
+    "verdict",
+    "authoring",
+];
 
 /// The sources of the crate in `folder`, which is seen from the checkout's root.
 fn sources(folder: &str) -> SourceTree {
@@ -58,6 +65,7 @@ fn no_modules_of_the_grader_depend_on_each_other_in_a_circle() {
 fn no_modules_of_the_command_line_depend_on_each_other_in_a_circle() {
     check("xtask/commands", "src/lib.rs");
     check("xtask", "src/lib.rs");
+    check("xtask/launcher", "src/main.rs");
     check("xtask/student", "src/main.rs");
 }
 
@@ -196,7 +204,7 @@ fn packages_of(folder: &str) -> Vec<String> {
     let section = dependencies.split("\n[").next().unwrap_or_default();
     let names = section
         .lines()
-        .filter(|line| line.contains("workspace = true"));
+        .filter(|line| line.contains("workspace = true") || line.contains("path = "));
     names
         .filter_map(|line| line.split(['.', ' ']).next())
         .map(str::to_owned)
@@ -233,6 +241,7 @@ fn no_product_depends_on_a_development_tool() {
 fn one_verdict_is_built_without_what_only_authors_need() {
     let heavy = [
         "authoring",
+        "starter",
         "schemars",
         "pulldown-cmark",
         "diffy",
@@ -242,6 +251,7 @@ fn one_verdict_is_built_without_what_only_authors_need() {
         "xtask",
         "xtask/commands",
         "grader/verdict",
+        "grader/course",
         "grader/rules",
         "grader/sandbox",
     ] {

@@ -3,6 +3,7 @@
 #[cfg(target_os = "linux")]
 #[path = "../../../grader/tests/gate/copy.rs"]
 mod copy;
+mod first_builds;
 #[cfg(target_os = "linux")]
 #[path = "../../../grader/tests/support/files.rs"]
 mod support;
@@ -215,34 +216,4 @@ fn a_plan_is_exported_with_its_exercises_and_no_link_to_the_course() {
     assert!(said.starts_with(expected), "{said}");
     let record = fs::read_to_string(folder.path().join("tools/exported.json")).unwrap();
     assert!(!record.contains("\"course\":"));
-}
-
-/// One more feature of `serde` would double a learner's wait.
-#[test]
-fn start_reuses_every_library_of_the_first_build() {
-    let packages = |features: &str| {
-        let mut cargo = Command::new(env!("CARGO"));
-        cargo.args([
-            "tree",
-            "--package=xtask",
-            "--edges=no-dev",
-            "--prefix=none",
-            "--no-dedupe",
-            "--format={p} {f}",
-        ]);
-        String::from_utf8(
-            cargo
-                .args(["--features", features])
-                .output()
-                .unwrap()
-                .stdout,
-        )
-        .unwrap()
-    };
-    let (first, second) = (packages(""), packages("start"));
-    let rebuilt = first
-        .lines()
-        .filter(|line| !second.lines().any(|it| it == *line));
-    let rebuilt: Vec<_> = rebuilt.filter_map(|line| line.split(' ').next()).collect();
-    assert_eq!(rebuilt, ["xtask", "commands"]);
 }

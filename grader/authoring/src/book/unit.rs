@@ -26,7 +26,7 @@ impl Unit {
     pub(super) fn load(exercise: Exercise) -> Result<Self, BookFault> {
         let path = exercise.handout_path();
         let handout = Handout::from_markdown(read(&path)?, &path);
-        let anchors: Vec<_> = lesson::links::anchors(&handout)
+        let anchors: Vec<_> = crate::handout::anchors(&handout)
             .map(|(heading, anchor)| (section_number(&heading.text).to_owned(), anchor))
             .collect();
         let mut stories: Vec<Recording> = Vec::new();

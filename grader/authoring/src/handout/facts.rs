@@ -1,10 +1,8 @@
 //! The table of facts under the title.
 
-use super::breach::HandoutBreach;
-use super::contents::{Passage, Table};
-use super::document::Handout;
 use crate::marked::is_generated;
 use rules::spec::Spec;
+use starter::handout::{Handout, HandoutBreach, Passage, Table};
 
 /// The rows, in the template's order.
 const ROWS: [&str; 9] = [

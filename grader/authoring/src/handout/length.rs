@@ -1,7 +1,6 @@
 //! Whether a handout can be read in one sitting, and as it is.
 
-use super::breach::HandoutBreach;
-use super::document::Handout;
+use starter::handout::{Handout, HandoutBreach};
 
 /// The most words, unless the spec says otherwise: a quarter of an hour.
 const WORDS: usize = 3_000;

@@ -2,8 +2,7 @@
 
 use std::path::{Component, Path};
 
-use super::breach::HandoutBreach;
-use super::document::Handout;
+use starter::handout::{Handout, HandoutBreach};
 
 /// What marks inline code as a path, besides a `/`.
 const ENDINGS: [&str; 4] = [".rs", ".md", ".json", ".toml"];

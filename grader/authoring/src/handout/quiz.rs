@@ -1,10 +1,9 @@
 //! The quiz of section 7: the spec's questions, without the spec's answers.
 
-use super::breach::HandoutBreach;
-use super::document::Handout;
 use super::words::plain;
 use crate::marked::is_generated;
 use rules::spec::Question;
+use starter::handout::{Handout, HandoutBreach};
 
 /// Whether each question stands there with its choices in the spec's order, and no answer.
 pub(super) fn check(handout: &Handout, quiz: &[Question]) -> Vec<HandoutBreach> {

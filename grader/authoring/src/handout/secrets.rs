@@ -3,10 +3,9 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use super::breach::HandoutBreach;
-use super::document::Handout;
 use super::words::line_of_word;
 use rules::spec::Spec;
+use starter::handout::{Handout, HandoutBreach};
 
 /// Whether the handout names a hidden test or a mutant.
 pub(super) fn check(

@@ -1,10 +1,8 @@
 //! The sections of the template, and the passages that the spec points to.
 
-use super::breach::HandoutBreach;
-use super::contents::{Block, Passage};
-use super::document::{Handout, SECTIONS};
-use super::words::{plain, section_number};
+use super::words::plain;
 use rules::spec::Spec;
+use starter::handout::{Block, Handout, HandoutBreach, Passage, SECTIONS, section_number};
 
 /// The section that stays with the instructor.
 const CORRECTION: u8 = 4;

@@ -1,10 +1,5 @@
 //! How texts of a handout are compared.
 
-/// The number of a section by its heading: 3 for `3. Usage example`.
-pub(crate) fn section_number(heading: &str) -> Option<u8> {
-    heading.split_once('.')?.0.parse().ok()
-}
-
 /// `text` in one line, with single spaces, and without the characters that only mark type faces in
 /// Markdown: what is left of a sentence however it was set.
 pub(super) fn plain(text: &str) -> String {

@@ -1,24 +1,10 @@
 //! The files and headings that a lesson names.
 
-use std::collections::BTreeMap;
 use std::path::Path;
 
 use super::{FILE, Surroundings};
 use crate::handout::paths::{WITHHELD, is_path};
-use crate::handout::{Handout, HandoutBreach, Heading, Link};
-
-/// Each heading with its anchor, as GitHub and mdBook make it: `15-calls` for `1.5 Calls`.
-pub(crate) fn anchors(page: &Handout) -> impl Iterator<Item = (&Heading, String)> {
-    let mut counts = BTreeMap::new();
-    page.headings().map(move |heading| {
-        let mut anchor = heading.text.to_lowercase().replace(' ', "-");
-        anchor.retain(|letter| letter.is_alphanumeric() || matches!(letter, '-' | '_'));
-        match *(counts.entry(anchor.clone()).and_modify(|it| *it += 1)).or_insert(0) {
-            0 => (heading, anchor),
-            count => (heading, format!("{anchor}-{count}")),
-        }
-    })
-}
+use crate::handout::{Handout, HandoutBreach, Link, anchors};
 
 pub(super) fn check(lesson: &Handout, around: &Surroundings<'_>) -> Vec<HandoutBreach> {
     let mut breaches = Vec::new();

@@ -17,7 +17,7 @@ pub struct NameFault {
 }
 
 /// Names that mean something else to the compiler, to cargo or to this course.
-const RESERVED: [&str; 14] = [
+const RESERVED: [&str; 16] = [
     "alloc",
     "build",
     "core",
@@ -25,9 +25,11 @@ const RESERVED: [&str; 14] = [
     "examples",
     "grader",
     "hidden",
+    "launcher",
     "main",
     "proc-macro",
     "public",
+    "start",
     "std",
     "test",
     "testbed",

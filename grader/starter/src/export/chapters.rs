@@ -3,9 +3,9 @@
 use super::exercise::{first_page, read};
 use super::fault::ExportFault;
 use crate::chapter::{self, GLOSSARY, QUIZZES};
+use course::{Course, Exercise};
 use rules::outline::Chapter;
 use rules::source::Files;
-use verdict::course::{Course, Exercise};
 
 /// The files by their path in the workspace of these `exercises`.
 pub(super) fn files(course: &Course, exercises: &[Exercise]) -> Result<Files, ExportFault> {

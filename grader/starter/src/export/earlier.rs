@@ -7,10 +7,10 @@ use std::path::{Component, Path};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
+use course::Course;
 use rules::catalogue;
 use rules::exported::{Given, Record};
 use rules::source::{Files, ROOT_FILE, read_modules};
-use verdict::course::Course;
 
 /// How the first line of the README ends. Workspaces of version 0.1.0 have no catalogue to know them by.
 const TITLE_END: &str = ": your workspace";

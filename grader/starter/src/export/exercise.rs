@@ -4,8 +4,8 @@ use std::path::Path;
 
 use super::fault::ExportFault;
 use super::leak;
+use course::{Exercise, SIMULATION};
 use rules::source::Files;
-use verdict::course::{Exercise, SIMULATION};
 
 pub(super) const LESSON: &str = "LESSON.md";
 

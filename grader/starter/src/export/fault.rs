@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use super::leak::Leak;
 use super::manifest::ManifestFault;
 use crate::derive::DeriveFault;
+use course::CourseFault;
 use rules::contract::ContractFault;
-use verdict::course::CourseFault;
 
 /// Why nothing was exported.
 #[derive(Debug, thiserror::Error)]

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use super::fault::ExportFault;
 use super::manifest;
+use course::{Exercise, SIMULATION};
 use rules::exported::{Given, Package};
 use rules::source::Files;
-use verdict::course::{Exercise, SIMULATION};
 
 /// Its text. `files` are those of the workspace, and `root_manifest` is for a workspace without the tools.
 pub(super) fn text(

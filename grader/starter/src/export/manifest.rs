@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use toml_edit::{Array, DocumentMut, Item, TableLike};
 
 use crate::derive::UNKEPT_LINTS;
+use course::Exercise;
 use rules::source::{Files, ROOT_FILE};
-use verdict::course::Exercise;
 
 /// A manifest that students cannot be given.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use super::destination::seen_from;
+use course::{Course, CourseFault};
 use rules::exported::Record;
-use verdict::course::{Course, CourseFault};
 
 /// The course's overlay as seen from the workspace: students get the record, so it names no more folders than it must.
 /// An empty overlay counts as none.

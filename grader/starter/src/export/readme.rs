@@ -2,10 +2,10 @@
 
 use super::exercise::first_page;
 use crate::chapter::{self, GLOSSARY};
+use course::{Course, Exercise};
 use rules::outline::{Chapter, Placement, Step, working_time};
 use rules::policy::{RULES, Rule};
 use rules::source::Files;
-use verdict::course::{Course, Exercise};
 
 /// The README of the students' workspace. `files` has its chapters and its glossary.
 pub(super) fn text(

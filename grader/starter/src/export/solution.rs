@@ -4,8 +4,8 @@ use std::path::Path;
 
 use super::fault::ExportFault;
 use super::{destination, tools};
+use course::Course;
 use rules::source::Files;
-use verdict::course::Course;
 
 /// Writes what is in the `src/` of the exercise's reference into the new folder `to`, without tests and without the marks
 /// for the starter. Git ignores the folder, so that a learner does not publish it by accident.

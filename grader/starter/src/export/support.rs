@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 
 use super::exercise::read_below;
 use super::fault::ExportFault;
+use course::{Course, CourseFault, Exercise};
 use rules::source::Files;
-use verdict::course::{Course, CourseFault, Exercise};
 
 /// What tests share. Students get it only as a tool, for simulations.
 const WITHHELD: &str = "testbed";

@@ -3,9 +3,8 @@ use std::process::Command;
 
 use super::{ExportFault, Files, chosen, destination, export, update, workspace};
 use crate::fixtures::{folder_with, run, write};
-use verdict::course::Course;
+use course::Course;
 
-#[cfg(feature = "authors")]
 mod links;
 mod updates;
 

@@ -10,13 +10,15 @@ use super::manifest::{self, ManifestFault, Used};
 use super::parallel;
 use crate::handout::Handout;
 use crate::public_tests;
+use course::{Course, Exercise, SIMULATION};
 use rules::catalogue::{self, Catalogue};
 use rules::outline::Outline;
 use rules::source::{Files, ROOT_FILE, SourceTree, read_modules};
-use verdict::course::{Course, Exercise, SIMULATION};
 
 /// The packages of the students' commands.
 const COMMANDS: [&str; 2] = ["student", "rules"];
+/// What runs them in a learner's workspace, so that the course can build them.
+const LAUNCHER: &str = "launcher";
 /// The packages that simulations need.
 const SIMULATOR: [&str; 2] = ["testbed", "spacetime"];
 /// The package behind `play` and `why`, for the simulations that use it.
@@ -40,6 +42,15 @@ impl Tools {
     pub(super) fn has_commands(&self) -> bool {
         self.packages.contains(&COMMANDS[0])
     }
+
+    /// What is added to cargo's settings for `cargo xtask`.
+    pub(super) fn alias(&self) -> String {
+        let mut programs = [LAUNCHER, COMMANDS[0]].into_iter();
+        match programs.find(|name| self.packages.contains(name)) {
+            Some(name) => format!("\n[alias]\nxtask = \"run --package {name} --\"\n"),
+            None => String::new(),
+        }
+    }
 }
 
 pub(super) fn of(
@@ -47,12 +58,16 @@ pub(super) fn of(
     exercises: &[Exercise],
     starters: &[Files],
     root_manifest: &DocumentMut,
+    is_learners: bool,
 ) -> Result<Tools, ExportFault> {
     let mut packages = Vec::new();
     for name in COMMANDS {
         if course.find_package(name)?.is_some() {
             packages = COMMANDS.to_vec();
         }
+    }
+    if is_learners && !packages.is_empty() && course.find_package(LAUNCHER)?.is_some() {
+        packages.push(LAUNCHER);
     }
     if exercises.iter().any(|it| simulation_package(it).is_some()) {
         packages.extend(SIMULATOR);

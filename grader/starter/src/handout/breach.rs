@@ -15,7 +15,7 @@ pub struct HandoutBreach {
 
 impl HandoutBreach {
     /// Something wrong at `line`.
-    pub(crate) fn at(line: usize, message: impl Into<String>, remedy: impl Into<String>) -> Self {
+    pub fn at(line: usize, message: impl Into<String>, remedy: impl Into<String>) -> Self {
         Self {
             line: Some(line),
             message: message.into(),
@@ -24,7 +24,7 @@ impl HandoutBreach {
     }
 
     /// Something that the handout lacks.
-    pub(crate) fn missing(message: impl Into<String>, remedy: impl Into<String>) -> Self {
+    pub fn missing(message: impl Into<String>, remedy: impl Into<String>) -> Self {
         Self {
             line: None,
             message: message.into(),

@@ -1,12 +1,13 @@
 //! A handout as a whole.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use super::contents::{Heading, Passage};
-use super::{parse, words};
+use super::parse;
 
 /// The sections that a handout has, in this order, with their numbers where there is a gap.
-pub(super) const SECTIONS: [(u8, &str); 7] = [
+pub const SECTIONS: [(u8, &str); 7] = [
     (1, "Context and task"),
     (2, "Did you know?"),
     (3, "Usage example"),
@@ -76,18 +77,18 @@ impl Handout {
     /// Whether its sections are numbered 1 to 3 and 5 to 8. Section 4, the correction, stays with
     /// the instructor; handouts without the gap number theirs from 1 to 7.
     #[must_use]
-    pub(super) fn has_gap(&self) -> bool {
+    pub fn has_gap(&self) -> bool {
         self.headings().any(|heading| {
             let title = heading.text.split_once(". ").map_or("", |(_, title)| title);
             let wanted = SECTIONS.iter().find(|(_, known)| *known == title);
-            let number = words::section_number(&heading.text);
+            let number = section_number(&heading.text);
             heading.level == 2
                 && wanted.is_some_and(|(with_gap, _)| *with_gap > 4 && number == Some(*with_gap))
         })
     }
 
     /// The number that a section has here which is `number` where there is a gap.
-    pub(super) fn number_here(&self, number: u8) -> u8 {
+    pub fn number_here(&self, number: u8) -> u8 {
         number - u8::from(number > 4 && !self.has_gap())
     }
 
@@ -98,7 +99,7 @@ impl Handout {
         let number = self.number_here(number);
         let begins = |passage: &Passage| {
             passage.heading.as_ref().is_some_and(|heading| {
-                heading.level == 2 && words::section_number(&heading.text) == Some(number)
+                heading.level == 2 && section_number(&heading.text) == Some(number)
             })
         };
         let Some(start) = self.passages.iter().position(begins) else {
@@ -118,4 +119,22 @@ impl Handout {
             .map_or(rest.len(), |position| position + 1);
         &rest[..length]
     }
+}
+
+/// The number of a section by its heading: 3 for `3. Usage example`.
+pub fn section_number(heading: &str) -> Option<u8> {
+    heading.split_once('.')?.0.parse().ok()
+}
+
+/// Each heading with its anchor, as GitHub and mdBook make it: `15-calls` for `1.5 Calls`.
+pub fn anchors(page: &Handout) -> impl Iterator<Item = (&Heading, String)> {
+    let mut counts = BTreeMap::new();
+    page.headings().map(move |heading| {
+        let mut anchor = heading.text.to_lowercase().replace(' ', "-");
+        anchor.retain(|letter| letter.is_alphanumeric() || matches!(letter, '-' | '_'));
+        match *(counts.entry(anchor.clone()).and_modify(|it| *it += 1)).or_insert(0) {
+            0 => (heading, anchor),
+            count => (heading, format!("{anchor}-{count}")),
+        }
+    })
 }

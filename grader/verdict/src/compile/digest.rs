@@ -1,7 +1,7 @@
 //! What something depends on, as one short text.
 
+use hmac_sha256::Hash as Sha256;
 use rules::source::Files;
-use sha2::{Digest as _, Sha256};
 
 /// A digest of several parts: it differs as soon as one of them does.
 #[derive(Default)]
@@ -28,5 +28,20 @@ impl Digest {
     pub(crate) fn text(self) -> String {
         let bytes = self.0.finalize();
         bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Digest;
+
+    /// Gradebooks store digests, so they must never change.
+    #[test]
+    fn a_digest_is_the_sha_256_of_the_parts_behind_their_lengths() {
+        let mut digest = Digest::default();
+        digest.add("abc");
+        digest.add([7; 100]);
+        let expected = "34fdb3b17f84ce88b19e5cf9bcc7d7b84f0a102d30f8a27ca471cb90604921b7";
+        assert_eq!(digest.text(), expected);
     }
 }

@@ -145,7 +145,7 @@ pub(super) fn run_within(
     let plan = run::Plan {
         binary: ready.binary.path().to_owned(),
         profile: options.profile,
-        limits: Limits::from(&spec.limits),
+        limits: sandbox_limits(spec),
         loopback: spec.permits(Permission::Network),
         environment: environment(options),
         jobs: options.jobs,
@@ -162,9 +162,17 @@ pub fn runner_spec(kit: &BuildContext, binary: &Path, options: &Options) -> Runn
     RunnerSpec {
         profile: options.profile,
         binary: binary.to_owned(),
-        limits: Limits::from(&kit.spec().limits),
+        limits: sandbox_limits(kit.spec()),
         environment: always.into_iter().chain(environment(options)).collect(),
         loopback: kit.spec().permits(Permission::Network),
+    }
+}
+
+fn sandbox_limits(spec: &rules::spec::Spec) -> Limits {
+    Limits {
+        memory_mib: spec.limits.memory_mib,
+        cpu_seconds: spec.limits.cpu_seconds,
+        ..Limits::default()
     }
 }
 

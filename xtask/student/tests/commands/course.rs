@@ -48,6 +48,10 @@ fn a_learner_gets_from_start_to_the_solution() {
         1,
         &["raft-core: not started: begin in crates/raft-core/src/"],
     );
+    assert!(
+        !root.join("target/debug/student").exists(),
+        "the checkout should have built the commands"
+    );
     xtask("replay raft-core 0x1").expect(1, &["not yet implemented", "seed 0x0000000000000001"]);
 
     let reference = Course::find(checkout())

@@ -5,11 +5,10 @@ use std::path::Path;
 
 use crate::export::assemble;
 use crate::fixtures::real_course;
-use crate::handout::Handout;
-use crate::lesson::links::anchors;
+use crate::handout::{Handout, anchors};
 use crate::markdown::plain;
+use course::Course;
 use rules::source::Files;
-use verdict::course::Course;
 
 fn dead_links(files: &Files) -> Vec<String> {
     let pages: BTreeMap<&Path, Handout> = (files.iter())

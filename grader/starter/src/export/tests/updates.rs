@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use super::{MANIFEST, SPEC, course, write};
 use crate::export::{Renewal, export, is_workspace, renew};
+use course::Course;
 use rules::exported::{Given, Record};
-use verdict::course::Course;
 
 const LIB: &str = "crates/quorum/src/lib.rs";
 const NODES: &str = "crates/quorum/src/nodes.rs";

@@ -1,0 +1,12 @@
+//! A handout or a lesson, taken apart into passages. The package `authoring` checks them.
+
+mod breach;
+mod contents;
+mod document;
+mod example;
+mod parse;
+
+pub use breach::HandoutBreach;
+pub use contents::{Block, Heading, Link, Passage, Span, Table};
+pub use document::{Handout, HandoutFault, SECTIONS, anchors, section_number};
+pub use example::Example;

@@ -1,0 +1,35 @@
+//! `start` and `write-solution` in the programs that have all commands. `cargo xtask` runs the package `start` for them.
+
+use std::path::Path;
+
+use starter::export::{self, ExportFault};
+
+use crate::exit::{Failure, SUCCESS};
+use crate::output;
+use crate::program::Program;
+use crate::session::Session;
+
+pub fn run(to: &Path, program: &dyn Program) -> Result<u8, Failure> {
+    let session = Session::open(program)?;
+    let course = session.course();
+    // Cargo can build the program of a checkout again; any other is called by its path.
+    let is_built_by_cargo = program.version().is_none() && course.root().join("xtask").is_dir();
+    let path = (!is_built_by_cargo).then(std::env::current_exe).transpose();
+    let path = path
+        .map_err(|error| Failure::setup(format!("cannot find this program's own path: {error}")))?;
+    output::print(&starter::start::run(course, to, path).map_err(failure)?)?;
+    Ok(SUCCESS)
+}
+
+pub fn write_solution(exercise: &str, to: &Path, program: &dyn Program) -> Result<u8, Failure> {
+    export::write_solution(Session::open(program)?.course(), exercise, to).map_err(failure)?;
+    Ok(SUCCESS)
+}
+
+pub fn failure(fault: ExportFault) -> Failure {
+    if fault.is_usage() {
+        Failure::usage(fault)
+    } else {
+        Failure::setup(fault)
+    }
+}

@@ -1,0 +1,83 @@
+//! What `cargo xtask` runs, in a checkout of the course and in a learner's workspace. It has cargo build the program that the
+//! command needs, and starts it. Every first command waits for this package, so it has no dependencies.
+
+mod cargo;
+mod shared;
+
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+use std::process::{Command, ExitCode};
+
+use cargo::Fault;
+
+fn main() -> ExitCode {
+    let arguments: Vec<OsString> = std::env::args_os().skip(1).collect();
+    // The variable is right even if the folder has moved since this program was compiled.
+    let package = std::env::var_os("CARGO_MANIFEST_DIR")
+        .map_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")), PathBuf::from);
+    let root = package.ancestors().nth(2).unwrap_or(&package);
+    let result = if package.ends_with("tools/launcher") {
+        in_workspace(root, &arguments)
+    } else {
+        in_checkout(root, &arguments)
+    };
+    result.unwrap_or_else(|fault| {
+        eprintln!("error: {fault}");
+        ExitCode::from(fault.exit_code())
+    })
+}
+
+fn in_checkout(root: &Path, arguments: &[OsString]) -> Result<ExitCode, Fault> {
+    let has_flag = arguments
+        .iter()
+        .any(|argument| argument.as_encoded_bytes().starts_with(b"-"));
+    let name = match arguments {
+        [verb, ..] if verb == "start" && !has_flag => "start",
+        [verb, _, _] if verb == "write-solution" && !has_flag => "start",
+        _ => "xtask",
+    };
+    let program = cargo::build_in_checkout(root, &[name])?;
+    match arguments {
+        [verb, workspace] if verb == "start" && !has_flag => {
+            let code = wait_for(&program, arguments)?;
+            if code == 0 {
+                // Without the note, the workspace builds its commands itself.
+                let _ = shared::leave_note(root, Path::new(workspace));
+            }
+            Ok(code.into())
+        }
+        _ => replace_process(&program, arguments),
+    }
+}
+
+fn in_workspace(root: &Path, arguments: &[OsString]) -> Result<ExitCode, Fault> {
+    let needs_grader = arguments.first().is_some_and(|verb| verb == "grade");
+    let program = match shared::commands(root, needs_grader) {
+        Some(program) => program,
+        None => cargo::build(root, &["--package=student"], &["student"])?,
+    };
+    replace_process(&program, arguments)
+}
+
+fn wait_for(program: &Path, arguments: &[OsString]) -> Result<u8, Fault> {
+    let status = Command::new(program)
+        .args(arguments)
+        .status()
+        .map_err(|error| Fault::NotStarted(program.to_owned(), error))?;
+    let code = status.code().and_then(|code| u8::try_from(code).ok());
+    code.ok_or_else(|| Fault::Stopped(program.to_owned(), status))
+}
+
+/// Puts the program in this process's place: signals and the exit code are its own from then on.
+#[cfg(unix)]
+fn replace_process(program: &Path, arguments: &[OsString]) -> Result<ExitCode, Fault> {
+    use std::os::unix::process::CommandExt;
+
+    let error = Command::new(program).args(arguments).exec();
+    Err(Fault::NotStarted(program.to_owned(), error))
+}
+
+#[cfg(not(unix))]
+fn replace_process(program: &Path, arguments: &[OsString]) -> Result<ExitCode, Fault> {
+    wait_for(program, arguments).map(ExitCode::from)
+}

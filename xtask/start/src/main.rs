@@ -1,0 +1,87 @@
+//! `cargo xtask start`, and `write-solution` for a learner's `solution`. It is the first program that a learner waits for, so
+//! it reads its few arguments itself. The launcher sends every call with a flag, such as `--help`, to `xtask` instead.
+
+use std::ffi::OsString;
+use std::io::{self, Write};
+use std::path::Path;
+use std::process::ExitCode;
+
+use course::{Course, CourseFault};
+use starter::export::{self, ExportFault};
+
+// The exit codes of all commands.
+const USAGE: u8 = 2;
+const SETUP_FAULT: u8 = 3;
+const BUG: u8 = 70;
+
+const HOW_TO_CALL: &str = "`start` takes one argument, the folder for your workspace: \
+                           cargo xtask start ../my-course";
+
+struct Failure {
+    code: u8,
+    message: String,
+}
+
+impl Failure {
+    fn new(code: u8, message: impl ToString) -> Self {
+        let message = message.to_string();
+        Self { code, message }
+    }
+}
+
+impl From<ExportFault> for Failure {
+    fn from(fault: ExportFault) -> Self {
+        Self::new(if fault.is_usage() { USAGE } else { SETUP_FAULT }, fault)
+    }
+}
+
+fn main() -> ExitCode {
+    let arguments: Vec<OsString> = std::env::args_os().skip(1).collect();
+    let result = std::panic::catch_unwind(|| run(&arguments)).unwrap_or_else(|_| {
+        let message = "this is a bug in the course's tools; please report it with the lines above";
+        Err(Failure::new(BUG, message))
+    });
+    match result {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(failure) => {
+            let _ = writeln!(io::stderr(), "error: {}", failure.message);
+            ExitCode::from(failure.code)
+        }
+    }
+}
+
+fn run(arguments: &[OsString]) -> Result<(), Failure> {
+    match arguments {
+        [verb, to] if verb == "start" && !to.is_empty() => {
+            print(&starter::start::run(&find_course()?, Path::new(to), None)?)
+        }
+        [verb, exercise, to] if verb == "write-solution" => {
+            let exercise = exercise.to_string_lossy();
+            export::write_solution(&find_course()?, &exercise, Path::new(to))?;
+            Ok(())
+        }
+        _ => Err(Failure::new(USAGE, HOW_TO_CALL)),
+    }
+}
+
+fn find_course() -> Result<Course, Failure> {
+    let here = std::env::current_dir().map_err(|error| {
+        let message = format!("the current folder cannot be read: {error}");
+        Failure::new(SETUP_FAULT, message)
+    })?;
+    Course::find(&here).map_err(|fault| match fault {
+        CourseFault::NoCourse { .. } => Failure::new(USAGE, fault),
+        _ => Failure::new(SETUP_FAULT, fault),
+    })
+}
+
+/// A reader that has closed the pipe has seen enough.
+fn print(text: &str) -> Result<(), Failure> {
+    match io::stdout().write_all(text.as_bytes()) {
+        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
+            let message = format!("cannot write to standard output: {error}");
+            Err(Failure::new(SETUP_FAULT, message))
+        }
+        _ => Ok(()),
+    }
+}

@@ -1,0 +1,71 @@
+//! What cargo compiles on a learner's way to the first grade. One more feature of `serde` could double the wait.
+
+use std::collections::BTreeSet;
+use std::process::Command;
+
+/// As the launcher names them.
+const PROGRAMS: [&str; 3] = ["--package=start", "--package=student", "--package=xtask"];
+
+/// One tree for each package that `flags` name. A line has a package, its version, and behind a `|` its features.
+fn trees(flags: &[&str]) -> String {
+    let output = Command::new(env!("CARGO"))
+        .args(["tree", "--edges=no-dev", "--prefix=none", "--no-dedupe"])
+        .arg("--format={p}|{f}")
+        .args(flags)
+        .output()
+        .unwrap();
+    assert!(output.status.success(), "{output:?}");
+    String::from_utf8(output.stdout).unwrap()
+}
+
+fn name(line: &str) -> &str {
+    line.split(' ').next().unwrap()
+}
+
+/// The packages in the `first` trees that have other features in the `second`.
+fn rebuilt<'a>(first: &'a str, second: &str) -> Vec<&'a str> {
+    let built: BTreeSet<&str> = second.lines().collect();
+    let changed = first.lines().filter(|line| !built.contains(line));
+    Vec::from_iter(changed.map(name).collect::<BTreeSet<_>>())
+}
+
+#[test]
+fn start_is_built_without_the_grader() {
+    let all = trees(&PROGRAMS);
+    let tree = all
+        .split("\n\n")
+        .find(|tree| name(tree) == "start")
+        .unwrap();
+    let heavy = [
+        "clap", "diffy", "libc", "sandbox", "similar", "tar", "tempfile", "verdict", "zip",
+    ];
+    let needed = Vec::from_iter(tree.lines().map(name).filter(|name| heavy.contains(name)));
+    assert_eq!(needed, [""; 0]);
+}
+
+#[test]
+fn macros_and_programs_share_one_build_of_each_library() {
+    let all = trees(&PROGRAMS);
+    let builds: BTreeSet<_> = all
+        .lines()
+        .filter_map(|line| line.split_once('|'))
+        .collect();
+    let mut packages = BTreeSet::new();
+    let twice = Vec::from_iter(
+        builds
+            .iter()
+            .filter(|(package, _)| !packages.insert(package)),
+    );
+    assert!(
+        twice.is_empty(),
+        "built with two sets of features: {twice:?}"
+    );
+}
+
+#[test]
+fn the_program_for_diagnosis_reuses_every_library_of_the_first_builds() {
+    let alone = trees(&["--package=xtask"]);
+    assert_eq!(rebuilt(&alone, &trees(&PROGRAMS)), [""; 0]);
+    let with_diagnosis = trees(&["--package=xtask", "--features=start"]);
+    assert_eq!(rebuilt(&alone, &with_diagnosis), ["commands", "xtask"]);
+}
