@@ -1,0 +1,124 @@
+//! What students get of one exercise.
+
+use std::path::Path;
+
+use super::fault::ExportFault;
+use super::leak;
+use course::{Exercise, SIMULATION};
+use rules::source::Files;
+
+pub(super) const LESSON: &str = "LESSON.md";
+
+/// The files of the exercise, by their path inside its folder, found free of leaks, as are the `tools`.
+pub(super) fn files(
+    exercise: &Exercise,
+    starter: &Files,
+    manifest: String,
+    tools: &leak::SharedFiles<'_>,
+) -> Result<Files, ExportFault> {
+    let mut open = Files::new();
+    open.insert("README.md".to_owned(), read(&exercise.handout_path())?);
+    if exercise.folder.join(LESSON).is_file() {
+        open.insert(LESSON.to_owned(), read(&exercise.folder.join(LESSON))?);
+    }
+    open.extend(rust_files(exercise, "public")?);
+    open.extend(rust_files(exercise, "examples")?);
+    open.extend(files_in(exercise, "proto", "proto")?);
+    if simulation_package(exercise).is_some() {
+        open.extend(rust_files(exercise, SIMULATION)?);
+        open.extend(files_in(exercise, SIMULATION, "toml")?);
+        open.extend(files_in(exercise, "stories", "story")?);
+        open.extend(files_in(exercise, "stories/recorded", "json")?);
+    }
+    open.insert("Cargo.toml".to_owned(), manifest);
+
+    let withheld = leak::Withheld {
+        reference: exercise.reference()?,
+        hidden: rust_files(exercise, "hidden")?,
+        mutants: mutants(exercise)?,
+        tests: exercise
+            .spec
+            .tests()
+            .into_iter()
+            .map(str::to_owned)
+            .collect(),
+    };
+    let leak = leak::find(&exercise.name, starter, &open, &withheld);
+    if let Some(leak) = leak.or_else(|| tools.find_name(&exercise.name, &withheld)) {
+        return Err(ExportFault::Leak(leak));
+    }
+    open.extend(starter.clone());
+    Ok(open)
+}
+
+/// The path in the workspace of its lesson, or else of its handout.
+pub(super) fn first_page(exercise: &Exercise) -> String {
+    let page = match exercise.folder.join(LESSON).is_file() {
+        true => LESSON,
+        false => "README.md",
+    };
+    format!("crates/{}/{page}", exercise.name)
+}
+
+/// The package that replays the exercise's simulations, if it has one.
+pub(super) fn simulation_package(exercise: &Exercise) -> Option<String> {
+    let manifest = exercise.folder.join(SIMULATION).join("Cargo.toml");
+    manifest
+        .is_file()
+        .then(|| format!("{}-{SIMULATION}", exercise.name))
+}
+
+/// The mutants, with the folder's name ahead: of a patch only the lines that it adds.
+fn mutants(exercise: &Exercise) -> Result<Files, ExportFault> {
+    let mut files = files_in(exercise, "mutants", "rs")?;
+    for (path, text) in files_in(exercise, "mutants", "patch")? {
+        let added = text.lines().filter_map(|line| line.strip_prefix('+'));
+        files.insert(path, added.flat_map(|line| [line, "\n"]).collect());
+    }
+    Ok(files)
+}
+
+/// The `.rs` files of one of the exercise's folders, with the folder's name ahead; none if there
+/// is no such folder.
+fn rust_files(exercise: &Exercise, inner: &str) -> Result<Files, ExportFault> {
+    files_in(exercise, inner, "rs")
+}
+
+fn files_in(exercise: &Exercise, inner: &str, ending: &str) -> Result<Files, ExportFault> {
+    let folder = exercise.folder.join(inner);
+    if !folder.is_dir() {
+        return Ok(Files::new());
+    }
+    read_below(&exercise.folder, &folder, |entry| {
+        entry.file_type().is_dir() || entry.path().extension().is_some_and(|end| end == ending)
+    })
+}
+
+/// The wanted files in the wanted folders below `folder`, by their paths from `base`.
+pub(super) fn read_below(
+    base: &Path,
+    folder: &Path,
+    is_wanted: impl Fn(&walkdir::DirEntry) -> bool,
+) -> Result<Files, ExportFault> {
+    let mut files = Files::new();
+    let entries = walkdir::WalkDir::new(folder).min_depth(1).into_iter();
+    for entry in entries.filter_entry(is_wanted) {
+        let entry = entry.map_err(|error| ExportFault::Read {
+            path: folder.to_owned(),
+            error: error.into(),
+        })?;
+        if entry.file_type().is_file() {
+            let path = entry.path();
+            let below = path.strip_prefix(base).expect("it was found below there");
+            files.insert(below.to_string_lossy().replace('\\', "/"), read(path)?);
+        }
+    }
+    Ok(files)
+}
+
+pub(super) fn read(path: &Path) -> Result<String, ExportFault> {
+    rules::text::read(path).map_err(|error| ExportFault::Read {
+        path: path.to_owned(),
+        error,
+    })
+}

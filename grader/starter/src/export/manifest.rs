@@ -1,0 +1,376 @@
+//! The manifests of the students' workspace, derived from ours.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use toml_edit::{Array, DocumentMut, Item, TableLike};
+
+use crate::derive::UNKEPT_LINTS;
+use course::Exercise;
+use rules::source::{Files, ROOT_FILE};
+
+/// A manifest that students cannot be given.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{} {fault}", path.display())]
+pub struct ManifestFault {
+    /// The manifest.
+    pub path: PathBuf,
+    /// What is wrong with it, and the remedy.
+    pub fault: String,
+}
+
+/// The names of workspace dependencies that the exported crates use.
+pub(super) type Used = BTreeSet<String>;
+
+/// An exercise's manifest as students get it.
+pub(super) struct Member {
+    pub(super) text: String,
+    pub(super) used: Used,
+}
+
+/// What of an exercise's manifest stays with us: benchmarks, whose sources students do not get.
+const WITHHELD: &str = "bench";
+
+/// The lints of the students' workspace, in place of ours. A starter would else begin with a
+/// warning for every parameter.
+fn lints() -> String {
+    let allowed = UNKEPT_LINTS.map(|lint| format!("{lint} = \"allow\"\n"));
+    format!(
+        "\n# A function that is still to be written does not use its parameters.\n\
+         [workspace.lints.rust]\n{}",
+        allowed.concat()
+    )
+}
+
+const PROFILE: &str = "
+# Tools and libraries are compiled once, and faster without debug information.
+[profile.dev.package]
+\"*\" = { debug = false }
+";
+
+/// Where a manifest or one of its targets lists dependencies.
+const DEPENDENCIES: [&str; 3] = ["dependencies", "dev-dependencies", "build-dependencies"];
+
+pub(super) fn read(path: &Path) -> Result<DocumentMut, ManifestFault> {
+    let fault = |fault: String| ManifestFault {
+        path: path.to_owned(),
+        fault,
+    };
+    rules::text::read(path)
+        .map_err(|error| fault(format!("cannot be read: {error}")))?
+        .parse()
+        .map_err(|error| fault(format!("is not TOML: {error}")))
+}
+
+/// The manifest of the students' workspace: ours, less what the exported crates do not use. `crates` are the names of
+/// the packages in `crates/`, and `tools` the folders of the other members. Of those, `cargo test` runs only the
+/// simulations, which hold the stories. It also leaves out the crates whose manifests in `files` name the Kafka
+/// client, which does not build on Windows: the workspace may be used on another system than it was made on.
+pub(super) fn workspace(
+    root: DocumentMut,
+    used: &Used,
+    crates: &Used,
+    tools: &[String],
+    files: &Files,
+) -> String {
+    // With a pattern, any other folder in `crates/` would stop every command of cargo.
+    let crates: Vec<String> = crates.iter().map(|name| format!("crates/{name}")).collect();
+    let mut lists = vec![("members", [&crates, tools].concat())];
+    if !tools.is_empty() {
+        let simulations = tools.iter().filter(|it| it.ends_with("/simulation"));
+        let needs_kafka = |folder: &String| {
+            let manifest = files.get(&format!("{folder}/Cargo.toml"));
+            manifest.is_some_and(|text| text.contains("rdkafka"))
+        };
+        // Cargo refuses an empty list.
+        let has_others = !crates.iter().all(needs_kafka);
+        let portable = crates
+            .iter()
+            .filter(|folder| !(has_others && needs_kafka(folder)));
+        lists.push((
+            "default-members",
+            portable.chain(simulations).cloned().collect(),
+        ));
+    }
+    format!(
+        "# If you delete the folder of an exercise, delete its lines in the lists of members too.\n{}{}",
+        with_members(root, used, &lists, tools, &lints()),
+        tool_profiles(tools)
+    )
+}
+
+/// The manifest of the workspace that `check` builds in. Its libraries are built as in the students' workspace, so that
+/// both share them. No lint is off: `check` itself leaves out the warnings that a `todo!()` causes.
+pub(super) fn workspace_for_check(root: DocumentMut, used: &Used, tools: &[String]) -> String {
+    let members = ("members", vec!["crates/*".to_owned()]);
+    with_members(root, used, &[members], tools, "\n[workspace.lints]\n")
+}
+
+fn with_members(
+    mut root: DocumentMut,
+    used: &Used,
+    lists: &[(&str, Vec<String>)],
+    tools: &[String],
+    lints: &str,
+) -> String {
+    root.retain(|key, _| key == "workspace");
+    if let Some(workspace) = root.get_mut("workspace").and_then(Item::as_table_like_mut) {
+        for key in ["lints", "exclude", "default-members", "metadata"] {
+            workspace.remove(key);
+        }
+        for (key, folders) in lists {
+            let mut list = Array::from_iter(folders);
+            list.iter_mut()
+                .for_each(|it| it.decor_mut().set_prefix("\n    "));
+            list.set_trailing_comma(true);
+            list.set_trailing("\n");
+            workspace.insert(key, toml_edit::value(list));
+        }
+        workspace.insert("resolver", toml_edit::value("3"));
+        if let Some(mut key) = workspace.key_mut("resolver") {
+            key.leaf_decor_mut().clear();
+        }
+        if let Some(dependencies) = workspace
+            .get_mut("dependencies")
+            .and_then(Item::as_table_like_mut)
+        {
+            retain(dependencies, |name| used.contains(name));
+            // The comments above them group what is no longer there.
+            let names: Vec<String> = names(dependencies);
+            for name in &names {
+                if let Some(mut key) = dependencies.key_mut(name) {
+                    key.leaf_decor_mut().clear();
+                }
+                // Wherever a package lies in the course, students have it in one of two folders.
+                if let Some(path) = dependencies.get_mut(name).and_then(path_of) {
+                    let tool = format!("tools/{name}");
+                    let is_tool = tools.contains(&tool);
+                    let decor = path.decor().clone();
+                    *path = if is_tool {
+                        tool
+                    } else {
+                        format!("crates/{name}")
+                    }
+                    .into();
+                    *path.decor_mut() = decor;
+                }
+            }
+        }
+    }
+    let profile = if tools.is_empty() { "" } else { PROFILE };
+    format!("{}\n{lints}{profile}", root.to_string().trim()).replace("\n\n\n", "\n\n")
+}
+
+fn path_of(dependency: &mut Item) -> Option<&mut toml_edit::Value> {
+    dependency
+        .as_table_like_mut()?
+        .get_mut("path")?
+        .as_value_mut()
+}
+
+/// The lines that continue [`PROFILE`].
+fn tool_profiles(tools: &[String]) -> String {
+    let names = tools.iter().filter_map(|it| it.strip_prefix("tools/"));
+    let lines = names.map(|name| format!("{name} = {{ debug = false, incremental = false }}\n"));
+    let simulated = tools
+        .iter()
+        .filter_map(|it| it.strip_prefix("crates/")?.strip_suffix("/simulation"));
+    let simulations = simulated.map(|name| format!("{name}-simulation = {{ debug = false }}\n"));
+    lines.chain(simulations).collect()
+}
+
+/// The oldest Rust that the workspace builds with.
+pub(super) fn rust_version(root: &DocumentMut) -> Option<String> {
+    let shared = root.get("workspace")?.get("package")?;
+    Some(shared.get("rust-version")?.as_str()?.to_owned())
+}
+
+/// The exercise's manifest, less benchmarks and the dependencies of our tests alone. `root` is the
+/// workspace's, and `exported` names the packages of this checkout that students get.
+pub(super) fn member(
+    exercise: &Exercise,
+    public: &Files,
+    root: &DocumentMut,
+    exported: &Used,
+) -> Result<Member, ManifestFault> {
+    let allowed = &exercise.spec.dependencies;
+
+    let (path, mut manifest) = read_in(&exercise.folder)?;
+    // With an explicit path, cargo still starts `reset` after the file was deleted.
+    manifest.entry("lib").or_insert_with(toml_edit::table)["path"] = toml_edit::value(ROOT_FILE);
+    // The examples in a starter's comments are not graded, and a correct solution need not pass them.
+    manifest["lib"]["doctest"] = toml_edit::value(false);
+    cut((path, manifest), root, exported, |name| {
+        let path = format!("{}::", name.replace('-', "_"));
+        allowed.iter().any(|allowed| allowed == name)
+            || public.values().any(|it| it.contains(&path))
+    })
+}
+
+/// The manifest of a package that students get as it is.
+pub(super) fn support(
+    folder: &Path,
+    root: &DocumentMut,
+    exported: &Used,
+) -> Result<Member, ManifestFault> {
+    cut(read_in(folder)?, root, exported, |_| true)
+}
+
+/// The manifest of a library in `tools/` that simulations use. It comes without its tests.
+pub(super) fn simulator(
+    folder: &Path,
+    root: &DocumentMut,
+    exported: &Used,
+) -> Result<Member, ManifestFault> {
+    cut(read_in(folder)?, root, exported, |_| false)
+}
+
+/// The manifest of a package of the students' commands, which comes without its tests and its optional features.
+pub(super) fn tool(
+    folder: &Path,
+    root: &DocumentMut,
+    exported: &Used,
+) -> Result<Member, ManifestFault> {
+    let (path, mut manifest) = read_in(folder)?;
+    let listed = dependencies(manifest.as_table());
+    if let Some(table) = manifest
+        .get_mut("dependencies")
+        .and_then(Item::as_table_like_mut)
+    {
+        retain(table, |name| {
+            !listed
+                .iter()
+                .any(|(other, item)| other == name && item.get("optional").is_some())
+        });
+    }
+    // The sources still ask for the features by name.
+    if let Some(features) = manifest
+        .get_mut("features")
+        .and_then(Item::as_table_like_mut)
+    {
+        features
+            .iter_mut()
+            .for_each(|(_, enables)| *enables = toml_edit::value(Array::new()));
+    }
+    cut((path, manifest), root, exported, |_| false)
+}
+
+fn read_in(folder: &Path) -> Result<(PathBuf, DocumentMut), ManifestFault> {
+    let path = folder.join("Cargo.toml");
+    read(&path).map(|manifest| (path, manifest))
+}
+
+fn cut(
+    (path, mut manifest): (PathBuf, DocumentMut),
+    root: &DocumentMut,
+    exported: &Used,
+    allowed: impl Fn(&str) -> bool,
+) -> Result<Member, ManifestFault> {
+    manifest.remove(WITHHELD);
+    strip_dev_dependencies(manifest.as_table_mut(), &allowed);
+    let mut used = used_by(manifest.as_table());
+    if let Some(targets) = manifest.get_mut("target").and_then(Item::as_table_like_mut) {
+        for (_, target) in targets.iter_mut() {
+            if let Some(target) = target.as_table_like_mut() {
+                strip_dev_dependencies(target, &allowed);
+                used.extend(used_by(target));
+            }
+        }
+    }
+    if let Some(name) = local(&manifest, root, &used, exported) {
+        return Err(ManifestFault {
+            path,
+            fault: format!(
+                "depends on `{name}`, which lies in this checkout and which students do not get; \
+                 make it a dev-dependency, or take it out"
+            ),
+        });
+    }
+    Ok(Member {
+        text: manifest.to_string(),
+        used,
+    })
+}
+
+fn strip_dev_dependencies(table: &mut dyn TableLike, allowed: impl Fn(&str) -> bool) {
+    let Some(tests) = table
+        .get_mut("dev-dependencies")
+        .and_then(Item::as_table_like_mut)
+    else {
+        return;
+    };
+    retain(tests, allowed);
+    if tests.is_empty() {
+        table.remove("dev-dependencies");
+    }
+}
+
+fn retain(table: &mut dyn TableLike, keep: impl Fn(&str) -> bool) {
+    for name in names(table) {
+        if !keep(&name) {
+            table.remove(&name);
+        }
+    }
+}
+
+fn names(table: &dyn TableLike) -> Vec<String> {
+    table.iter().map(|(name, _)| name.to_owned()).collect()
+}
+
+/// The dependencies that `table` lists, of all kinds.
+fn dependencies(table: &dyn TableLike) -> Vec<(String, Item)> {
+    DEPENDENCIES
+        .into_iter()
+        .filter_map(|kind| table.get(kind)?.as_table_like())
+        .flat_map(|list| {
+            list.iter()
+                .map(|(name, item)| (name.to_owned(), item.clone()))
+        })
+        .collect()
+}
+
+/// The names of a manifest's dependencies, for all targets.
+pub(super) fn dependency_names(manifest: &DocumentMut) -> Vec<String> {
+    let targets = manifest.get("target").and_then(Item::as_table_like);
+    let targets = targets.into_iter().flat_map(|targets| targets.iter());
+    let tables = targets.filter_map(|(_, target)| target.as_table_like());
+    let all = tables
+        .flat_map(dependencies)
+        .chain(dependencies(manifest.as_table()));
+    Vec::from_iter(all.map(|(name, _)| name).collect::<Used>())
+}
+
+/// Those dependencies that take their version from the workspace.
+fn used_by(table: &dyn TableLike) -> Used {
+    let inherited = |item: &Item| {
+        item.get("workspace")
+            .and_then(Item::as_bool)
+            .unwrap_or(false)
+    };
+    dependencies(table)
+        .into_iter()
+        .filter(|(_, item)| inherited(item))
+        .map(|(name, _)| name)
+        .collect()
+}
+
+/// A dependency that is a folder of this checkout and not exported.
+fn local(
+    manifest: &DocumentMut,
+    root: &DocumentMut,
+    used: &Used,
+    exported: &Used,
+) -> Option<String> {
+    let is_local = |item: &Item| item.get("path").is_some();
+    let own = dependencies(manifest.as_table())
+        .into_iter()
+        .find(|(name, item)| is_local(item) && !exported.contains(name))
+        .map(|(name, _)| name);
+    let shared = root.get("workspace").and_then(|it| it.get("dependencies"));
+    let inherited = || {
+        used.iter()
+            .filter(|name| !exported.contains(*name))
+            .find(|name| shared.and_then(|it| it.get(name)).is_some_and(is_local))
+    };
+    own.or_else(|| inherited().cloned())
+}

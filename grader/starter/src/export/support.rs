@@ -1,0 +1,68 @@
+//! Packages that are no exercise, and that students get because their own are built with them or run by
+//! them.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use super::exercise::read_below;
+use super::fault::ExportFault;
+use course::{Course, CourseFault, Exercise};
+use rules::source::Files;
+
+/// What tests share. Students get it only as a tool, for simulations.
+const WITHHELD: &str = "testbed";
+/// Tests of data that the references have stored, which a student's solution need not read.
+const STORED_DATA: &str = "tests/stored";
+
+/// Their folders by name.
+pub(super) fn packages(
+    course: &Course,
+    exercises: &[Exercise],
+) -> Result<BTreeMap<String, PathBuf>, CourseFault> {
+    let mut folders = Vec::new();
+    for exercise in exercises {
+        folders.extend(course.built_with(&exercise.folder, false)?);
+        for program in &exercise.spec.programs {
+            let folder = course.folder_of_package(program)?;
+            folders.extend(course.built_with(&folder, false)?);
+            folders.push(folder);
+        }
+    }
+    let named = folders.into_iter().filter_map(|folder| {
+        let name = folder.file_name()?.to_str()?.to_owned();
+        let is_exercise = exercises.iter().any(|exercise| exercise.name == name);
+        (!is_exercise && name != WITHHELD).then_some((name, folder))
+    });
+    Ok(named.collect())
+}
+
+/// All files of such a package, by their path inside its folder.
+pub(super) fn files(folder: &Path, manifest: String) -> Result<Files, ExportFault> {
+    let mut files = files_below(folder)?;
+    files.insert("Cargo.toml".to_owned(), manifest);
+    Ok(files)
+}
+
+pub(super) fn files_below(folder: &Path) -> Result<Files, ExportFault> {
+    let is_wanted = |entry: &walkdir::DirEntry| {
+        // File managers leave binary files in every folder that they show.
+        let name = entry.file_name().to_string_lossy();
+        let is_metadata = name.starts_with('.') || name == "Thumbs.db" || name == "desktop.ini";
+        !(is_metadata || entry.path() == folder.join(STORED_DATA))
+    };
+    read_below(folder, folder, is_wanted)
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn what_a_file_manager_leaves_in_a_package_is_not_exported() {
+        let folder = tempfile::tempdir().unwrap();
+        for name in [".DS_Store", "Thumbs.db", "desktop.ini"] {
+            std::fs::write(folder.path().join(name), [0xff, 0xd8, 0]).unwrap();
+        }
+        std::fs::write(folder.path().join("lib.rs"), "").unwrap();
+        let files = super::files(folder.path(), String::new()).unwrap();
+        assert_eq!(Vec::from_iter(files.keys()), ["Cargo.toml", "lib.rs"]);
+    }
+}

@@ -1,0 +1,212 @@
+//! The folder `tools/` of the students' workspace: their commands as source, and the data that these read.
+
+use std::path::Path;
+
+use toml_edit::DocumentMut;
+
+use super::exercise::{read, simulation_package};
+use super::fault::ExportFault;
+use super::manifest::{self, ManifestFault, Used};
+use super::parallel;
+use crate::handout::Handout;
+use crate::public_tests;
+use course::{Course, Exercise, SIMULATION};
+use rules::catalogue::{self, Catalogue};
+use rules::outline::Outline;
+use rules::source::{Files, ROOT_FILE, SourceTree, read_modules};
+
+/// The packages of the students' commands.
+const COMMANDS: [&str; 2] = ["student", "rules"];
+/// What runs them in a learner's workspace, so that the course can build them.
+const LAUNCHER: &str = "launcher";
+/// The packages that simulations need.
+const SIMULATOR: [&str; 2] = ["testbed", "spacetime"];
+/// The package behind `play` and `why`, for the simulations that use it.
+const STORIES: &str = "stories";
+const PAGE: &str = "page";
+/// The packages that `tools/` may have in a workspace without a record.
+pub(super) const PACKAGES: [[&str; 2]; 2] = [COMMANDS, SIMULATOR];
+
+/// What goes into `tools/`.
+#[derive(Default)]
+pub(super) struct Tools {
+    /// By their path in the workspace.
+    pub(super) files: Files,
+    pub(super) packages: Vec<&'static str>,
+    /// The dependencies of the workspace that these packages and the simulations use.
+    pub(super) used: Used,
+}
+
+impl Tools {
+    /// A course that holds only exercises, and none of the grader's packages, has no commands to export.
+    pub(super) fn has_commands(&self) -> bool {
+        self.packages.contains(&COMMANDS[0])
+    }
+
+    /// What is added to cargo's settings for `cargo xtask`.
+    pub(super) fn alias(&self) -> String {
+        let mut programs = [LAUNCHER, COMMANDS[0]].into_iter();
+        match programs.find(|name| self.packages.contains(name)) {
+            Some(name) => format!("\n[alias]\nxtask = \"run --package {name} --\"\n"),
+            None => String::new(),
+        }
+    }
+}
+
+pub(super) fn of(
+    course: &Course,
+    exercises: &[Exercise],
+    starters: &[Files],
+    root_manifest: &DocumentMut,
+    is_learners: bool,
+) -> Result<Tools, ExportFault> {
+    let mut packages = Vec::new();
+    for name in COMMANDS {
+        if course.find_package(name)?.is_some() {
+            packages = COMMANDS.to_vec();
+        }
+    }
+    if is_learners && !packages.is_empty() && course.find_package(LAUNCHER)?.is_some() {
+        packages.push(LAUNCHER);
+    }
+    if exercises.iter().any(|it| simulation_package(it).is_some()) {
+        packages.extend(SIMULATOR);
+    }
+    let mut tools = Tools {
+        files: data(course, exercises, starters)?,
+        packages,
+        used: Used::new(),
+    };
+    let exported: Used = tools
+        .packages
+        .iter()
+        .map(|name| (*name).to_owned())
+        .collect();
+    for exercise in exercises
+        .iter()
+        .filter(|it| simulation_package(it).is_some())
+    {
+        let mut usable = exported.clone();
+        usable.extend([exercise.name.clone(), STORIES.to_owned()]);
+        usable.extend(exercise.spec.dependencies.iter().cloned());
+        let folder = exercise.folder.join(SIMULATION);
+        tools
+            .used
+            .extend(manifest::support(&folder, root_manifest, &usable)?.used);
+    }
+    if tools.used.contains(STORIES) {
+        tools.packages.push(STORIES);
+    }
+    let members = parallel::try_map(tools.packages.clone(), |name| {
+        let folder = course.find_package(name)?.ok_or_else(|| ManifestFault {
+            path: course.root().join("Cargo.toml"),
+            fault: format!(
+                "has no member `{name}`, which the students' workspace needs; restore the package, and list \
+                 its folder in `members`"
+            ),
+        })?;
+        let member = match COMMANDS.contains(&name) {
+            true => manifest::tool(&folder, root_manifest, &exported)?,
+            false => manifest::simulator(&folder, root_manifest, &exported)?,
+        };
+        let mut files = sources(&folder)?;
+        // `play --web` has these files built in.
+        if folder.join(PAGE).is_dir() {
+            let page = super::support::files_below(&folder.join(PAGE))?.into_iter();
+            files.extend(page.map(|(path, text)| (format!("{PAGE}/{path}"), text)));
+        }
+        Ok::<_, ExportFault>((name, member, files))
+    })?;
+    for (name, member, sources) in members {
+        tools.used.extend(member.used);
+        let files = sources
+            .into_iter()
+            .chain([("Cargo.toml".to_owned(), member.text)]);
+        tools
+            .files
+            .extend(files.map(|(path, text)| (format!("tools/{name}/{path}"), text)));
+    }
+    Ok(tools)
+}
+
+/// The catalogue, the outline and the contracts.
+fn data(course: &Course, exercises: &[Exercise], starters: &[Files]) -> Result<Files, ExportFault> {
+    let mut files = Files::new();
+    let entries = parallel::try_map(exercises.iter().zip(starters), |(exercise, starter)| {
+        let path = exercise.handout_path();
+        let handout = Handout::from_markdown(read(&path)?, &path);
+        let Ok(library) = read_modules(ROOT_FILE, |path| {
+            Ok::<_, std::convert::Infallible>(starter.get(path).cloned())
+        });
+        let mut tests = public_tests::list(&exercise.public_files()?, &handout);
+        let lesson = exercise.folder.join(super::exercise::LESSON);
+        if lesson.exists() {
+            public_tests::sort_by_lesson(&mut tests, &read(&lesson)?);
+        }
+        Ok::<_, ExportFault>(catalogue::Exercise {
+            spec: exercise.spec.for_students(),
+            starter: catalogue::checksum(&library),
+            public_tests: tests,
+            simulation: simulation_package(exercise),
+        })
+    })?;
+    let catalogue = Catalogue {
+        title: course.title().to_owned(),
+        exercises: entries,
+    };
+    if !course.outline().parts.is_empty() || !course.outline().chapters.is_empty() {
+        let mut outline = course.outline().clone();
+        outline.plans.clear();
+        outline
+            .exercises
+            .retain(|place| exercises.iter().any(|it| it.name == place.package));
+        let text = serde_json::to_string_pretty(&outline).expect("an outline is JSON");
+        files.insert(Outline::PATH.to_owned(), text + "\n");
+    }
+    for exercise in exercises {
+        files.insert(
+            catalogue::contract_path(&exercise.name),
+            read(&exercise.contract_path())?,
+        );
+    }
+    let text = serde_json::to_string_pretty(&catalogue).expect("a catalogue is JSON");
+    files.insert(catalogue::PATH.to_owned(), text + "\n");
+    Ok(files)
+}
+
+/// The sources of a package without its tests, of which those of the policy are a list of ways to cheat.
+pub(super) fn sources(folder: &Path) -> Result<Files, ExportFault> {
+    let root = if folder.join(ROOT_FILE).is_file() {
+        ROOT_FILE
+    } else {
+        "src/main.rs"
+    };
+    let on_disk = |path: &str| if path == ROOT_FILE { root } else { path }.to_owned();
+    let files = read_modules(ROOT_FILE, |path| {
+        let path = folder.join(on_disk(path));
+        path.is_file().then(|| read(&path)).transpose()
+    })?;
+    let tree = SourceTree::parse(&files).map_err(|mut errors| ExportFault::Read {
+        path: folder.to_owned(),
+        error: std::io::Error::other(errors.remove(0)),
+    })?;
+    let blanked = tree.without_tests().texts();
+    let pairs = files.iter().zip(blanked.values());
+    Ok(pairs
+        .map(|((path, text), blanked)| (on_disk(path), without_blanked_lines(text, blanked)))
+        .collect())
+}
+
+fn without_blanked_lines(original: &str, blanked: &str) -> String {
+    let mut text = String::new();
+    let mut is_behind_a_test = false;
+    for (before, line) in original.lines().zip(blanked.lines()) {
+        let is_empty = line.trim().is_empty();
+        is_behind_a_test = is_empty && (is_behind_a_test || before != line);
+        if !is_behind_a_test {
+            text += line;
+            text.push('\n');
+        }
+    }
+    format!("{}\n", text.trim_end())
+}

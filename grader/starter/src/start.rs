@@ -1,0 +1,91 @@
+//! `cargo xtask start`: a learner's workspace.
+
+use std::path::{Path, PathBuf};
+
+use course::Course;
+use course::files::{repository_around, run_git};
+
+use crate::export::{self, ExportFault};
+use crate::renewal::describe;
+
+/// Writes or updates the workspace at `to`, and returns the text that tells the learner what to do next. `path` is the
+/// program that the workspace calls for a grade; without one, it calls `cargo xtask` in the course.
+///
+/// # Errors
+///
+/// As for [`export::start`].
+pub fn run(course: &Course, to: &Path, path: Option<PathBuf>) -> Result<String, ExportFault> {
+    eprintln!("Preparing starters, lessons and tests…");
+    let (exported, renewal) = export::start(course, to, path.as_deref())?;
+    export::remember_course(course, path.as_deref());
+    if let Err(note) = make_repository(to) {
+        eprintln!("note: {note}");
+    }
+    let enter = format!("    cd {}", quoted(to));
+    let (None, Some(first)) = (&renewal, exported.exercises.first()) else {
+        let news = renewal.map(|it| describe(&it, to)).unwrap_or_default();
+        return Ok(format!("{news}\n{enter}\n    cargo xtask next\n"));
+    };
+    let has_lesson = exported
+        .files
+        .contains(&format!("crates/{first}/LESSON.md"));
+    let page = if has_lesson { "LESSON.md" } else { "README.md" };
+    Ok(format!(
+        "Your workspace is ready, and its README.md explains the commands.\n\
+         Begin with crates/{first}/{page}. Its tests fail until you write the code:\n\n\
+         {enter}\n    cargo test -p {first}\n\n\
+         When they pass, run `cargo xtask grade` for your grade, and then `cargo xtask next`.\n"
+    ))
+}
+
+/// Puts the workspace under version control, or returns a note that says why it has not.
+fn make_repository(folder: &Path) -> Result<(), String> {
+    if folder.join(".git").exists() {
+        return Ok(());
+    }
+    // Git would record only a link to an inner repository, and none of the learner's files.
+    if let Some(outer) = repository_around(folder)
+        && run_git(folder, &["check-ignore", "--quiet", "Cargo.toml"]).is_err()
+    {
+        return Err(format!(
+            "the workspace lies in the git repository {}, so it gets none of its own; commit your work there",
+            outer.display()
+        ));
+    }
+    // The course is the author of the first commit, so git needs no name of the learner yet, and runs none of their hooks.
+    let settings = [
+        "user.name=Splitbrain",
+        "user.email=",
+        "commit.gpgsign=false",
+        "core.hooksPath=.git/no-hooks",
+    ]
+    .map(|it| ["-c", it]);
+    let steps: [&[&str]; 3] = [
+        &["init"],
+        &["add", "--all"],
+        &["commit", "--message=Start the course"],
+    ];
+    let run = |step| run_git(folder, &[settings.as_flattened(), step].concat()).map(drop);
+    steps.into_iter().try_for_each(run).map_err(|error| {
+        // This folder was made just now. Without it, the next `start` tries again.
+        let _ = std::fs::remove_dir_all(folder.join(".git"));
+        format!(
+            "git has not made the first commit. The workspace works without it; to get one, fix this and run \
+             `start` again:\n{error}"
+        )
+    })
+}
+
+/// The path as it is typed in a shell.
+fn quoted(path: &Path) -> String {
+    let text = path.display().to_string();
+    let is_plain =
+        |it: char| it.is_alphanumeric() || std::path::is_separator(it) || "._-:".contains(it);
+    if text.chars().all(is_plain) {
+        text
+    } else if cfg!(windows) {
+        format!("\"{text}\"")
+    } else {
+        format!("'{}'", text.replace('\'', r"'\''"))
+    }
+}
