@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use testbed::{Cluster, no_progress};
+use testbed::{Cluster, never_reached};
 
 use super::diagram::{self, KEY};
 use super::explore::{Paxos, text};
@@ -41,7 +41,7 @@ fn no_state_has_two_chosen_values() {
     println!("{covered}; {decided} of them with a chosen value");
     check(
         decided > 0,
-        &no_progress("the number of states with a chosen value"),
+        &never_reached("the number of states with a chosen value"),
         &decided,
         "more than 0: the proposals can have a value chosen",
     );
@@ -69,7 +69,7 @@ fn no_storm_chooses_two_values() {
     }
     check(
         decided.get() > 0,
-        &no_progress("the number of runs in which a value is chosen"),
+        &never_reached("the number of runs in which a value is chosen"),
         &decided.get(),
         "more than 0: a majority answers most proposals",
     );

@@ -81,7 +81,7 @@ pub(super) fn all_keep_the_rule(
     );
     check(
         decided > 0,
-        &testbed::no_progress(done),
+        &testbed::never_reached(done),
         &decided,
         "more than 0: a majority of acceptors is up in most runs",
     );
