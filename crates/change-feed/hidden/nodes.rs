@@ -225,10 +225,9 @@ impl Nodes {
                         state.last_change_id, state.changes_applied, state.last_error
                     ));
                 }
-                panic!(
-                    "expected {what}, but after {PATIENCE:?} {}",
-                    states.join("; ")
-                );
+                let states = states.join("\n  ");
+                let message = format!("expected {what}, but after {PATIENCE:?}:\n  {states}");
+                panic!("{}", testbed::no_progress(message));
             }
             pause(start).await;
         }
@@ -266,9 +265,11 @@ impl Nodes {
                 let done = format!(
                     "the item of order {id} at node {node} after {PATIENCE:?} (last_error {error:?})"
                 );
+                // A follower that has stopped, or has got nothing at all, has skipped nothing.
+                let is_stall = error.is_some() || found.is_empty();
                 check(
                     false,
-                    &done,
+                    &testbed::no_progress_if(is_stall, done),
                     &found.get(&id),
                     &format!("{:?}, as at the leader: {rule}", right.get(&id)),
                 );
