@@ -1,6 +1,6 @@
 //! Criterion "deletes": what was deleted does not come back, and is forgotten in the end.
 
-use testbed::{MANY, block_on, check, check_eq, in_setup};
+use testbed::{MANY, block_on, check, check_eq, never_reached};
 
 use super::clusters::{KEYS, Shape, Weights, calls, reference_side, submission_side};
 use super::history::{Rule, check_histories};
@@ -159,7 +159,7 @@ fn what_was_deleted_does_not_come_back() {
     let some = "more than 0: enough nodes answer (1.6)";
     check(
         deleted > 0,
-        &in_setup("the number of orders in which the value is deleted"),
+        &never_reached("the number of orders in which the value is deleted"),
         &deleted,
         some,
     );

@@ -1,7 +1,7 @@
 //! Criterion "versions": a write replaces what its client has seen, and nothing else.
 
 use testbed::strategy::edge;
-use testbed::{check, check_eq, in_setup};
+use testbed::{check, check_eq, never_reached};
 
 use super::explore::{Replicas, Writes, names};
 use super::history::{Rule, check_histories};
@@ -33,7 +33,7 @@ fn explore(rule: &str, wrong: impl Fn(Writes, Writes) -> Writes) {
     let some = "more than 0: a node keeps what it has accepted (1.3)";
     check(
         with_values > 0,
-        &in_setup("the number of states in which a node has values"),
+        &never_reached("the number of states in which a node has values"),
         &with_values,
         some,
     );
