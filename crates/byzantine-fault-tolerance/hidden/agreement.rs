@@ -279,7 +279,7 @@ fn all_execute_the_same(mut pbft: Pbft, start: State, first: &[Move]) {
     println!("{covered}; {count} of them with an executed request");
     testbed::check(
         count > 0,
-        &testbed::no_progress("the number of states with an executed request"),
+        &testbed::never_reached("the number of states with an executed request"),
         &count,
         "more than 0: three of four replicas are enough (1.4)",
     );
@@ -308,7 +308,7 @@ fn no_storm_executes_two_requests() {
     }
     testbed::check(
         executed.get() > 0,
-        &testbed::no_progress("the requests that are executed in 60 random histories"),
+        &testbed::never_reached("the requests that are executed in 60 random histories"),
         &executed.get(),
         "more than 0: three of four replicas are enough (1.4)",
     );

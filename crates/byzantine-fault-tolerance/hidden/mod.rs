@@ -37,9 +37,7 @@ fn one_of(done: &[usize], names: &[&str], what: &str) -> Result<(), String> {
 /// Checks which steps a replica takes. If it only leaves out a step that is due, it breaks no guarantee.
 #[track_caller]
 fn check_steps<const N: usize>(action: &str, taken: [bool; N], due: [bool; N], rule: &str) {
-    let action = match (0..N).any(|at| taken[at] && !due[at]) {
-        true => action.to_owned(),
-        false => testbed::no_progress(action),
-    };
+    let only_leaves_out = (0..N).all(|at| due[at] || !taken[at]);
+    let action = testbed::no_progress_if(only_leaves_out, action);
     testbed::check_eq(&action, taken, due, rule);
 }

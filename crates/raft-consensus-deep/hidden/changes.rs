@@ -29,7 +29,7 @@ fn no_schedule_of_a_change_elects_two_leaders() {
     println!("{covered}; in {electing} of them a server can win an election");
     check(
         electing > 0,
-        &testbed::no_progress("the states of a change in which a server can win an election"),
+        &testbed::never_reached("the states of a change in which a server can win an election"),
         &electing,
         "more than 0: the old members can at the beginning",
     );

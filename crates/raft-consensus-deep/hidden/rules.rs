@@ -30,14 +30,6 @@ pub(super) fn marked((rule, message): Broken) -> String {
     }
 }
 
-/// The action of a check that a vote is granted, or is not. To refuse a vote breaks no guarantee.
-pub(super) fn vote_action(action: String, is_due: bool) -> String {
-    match is_due {
-        true => testbed::no_progress(action),
-        false => action,
-    }
-}
-
 /// What the members have done so far. Most facts have the step in which they were first seen, for the picture.
 #[derive(Default)]
 pub(super) struct History {

@@ -100,7 +100,7 @@ fn a_voter_without_entries_compares_the_end_of_its_snapshot() {
              of the same last term"
         );
         let rule = "the log ends where the snapshot does (1.7)";
-        let action = super::rules::vote_action(action, expected);
+        let action = testbed::no_progress_if(expected, action);
         check_eq(&action, granted(&effects), Some(expected), rule);
     }
 }

@@ -152,7 +152,7 @@ pub(super) fn all_keep(test: &str, rule: Rule, weather: Weather, runs: usize) {
     }
     testbed::check(
         applied > 0,
-        &testbed::no_progress(format!(
+        &testbed::never_reached(format!(
             "the commands that are applied in {runs} random histories"
         )),
         &applied,
