@@ -79,5 +79,23 @@ fn replace_process(program: &Path, arguments: &[OsString]) -> Result<ExitCode, F
 
 #[cfg(not(unix))]
 fn replace_process(program: &Path, arguments: &[OsString]) -> Result<ExitCode, Fault> {
+    #[cfg(windows)]
+    ignore_ctrl_c();
     wait_for(program, arguments).map(ExitCode::from)
+}
+
+/// A console sends Ctrl-C to all its processes. The program may go on after it, as a debugger does, and this one must wait.
+#[cfg(windows)]
+#[allow(unsafe_code)]
+fn ignore_ctrl_c() {
+    #[link(name = "kernel32")]
+    unsafe extern "system" {
+        fn SetConsoleCtrlHandler(handler: extern "system" fn(u32) -> i32, add: i32) -> i32;
+    }
+    // Unlike a null handler, this is not inherited by the program.
+    extern "system" fn ignore(_event: u32) -> i32 {
+        1
+    }
+    // SAFETY: the handler has the signature that Windows expects, touches nothing, and lives as long as the process.
+    unsafe { SetConsoleCtrlHandler(ignore, 1) };
 }
