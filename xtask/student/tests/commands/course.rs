@@ -153,7 +153,7 @@ fn a_learner_gets_from_start_to_the_solution() {
 
     // A new clone finds the course that this user has started.
     run("git", &root, &["clone", "--quiet", ".", "../deep/clone"]).expect(0, &[]);
-    let student = root.join("target/debug/student");
+    let student = checkout().join("target/xtask/student");
     let clone = folder.path().join("deep/clone");
     run(
         student.to_str().unwrap(),
