@@ -27,12 +27,12 @@ fn a_signature_that_fits_into_a_line_without_its_mut_is_joined() {
     let broken = |mutable: &str, name: &str, body: &str| {
         format!("pub fn f(\n    {mutable}{name}: u8,\n    b: u8,\n) -> u8 {{\n    {body}\n}}\n")
     };
-    let fitting = "a".repeat(72);
+    let fitting = "a".repeat(71);
     let joined = format!("pub fn f({fitting}: u8, b: u8) -> u8 {{");
     assert_eq!(joined.len(), 100);
     let expected = format!("{joined}\n    todo!()\n}}\n");
     check(&broken("mut ", &fitting, "b"), &[], &expected);
-    let long = "a".repeat(73);
+    let long = "a".repeat(72);
     check(
         &broken("mut ", &long, "b"),
         &[],
