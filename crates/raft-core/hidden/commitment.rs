@@ -19,7 +19,7 @@ fn an_entry_is_committed_when_a_majority_holds_it() {
             check_eq(
                 &no_progress_if(
                     holders >= needed,
-                    &format!(
+                    format!(
                         "is_committed(1) with the entry on {holders} of {size} members, the leader included"
                     ),
                 ),
@@ -274,7 +274,7 @@ fn thousands_of_entries_are_repaired_and_applied() {
         testbed::check_items(
             &no_progress_if(
                 is_behind,
-                &format!("What {role} has applied after up to 400 heartbeats and round trips"),
+                format!("What {role} has applied after up to 400 heartbeats and round trips"),
             ),
             &commands,
             &right,

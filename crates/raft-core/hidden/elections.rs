@@ -21,7 +21,7 @@ fn a_majority_of_the_whole_cluster_elects_a_leader() {
             check_eq(
                 &no_progress_if(
                     votes >= needed,
-                    &format!("The state with {votes} of {size} votes, its own included"),
+                    format!("The state with {votes} of {size} votes, its own included"),
                 ),
                 node.state(),
                 role,

@@ -34,7 +34,7 @@ fn entries_behind_an_entry_that_is_not_shared_are_refused() {
     check_eq(
         &no_progress_if(
             log_of(&node) == log,
-            &format!(
+            format!(
                 "The log of a follower that had the log {log:?} and got a new entry after entry 6 of term 4"
             ),
         ),
@@ -120,7 +120,7 @@ fn a_follower_confirms_and_commits_only_up_to_the_messages_end() {
         check_eq(
             &no_progress_if(
                 is_behind,
-                &format!(
+                format!(
                     "(conflict_index, commit_index, applied) of a follower with the log [1, 1, 2, 2] that gets the \
                  entries {terms:?} after entry {} with leader_commit {commit}",
                     prev.0

@@ -19,7 +19,7 @@ fn a_member_votes_once_per_term() {
         check_eq(
             &no_progress_if(
                 answers[..2] != [true; 2] && answers[2..] != [true; 2],
-                &format!(
+                format!(
                     "vote_granted for {first} and {second} in term 1, then for {second} and {first} in \
                  term 2"
                 ),
@@ -91,7 +91,7 @@ fn only_an_up_to_date_candidate_gets_the_vote() {
         check_eq(
             &no_progress_if(
                 granted,
-                &format!(
+                format!(
                     "vote_granted of a member with the log [1, 1, 2] for a candidate whose last entry is \
                  {} of term {}",
                     last.0, last.1
