@@ -143,7 +143,7 @@ fn of_finding(verdict: &Verdict, finding: &Finding, level: Level) -> Annotation 
 fn of_tests(verdict: &Verdict, row: &Row, group: &[&TestResult], level: Level) -> Annotation {
     let mut lines = reasons::names(group);
     lines.extend(reasons::of_test(group[0], MESSAGE));
-    lines.push(reasons::passage(row));
+    lines.push(words::passage(row));
     Annotation {
         about: About::Test,
         level,

@@ -241,7 +241,7 @@ fn number(value: f64) -> Option<Number> {
 
 /// Why `row` lost points, as the other reports tell it.
 fn lost<'a>(row: &'a Row, told: &mut Told<'a>) -> String {
-    let mut paragraphs = vec![reasons::passage(row)];
+    let mut paragraphs = vec![words::passage(row)];
     for reason in told.reasons(row) {
         let (group, limit) = match reason {
             Reason::Failed(group, limit) => (group, limit),

@@ -129,7 +129,7 @@ fn case(verdict: &Verdict, row: &Row, test: &TestResult, class: String) -> Case 
             let first = what.lines().chain(words::remark(test)).next();
             let first = sanitize::line(first.unwrap_or_default());
             lines.push(String::new());
-            lines.push(reasons::passage(row));
+            lines.push(words::passage(row));
             End::Failed(first, lines.join("\n"))
         }
     };

@@ -4,7 +4,7 @@ use super::failures;
 use super::sanitize::{self, Limit};
 use super::terminal;
 use super::words;
-use crate::score::{Row, TestResult, Verdict};
+use crate::score::{TestResult, Verdict};
 
 /// What is to be said of `verdict` beside its points and its tests: lines, the first things first.
 pub(super) fn of_verdict(verdict: &Verdict) -> String {
@@ -27,11 +27,6 @@ pub(super) fn of_verdict(verdict: &Verdict) -> String {
         paragraphs.push(terminal::listing(&verdict.shown_findings()));
     }
     paragraphs.join("\n\n")
-}
-
-/// The rule of the handout that the tests of `row` check, and where it stands.
-pub(super) fn passage(row: &Row) -> String {
-    sanitize::line(&format!("Handout, \"{}\": {}", row.passage, row.expect))
 }
 
 /// Why `test` failed: lines without its name.

@@ -3,7 +3,6 @@
 use super::failures::{self, Told};
 use super::format::Style;
 use super::page::{Page, Tone};
-use super::reasons;
 use super::sanitize;
 use super::words;
 use crate::score::{FailureKind, Finding, FindingKind, Outcome, Verdict};
@@ -74,7 +73,7 @@ fn simplest_failure(page: &mut Page, verdict: &Verdict) {
         if let Some(row) = rows.find(|row| row.tests.contains(group.example))
             && failures::concerns_its_passage(row)
         {
-            first.message += &format!("\n{}", reasons::passage(row));
+            first.message += &format!("\n{}", words::passage(row));
         }
     }
     findings::one(page, &first);

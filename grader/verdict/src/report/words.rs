@@ -227,6 +227,11 @@ pub fn passed_tests(row: &Row) -> String {
     }
 }
 
+/// The rule of the handout that the tests of `row` check, and where it stands.
+pub(super) fn passage(row: &Row) -> String {
+    sanitize::line(&format!("Handout, \"{}\": {}", row.passage, row.expect))
+}
+
 /// The remark on findings beyond those that are shown.
 #[must_use]
 pub fn more_findings(more: usize) -> String {

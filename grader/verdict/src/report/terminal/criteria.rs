@@ -2,7 +2,6 @@
 
 use crate::report::failures::{self, Reason, Told};
 use crate::report::page::{Page, Tone, fit, pad, pad_left, width};
-use crate::report::reasons;
 use crate::report::sanitize::{self, Limit};
 use crate::report::words::{self, Mark};
 use crate::score::{Row, TestResult};
@@ -125,7 +124,7 @@ fn details<'a>(page: &mut Page, row: &'a Row, told: &mut Told<'a>) {
         return;
     }
     let corner = page.paint(Tone::Quiet, "    └ ");
-    page.paragraph(&corner, "      ", Tone::Plain, &reasons::passage(row));
+    page.paragraph(&corner, "      ", Tone::Plain, &words::passage(row));
 }
 
 /// Tests that failed alike: their sentences, then what happened.
