@@ -1,6 +1,7 @@
 //! Stage 5: from staged sources to one binary, by `rustc` directly, inside the sandbox.
 
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 mod diagnostics;
 pub(crate) mod digest;
@@ -160,6 +161,9 @@ fn command(recipe: &Recipe, staged: &Staged, kind: Kind, to: &Path) -> Command {
     compiler(recipe, staged.folder(), to).args(arguments(recipe, staged, kind, to))
 }
 
+/// Five times the compiler's limit of processor time, so that a busy machine does not stop a build which is within that limit.
+const COMPILER_DEADLINE: Duration = Duration::from_secs(300);
+
 /// The compiler without arguments, in the folder `sources`, and allowed to write beside `to`.
 fn compiler(recipe: &Recipe, sources: &Path, to: &Path) -> Command {
     let folder = to.parent().expect("what is compiled lies in a folder");
@@ -168,6 +172,7 @@ fn compiler(recipe: &Recipe, sources: &Path, to: &Path) -> Command {
         // The compiler finds the linker by it.
         .env("PATH", std::env::var("PATH").unwrap_or_default())
         .env(tuning::HUGE_PAGES.0, tuning::HUGE_PAGES.1)
+        .deadline(COMPILER_DEADLINE)
         .folder(sources)
         .system()
         .readable(&recipe.sysroot)
