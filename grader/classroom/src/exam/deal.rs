@@ -14,6 +14,8 @@ const ROOM: usize = 620;
 /// With fewer, the wrong step could be guessed.
 const LEAST_STEPS: usize = 6;
 const ATTEMPTS: usize = 2_000;
+/// The digits of a code that follow from the two runs. Codes of earlier versions have no others.
+const RUN_DIGITS: usize = 8;
 
 pub(super) struct Question<'a> {
     pub(super) topic: &'a Topic,
@@ -22,11 +24,16 @@ pub(super) struct Question<'a> {
 }
 
 pub(super) struct Sheet<'a> {
-    /// Stands on the sheet and in the key, and changes with the runs.
+    /// Stands on the sheet and in the key, and changes with the runs and with the open question.
     pub(super) code: String,
     pub(super) wrong_step: Question<'a>,
     pub(super) next_step: Question<'a>,
     pub(super) open: Option<&'a OpenQuestion>,
+}
+
+/// The part of a sheet's `code` that does not depend on its open question.
+pub(super) fn code_of_runs(code: &str) -> &str {
+    code.get(..RUN_DIGITS).unwrap_or(code)
 }
 
 /// The same on every machine and with every compiler.
@@ -38,24 +45,26 @@ pub(super) fn hash(text: &str) -> u64 {
 }
 
 /// A sheet for each of the `students`, in their order, with one of the `open` questions. No two have the same runs, and none
-/// has one of the `codes`. Students draw in the order of their ids, so the order of a roster changes nothing.
+/// has the runs of one of the `codes`. Students draw in the order of their ids, so the order of a roster changes nothing.
 pub(super) fn deal<'a>(
     pool: &'a Pool,
     open: &[&'a OpenQuestion],
     students: &[&Person],
     seed: &str,
-    mut codes: BTreeSet<String>,
+    codes: &[&str],
 ) -> Result<Vec<Sheet<'a>>, String> {
+    let mut taken = BTreeSet::from_iter(codes.iter().map(|code| code_of_runs(code).to_owned()));
     let mut order = Vec::from_iter(students.iter().enumerate());
     order.sort_by_key(|(_, student)| (main_id(student), &student.name));
     let mut sheets = BTreeMap::new();
     for (place, student) in order {
         let mut drawn = draws(pool, open, seed, main_id(student));
-        let Some(sheet) = drawn.find(|sheet| codes.insert(sheet.code.clone())) else {
+        let Some(sheet) = drawn.find(|sheet| taken.insert(code_of_runs(&sheet.code).to_owned()))
+        else {
             return Err(format!(
                 "the stories of this exercise yield only {} different sheets that fit a page; \
                  add short stories, or split the roster",
-                codes.len()
+                taken.len()
             ));
         };
         sheets.insert(place, sheet);
@@ -105,13 +114,19 @@ fn draw<'a>(pool: &'a Pool, open: &[&'a OpenQuestion], seed: &str) -> Option<She
     };
 
     let (first, second) = (&wrong_step.drawing, &next_step.drawing);
-    (first.height + second.height <= ROOM).then_some(Sheet {
-        code: format!(
-            "{:08X}",
-            hash(&format!("{}{}", first.svg(None).0, second.svg(None).0)) >> 32
-        ),
+    if first.height + second.height > ROOM {
+        return None;
+    }
+    let runs = format!("{}{}", first.svg(None).0, second.svg(None).0);
+    let mut code = format!("{:08X}", hash(&runs) >> 32);
+    let open = open.get(below(open.len())).copied();
+    if let Some(open) = open {
+        code += &format!("{:04X}", hash(&open.question) >> 48);
+    }
+    Some(Sheet {
+        code,
         wrong_step,
         next_step,
-        open: open.get(below(open.len())).copied(),
+        open,
     })
 }

@@ -8,7 +8,6 @@ use platforms::person::Person;
 use super::deal::{self, Sheet};
 use super::printed::{Entry, Printed};
 use super::{Exam, ExamFault, Papers, pages};
-use crate::page::format::prose;
 
 /// So many names are listed in a note.
 const NAMED: usize = 5;
@@ -83,13 +82,8 @@ impl Edition<'_> {
                 .iter()
                 .filter(|it| self.scope.allows(it)),
         );
-        let taken = self
-            .printed
-            .entries
-            .iter()
-            .map(|it| it.code.clone())
-            .collect();
-        let sheets = deal::deal(pool, &open, students, &self.dealing_seed(), taken)
+        let taken = Vec::from_iter(self.printed.entries.iter().map(|entry| &*entry.code));
+        let sheets = deal::deal(pool, &open, students, &self.dealing_seed(), &taken)
             .map_err(ExamFault::Course)?;
         let entries = students.iter().zip(sheets).map(|(student, sheet)| {
             let mut entry = Entry {
@@ -112,7 +106,7 @@ impl Edition<'_> {
             .into_iter()
             .flat_map(|id| deal::draws(pool, &[], &seed, id));
         let mut sheet = drawn
-            .find(|it| it.code == entry.code)
+            .find(|sheet| sheet.code == deal::code_of_runs(&entry.code))
             .ok_or(ExamFault::OtherExam)?;
         drop(drawn);
         let half = entry
@@ -121,7 +115,7 @@ impl Edition<'_> {
             .or(entry.answers.as_ref())
             .cloned()
             .unwrap_or_default();
-        let is_asked = |it: &&OpenQuestion| half.contains(&prose(&it.question).0);
+        let is_asked = |open: &&OpenQuestion| pages::asks(&half, open);
         sheet.open = pool.open_questions.iter().find(is_asked);
         let is_gone = sheet.open.is_none() && half.contains("<p><b>3. </b>");
         if is_gone && entry.sheet.is_none() {

@@ -1,6 +1,6 @@
 //! The sheets and the key as HTML. `printed` reads the same markup back, also that of earlier versions.
 
-use grader::authoring::exam::Place;
+use grader::authoring::exam::{OpenQuestion, Place};
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use platforms::person::Person;
 use spacetime::story::Narration;
@@ -73,6 +73,13 @@ pub(super) fn sheet(exercise: &str, legend: &str, entry: &Entry, sheet: &Sheet<'
         }
     };
     format!("<section class=\"sheet\">{}", content.0)
+}
+
+/// Whether a `section` of the sheets or of the key has this very question, and not one that contains it.
+pub(super) fn asks(section: &str, open: &OpenQuestion) -> bool {
+    let question = prose(&open.question).0;
+    section.contains(&format!("<b>3. </b>{question} Give your reasons."))
+        || section.contains(&format!("<b>3. </b><i>{question}</i>"))
 }
 
 fn rule(story: &Narration) -> Markup {

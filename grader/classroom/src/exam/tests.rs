@@ -6,6 +6,7 @@ use grader::course::Course;
 use platforms::person::{Id, IdKind, Person};
 use spacetime::story::{Event, Node, Step};
 
+use super::deal::code_of_runs;
 use super::edition::Edition;
 use super::{Exam, ExamFault, Papers, Printed};
 
@@ -106,9 +107,11 @@ fn sections(html: &str) -> Vec<&str> {
         .collect()
 }
 
+/// Of the runs alone.
 fn codes(papers: &Papers) -> BTreeSet<String> {
     let printed = read([&papers.sheets, &papers.key]).unwrap();
-    printed.entries.into_iter().map(|it| it.code).collect()
+    let codes = printed.entries.iter().map(|it| code_of_runs(&it.code));
+    codes.map(str::to_owned).collect()
 }
 
 /// The pool has 288 sheets, so many students draw again.
@@ -243,6 +246,46 @@ fn a_lost_file_is_written_again_only_with_the_same_runs() {
     );
     let refusal = edit(&class, [&old.sheets, ""], "s", pool(2, 7));
     assert!(matches!(refusal, Err(ExamFault::OtherExam)));
+}
+
+#[test]
+fn a_sheet_with_another_open_question_has_another_code() {
+    let old = first(students(0..20), "s", pool(5, 6));
+    let mut revised = pool(5, 6);
+    revised.open_questions[0].question = "Why vote twice?".to_owned();
+    let new = first(students(0..20), "s", revised);
+    assert_eq!(codes(&new), codes(&old), "expected the same runs");
+    let entries = |papers: &Papers| read([&papers.sheets, ""]).unwrap().entries;
+    for (old, new) in entries(&old).iter().zip(entries(&new)) {
+        let is_reworded = new.sheet.unwrap().contains("twice?");
+        assert_eq!(old.code != new.code, is_reworded, "{}", old.label);
+    }
+    let refusal = read([&old.sheets, &new.key]).err().unwrap();
+    assert!(refusal.contains("is not the key of"), "{refusal}");
+}
+
+#[test]
+fn a_lost_key_answers_the_printed_question_also_under_a_code_of_the_runs_alone() {
+    let papers = first(students(0..7), "s", pool(2, 6));
+    let [mut sheets, mut key] = [papers.sheets, papers.key];
+    for entry in read([&sheets, ""]).unwrap().entries {
+        sheets = sheets.replace(&entry.code, code_of_runs(&entry.code));
+        key = key.replace(&entry.code, code_of_runs(&entry.code));
+    }
+    // Each printed question contains the new one.
+    let mut revised = pool(2, 6);
+    revised.open_questions.insert(0, OpenQuestion::default());
+    revised.open_questions[0].question = "Why".to_owned();
+    let restored = edit(&exam(students(0..7)), [&sheets, ""], "s", revised).unwrap();
+    for (restored, lost) in sections(&restored.key).iter().zip(sections(&key)) {
+        let header = lost.split_once("</header>").unwrap().0;
+        let answers = lost.split_once("<p>").unwrap().1;
+        assert!(
+            restored.starts_with(header) && restored.ends_with(answers),
+            "expected {lost}\ngot {restored}"
+        );
+    }
+    assert_eq!(restored.sheets, sheets);
 }
 
 #[test]
