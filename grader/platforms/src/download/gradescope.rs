@@ -23,6 +23,9 @@ const LONGEST_VALUE: usize = 1_000_000;
 const DEEPEST: usize = 64;
 /// Of what is kept; a submission has about 25.
 const MOST_VALUES: usize = 250_000;
+/// Of the outline, in which a submission has about six lines and 200 bytes.
+const MOST_LINES: usize = 250_000;
+const LARGEST_OUTLINE_MB: usize = 4;
 
 /// Why the metadata is not read.
 pub(super) enum Fault {
@@ -38,8 +41,13 @@ pub(super) fn is_submission(name: &str) -> bool {
 
 /// Reads the metadata: for each folder what is known of it.
 pub(super) fn read(text: &str) -> Result<HashMap<String, Claim>, Fault> {
+    let outline = outline(text)?;
     // Large downloads have several documents.
-    let documents = load(text)?;
+    let documents = match load(&outline) {
+        // An alias may refer to a part that was left out, and an error should name its line in the file.
+        Err(Fault::Damaged(_)) if outline.len() < text.len() => load(text)?,
+        documents => documents?,
+    };
     let lists = documents.iter().filter_map(|document| match document {
         Yaml::Mapping(submissions) => Some(submissions),
         _ => None,
@@ -55,7 +63,46 @@ pub(super) fn read(text: &str) -> Result<HashMap<String, Claim>, Fault> {
     Ok(known.collect())
 }
 
-/// The documents without the results and earlier attempts of each submission, which are most of the file.
+/// The lines that say who handed in and when. The others are most of the file, and hold what the students' code has printed:
+/// that must neither slow the parser nor put the class's download above a limit. Gradescope indents a submission's fields by
+/// two spaces, and their contents by more.
+fn outline(text: &str) -> Result<String, Fault> {
+    let above = |limit: String| Err(Fault::Above(format!("{limit} besides the results")));
+    let mut outline = String::new();
+    let mut lines = 0;
+    let mut is_kept = true;
+    for line in text.split_inclusive('\n') {
+        match line.as_bytes() {
+            [b' ', b' ', b':', field @ ..] => {
+                is_kept = field.starts_with(b"submitters:") || field.starts_with(b"created_at:");
+            }
+            // After an empty line, the closing quote of a text is not indented.
+            [b' ' | b'\r' | b'\n' | b'\'', ..] => {}
+            _ => is_kept = true,
+        }
+        if !is_kept {
+            continue;
+        }
+        lines += 1;
+        if lines > MOST_LINES {
+            return above(format!("{MOST_LINES} lines"));
+        }
+        if outline.len() + line.len() > LARGEST_OUTLINE_MB << 20 {
+            return above(format!("{LARGEST_OUTLINE_MB} MB"));
+        }
+        if line.len() > LONGEST_VALUE {
+            return Err(too_long());
+        }
+        outline.push_str(line);
+    }
+    Ok(outline)
+}
+
+fn too_long() -> Fault {
+    Fault::Above(format!("{LONGEST_VALUE} characters in one value"))
+}
+
+/// The documents without the results and earlier attempts of each submission, in whatever layout.
 fn load(text: &str) -> Result<Vec<Yaml<'_>>, Fault> {
     /// The depth of a submission's fields.
     const FIELDS: usize = 2;
@@ -77,9 +124,7 @@ fn load(text: &str) -> Result<Vec<Yaml<'_>>, Fault> {
     let mut is_skipping = false;
     for event in Parser::new_from_iter(letters) {
         if length.replace(0) > LONGEST_VALUE {
-            return Err(Fault::Above(format!(
-                "{LONGEST_VALUE} characters in one value"
-            )));
+            return Err(too_long());
         }
         let (event, span) = event.map_err(|error| match error.info() {
             // The scanner reads ahead within brackets, and reaches its own limit first.

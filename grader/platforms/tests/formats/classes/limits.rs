@@ -150,6 +150,9 @@ fn metadata_of_gradescope_above_a_limit_is_refused_with_that_limit() {
             format!("a: {}", "b".repeat(1_100_000)),
             "more than 1000000 characters in one value",
         ),
+        ("0,".repeat(3 << 20), "more than 4 MB besides the results"),
+        ("\"".repeat(5 << 20), "more than 4 MB besides the results"),
+        ("\n".repeat(300_000), "more than 250000 lines"),
     ] {
         let folder = TempDir::new().unwrap();
         let files = [
@@ -164,5 +167,37 @@ fn metadata_of_gradescope_above_a_limit_is_refused_with_that_limit() {
             message.contains(expected),
             "expected `{expected}`: {message}"
         );
+    }
+}
+
+#[test]
+fn what_one_student_s_code_prints_does_not_keep_the_class_from_being_read() {
+    let submitter = |name| format!("  :submitters:\n  - :name: {name}\n");
+    let results = format!(
+        "  :results:\n    output: '{}\n\n      submission_2:\n\n'\n    deep: {}\n",
+        "x".repeat(5 << 20),
+        "[".repeat(100) + &"]".repeat(100),
+    );
+    // Ruby writes an alias for an object that it has written before.
+    let with_alias = "  :score: &1 90.0\nsubmission_3:\n  :created_at: *1\n";
+    for between in [&*results, with_alias] {
+        let metadata = format!(
+            "---\nsubmission_1:\n{}{between}submission_2:\n{}",
+            submitter("Ada"),
+            submitter("Bo")
+        );
+        for metadata in [metadata.replace('\n', "\r\n"), metadata] {
+            let folder = TempDir::new().unwrap();
+            let files = [
+                ("submission_metadata.yml", &*metadata),
+                ("submission_1/lib.rs", ""),
+                ("submission_2/lib.rs", ""),
+            ];
+            write(folder.path(), &files);
+            let download = open(folder.path(), &Options::default()).unwrap();
+            let members = download.hand_ins.iter().flat_map(|one| &one.members);
+            let names = Vec::from_iter(members.map(|member| &member.name));
+            assert_eq!(names, ["Ada", "Bo"], "{:?}", download.left_aside);
+        }
     }
 }
