@@ -15,7 +15,7 @@ mod test_items;
 pub use depth::DEEPEST;
 pub use edit::{Edit, apply, blank};
 pub use enclosing::Enclosing;
-pub use file::{SourceFile, SyntaxError, check_depth};
+pub use file::{SourceFile, SyntaxError, check_depth, parse_file};
 pub use imports::{Import, imports};
 pub use modules::{DeclaredModule, declared_modules, files_of_module, read_modules, resolve_path};
 pub use place::Place;
@@ -170,6 +170,13 @@ mod tests {
             names_of_tests(&files.into()),
             ["a::b::first", "a::b::second"]
         );
+    }
+
+    #[test]
+    fn tests_are_found_without_a_deep_stack() {
+        let deep = format!("const A: bool = {}true;", "!".repeat(100_000));
+        let files = Files::from([("a.rs".to_owned(), deep + "#[test] fn behind() {}")]);
+        assert_eq!(names_of_tests(&files), ["a::behind"]);
     }
 
     #[test]

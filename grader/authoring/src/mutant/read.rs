@@ -88,7 +88,7 @@ impl Mutant {
             let header = header::read(text).map_err(refused)?;
             (header, Mistake::Patch(text.to_owned()))
         } else {
-            let ast = syn::parse_str::<syn::File>(text).map_err(|error| MutantFault::Syntax {
+            let ast = rules::source::parse_file(text).map_err(|error| MutantFault::Syntax {
                 path: path.to_owned(),
                 line: error.span().start().line,
                 message: error.to_string(),

@@ -10,7 +10,7 @@ type Fault = (usize, String);
 
 /// Parses a contract's text.
 pub(super) fn contract(text: &str) -> Result<Contract, Fault> {
-    let file = syn::parse_str::<syn::File>(text).map_err(|error| {
+    let file = crate::source::parse_file(text).map_err(|error| {
         (
             error.span().start().line,
             format!(

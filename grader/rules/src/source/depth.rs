@@ -38,6 +38,25 @@ pub(super) fn tokens(text: &str) -> Result<Result<TokenStream, Span>, LexError> 
     })
 }
 
+/// The line and column of the first bracket that lies deeper than [`DEEPEST`], in a text that has no [`tokens`]. There is no
+/// telling where its strings and comments end, so their brackets count too.
+pub(super) fn first_bracket_too_deep(text: &str) -> Option<(usize, usize)> {
+    let mut depth = 0_usize;
+    for (number, line) in (1..).zip(text.lines()) {
+        for (column, character) in (1..).zip(line.chars()) {
+            match character {
+                '(' | '[' | '{' => depth += 1,
+                ')' | ']' | '}' => depth = depth.saturating_sub(1),
+                _ => {}
+            }
+            if depth > DEEPEST {
+                return Some((number, column));
+            }
+        }
+    }
+    None
+}
+
 fn first_too_deep(tokens: &TokenStream) -> Option<Span> {
     // Not a recursion, for the reason that this module is there.
     let mut open = vec![Level::new(tokens.clone(), 0)];

@@ -92,7 +92,27 @@ const HALF: &str = "the syntax is broken here, most often by a bracket, quotatio
 pub fn check_depth(path: &str, text: &str) -> Result<(), SyntaxError> {
     match depth::tokens(text) {
         Ok(Err(place)) => Err(too_deep(path, place)),
-        _ => Ok(()),
+        Ok(Ok(_)) => Ok(()),
+        Err(_) => match depth::first_bracket_too_deep(text) {
+            Some((line, column)) => Err(SyntaxError {
+                line,
+                column,
+                ..too_deep(path, Span::call_site())
+            }),
+            None => Ok(()),
+        },
+    }
+}
+
+/// As [`syn::parse_str`], for a text that may be nested too deeply for the parser.
+///
+/// # Errors
+///
+/// The text is not Rust, or is nested deeper than [`DEEPEST`].
+pub fn parse_file(text: &str) -> syn::Result<syn::File> {
+    match depth::tokens(text)? {
+        Ok(tokens) => syn::parse2(tokens),
+        Err(place) => Err(syn::Error::new(place, too_deep("", place).message)),
     }
 }
 
@@ -119,7 +139,19 @@ fn module_of(path: &str) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use super::{SourceFile, module_of};
+    use super::{SourceFile, check_depth, module_of, parse_file};
+
+    #[test]
+    fn a_text_that_is_too_deep_is_refused_also_if_a_bracket_is_never_closed() {
+        let nested = "(".repeat(50_000) + &")".repeat(50_000);
+        let error = check_depth("a.rs", &format!("\nfn a() {{ {nested}")).unwrap_err();
+        assert_eq!((error.too_deep, error.line, error.column), (true, 2, 3009));
+        let shallow = format!("fn a() {{ {}", "b(); ".repeat(5_000));
+        assert_eq!(check_depth("a.rs", &shallow), Ok(()));
+
+        let error = parse_file(&format!("fn a() {{ {nested} }}")).unwrap_err();
+        assert!(error.to_string().contains("3000 levels"), "{error}");
+    }
 
     #[test]
     fn a_bracket_without_its_other_half_is_shown_where_it_stands() {

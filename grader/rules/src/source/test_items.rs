@@ -33,33 +33,46 @@ pub(super) fn blanked(file: &SourceFile) -> String {
 }
 
 /// The names of all test functions in the files of a suite, as `file::test`, in the order of files
-/// and lines. A file whose items cannot be parsed has none; their bodies are not looked at.
+/// and lines. A file whose brackets or quotes do not match has none.
 #[must_use]
 pub fn names_of_tests(suite: &Files) -> Vec<String> {
     let mut names = Vec::new();
     for (path, text) in suite {
         let module = path.trim_end_matches(".rs").replace('/', "::");
-        for item in &items_without_bodies(text).unwrap_or_default() {
-            if let syn::Item::Fn(function) = item
-                && function.attrs.iter().any(makes_a_test)
-            {
-                names.push(format!("{module}::{}", function.sig.ident));
+        // Not a parser, which would need a deep stack: every command reads the course this way.
+        let tokens = Vec::from_iter(text.parse::<TokenStream>().unwrap_or_default());
+        let mut is_test = false;
+        for pair in tokens.windows(2) {
+            match pair {
+                [TokenTree::Punct(mark), TokenTree::Group(attribute)] if mark.as_char() == '#' => {
+                    is_test |= path_ends_in_test(attribute);
+                }
+                [TokenTree::Ident(word), TokenTree::Ident(name)] if is_test && word == "fn" => {
+                    names.push(format!("{module}::{name}"));
+                    is_test = false;
+                }
+                [TokenTree::Punct(end), _] if end.as_char() == ';' => is_test = false,
+                [TokenTree::Group(body), _] if body.delimiter() == Delimiter::Brace => {
+                    is_test = false;
+                }
+                _ => {}
             }
         }
     }
     names
 }
 
-/// The items of a file, with nothing between their braces. Most of the time of parsing would go there.
-fn items_without_bodies(text: &str) -> syn::Result<Vec<syn::Item>> {
-    let tokens = text.parse::<TokenStream>()?.into_iter();
-    let outline = tokens.map(|token| match token {
-        TokenTree::Group(group) if group.delimiter() == Delimiter::Brace => {
-            Group::new(Delimiter::Brace, TokenStream::new()).into()
+/// As [`makes_a_test`], for the brackets of an attribute.
+fn path_ends_in_test(attribute: &Group) -> bool {
+    let mut is_test = false;
+    for token in attribute.stream() {
+        match token {
+            TokenTree::Ident(segment) => is_test = segment == "test",
+            TokenTree::Punct(colon) if colon.as_char() == ':' => {}
+            _ => break,
         }
-        other => other,
-    });
-    Ok(syn::parse2::<syn::File>(outline.collect())?.items)
+    }
+    is_test
 }
 
 /// Whether it is `#[test]`, `#[tokio::test]` or the like.

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use syn::spanned::Spanned;
 use syn::visit::Visit;
 
-use rules::source::{Edit, Files, apply, blank};
+use rules::source::{Edit, Files, apply, blank, parse_file};
 
 /// The files of a suite with the test attributes taken off and the functions made visible, and
 /// the tests that they hold.
@@ -134,7 +134,7 @@ impl Suite {
             line,
             fault: format!("the usage example {fault}"),
         };
-        let file = syn::parse_str::<syn::File>(code)
+        let file = parse_file(code)
             .map_err(|error| fault(error.span().start().line, &format!("is not Rust: {error}")))?;
         let main = file.items.iter().find_map(|item| match item {
             syn::Item::Fn(function) if function.sig.ident == "main" => Some(function),
@@ -200,7 +200,7 @@ struct Reader<'a> {
 
 impl Reader<'_> {
     fn read(&mut self) {
-        let file = match syn::parse_str::<syn::File>(self.text) {
+        let file = match parse_file(self.text) {
             Ok(file) => file,
             Err(error) => {
                 return self.fault(error.span().start().line, format!("not Rust: {error}"));

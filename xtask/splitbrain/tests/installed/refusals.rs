@@ -86,13 +86,15 @@ fn a_file_above_its_limit_is_refused_by_name() {
         check(&output, 2, &format!("larger than {megabytes} MB"));
         check(&output, 2, file);
     }
-    let nested = format!("fn a() {{ {}{} }}", "(".repeat(50_000), ")".repeat(50_000));
-    school.write("tests/quorum/own.rs", &nested);
-    check(
-        &school.run(Allowed, &format!("{class} --overlay tests")),
-        2,
-        "nested more than 3000 levels",
-    );
+    let unclosed = format!("fn a() {{ {}{}", "(".repeat(50_000), ")".repeat(50_000));
+    for nested in [unclosed.clone() + "}", unclosed] {
+        school.write("tests/quorum/own.rs", &nested);
+        check(
+            &school.run(Allowed, &format!("{class} --overlay tests")),
+            2,
+            "nested more than 3000 levels",
+        );
+    }
     for nested in ["[".repeat(100_000), "{ a = ".repeat(100_000)] {
         school.write("class.toml", &format!("choose = {nested}"));
         check(
