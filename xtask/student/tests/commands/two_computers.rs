@@ -33,6 +33,27 @@ fn a_merge_and_a_rebase_keep_the_results_of_both_computers() {
 }
 
 #[test]
+fn a_grade_says_how_to_commit_it_and_survives_git_s_ways_to_undo_work() {
+    let workspace = Workspace::new();
+    let report = r#"{"schema_version": 1, "verdicts": [
+        {"exercise": "quorum", "outcome": "graded", "points": 90, "passed": true}]}"#;
+    workspace.write("../report.json", report);
+    let add = "progress --add ../report.json";
+    let without_git = workspace.run(add).text;
+    assert!(!without_git.contains("git "), "{without_git}");
+
+    let [desktop, laptop] = Computer::two(&workspace);
+    desktop.write("../report.json", &report.replace("90", "95"));
+    desktop.run(add, &["`git commit -a` leaves out; run `git add --all`"]);
+    for line in ["stash", "restore .", "reset --hard"] {
+        desktop.git(line);
+    }
+    desktop.commit();
+    laptop.git("pull --no-rebase --no-edit");
+    laptop.run("progress", &["graded 95 "]);
+}
+
+#[test]
 fn two_branches_of_one_computer_merge_without_attributes() {
     let workspace = Workspace::new();
     let [desktop, _] = Computer::two(&workspace);
