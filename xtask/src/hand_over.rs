@@ -35,6 +35,15 @@ pub fn to_optimised_splitbrain() -> Result<u8, Failure> {
     )
 }
 
+/// The same with this program and the feature `archives`.
+pub(crate) fn to_archives() -> Result<u8, Failure> {
+    hand_over(
+        "--package xtask --bin xtask-archives --features archives --profile xtask",
+        "xtask/xtask-archives",
+        "cargo builds the program that opens archives now",
+    )
+}
+
 /// The same with [`start_program`].
 pub(crate) fn to_start() -> Result<u8, Failure> {
     let mut command = start_program();

@@ -10,6 +10,7 @@ use crate::course::Entry;
 use rules::source::Files;
 
 mod archive;
+#[cfg_attr(not(feature = "archives"), allow(dead_code))]
 mod bounds;
 mod candidate;
 mod choice;
@@ -18,6 +19,7 @@ mod folder;
 mod label;
 mod left;
 mod library;
+#[cfg_attr(not(feature = "archives"), allow(dead_code))]
 mod listing;
 mod nothing;
 mod test_files;
@@ -141,6 +143,21 @@ impl HandIn {
     fn at(&self, inner: &Path) -> PathBuf {
         // Joined part by part: no separator at the end.
         self.path.iter().chain(inner.iter()).collect()
+    }
+}
+
+/// Whether `path` is an archive or holds one, and this build lacks the feature `archives`.
+#[must_use]
+pub fn needs_archives(path: &Path) -> bool {
+    if cfg!(feature = "archives") {
+        return false;
+    }
+    match list(path) {
+        Ok(listing) => listing
+            .closed
+            .iter()
+            .any(|(_, fault)| fault.is_lack_of_archives()),
+        Err(fault) => fault.is_lack_of_archives(),
     }
 }
 

@@ -8,6 +8,7 @@ use verdict::grade::{self, BatchFault, DebugBuild, ReplayFault};
 use verdict::output_file::Outlet;
 use verdict::report::{self, Format};
 use verdict::score::{Finding, Verdict};
+use verdict::submission::needs_archives;
 
 use crate::cli::{GradeArgs, ResultsArgs};
 use crate::confinement;
@@ -40,8 +41,11 @@ pub fn run(
         .unwrap_or_default();
     let session = Session::open(program)?.with_overlay(arguments.overlay.as_deref())?;
     let session = session.with_diagnosis(has_diagnosis);
-    let (profile, exercises) = confinement::profile_and_exercises(session.course(), arguments)?;
     let path = arguments.submission.as_deref();
+    if path.is_some_and(needs_archives) {
+        return program.run_with_archives();
+    }
+    let (profile, exercises) = confinement::profile_and_exercises(session.course(), arguments)?;
     if cfg!(not(feature = "authoring"))
         && path.is_some()
         && asks_for_tests(session.course(), &arguments.exercises)
@@ -104,6 +108,9 @@ pub fn run_own(
     if cfg!(not(feature = "authoring")) && exercise.spec.student_tests_percent.is_some() {
         return program.run_authoring();
     }
+    if needs_archives(folder) {
+        return program.run_with_archives();
+    }
     // No sandbox is required, but where there is one, its memory limit stops a runaway test.
     let profile = sandbox::probe().map_or(sandbox::Profile::Off, |machine| machine.strictest());
     let mut verdicts = verdicts(program, &session, &names, Some(folder), None, |options| {
@@ -146,6 +153,9 @@ pub fn build_own(
     json: &Path,
     program: &dyn Program,
 ) -> Result<u8, Failure> {
+    if needs_archives(folder) {
+        return program.run_with_archives();
+    }
     let session = Session::open(program)?;
     let course = session.course();
     let exercise = course

@@ -52,6 +52,17 @@ pub trait Program {
         self.run_authoring()
     }
 
+    /// As [`run_authoring`](Self::run_authoring), for a command that needs only the feature `archives`.
+    ///
+    /// # Errors
+    ///
+    /// There is no such program, or it does not start.
+    fn run_with_archives(&self) -> Result<u8, Failure> {
+        Err(Failure::usage(
+            "this program was built without the feature `archives`; unpack the submission first",
+        ))
+    }
+
     /// Starts a program that is built with the feature `diagnosis`, if there is one.
     fn diagnosis_program(&self) -> Option<std::process::Command> {
         None

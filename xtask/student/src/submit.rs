@@ -1,11 +1,11 @@
 //! `submit`: packs the files that the grader reads. It uploads nothing.
 
-use std::io::{Cursor, Write};
+mod zip;
+
 use std::path::Path;
 
 use rules::catalogue::Exercise;
 use rules::source::Files;
-use zip::write::{SimpleFileOptions, ZipWriter};
 
 use crate::check;
 use crate::exit::{FINDINGS, Failure, SUCCESS};
@@ -30,7 +30,11 @@ pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure
     let library = sources::library(&folder)?.map_err(Failure::findings)?;
     let (mut files, unreadable) = sources::test_files(&folder)?;
     files.extend(library.clone());
-    let archive = pack(package, &files).map_err(Failure::bug)?;
+    let archive = zip::pack(package, &files).map_err(|_| {
+        Failure::findings(format!(
+            "crates/{package} has more sources than a zip can hold; remove what is not needed"
+        ))
+    })?;
     let name = format!("{package}.zip");
     // Before the check: a deadline does not wait for a compiler.
     state::replace(&workspace.root().join(&name), &archive)?;
@@ -61,16 +65,6 @@ pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure
     }
     terminal::print(&format!("Upload {name} on your course page.\n"));
     Ok(SUCCESS)
-}
-
-fn pack(package: &str, files: &Files) -> zip::result::ZipResult<Vec<u8>> {
-    let mut archive = ZipWriter::new(Cursor::new(Vec::new()));
-    let options = SimpleFileOptions::default().compression_method(zip::CompressionMethod::Stored);
-    for (path, text) in files {
-        archive.start_file(format!("{package}/{path}"), options)?;
-        archive.write_all(text.as_bytes())?;
-    }
-    Ok(archive.finish()?.into_inner())
 }
 
 /// The student's own files that the grader does not read.

@@ -44,6 +44,14 @@ fn start_is_built_without_the_grader() {
 }
 
 #[test]
+fn the_first_grade_is_built_without_archives_and_diagnosis() {
+    let later = ["authoring", "crc32fast", "diffy", "flate2", "tar", "zip"];
+    let all = trees(&PROGRAMS);
+    let needed = Vec::from_iter(all.lines().map(name).filter(|name| later.contains(name)));
+    assert_eq!(needed, [""; 0]);
+}
+
+#[test]
 fn macros_and_programs_share_one_build_of_each_library() {
     let all = trees(&PROGRAMS);
     let builds: BTreeSet<_> = all
@@ -68,4 +76,14 @@ fn the_program_for_diagnosis_reuses_every_library_of_the_first_builds() {
     assert_eq!(rebuilt(&alone, &trees(&PROGRAMS)), [""; 0]);
     let with_diagnosis = trees(&["--package=xtask", "--features=start"]);
     assert_eq!(rebuilt(&alone, &with_diagnosis), ["commands", "xtask"]);
+}
+
+#[test]
+fn the_program_for_archives_reuses_every_library_below_verdict() {
+    let alone = trees(&["--package=xtask"]);
+    let with_archives = trees(&["--package=xtask", "--features=archives"]);
+    assert_eq!(
+        rebuilt(&alone, &with_archives),
+        ["commands", "verdict", "xtask"]
+    );
 }

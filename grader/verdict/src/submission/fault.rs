@@ -20,7 +20,7 @@ pub enum SubmissionFault {
         candidates: Vec<PathBuf>,
     },
     /// The machine does not let us read: no fault of the student's.
-    #[error("{} cannot be read: {fault}; check its permissions", path.display())]
+    #[error("{} cannot be read: {fault}; {}", path.display(), remedy(fault))]
     Unreadable {
         /// The file or folder.
         path: PathBuf,
@@ -32,7 +32,23 @@ pub enum SubmissionFault {
     Unusable(Unusable),
 }
 
+/// Why a build without that feature cannot read an archive.
+pub(super) const LACKS_ARCHIVES: &str =
+    "the package `verdict` was built without its feature `archives`";
+
+fn remedy(fault: &str) -> &'static str {
+    if fault == LACKS_ARCHIVES {
+        "turn the feature on, or unpack the file"
+    } else {
+        "check its permissions"
+    }
+}
+
 impl SubmissionFault {
+    pub(super) fn is_lack_of_archives(&self) -> bool {
+        matches!(self, Self::Unreadable { fault, .. } if fault == LACKS_ARCHIVES)
+    }
+
     pub(super) fn unreadable(path: &Path, error: &std::io::Error) -> Self {
         Self::Unreadable {
             path: path.to_owned(),

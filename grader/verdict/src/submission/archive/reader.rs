@@ -1,0 +1,297 @@
+//! Reads zips and tars, in memory and within bounds: nothing is ever unpacked to a disk.
+
+use std::fs::File;
+use std::io::{BufReader, Cursor, Read, Seek};
+use std::path::Path;
+
+use zip::CompressionMethod;
+use zip::result::ZipError;
+
+use super::names::{ending_of, is_called_one};
+use crate::submission::bounds::{
+    DEEPEST_ARCHIVE, LARGEST_FILE, LARGEST_INNER_ARCHIVE, LARGEST_UNPACKED, MOST_ARCHIVES,
+    MOST_ENTRIES, MOST_SOURCE,
+};
+use crate::submission::fault::{SubmissionFault, Unusable};
+use crate::submission::listing::{Content, Entry, Listing, is_text, lies_in_machine_made};
+
+/// Lists the archive at `path`.
+pub(in crate::submission) fn list(path: &Path) -> Result<Listing, SubmissionFault> {
+    let mut listing = Listing::named(path);
+    if let Some(ending) = ending_of(&listing.name) {
+        let stem = listing.name.len() - ending.len();
+        listing.name.truncate(stem);
+    }
+    let file = File::open(path).map_err(|error| SubmissionFault::unreadable(path, &error))?;
+    let mut collector = Collector::new(listing);
+    collector.add_archive(path, BufReader::new(file), 0)?;
+    Ok(collector.listing)
+}
+
+/// What the first bytes of a file say that it is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Kind {
+    Zip,
+    Gzip,
+    Tar,
+    /// A format that is not opened, by its name.
+    Foreign(&'static str),
+    Nothing,
+    Unknown,
+}
+
+impl Kind {
+    fn of(begin: &[u8]) -> Self {
+        let text = String::from_utf8_lossy(begin).trim_start().to_lowercase();
+        match begin {
+            [] => Self::Nothing,
+            [b'P', b'K', 3 | 5 | 7, 4 | 6 | 8, ..] => Self::Zip,
+            [0x1f, 0x8b, ..] => Self::Gzip,
+            [b'7', b'z', 0xbc, 0xaf, ..] => Self::Foreign("a 7z archive"),
+            [b'R', b'a', b'r', b'!', ..] => Self::Foreign("a RAR archive"),
+            [0xfd, b'7', b'z', b'X', b'Z', ..] => Self::Foreign("an xz archive"),
+            [b'B', b'Z', b'h', ..] => Self::Foreign("a bzip2 archive"),
+            _ if begin.get(257..262) == Some(b"ustar") => Self::Tar,
+            _ if text.starts_with("<!doctype html") || text.starts_with("<html") => {
+                Self::Foreign("a web page, which is what a download without a login saves")
+            }
+            _ => Self::Unknown,
+        }
+    }
+
+    /// The kind of what `reader` holds; where the bytes do not tell, the name does.
+    fn find(path: &Path, reader: &mut (impl Read + Seek)) -> std::io::Result<Self> {
+        let mut begin = Vec::new();
+        reader.by_ref().take(512).read_to_end(&mut begin)?;
+        reader.rewind()?;
+        let kind = Self::of(&begin);
+        if kind != Self::Unknown {
+            return Ok(kind);
+        }
+        Ok(match ending_of(&path.to_string_lossy()) {
+            Some(".zip") => Self::Zip,
+            Some(".tar") => Self::Tar,
+            Some(_) => Self::Gzip,
+            None => Self::Unknown,
+        })
+    }
+}
+
+struct Collector {
+    listing: Listing,
+    /// Bytes of source so far.
+    taken: u64,
+    /// Files so far.
+    seen: usize,
+    /// Archives inside this one so far.
+    opened: usize,
+}
+
+impl Collector {
+    fn new(listing: Listing) -> Self {
+        Self {
+            listing,
+            taken: 0,
+            seen: 0,
+            opened: 0,
+        }
+    }
+
+    fn add_archive(
+        &mut self,
+        path: &Path,
+        mut reader: impl Read + Seek,
+        depth: usize,
+    ) -> Result<(), Unusable> {
+        match Kind::find(path, &mut reader).map_err(broken)? {
+            Kind::Zip => self.zip(reader, depth),
+            Kind::Gzip => self.tar(flate2::read::MultiGzDecoder::new(reader), depth),
+            Kind::Tar => self.tar(reader, depth),
+            Kind::Nothing => Err(Unusable::Empty { path: path.into() }),
+            Kind::Foreign(what) => Err(Unusable::ForeignFormat {
+                path: path.into(),
+                what,
+            }),
+            Kind::Unknown => Err(Unusable::UnknownFormat { path: path.into() }),
+        }
+    }
+
+    fn zip(&mut self, reader: impl Read + Seek, depth: usize) -> Result<(), Unusable> {
+        let mut archive = zip::ZipArchive::new(reader).map_err(broken)?;
+        for index in 0..archive.len() {
+            let (path, kind, method) = {
+                let file = archive.by_index_raw(index).map_err(broken)?;
+                let kind = match (file.is_dir(), file.is_symlink()) {
+                    (true, _) => continue,
+                    (_, true) => Found::Link,
+                    _ => Found::File,
+                };
+                let name = file.name().map_err(broken)?.into_owned();
+                (name, kind, file.compression())
+            };
+            // Only what may be needed is unpacked: the rest may use any method or password.
+            self.add(&path, kind, depth, || match unknown_method(method) {
+                Some(method) => Err(Unusable::UnknownMethod {
+                    path: path.clone(),
+                    method,
+                }),
+                None => match archive.by_index(index) {
+                    Ok(file) => Ok(Box::new(file) as Box<dyn Read + '_>),
+                    Err(error) => Err(cannot_unpack(&path, error)),
+                },
+            })?;
+        }
+        Ok(())
+    }
+
+    fn tar(&mut self, reader: impl Read, depth: usize) -> Result<(), Unusable> {
+        let mut archive = tar::Archive::new(reader.take(LARGEST_UNPACKED));
+        for entry in archive.entries().map_err(broken)? {
+            let mut entry = entry.map_err(broken)?;
+            let kind = entry.header().entry_type();
+            if kind.is_dir() || kind.is_pax_global_extensions() || kind.is_pax_local_extensions() {
+                continue;
+            }
+            let path = entry.path().map_err(broken)?.to_string_lossy().into_owned();
+            let found = if kind.is_file() {
+                Found::File
+            } else {
+                Found::Link
+            };
+            self.add(&path, found, depth, || {
+                Ok(Box::new(&mut entry) as Box<dyn Read + '_>)
+            })?;
+        }
+        if archive.into_inner().limit() == 0 {
+            return Err(Unusable::TooMuchBeside);
+        }
+        Ok(())
+    }
+
+    fn add<'a>(
+        &mut self,
+        path: &str,
+        found: Found,
+        depth: usize,
+        open: impl FnOnce() -> Result<Box<dyn Read + 'a>, Unusable>,
+    ) -> Result<(), Unusable> {
+        let path = path.trim_start_matches("./").replace('\\', "/");
+        if path.starts_with('/') || path.split('/').any(|part| part == "..") {
+            let fault = Unusable::Escapes { path: path.clone() };
+            self.listing.closed.push((path, fault.into()));
+            return Ok(());
+        }
+        if lies_in_machine_made(&path) {
+            return Ok(());
+        }
+        self.seen += 1;
+        if self.seen > MOST_ENTRIES {
+            return Err(Unusable::TooMuchBeside);
+        }
+        let entry = match found {
+            Found::Link => Entry::Link,
+            Found::File if is_text(&path) => Entry::Text(self.text(open)?),
+            Found::File => {
+                if is_called_one(&path) && depth < DEEPEST_ARCHIVE && self.opened < MOST_ARCHIVES {
+                    self.opened += 1;
+                    self.inner(&path, depth, open);
+                }
+                Entry::Other
+            }
+        };
+        self.listing.entries.insert(path, entry);
+        Ok(())
+    }
+
+    /// Takes in an archive inside this one. One that cannot be opened matters only if nothing else
+    /// is there.
+    fn inner<'a>(
+        &mut self,
+        path: &str,
+        depth: usize,
+        open: impl FnOnce() -> Result<Box<dyn Read + 'a>, Unusable>,
+    ) {
+        let bytes = open().and_then(|content| {
+            let mut bytes = Vec::new();
+            let mut content = content.take(LARGEST_INNER_ARCHIVE + 1);
+            content.read_to_end(&mut bytes).map_err(broken)?;
+            Ok(bytes)
+        });
+        let result = match bytes {
+            Ok(bytes) if bytes.len() as u64 > LARGEST_INNER_ARCHIVE => Err(Unusable::TooMuchBeside),
+            Ok(bytes) => {
+                let outer = std::mem::take(&mut self.listing);
+                let result = self.add_archive(Path::new(path), Cursor::new(bytes), depth + 1);
+                let inner = std::mem::replace(&mut self.listing, outer);
+                result.map(|()| self.listing.mount(path, inner))
+            }
+            Err(fault) => Err(fault),
+        };
+        if let Err(fault) = result {
+            self.listing.closed.push((path.to_owned(), fault.into()));
+        }
+    }
+
+    /// Reads one byte more than is allowed and no further: the size that an archive claims is not
+    /// to be believed.
+    fn text<'a>(
+        &mut self,
+        open: impl FnOnce() -> Result<Box<dyn Read + 'a>, Unusable>,
+    ) -> Result<Content, Unusable> {
+        let content = match open() {
+            Ok(content) => content,
+            Err(fault) => return Ok(Content::Damaged(fault)),
+        };
+        let mut bytes = Vec::new();
+        if let Err(error) = content.take(LARGEST_FILE + 1).read_to_end(&mut bytes) {
+            return Ok(Content::Damaged(broken(error)));
+        }
+        if bytes.len() as u64 > LARGEST_FILE {
+            return Ok(Content::TooLarge);
+        }
+        self.taken += bytes.len() as u64;
+        if self.taken > MOST_SOURCE {
+            return Err(Unusable::TooMuchBeside);
+        }
+        Ok(Content::Memory(bytes))
+    }
+}
+
+/// What an archive says that a path is.
+#[derive(Debug, Clone, Copy)]
+enum Found {
+    File,
+    Link,
+}
+
+/// The name of a method of packing that is not supported.
+fn unknown_method(method: CompressionMethod) -> Option<String> {
+    #[expect(deprecated, reason = "there is no other way to ask for the number")]
+    let number = method.to_u16();
+    Some(match number {
+        0 | 8 => return None,
+        9 => "Deflate64".to_owned(),
+        12 => "bzip2".to_owned(),
+        14 => "LZMA".to_owned(),
+        93 => "Zstandard".to_owned(),
+        95 => "xz".to_owned(),
+        number => format!("number {number}"),
+    })
+}
+
+/// Why a file of a zip cannot be unpacked.
+fn cannot_unpack(path: &str, error: ZipError) -> Unusable {
+    let path = path.to_owned();
+    match error {
+        ZipError::UnsupportedArchive(ZipError::PASSWORD_REQUIRED) | ZipError::InvalidPassword => {
+            Unusable::Locked { path }
+        }
+        error => broken(error),
+    }
+}
+
+fn broken(error: impl std::fmt::Display) -> Unusable {
+    Unusable::BrokenArchive {
+        fault: error.to_string(),
+    }
+}
