@@ -87,3 +87,29 @@ fn the_program_for_archives_reuses_every_library_below_verdict() {
         ["commands", "verdict", "xtask"]
     );
 }
+
+/// The tests of a workspace have all features, so this one goes through the alias.
+#[cfg(target_os = "linux")]
+#[test]
+#[ignore = "needs half a minute to build the program for archives"]
+fn an_archive_is_handed_to_a_program_that_opens_it() {
+    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("archived");
+    std::fs::create_dir_all(&folder).unwrap();
+    // What does not parse is graded without compiler and tests.
+    std::fs::write(folder.join("lib.rs"), "pub fn unfinished( {}").unwrap();
+    let packed = Command::new("tar")
+        .args(["--remove-files", "-czf", "ada.tgz", "lib.rs"])
+        .current_dir(&folder)
+        .status();
+    assert!(packed.unwrap().success());
+    for submission in [folder.join("ada.tgz"), folder] {
+        let output = Command::new(env!("CARGO"))
+            .args(["xtask", "grade", "vector-clock", "--submission"])
+            .arg(submission)
+            .output()
+            .unwrap();
+        let report = String::from_utf8_lossy(&output.stdout);
+        assert_eq!(output.status.code(), Some(1), "{output:?}");
+        assert!(report.contains("pub fn unfinished("), "{report}");
+    }
+}
