@@ -151,7 +151,7 @@ def impl_uses(syntax: Syntax, block: Json) -> Iterator[Draft]:
             if (content := member["inner"].get("assoc_type")) and not content["generics"]["params"]
         ]
         # Operators such as `Add` take `Self` by value unless they are given another type.
-        sized = " + Sized" * ("resolved_path" in block["for"])
+        sized = " + Sized" * ("resolved_path" in block["for"] or "borrowed_ref" in block["for"])
         return satisfies(generics(), subject, named.path(trait, types) + sized)
 
     if trait:
