@@ -44,6 +44,14 @@ fn start_is_built_without_the_grader() {
 }
 
 #[test]
+fn the_first_grade_is_built_without_archives_and_diagnosis() {
+    let later = ["authoring", "crc32fast", "diffy", "flate2", "tar", "zip"];
+    let all = trees(&PROGRAMS);
+    let needed = Vec::from_iter(all.lines().map(name).filter(|name| later.contains(name)));
+    assert_eq!(needed, [""; 0]);
+}
+
+#[test]
 fn macros_and_programs_share_one_build_of_each_library() {
     let all = trees(&PROGRAMS);
     let builds: BTreeSet<_> = all
@@ -68,4 +76,40 @@ fn the_program_for_diagnosis_reuses_every_library_of_the_first_builds() {
     assert_eq!(rebuilt(&alone, &trees(&PROGRAMS)), [""; 0]);
     let with_diagnosis = trees(&["--package=xtask", "--features=start"]);
     assert_eq!(rebuilt(&alone, &with_diagnosis), ["commands", "xtask"]);
+}
+
+#[test]
+fn the_program_for_archives_reuses_every_library_below_verdict() {
+    let alone = trees(&["--package=xtask"]);
+    let with_archives = trees(&["--package=xtask", "--features=archives"]);
+    assert_eq!(
+        rebuilt(&alone, &with_archives),
+        ["commands", "verdict", "xtask"]
+    );
+}
+
+/// The tests of a workspace have all features, so this one goes through the alias.
+#[cfg(target_os = "linux")]
+#[test]
+#[ignore = "needs half a minute to build the program for archives"]
+fn an_archive_is_handed_to_a_program_that_opens_it() {
+    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("archived");
+    std::fs::create_dir_all(&folder).unwrap();
+    // What does not parse is graded without compiler and tests.
+    std::fs::write(folder.join("lib.rs"), "pub fn unfinished( {}").unwrap();
+    let packed = Command::new("tar")
+        .args(["--remove-files", "-czf", "ada.tgz", "lib.rs"])
+        .current_dir(&folder)
+        .status();
+    assert!(packed.unwrap().success());
+    for submission in [folder.join("ada.tgz"), folder] {
+        let output = Command::new(env!("CARGO"))
+            .args(["xtask", "grade", "vector-clock", "--submission"])
+            .arg(submission)
+            .output()
+            .unwrap();
+        let report = String::from_utf8_lossy(&output.stdout);
+        assert_eq!(output.status.code(), Some(1), "{output:?}");
+        assert!(report.contains("pub fn unfinished("), "{report}");
+    }
 }
