@@ -1,5 +1,6 @@
 //! The program behind `cargo xtask play`, `why` and `replay` for this exercise.
 
+mod picture;
 mod play;
 #[path = "mod.rs"]
 mod simulation;

@@ -1,5 +1,6 @@
 //! How stories and the prompt steer the members of the simulated cluster.
 
+use stories::picture::{Picture, Viewpoint};
 use stories::{Playable, Scenario, list};
 use testbed::{Cluster, World};
 
@@ -93,6 +94,10 @@ impl Playable for Node {
                 list(self.applied.iter().map(|(_, command)| command)),
             ),
         ]
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        crate::picture::of(self, at)
     }
 
     fn scenarios() -> Vec<Scenario<Self>> {

@@ -7,6 +7,7 @@ use testbed::Check;
 
 use crate::command::{Command, Condition, Link, Parser, Selection, link};
 use crate::guard::{catch_panic, forget_panics};
+use crate::picture::{Album, Picture};
 use crate::steered::{Message, Protocol, Steered};
 use crate::timeline::Entry;
 use crate::tracer::Tracer;
@@ -83,6 +84,8 @@ pub(crate) struct Game {
     /// Why commands of the last line had no effect.
     pub(crate) notes: Vec<String>,
     pub(crate) tracer: Option<Tracer>,
+    /// Only a game for the web page draws its nodes.
+    pub(crate) album: Option<Album>,
 }
 
 fn guarded<T>(work: impl FnOnce() -> Result<T, Stop>) -> Result<T, Stop> {
@@ -135,6 +138,7 @@ impl Game {
             frame,
             notes: Vec::new(),
             tracer: None,
+            album: None,
         };
         let booted = game.world.boot();
         game.after_step(booted, None);
@@ -172,6 +176,10 @@ impl Game {
 
     pub(crate) fn timers(&self, node: usize) -> Vec<String> {
         self.world.timers(node)
+    }
+
+    pub(crate) fn picture(&mut self, node: usize) -> Option<&Picture> {
+        Some(self.album.as_mut()?.take(&*self.world, node, &self.names))
     }
 
     pub(crate) fn accepts(&self, node: usize, input: &str) -> bool {
@@ -236,6 +244,7 @@ impl Game {
                     .for_each(|it| self.deliver(it));
             }
             Command::Crash(node) if !self.frame.nodes[*node].is_down => {
+                self.picture(*node);
                 self.world.crash(*node);
                 self.after_local_step(*node, "crashes", Ok(()));
             }

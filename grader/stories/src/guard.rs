@@ -46,6 +46,16 @@ pub(crate) fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     }
 }
 
+/// For work that a run can do without. A [`catch_panic`] around it does not learn of its panic.
+pub(crate) fn unless_it_panics<T>(work: impl FnOnce() -> T) -> Option<T> {
+    let was_catching = IS_CATCHING.get();
+    let earlier = FIRST_PANIC.take();
+    let result = catch_panic(work);
+    IS_CATCHING.set(was_catching);
+    FIRST_PANIC.set(earlier);
+    result.ok()
+}
+
 /// Keeps [`catch_panic`] from reporting the panics so far: a simulation has caught them, and is a step before them again.
 pub(crate) fn forget_panics() {
     FIRST_PANIC.take();

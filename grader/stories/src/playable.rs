@@ -4,6 +4,7 @@ use std::fmt::Display;
 
 use testbed::{Check, Cluster, NodeId, Process, World};
 
+use crate::picture::{Picture, Viewpoint};
 use crate::words;
 
 /// A process that stories and the prompt can steer. A message is shown in its `Debug` form, so keep that short.
@@ -54,6 +55,11 @@ pub trait Playable: Process + 'static {
 
     /// The node's row in the table, which is also all that a story can ask about it. A fact's name is one word.
     fn facts(&self) -> Vec<(&'static str, String)>;
+
+    /// How the web page draws the node. It must not change the node, and no story depends on it.
+    fn picture(&self, _at: Viewpoint<'_>) -> Picture {
+        Picture::default()
+    }
 
     /// The simulations whose seeds stand in grades. Without any, a seed selects a run of random moves.
     fn scenarios() -> Vec<Scenario<Self>> {

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use testbed::{Broken, Check, Envelope, Event, NodeId, Replay, World};
 
+use crate::picture::{Picture, Viewpoint};
 use crate::playable::{Playable, Scenario};
 use crate::words::{Vocabulary, first_word};
 
@@ -40,6 +41,8 @@ pub(crate) trait Steered {
     fn wait(&mut self, time: Duration);
     /// None while the node is down.
     fn facts(&self, node: usize) -> Option<Vec<(&'static str, String)>>;
+    /// None while the node is down.
+    fn picture(&self, node: usize, names: &[String]) -> Option<Picture>;
     fn continue_unchecked(&mut self);
 }
 
@@ -206,6 +209,15 @@ impl<P: Playable> Steered for Typed<P> {
 
     fn facts(&self, node: usize) -> Option<Vec<(&'static str, String)>> {
         self.world.get(id(node)).map(P::facts)
+    }
+
+    fn picture(&self, node: usize, names: &[String]) -> Option<Picture> {
+        let at = Viewpoint {
+            id: id(node),
+            names,
+            now: self.world.now(),
+        };
+        Some(self.world.get(at.id)?.picture(at))
     }
 
     fn continue_unchecked(&mut self) {

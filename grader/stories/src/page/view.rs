@@ -7,6 +7,7 @@ use crate::game::{Game, Start, Stop};
 use crate::guard::{TIME_LIMIT, within};
 use crate::hunt::count_moves;
 use crate::lines::MOST_LINES;
+use crate::picture::{Album, Picture};
 use crate::session::PASSES;
 use crate::steered::{Message, Protocol};
 use crate::timeline::Entry;
@@ -15,6 +16,8 @@ use crate::words::first_word;
 #[derive(Serialize)]
 pub(super) struct View {
     nodes: Vec<NodeView>,
+    /// One for each node.
+    pictures: Vec<Picture>,
     in_flight: Vec<MessageView>,
     kept: Vec<KeptView>,
     cut_links: Vec<(usize, usize)>,
@@ -40,6 +43,7 @@ struct MessageView {
     number: usize,
     from: usize,
     to: usize,
+    kind: &'static str,
     text: String,
     sent_in: Option<usize>,
     /// What selects this message alone, after `deliver`, `drop` or `keep`.
@@ -74,6 +78,7 @@ pub(super) fn after(protocol: &Protocol, start: &str, moves: &[String]) -> Resul
         Game::new(protocol, &start)
     });
     let mut game = game.map_err(|stop| stop.to_string())?.ok_or(PASSES)?;
+    game.album = Some(Album::default());
     let (mut first_entries, mut findings) = (Vec::new(), Vec::new());
     let mut note_findings = |after, game: &mut Game| {
         findings.extend(
@@ -96,6 +101,9 @@ pub(super) fn after(protocol: &Protocol, start: &str, moves: &[String]) -> Resul
             Err(stop) => return Err(format!("`{line}` is not possible: {stop}")),
         }
     }
+    let pictures = within(TIME_LIMIT, "the pictures of the nodes.", || {
+        Vec::from_iter((0..game.names.len()).filter_map(|node| game.picture(node).cloned()))
+    });
     let inputs = moves.iter().filter(|line| first_word(line) == "do").count();
     let inputs = sample_inputs(protocol, inputs + 1, &game.names);
     let messages = |list: &[Message]| Vec::from_iter(list.iter().map(|it| message(&game, it)));
@@ -103,6 +111,7 @@ pub(super) fn after(protocol: &Protocol, start: &str, moves: &[String]) -> Resul
         nodes: Vec::from_iter(
             (0..game.names.len()).map(|index| node(protocol, &game, index, &inputs)),
         ),
+        pictures,
         in_flight: messages(&game.in_flight),
         kept: Vec::from_iter(game.kept.iter().map(|(name, kept)| KeptView {
             name: name.clone(),
@@ -186,6 +195,7 @@ fn message(game: &Game, message: &Message) -> MessageView {
         number,
         from,
         to,
+        kind,
         text: message.text.clone(),
         sent_in: message.sent_in,
         selector,

@@ -1,0 +1,94 @@
+//! A box with a short text: an entry of a log, a member of a set, a shard, an answer.
+
+use std::fmt::Display;
+
+use serde::Serialize;
+
+/// The state of an [`Item`]. Each has an outline or a sign of its own, so that none depends on colour.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Mark {
+    /// Filled. In a log, the entry is committed.
+    #[default]
+    Firm,
+    /// Dashed: not committed, not confirmed, or still waiting.
+    Tentative,
+    /// With a tick.
+    Good,
+    /// With a cross: refused or aborted, which breaks no guarantee.
+    Refused,
+    /// Struck through: removed, replaced or expired.
+    Gone,
+    /// With a padlock: a lease that is held, or data that a transaction has locked.
+    Locked,
+    /// With an arrow that points away: being handed over.
+    Leaving,
+    /// Dashed, with an arrow that points inwards: expected from another node.
+    Arriving,
+    /// Red, with an exclamation mark: it is here, and breaks a guarantee.
+    Wrong,
+    /// Red and struck through: a guarantee says that it should be here.
+    Missing,
+}
+
+/// A box with a short text.
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[non_exhaustive]
+#[must_use]
+pub struct Item {
+    text: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    note: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    colour: Option<u64>,
+    mark: Mark,
+}
+
+impl Item {
+    /// A grey box with [`Mark::Firm`].
+    pub fn new(text: impl Display) -> Self {
+        Self {
+            text: text.to_string(),
+            note: String::new(),
+            colour: None,
+            mark: Mark::Firm,
+        }
+    }
+
+    /// A box whose colour follows from its text, so that a value has the same colour on every node.
+    pub fn value(text: impl Display) -> Self {
+        let item = Self::new(text);
+        let sum = item.text.bytes().map(u64::from).sum();
+        item.colour(sum)
+    }
+
+    /// An entry of a log, with the colour and the number of its term.
+    pub fn entry(text: impl Display, term: u64, is_committed: bool) -> Self {
+        let entry = Self::new(text).colour(term).note(term);
+        entry.mark_if(!is_committed, Mark::Tentative)
+    }
+
+    /// Small print after the text, such as a tag or a timestamp.
+    pub fn note(mut self, note: impl Display) -> Self {
+        self.note = note.to_string();
+        self
+    }
+
+    /// Equal numbers have the same colour, and neighbouring numbers have different ones.
+    pub fn colour(mut self, number: u64) -> Self {
+        self.colour = Some(number);
+        self
+    }
+
+    /// Replaces the mark.
+    pub fn mark(mut self, mark: Mark) -> Self {
+        self.mark = mark;
+        self
+    }
+
+    /// Replaces the mark if `condition` holds.
+    pub fn mark_if(self, condition: bool, mark: Mark) -> Self {
+        if condition { self.mark(mark) } else { self }
+    }
+}
