@@ -6,8 +6,8 @@ mod operation;
 mod wire;
 
 use byzantine_fault_tolerance::PbftMessage;
-use stories::{Playable, list};
-use testbed::{Cluster, World};
+use stories::{Playable, Playground, list};
+use testbed::{Cluster, World, ms};
 
 use node::Input;
 pub(crate) use node::Node;
@@ -113,6 +113,31 @@ impl Playable for Node {
         }
         inputs.push("view-change v1 to 1".to_owned());
         inputs
+    }
+
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+            .latency(ms(70))
+            .pace(ms(150))
+            .clients_every(ms(300))
+            .turns(22)
+    }
+
+    fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        match self {
+            // In view 0, it tells one replica something else than the others.
+            Node::Faulty => match turn {
+                1 => vec!["pre-prepare v0 1:x to 1 2".to_owned()],
+                2 => vec!["pre-prepare v0 1:y to 3".to_owned()],
+                3 => vec!["commit v0 1:x to 1".to_owned()],
+                _ => Vec::new(),
+            },
+            Node::Correct(replica) if replica.pbft.is_primary() => {
+                let letters = ('a'..='w').cycle().skip(turn).take(1);
+                letters.map(|letter| format!("request {letter}")).collect()
+            }
+            Node::Correct(_) => Vec::new(),
+        }
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

@@ -7,8 +7,8 @@ use std::convert::Infallible;
 use std::rc::Rc;
 
 use cap_analyzer::ConsistencyLevel;
-use stories::Playable;
-use testbed::{Boot, Cluster, Effects, NodeId, Process, World};
+use stories::{Playable, Playground};
+use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
 
 use shop::{Action, GUARANTEES, Shop};
 
@@ -116,6 +116,21 @@ impl Playable for Node {
         let mut inputs = ["cut", "join", "join"].map(String::from).to_vec();
         for client in ["Ann", "Bob"] {
             inputs.extend(["write", "half-write"].map(|verb| format!("{verb} {client} t{unique}")));
+            inputs.extend(
+                ["strong", "session", "eventual"].map(|level| format!("read {client} {level}")),
+            );
+        }
+        inputs
+    }
+
+    fn playground() -> Playground {
+        Playground::new(Self::NODES).clients_every(ms(300))
+    }
+
+    fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        let mut inputs = Vec::new();
+        for client in ["Ann", "Bob"] {
+            inputs.extend(vec![format!("write {client} t{turn}"); 2]);
             inputs.extend(
                 ["strong", "session", "eventual"].map(|level| format!("read {client} {level}")),
             );

@@ -2,8 +2,8 @@
 
 mod router;
 
-use stories::Playable;
-use testbed::{Boot, Cluster, Effects, NodeId, Process, World};
+use stories::{Playable, Playground};
+use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
 
 pub(crate) use router::Router;
 use router::{Change, TEAS};
@@ -119,6 +119,21 @@ impl Playable for Router {
         let leave = format!("leave {}", SERVERS[unique % SERVERS.len()]);
         let others = [leave, "store chai".to_owned()];
         joins.into_iter().chain(others).collect()
+    }
+
+    fn playground() -> Playground {
+        Playground::new(Self::NODES).clients_every(ms(400))
+    }
+
+    fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        let joins = SERVERS.map(|server| format!("join {server} {}", 2 + turn % 3));
+        let mut inputs = joins.to_vec();
+        // The ring fills before the first server leaves.
+        if turn > 3 {
+            inputs.push(format!("leave {}", SERVERS[turn % SERVERS.len()]));
+            inputs.extend(TEAS.map(|tea| format!("store {tea}")));
+        }
+        inputs
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

@@ -5,8 +5,8 @@ mod history;
 mod phone;
 mod state;
 
-use stories::{Playable, node_named};
-use testbed::{Boot, Cluster, World};
+use stories::{Playable, Playground, node_named};
+use testbed::{Boot, Cluster, World, ms};
 
 use history::Operation;
 use phone::Input;
@@ -87,6 +87,19 @@ impl Playable for Phone {
             format!("clock {}", unique % 4 * 50),
         ];
         inputs.extend(names.iter().map(|name| format!("send {name}")));
+        inputs
+    }
+
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+            .clients_every(ms(200))
+            .turns(80)
+    }
+
+    fn client_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
+        // Every second turn is a synchronisation.
+        let mut inputs = Self::sample_inputs(turn / 2, names);
+        inputs.retain(|input| input.starts_with("send") == turn.is_multiple_of(2));
         inputs
     }
 

@@ -5,7 +5,7 @@ mod message;
 mod shop;
 
 use distributed_fundamentals::CallError;
-use stories::Playable;
+use stories::{Playable, Playground};
 use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
 
 use bank::Bank;
@@ -125,6 +125,18 @@ impl Playable for Node {
         ["send 7", "pay 10", "pay 90", "disconnect", "connect"]
             .map(str::to_owned)
             .into()
+    }
+
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+            .latency(ms(250))
+            .pace(ms(400))
+            .clients_every(ms(1_200))
+            .turns(8)
+    }
+
+    fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        vec![format!("pay {}", 10 * turn)]
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

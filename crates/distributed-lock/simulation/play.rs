@@ -7,8 +7,8 @@ mod promises;
 mod service;
 mod store;
 
-use stories::Playable;
-use testbed::{Boot, Cluster, World};
+use stories::{Playable, Playground};
+use testbed::{Boot, Cluster, World, ms};
 
 use message::Message;
 pub(crate) use node::Node;
@@ -81,6 +81,13 @@ impl Playable for Node {
         ]
         .map(str::to_owned)
         .into()
+    }
+
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+            .latency(ms(1_200))
+            .pace(ms(2_500))
+            .clients_every(ms(4_000))
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

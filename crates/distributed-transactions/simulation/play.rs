@@ -6,8 +6,8 @@ mod guarantees;
 mod message;
 mod node;
 
-use stories::Playable;
-use testbed::{Cluster, World};
+use stories::{Playable, Playground};
+use testbed::{Cluster, World, ms};
 
 use message::{Body, Message};
 use node::Input;
@@ -73,6 +73,28 @@ impl Playable for Node {
         let mut inputs = vec!["execute".to_owned(); 4];
         inputs.extend(["resume", "resume", "sell-out"].map(str::to_owned));
         inputs
+    }
+
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+            .latency(ms(300))
+            .pace(ms(400))
+            .clients_every(ms(1_000))
+            .turns(3)
+    }
+
+    fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        let inputs = match self {
+            Self::Agency(agency) if !agency.record.has_started => vec!["execute"; 9],
+            Self::Agency(agency) => {
+                let is_done =
+                    agency.record.result == Some(Ok(())) || agency.all_confirmed == Some(true);
+                if is_done { Vec::new() } else { vec!["resume"] }
+            }
+            Self::Company(_) if turn == 1 => vec!["sell-out"],
+            Self::Company(_) => Vec::new(),
+        };
+        inputs.into_iter().map(str::to_owned).collect()
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

@@ -2,8 +2,8 @@
 
 mod guarantees;
 
-use stories::{Playable, Scenario, list};
-use testbed::{Cluster, World};
+use stories::{Playable, Playground, Scenario, list};
+use testbed::{Cluster, World, ms};
 
 use crate::simulation::names::id;
 use crate::simulation::node::{self, Node, Start, Wire};
@@ -69,6 +69,14 @@ impl Playable for Node {
 
     fn sample_inputs(_: usize, _: &[String]) -> Vec<String> {
         Vec::new()
+    }
+
+    fn playground() -> Playground {
+        Playground::new("m1 m2 m3 m4 m5")
+            .latency(ms(110))
+            .pace(ms(400))
+            .clients_every(ms(1_000))
+            .turns(100)
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

@@ -5,8 +5,8 @@ mod node;
 mod wire;
 
 use paxos_engine::Value;
-use stories::{Playable, list};
-use testbed::{Cluster, World};
+use stories::{Playable, Playground, list};
+use testbed::{Cluster, World, ms};
 
 pub(crate) use node::Node;
 use wire::{Wire, number_text, proposal_text, value_text};
@@ -74,6 +74,10 @@ impl Playable for Node {
 
     fn sample_inputs(unique: usize, _: &[String]) -> Vec<String> {
         vec![format!("propose v{unique}")]
+    }
+
+    fn playground() -> Playground {
+        Playground::new(Self::NODES).clients_every(ms(350)).turns(6)
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

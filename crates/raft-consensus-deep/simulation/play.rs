@@ -6,9 +6,9 @@ mod wire;
 
 use std::collections::{BTreeSet, HashSet};
 
-use raft_consensus_deep::{Disk, MembershipManager, Message};
-use stories::{Playable, list, node_named};
-use testbed::{Cluster, World};
+use raft_consensus_deep::{Disk, MembershipManager, Message, RaftState};
+use stories::{Playable, Playground, list, node_named};
+use testbed::{Cluster, World, ms};
 
 pub(crate) use server::Server;
 use server::{Input, Power};
@@ -102,6 +102,27 @@ impl Playable for Server {
             format!("change {}", list(members)),
             "snapshot".to_owned(),
         ]
+    }
+
+    fn playground() -> Playground {
+        Playground::new("1 2 3 4 5")
+            .latency(ms(14))
+            .pace(ms(50))
+            .clients_every(ms(150))
+            .turns(60)
+    }
+
+    fn client_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
+        let is_leader = self.member.state() == RaftState::Leader;
+        match turn % 10 {
+            6 | 7 if !self.applied.is_empty() => vec!["snapshot".to_owned()],
+            9 if is_leader => {
+                let members = names.iter().cycle().skip(turn / 10 + 1).take(3);
+                vec![format!("change {}", list(members))]
+            }
+            _ if is_leader => vec![format!("propose {turn}")],
+            _ => Vec::new(),
+        }
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

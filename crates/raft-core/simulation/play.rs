@@ -1,9 +1,10 @@
 //! How stories and the prompt steer the members of the simulated cluster.
 
 use stories::picture::{Picture, Viewpoint};
-use stories::{Playable, Scenario, list};
-use testbed::{Cluster, World};
+use stories::{Playable, Playground, Scenario, list};
+use testbed::{Cluster, World, ms};
 
+use crate::RaftState;
 use crate::simulation::node::{self, Node, Wire};
 use crate::simulation::properties::{
     ELECTION_SAFETY, LEADER_COMPLETENESS, LOG_MATCHING, Property, STATE_MACHINE_SAFETY,
@@ -77,6 +78,22 @@ impl Playable for Node {
 
     fn sample_inputs(unique: usize, _: &[String]) -> Vec<String> {
         vec![format!("propose {unique}")]
+    }
+
+    fn playground() -> Playground {
+        Playground::new("1 2 3 4 5")
+            .latency(ms(12))
+            .pace(ms(36))
+            .clients_every(ms(110))
+            .turns(60)
+    }
+
+    fn client_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
+        if self.raft.state() == RaftState::Leader {
+            Self::sample_inputs(turn, names)
+        } else {
+            Vec::new()
+        }
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

@@ -9,8 +9,8 @@ mod server;
 
 use std::rc::Rc;
 
-use stories::Playable;
-use testbed::{Cluster, World};
+use stories::{Playable, Playground};
+use testbed::{Cluster, World, ms};
 
 use history::GUARANTEES;
 use message::{Body, Message};
@@ -108,6 +108,19 @@ impl Playable for Node {
             "free-disk",
         ];
         inputs.map(str::to_owned).to_vec()
+    }
+
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+            .latency(ms(140))
+            .pace(ms(450))
+            .clients_every(ms(2_000))
+            .turns(16)
+    }
+
+    fn client_inputs(&self, _: usize, _: &[String]) -> Vec<String> {
+        let creations = PRODUCTS.map(|product| format!("create {product}"));
+        creations.into_iter().chain(["read".to_owned()]).collect()
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

@@ -6,8 +6,8 @@ use std::cell::RefCell;
 use std::convert::Infallible;
 use std::rc::Rc;
 
-use stories::Playable;
-use testbed::{Boot, Cluster, Effects, NodeId, Process, World};
+use stories::{Playable, Playground};
+use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
 
 use shop::{Action, GUARANTEES, IDS, Shop};
 
@@ -116,6 +116,10 @@ impl Playable for Node {
             ]);
         }
         inputs
+    }
+
+    fn playground() -> Playground {
+        Playground::new(Self::NODES).clients_every(ms(300))
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

@@ -5,8 +5,8 @@ mod machine;
 mod reading;
 mod server;
 
-use stories::Playable;
-use testbed::{Boot, Cluster, World};
+use stories::{Playable, Playground};
+use testbed::{Boot, Cluster, World, ms};
 
 use address::Write;
 use machine::TIME_SERVERS;
@@ -95,6 +95,19 @@ impl Playable for Server {
         let fixed = ["skew 300", "skew 3600000", "sync", "sync C", "read"].map(str::to_owned);
         let write = format!("write Elm{unique}");
         [write].into_iter().chain(fixed).collect()
+    }
+
+    fn playground() -> Playground {
+        Playground::new(Self::NODES).clients_every(ms(300))
+    }
+
+    fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        let skew = format!("skew {}", ["-200", "300", "0"][turn % 3]);
+        let others = ["sync", "sync", "read"].map(str::to_owned);
+        [format!("write Elm{turn}"), skew]
+            .into_iter()
+            .chain(others)
+            .collect()
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

@@ -5,8 +5,8 @@ mod note;
 mod server;
 mod title;
 
-use stories::Playable;
-use testbed::{Boot, Cluster, World};
+use stories::{Playable, Playground};
+use testbed::{Boot, Cluster, World, ms};
 
 pub(crate) use server::Server;
 use server::{Input, Message, Wire};
@@ -84,6 +84,17 @@ impl Playable for Server {
             format!("title t{unique}"),
             format!("wire {}", ["whole", "cut"][unique % 2]),
         ]
+    }
+
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+            .latency(ms(200))
+            .pace(ms(250))
+            .clients_every(ms(220))
+    }
+
+    fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        vec![format!("write n{turn}"), format!("title t{turn}")]
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

@@ -439,7 +439,7 @@ fn selects(selection: &Selection, message: &Message) -> bool {
         && allows(&selection.kinds, message.kind)
 }
 
-fn check_names(names: &[String]) -> Result<(), String> {
+pub(crate) fn check_names(names: &[String]) -> Result<(), String> {
     if !(1..=MOST_NODES).contains(&names.len()) {
         return Err(format!(
             "expected the names of 1 to {MOST_NODES} nodes, found {}",

@@ -1,7 +1,8 @@
 //! What the web page asks of a simulation. Its own files are in the folder `page` of this package.
 //!
-//! Each request is answered by a fresh process or WebAssembly instance, which plays all moves from the start. So the page
-//! holds the only state, and code that panics or never returns loses one request and nothing else.
+//! Each request names its whole run, so the page holds the only state, and code that panics or never returns loses one
+//! request and nothing else. A story is played from its start, by a fresh process or WebAssembly instance. A playground
+//! asks the same one again and again, whose [`Service`] goes on from the last frame.
 
 mod outline;
 #[cfg(not(target_family = "wasm"))]
@@ -11,13 +12,14 @@ mod tests;
 mod view;
 
 use std::io::{self, BufRead, Read, Write};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::hunt::Hunt;
 use crate::lines::{self, LARGEST_TEXT};
+use crate::playground::{self, Run, Runner};
 use crate::steered::Protocol;
 use crate::story::{self, Story};
 
@@ -35,6 +37,14 @@ enum Request {
     View { start: String, moves: Vec<String> },
     /// Par, hints and solution. The code must have the mistake of this story.
     Hunt { story: String, stories: Texts },
+    /// A playground at this millisecond of its run.
+    Frame { run: Run, at: u64 },
+    /// Tries runs in bad weather for a moment, from the seed of this one on.
+    Search { run: Run, most_runs: u32 },
+    /// The few moves that a failing run needs.
+    Shrink { run: Run },
+    /// These moves as the text of a story.
+    Narrate { start: String, moves: Vec<String> },
 }
 
 /// Reads a request, and writes its answer or `{"error": …}` as the last line: the code that is played may print too.
@@ -45,47 +55,97 @@ pub(crate) fn respond(
     input: &mut dyn BufRead,
     out: &mut dyn Write,
 ) -> io::Result<u8> {
-    let mut request = Vec::new();
-    input
-        .take(LARGEST_TEXT as u64 + 1)
-        .read_to_end(&mut request)?;
-    if request.len() > LARGEST_TEXT {
-        writeln!(
-            out,
-            "{}",
-            json!({ "error": lines::too_large("The request") })
-        )?;
-        return Ok(2);
-    }
-    let answer = serde_json::from_slice(&request)
-        .map_err(|error| {
-            format!(
-                "The page has sent a request that this version does not know ({error}); reload it."
-            )
-        })
-        .and_then(|request| answer(protocol, folder, request));
-    writeln!(
-        out,
-        "\n{}",
-        answer.unwrap_or_else(|error| json!({ "error": error }))
-    )?;
-    Ok(0)
+    Service::new(*protocol, folder).respond(input, out)
 }
 
-fn answer(protocol: &Protocol, folder: &Path, request: Request) -> Result<Value, String> {
-    let read = |texts: Texts| -> Result<Vec<Story>, String> {
-        match texts {
-            Some(texts) => story::parse_all(&texts, &protocol.vocabulary),
-            None => story::read_all(folder, &protocol.vocabulary),
+/// Follows each answer of [`Service::respond_to_lines`], on a line of its own.
+pub(crate) const END_OF_ANSWER: &str = "\u{4}end of answer";
+
+/// Answers any number of requests.
+pub(crate) struct Service {
+    protocol: Protocol,
+    /// Of the stories.
+    folder: PathBuf,
+    runner: Runner,
+}
+
+impl Service {
+    pub(crate) fn new(protocol: Protocol, folder: &Path) -> Self {
+        Self {
+            protocol,
+            folder: folder.to_owned(),
+            runner: Runner::default(),
         }
-    };
-    Ok(match request {
-        Request::Outline { stories } => json!(outline::of_exercise(protocol, &read(stories)?)),
-        Request::Failure { seed } => json!(outline::of_failure(protocol, &seed)?),
-        Request::View { start, moves } => json!(view::after(protocol, &start, &moves)?),
-        Request::Hunt { story, stories } => {
-            let stories = read(stories)?;
-            json!(Hunt::new(protocol, "", story::named(&stories, &story)?, &stories)?.sheet())
+    }
+
+    /// As [`respond`].
+    pub(crate) fn respond(
+        &mut self,
+        input: &mut dyn BufRead,
+        out: &mut dyn Write,
+    ) -> io::Result<u8> {
+        let mut request = Vec::new();
+        input
+            .take(LARGEST_TEXT as u64 + 1)
+            .read_to_end(&mut request)?;
+        if request.len() > LARGEST_TEXT {
+            writeln!(
+                out,
+                "{}",
+                json!({ "error": lines::too_large("The request") })
+            )?;
+            return Ok(2);
         }
-    })
+        let answer = serde_json::from_slice(&request)
+            .map_err(|error| {
+                format!(
+                    "The page has sent a request that this version does not know ({error}); reload it."
+                )
+            })
+            .and_then(|request| self.answer(request));
+        let answer = answer.unwrap_or_else(|error| json!({ "error": error }));
+        out.write_all(format!("\n{answer}\n").as_bytes())?;
+        Ok(0)
+    }
+
+    /// Takes each line for a request, until the input ends.
+    pub(crate) fn respond_to_lines(
+        &mut self,
+        input: &mut dyn BufRead,
+        out: &mut dyn Write,
+    ) -> io::Result<()> {
+        for line in input.split(b'\n') {
+            self.respond(&mut line?.as_slice(), out)?;
+            writeln!(out, "{END_OF_ANSWER}")?;
+            out.flush()?;
+        }
+        Ok(())
+    }
+
+    fn answer(&mut self, request: Request) -> Result<Value, String> {
+        let protocol = &self.protocol;
+        let read = |texts: Texts| -> Result<Vec<Story>, String> {
+            match texts {
+                Some(texts) => story::parse_all(&texts, &protocol.vocabulary),
+                None => story::read_all(&self.folder, &protocol.vocabulary),
+            }
+        };
+        Ok(match request {
+            Request::Outline { stories } => json!(outline::of_exercise(protocol, &read(stories)?)),
+            Request::Failure { seed } => json!(outline::of_failure(protocol, &seed)?),
+            Request::View { start, moves } => json!(view::after(protocol, &start, &moves)?),
+            Request::Hunt { story, stories } => {
+                let stories = read(stories)?;
+                json!(Hunt::new(protocol, "", story::named(&stories, &story)?, &stories)?.sheet())
+            }
+            Request::Frame { run, at } => json!(self.runner.frame(protocol, &run, at)?),
+            Request::Search { run, most_runs } => {
+                json!(playground::search(protocol, &run, most_runs)?)
+            }
+            Request::Shrink { run } => json!(playground::shrink(protocol, &run)?),
+            Request::Narrate { start, moves } => {
+                json!(playground::narrate(protocol, &start, &moves)?)
+            }
+        })
+    }
 }

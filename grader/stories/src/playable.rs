@@ -5,6 +5,7 @@ use std::fmt::Display;
 use testbed::{Check, Cluster, NodeId, Process, World};
 
 use crate::picture::{Picture, Viewpoint};
+use crate::playground::Playground;
 use crate::words;
 
 /// A process that stories and the prompt can steer. A message is shown in its `Debug` form, so keep that short.
@@ -52,6 +53,17 @@ pub trait Playable: Process + 'static {
     /// Inputs from which a random run chooses, as they would follow `do NODE`. Those that [`Playable::input`] refuses are
     /// skipped. `unique` is another number in each move.
     fn sample_inputs(unique: usize, names: &[String]) -> Vec<String>;
+
+    /// How the cluster runs by itself in the web page.
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+    }
+
+    /// What a client in the playground may ask of this node now, as it would follow `do NODE`. In each turn, one input
+    /// is chosen among those of all nodes. `turn` counts from 1.
+    fn client_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
+        Self::sample_inputs(turn, names)
+    }
 
     /// The node's row in the table, which is also all that a story can ask about it. A fact's name is one word.
     fn facts(&self) -> Vec<(&'static str, String)>;

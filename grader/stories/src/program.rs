@@ -17,8 +17,8 @@ use crate::story::{self, Story};
 use crate::why::{self, Narrator};
 use crate::{editor, page, random, run, variations, words};
 
-const COMMANDS: [&str; 9] = [
-    "page", "play", "hunt", "vary", "trace", "why", "test", "record", "random",
+const COMMANDS: [&str; 10] = [
+    "page", "frames", "play", "hunt", "vary", "trace", "why", "test", "record", "random",
 ];
 const USAGE: &str = "expected `play [--seed SEED] [--web [--port PORT]]`, `why [SECTION|STORY]`, `test [STORY]`, or a seed to replay";
 
@@ -110,6 +110,11 @@ impl Program {
                 &mut console.input,
                 console.out,
             )?),
+            ["frames"] => {
+                let mut service = page::Service::new(self.protocol, &self.stories);
+                service.respond_to_lines(&mut console.input, console.out)?;
+                Ok(0)
+            }
             ["why"] => Ok(write!(
                 console.out,
                 "{}",

@@ -1,11 +1,13 @@
 //! A world behind an interface without type parameters. Only this file is compiled anew with the student's code.
 
+use std::ops::Range;
 use std::time::Duration;
 
 use testbed::{Broken, Check, Envelope, Event, NodeId, Replay, World};
 
 use crate::picture::{Picture, Viewpoint};
 use crate::playable::{Playable, Scenario};
+use crate::playground::Playground;
 use crate::words::{Vocabulary, first_word};
 
 /// Stories have no chance in them, so any fixed seed serves for what the nodes draw.
@@ -24,18 +26,39 @@ pub(crate) struct Message {
     pub(crate) sent_in: Option<usize>,
 }
 
+/// A message without its text, which takes longer to write than the message to deliver.
+#[derive(Clone, Copy)]
+pub(crate) struct Sent {
+    pub(crate) number: usize,
+    pub(crate) from: usize,
+    pub(crate) to: usize,
+}
+
 pub(crate) trait Steered {
     fn boot(&mut self) -> Check;
     /// The messages that were sent since the last call.
-    fn take_messages(&mut self) -> Vec<Message>;
+    fn take_sent(&mut self) -> Vec<Sent>;
+    fn message(&self, number: usize) -> Message;
+    /// As [`Steered::take_sent`], with their kinds and texts.
+    fn take_messages(&mut self) -> Vec<Message> {
+        let sent = self.take_sent();
+        sent.iter().map(|sent| self.message(sent.number)).collect()
+    }
     fn deliver(&mut self, number: usize) -> Check;
     /// The names of the pending timers, the earliest first.
     fn timers(&self, node: usize) -> Vec<String>;
+    /// The name of each pending timer, and the time from when it was set until it is due.
+    fn timer_spans(&self, node: usize) -> Vec<(String, Range<Duration>)>;
+    /// When the node's earliest timer is due.
+    fn next_deadline(&self, node: usize) -> Option<Duration>;
+    fn postpone_timers(&mut self, node: usize, time: Duration);
     /// `index` is a place in [`Steered::timers`].
     fn fire_timer(&mut self, node: usize, index: usize) -> Check;
     /// The outer error is a refused input.
     fn input(&mut self, node: usize, text: &str, names: &[String]) -> Result<Check, String>;
     fn accepts(&self, node: usize, text: &str, names: &[String]) -> bool;
+    /// Those of [`Playable::client_inputs`] that the node accepts.
+    fn client_inputs(&self, node: usize, turn: usize, names: &[String]) -> Vec<String>;
     fn crash(&mut self, node: usize);
     fn restart(&mut self, node: usize) -> Check;
     fn wait(&mut self, time: Duration);
@@ -43,6 +66,7 @@ pub(crate) trait Steered {
     fn facts(&self, node: usize) -> Option<Vec<(&'static str, String)>>;
     /// None while the node is down.
     fn picture(&self, node: usize, names: &[String]) -> Option<Picture>;
+    fn guarantees(&self) -> Vec<String>;
     fn continue_unchecked(&mut self);
 }
 
@@ -61,6 +85,7 @@ type Opened = Result<Box<dyn Steered>, String>;
 pub(crate) struct Protocol {
     pub(crate) vocabulary: Vocabulary,
     pub(crate) legend: &'static str,
+    pub(crate) playground: fn() -> Playground,
     pub(crate) open: fn(&[String]) -> Opened,
     pub(crate) open_failure: fn(u64) -> Option<Interrupted>,
     /// None if the exercise has no graded simulations.
@@ -81,6 +106,7 @@ impl Protocol {
                 no_restart: P::NO_RESTART,
             },
             legend: P::LEGEND,
+            playground: P::playground,
             open: |names| {
                 let mut world = P::cluster(names)?.steer(SEED);
                 P::guarantees(&mut world, names);
@@ -146,21 +172,31 @@ impl<P: Playable> Steered for Typed<P> {
         self.world.boot()
     }
 
-    fn take_messages(&mut self) -> Vec<Message> {
-        let mut messages = Vec::new();
+    fn take_sent(&mut self) -> Vec<Sent> {
+        let mut sent = Vec::new();
         for envelope in self.world.take_messages() {
             let (from, to) = envelope.link();
-            messages.push(Message {
-                number: self.sent.len() + 1,
+            self.sent.push(envelope);
+            sent.push(Sent {
+                number: self.sent.len(),
                 from: from as usize - 1,
                 to: to as usize - 1,
-                kind: P::kind(&envelope.message),
-                text: format!("{:?}", envelope.message),
-                sent_in: None,
             });
-            self.sent.push(envelope);
         }
-        messages
+        sent
+    }
+
+    fn message(&self, number: usize) -> Message {
+        let envelope = &self.sent[number - 1];
+        let (from, to) = envelope.link();
+        Message {
+            number,
+            from: from as usize - 1,
+            to: to as usize - 1,
+            kind: P::kind(&envelope.message),
+            text: format!("{:?}", envelope.message),
+            sent_in: None,
+        }
     }
 
     fn deliver(&mut self, number: usize) -> Check {
@@ -173,6 +209,22 @@ impl<P: Playable> Steered for Typed<P> {
             .iter()
             .map(P::timer_name)
             .collect()
+    }
+
+    fn timer_spans(&self, node: usize) -> Vec<(String, Range<Duration>)> {
+        let spans = self.world.timer_spans(id(node));
+        spans
+            .map(|(timer, span)| (P::timer_name(timer), span))
+            .collect()
+    }
+
+    fn next_deadline(&self, node: usize) -> Option<Duration> {
+        let spans = self.world.timer_spans(id(node));
+        spans.map(|(_, span)| span.end).min()
+    }
+
+    fn postpone_timers(&mut self, node: usize, time: Duration) {
+        self.world.postpone_timers(id(node), time);
     }
 
     fn fire_timer(&mut self, node: usize, index: usize) -> Check {
@@ -193,6 +245,13 @@ impl<P: Playable> Steered for Typed<P> {
         let words = Vec::from_iter(text.split(' '));
         let process = self.world.get(id(node));
         process.is_some_and(|it| it.input(&words, names).is_ok())
+    }
+
+    fn client_inputs(&self, node: usize, turn: usize, names: &[String]) -> Vec<String> {
+        let process = self.world.get(id(node));
+        let mut inputs = process.map_or(Vec::new(), |process| process.client_inputs(turn, names));
+        inputs.retain(|input| self.accepts(node, input, names));
+        inputs
     }
 
     fn crash(&mut self, node: usize) {
@@ -218,6 +277,10 @@ impl<P: Playable> Steered for Typed<P> {
             now: self.world.now(),
         };
         Some(self.world.get(at.id)?.picture(at))
+    }
+
+    fn guarantees(&self) -> Vec<String> {
+        self.world.invariant_names().map(str::to_owned).collect()
     }
 
     fn continue_unchecked(&mut self) {

@@ -1,12 +1,17 @@
-//! A simulation in the book. It answers one request of the page, and has no other command.
+//! A simulation in the book. It answers the requests of the page, and has no other command.
 
+use std::cell::RefCell;
 use std::io;
 use std::path::Path;
 use std::process::ExitCode;
 
-use crate::page;
+use crate::page::Service;
 use crate::playable::Playable;
 use crate::steered::Protocol;
+
+thread_local! {
+    static SERVICE: RefCell<Option<Service>> = const { RefCell::new(None) };
+}
 
 /// The program of one exercise.
 pub struct Program(Protocol);
@@ -18,18 +23,24 @@ impl Program {
         Self(Protocol::new::<P>())
     }
 
-    /// Reads the request from the standard input.
+    /// Answers the first request.
     #[must_use]
     pub fn main(&self) -> ExitCode {
-        match page::respond(
-            &self.0,
-            Path::new(""),
-            &mut io::stdin().lock(),
-            &mut io::stdout(),
-        ) {
-            // The page reads a refusal from the answer, and takes any other exit code for a crash.
-            Ok(_) => ExitCode::SUCCESS,
-            Err(_) => ExitCode::FAILURE,
-        }
+        SERVICE.set(Some(Service::new(self.0, Path::new(""))));
+        answer_request();
+        // The page reads a refusal from the answer, and takes any other exit code for a crash.
+        ExitCode::SUCCESS
     }
+}
+
+/// Reads a request from the standard input. A worker cannot wait for input, so `main` returns after the first request,
+/// and the page calls this function for each further one.
+#[expect(unsafe_code, reason = "an export needs a fixed name")]
+#[unsafe(no_mangle)]
+pub extern "C" fn answer_request() {
+    SERVICE.with_borrow_mut(|service| {
+        let service = service.as_mut().expect("`main` runs first");
+        let answered = service.respond(&mut io::stdin().lock(), &mut io::stdout());
+        answered.expect("the page provides both streams");
+    });
 }

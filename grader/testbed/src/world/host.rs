@@ -20,6 +20,7 @@ pub(super) enum Pending<P: Process> {
         timer: P::Timer,
         /// In which step.
         set_in: u64,
+        set_at: Time,
         due: Time,
     },
     Input(P::Input),
@@ -96,14 +97,19 @@ impl<P: Process> World<P> {
             .engine
             .clock(id)
             .when_passed(self.engine.now, micros(after));
+        self.schedule_timer(id, timer, self.engine.now, at);
+    }
+
+    pub(super) fn schedule_timer(&mut self, id: NodeId, timer: P::Timer, set_at: Time, due: Time) {
         let tag = self.engine.local_tag(id);
         let slot = self.schedule(
             tag,
-            at,
+            due,
             Pending::Timer {
                 timer: timer.clone(),
                 set_in: self.engine.steps,
-                due: at,
+                set_at,
+                due,
             },
         );
         if let Some((tag, slot)) = self.host_mut(id).timers.insert(timer, (tag, slot)) {

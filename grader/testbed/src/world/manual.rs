@@ -1,5 +1,6 @@
 //! Steering a world by hand: the caller chooses each message and timer, whatever the clock says.
 
+use std::ops::Range;
 use std::time::Duration;
 
 use super::World;
@@ -8,7 +9,7 @@ use super::rules::Rules;
 use crate::failure::Check;
 use crate::process::{NodeId, Process};
 use crate::queue::{Tag, Ticket};
-use crate::time::Time;
+use crate::time::{Time, micros};
 
 /// A message that the caller has taken out of the network. It is lost unless the caller delivers it.
 #[derive(Debug, Clone)]
@@ -77,6 +78,29 @@ impl<P: Process> World<P> {
         let mut timers: Vec<P::Timer> = self.host(id).timers.keys().cloned().collect();
         timers.sort_by_key(|timer| self.ticket_of_timer(id, timer));
         timers
+    }
+
+    /// The pending timers of the node `id`, in no particular order. Each runs from when it was set until it is due.
+    pub fn timer_spans(&self, id: NodeId) -> impl Iterator<Item = (&P::Timer, Range<Duration>)> {
+        let timers = self.host(id).timers.iter();
+        timers.filter_map(|(timer, &(tag, slot))| match self.slab.get(slot, tag)? {
+            Pending::Timer { set_at, due, .. } => {
+                Some((timer, set_at.since_start()..due.since_start()))
+            }
+            _ => None,
+        })
+    }
+
+    /// Moves all pending timers of the node `id` into the future, as if they had stood still for this time.
+    pub fn postpone_timers(&mut self, id: NodeId, time: Duration) {
+        let later = |moment: Duration| Time::from_micros(micros(moment + time));
+        let spans = self.timer_spans(id);
+        let mut spans = Vec::from_iter(spans.map(|(timer, span)| (timer.clone(), span)));
+        // Timers that are due at the same moment keep their order.
+        spans.sort_by_key(|(timer, _)| self.ticket_of_timer(id, timer));
+        for (timer, span) in spans {
+            self.schedule_timer(id, timer, later(span.start), later(span.end));
+        }
     }
 
     /// Fires a timer if it is pending. The clock moves to its deadline, and earlier timers are late.

@@ -1,12 +1,15 @@
 //! The processes behind the server: cargo, and the simulation as cargo has last built it.
 
 use std::collections::VecDeque;
-use std::io::{self, BufRead, BufReader, Write};
+use std::io::{self, BufRead, BufReader, PipeReader, Write};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
-use std::sync::{PoisonError, RwLock};
+use std::process::{Child, Command, Stdio};
+use std::sync::{Mutex, PoisonError, RwLock};
 
 use serde_json::Value;
+use testbed::lock;
+
+use crate::page::END_OF_ANSWER;
 
 /// Of a process that has failed. The lines before them are the prints of the code that is played.
 const LINES_KEPT: usize = 3;
@@ -17,6 +20,8 @@ pub(super) struct Programs {
     /// Where cargo writes the simulation. On Windows, the server runs as a copy beside it. Windows cannot replace a
     /// program that is running, so a build and the requests of another tab wait for each other.
     simulation: RwLock<PathBuf>,
+    /// The process in which the playground lives on between its frames.
+    playground: Mutex<Option<Process>>,
 }
 
 impl Programs {
@@ -27,6 +32,7 @@ impl Programs {
             // The program is TARGET/debug/NAME.
             target: own.ancestors().nth(2).unwrap_or(package).to_owned(),
             simulation: own.into(),
+            playground: Mutex::default(),
         })
     }
 
@@ -45,6 +51,7 @@ impl Programs {
             .simulation
             .write()
             .unwrap_or_else(PoisonError::into_inner);
+        *lock(&self.playground) = None;
         let output = cargo.stdin(Stdio::null()).output();
         let output = output.map_err(|error| {
             format!("cargo does not start: {error}; check your installation of Rust")
@@ -63,38 +70,84 @@ impl Programs {
             .simulation
             .read()
             .unwrap_or_else(PoisonError::into_inner);
-        match run(&program, request) {
-            Ok((true, mut lines)) => Ok(lines.pop_back().unwrap_or_default()),
-            Ok((false, lines)) => Err(format!(
-                "The simulation has ended.\n{}",
-                Vec::from(lines).join("\n")
-            )),
-            Err(error) => Err(format!(
-                "Cannot run {}: {error}; reload the page to build it again.",
-                program.display()
-            )),
-        }
+        let answer = Process::start(&program).and_then(|mut process| process.ask(request));
+        answer.unwrap_or_else(|error| Err(cannot_run(&program, &error)))
+    }
+
+    /// As [`Self::ask`], but the process stays for the next frame.
+    pub(super) fn ask_for_frame(&self, request: &[u8]) -> Result<String, String> {
+        let program = self
+            .simulation
+            .read()
+            .unwrap_or_else(PoisonError::into_inner);
+        let mut playground = lock(&self.playground);
+        let failed = |error| cannot_run(&program, &error);
+        let mut process = match playground.take() {
+            Some(process) => process,
+            None => Process::start(&program).map_err(failed)?,
+        };
+        let answer = process.ask(request).map_err(failed)??;
+        *playground = Some(process);
+        Ok(answer)
     }
 }
 
-/// Whether the process has succeeded, and its last lines.
-fn run(program: &Path, request: &[u8]) -> io::Result<(bool, VecDeque<String>)> {
-    let (output, writer) = io::pipe()?;
-    let mut child = Command::new(program)
-        .arg("page")
-        .stdin(Stdio::piped())
-        .stdout(writer.try_clone()?)
-        .stderr(writer)
-        .spawn()?;
-    // It reads all of its input before it prints.
-    let written = child.stdin.take().expect("it is piped").write_all(request);
-    let mut lines = VecDeque::new();
-    for line in BufReader::new(output).split(b'\n').map_while(Result::ok) {
-        if lines.len() == LINES_KEPT {
-            lines.pop_front();
-        }
-        lines.push_back(String::from_utf8_lossy(&line).into_owned());
+fn cannot_run(program: &Path, error: &io::Error) -> String {
+    format!(
+        "Cannot run {}: {error}; reload the page to build it again.",
+        program.display()
+    )
+}
+
+/// A simulation that answers one request after another. It ends when this is dropped, or with the server.
+struct Process {
+    child: Child,
+    /// Both of its streams.
+    output: BufReader<PipeReader>,
+}
+
+impl Process {
+    fn start(program: &Path) -> io::Result<Self> {
+        let (output, writer) = io::pipe()?;
+        let child = Command::new(program)
+            .arg("frames")
+            .stdin(Stdio::piped())
+            .stdout(writer.try_clone()?)
+            .stderr(writer)
+            .spawn()?;
+        let output = BufReader::new(output);
+        Ok(Self { child, output })
     }
-    let status = child.wait()?;
-    written.map(|()| (status.success(), lines))
+
+    /// The inner error has the last lines of a process that has ended without an answer.
+    fn ask(&mut self, request: &[u8]) -> io::Result<Result<String, String>> {
+        // In JSON, a line break means no more than a space.
+        let mut line = request.to_vec();
+        line.retain(|byte| *byte != b'\n');
+        line.push(b'\n');
+        // It reads the whole line before it prints. If it has ended, its output says why.
+        let input = self.child.stdin.as_mut().expect("it is piped");
+        let _ = input.write_all(&line);
+        let mut lines = VecDeque::new();
+        for line in (&mut self.output).split(b'\n') {
+            let line = String::from_utf8_lossy(&line?).into_owned();
+            if line == END_OF_ANSWER {
+                return Ok(Ok(lines.pop_back().unwrap_or_default()));
+            }
+            if lines.len() == LINES_KEPT {
+                lines.pop_front();
+            }
+            lines.push_back(line);
+        }
+        let lines = Vec::from(lines).join("\n");
+        Ok(Err(format!("The simulation has ended.\n{lines}")))
+    }
+}
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        // It may have ended already.
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
 }

@@ -1,0 +1,22 @@
+//! A cluster that runs by itself: time passes, timers fire, messages travel, and clients give inputs.
+//!
+//! A [`Run`] is a seed and what the visitor did when, and always plays the same way. Nodes cannot be copied, so going
+//! back in time plays the run again from its start. That stays cheap, and memory bounded, because every run ends.
+
+mod cluster;
+mod frame;
+mod narration;
+mod run;
+mod script;
+mod search;
+mod settings;
+mod steps;
+#[cfg(test)]
+mod tests;
+mod weather;
+
+pub(crate) use frame::Runner;
+pub(crate) use narration::narrate;
+pub(crate) use run::Run;
+pub(crate) use search::{search, shrink};
+pub use settings::Playground;

@@ -1,0 +1,132 @@
+//! A playground at one moment. The page moves messages and timers by itself, and asks again when the next event is due.
+
+use serde::Serialize;
+
+use super::cluster::{Cluster, Flight};
+use super::run::{Failure, Run};
+use super::settings::millis;
+use super::steps::Log;
+use crate::command::Link;
+use crate::guard::{TIME_LIMIT, unless_it_panics, within};
+use crate::picture::{Album, Picture};
+use crate::steered::Protocol;
+
+/// More could not be told apart in the picture.
+const MOST_MESSAGES: usize = 200;
+
+/// Times are milliseconds since the start of the run.
+#[derive(Serialize)]
+pub(crate) struct Frame {
+    /// Earlier than the time that was asked for, if the run has stopped before it.
+    now: u64,
+    next_event: u64,
+    nodes: Vec<NodeView>,
+    pictures: Vec<Picture>,
+    messages: Vec<MessageView>,
+    cut_links: Vec<Link>,
+    is_weather_bad: bool,
+    guarantees: Vec<String>,
+    failure: Option<Failure>,
+    /// The page then begins a new run.
+    is_over: bool,
+    /// Milliseconds in a real second.
+    pace: u64,
+    /// Whether a kill only suspends a node.
+    suspends: bool,
+}
+
+#[derive(Serialize)]
+struct NodeView {
+    name: String,
+    down_since: Option<u64>,
+    facts: Vec<(&'static str, String)>,
+    /// The name of each, when it was set, and when it is due.
+    timers: Vec<(String, u64, u64)>,
+}
+
+#[derive(Serialize)]
+struct MessageView {
+    number: usize,
+    from: usize,
+    to: usize,
+    kind: &'static str,
+    text: String,
+    departs: u64,
+    arrives: u64,
+    lost_at: Option<u64>,
+}
+
+/// Keeps the cluster of the last frame, so that the next frame costs only the events between the two.
+#[derive(Default)]
+pub(crate) struct Runner(pub(super) Option<Cluster>);
+
+impl Runner {
+    pub(crate) fn frame(
+        &mut self,
+        protocol: &Protocol,
+        run: &Run,
+        at: u64,
+    ) -> Result<Frame, String> {
+        within(TIME_LIMIT, "the playground.", || {
+            let mut cluster = match self.0.take().filter(|last| last.leads_to(run, at)) {
+                Some(last) => last,
+                None => Cluster::new(protocol, run, Log::none())?,
+            };
+            cluster.album.get_or_insert_default();
+            cluster.play(run, at)?;
+            Ok(Frame::new(self.0.insert(cluster)))
+        })
+    }
+}
+
+impl Frame {
+    fn new(cluster: &mut Cluster) -> Self {
+        let nodes = 0..cluster.names.len();
+        let album = cluster.album.get_or_insert_with(Album::default);
+        let picture = |node| album.take(&*cluster.world, node, &cluster.names).clone();
+        let pictures = nodes.clone().map(picture).collect();
+        let flights = cluster.flights.iter().take(MOST_MESSAGES);
+        Self {
+            now: cluster.now,
+            next_event: cluster.next_event_at(),
+            nodes: nodes.map(|node| node_view(cluster, node)).collect(),
+            pictures,
+            messages: flights
+                .map(|flight| message_view(cluster, flight))
+                .collect(),
+            cut_links: cluster.cut_links.iter().copied().collect(),
+            is_weather_bad: cluster.weather.is_some(),
+            guarantees: cluster.world.guarantees(),
+            failure: cluster.failure.clone(),
+            is_over: cluster.is_over(),
+            pace: cluster.settings.pace,
+            suspends: cluster.suspends,
+        }
+    }
+}
+
+fn node_view(cluster: &Cluster, node: usize) -> NodeView {
+    let facts = unless_it_panics(|| cluster.world.facts(node));
+    let spans = cluster.world.timer_spans(node).into_iter();
+    let timers = spans.map(|(name, span)| (name, millis(span.start), millis(span.end)));
+    NodeView {
+        name: cluster.names[node].clone(),
+        down_since: cluster.hosts[node].down_since,
+        facts: facts.flatten().unwrap_or_default(),
+        timers: timers.collect(),
+    }
+}
+
+fn message_view(cluster: &Cluster, flight: &Flight) -> MessageView {
+    let message = cluster.world.message(flight.sent.number);
+    MessageView {
+        number: message.number,
+        from: message.from,
+        to: message.to,
+        kind: message.kind,
+        text: message.text,
+        departs: flight.departs,
+        arrives: flight.arrives,
+        lost_at: flight.lost_at,
+    }
+}

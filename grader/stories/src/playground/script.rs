@@ -1,0 +1,153 @@
+//! Steps as the moves of a story: one line for each timer or input, with the messages that follow from it.
+
+use serde::Serialize;
+
+use super::steps::{MessageId, Replay, Step, origin};
+use crate::command::link;
+use crate::game::Start;
+use crate::steered::{Message, Protocol};
+
+#[derive(Serialize)]
+pub(crate) struct Script {
+    pub(super) start: String,
+    pub(super) moves: Vec<String>,
+}
+
+/// `kept` has the indices of the steps to play, all of which must be possible.
+pub(super) fn write(
+    protocol: &Protocol,
+    names: &[String],
+    steps: &[Step],
+    kept: &[usize],
+) -> Result<Script, String> {
+    let mut writer = Writer {
+        names,
+        in_flight: Vec::new(),
+        held: Vec::new(),
+        commands: Vec::new(),
+    };
+    let mut replay = Replay::new(protocol, names)?;
+    writer.note_sent(&replay, None);
+    let mut moves = Vec::new();
+    for (place, &index) in kept.iter().enumerate() {
+        let rest = &kept[place + 1..];
+        let is_needed = |id: MessageId| {
+            let mut later = rest.iter().map(|index| &steps[*index]);
+            later.any(|step| matches!(step, Step::Deliver(delivered) if *delivered == id))
+        };
+        writer.write_step(&steps[index], &is_needed);
+        replay.play(index, &steps[index], names);
+        writer.note_sent(&replay, Some(index));
+        match rest.first() {
+            Some(&next) if belong_together(steps, index, next) => continue,
+            Some(_) => writer.clear_network(&is_needed),
+            None => {}
+        }
+        moves.push(std::mem::take(&mut writer.commands).join("; "));
+    }
+    Ok(Script {
+        start: Start::Nodes(names.to_vec()).line(),
+        moves,
+    })
+}
+
+fn belong_together(steps: &[Step], one: usize, next: usize) -> bool {
+    match (&steps[one], &steps[next]) {
+        (Step::Wait(_), _) | (Step::SetLink(..), Step::SetLink(..)) => true,
+        _ => origin(steps, one) == origin(steps, next),
+    }
+}
+
+struct Writer<'a> {
+    names: &'a [String],
+    /// As the game will have them.
+    in_flight: Vec<(MessageId, Message)>,
+    /// The messages that a `keep` has taken. The first is called `late1`.
+    held: Vec<MessageId>,
+    /// Of the present line.
+    commands: Vec<String>,
+}
+
+impl Writer<'_> {
+    fn note_sent(&mut self, replay: &Replay, step: Option<usize>) {
+        for (id, sent) in replay.messages.iter().filter(|(id, _)| id.sent_in == step) {
+            self.in_flight
+                .push((*id, replay.world.message(sent.number)));
+        }
+    }
+
+    fn write_step(&mut self, step: &Step, is_needed: &dyn Fn(MessageId) -> bool) {
+        let names = self.names;
+        let command = match step {
+            Step::Deliver(id) => {
+                if is_needed(*id) {
+                    self.hold(*id);
+                }
+                match self.held.iter().position(|held| held == id) {
+                    Some(place) => format!("release late{}", place + 1),
+                    None => format!("deliver {}", self.take(*id).unwrap_or_default()),
+                }
+            }
+            Step::Timeout(node, timer) => format!("timeout {} {timer}", names[*node]),
+            Step::Input(node, text) => format!("do {} {text}", names[*node]),
+            Step::Crash(node) => format!("crash {}", names[*node]),
+            Step::Restart(node) => format!("restart {}", names[*node]),
+            Step::SetLink(cut @ (one, other), true) => {
+                self.in_flight
+                    .retain(|(_, message)| link(message.from, message.to) != *cut);
+                format!("cut {} {}", names[*one], names[*other])
+            }
+            Step::SetLink((one, other), false) => format!("heal {} {}", names[*one], names[*other]),
+            Step::Wait(time) => {
+                // Waits in a row become one.
+                let earlier = self.commands.last().and_then(|last| waited(last));
+                self.commands.pop_if(|_| earlier.is_some());
+                format!("wait {}ms", earlier.unwrap_or(0) + time)
+            }
+        };
+        self.commands.push(command);
+    }
+
+    /// Holds back the messages that a later line delivers, and drops the others.
+    fn clear_network(&mut self, is_needed: &dyn Fn(MessageId) -> bool) {
+        let ids = Vec::from_iter(self.in_flight.iter().map(|(id, _)| *id));
+        for id in ids.into_iter().filter(|id| is_needed(*id)) {
+            self.hold(id);
+        }
+        if !std::mem::take(&mut self.in_flight).is_empty() {
+            self.commands.push("drop".to_owned());
+        }
+    }
+
+    fn hold(&mut self, id: MessageId) {
+        if let Some(selector) = self.take(id) {
+            self.held.push(id);
+            let number = self.held.len();
+            self.commands
+                .push(format!("keep {selector} as late{number}"));
+        }
+    }
+
+    /// Takes a message out of the network, and returns what selects it alone. A link keeps its meaning when the moves
+    /// are played with the rule, and a number may not.
+    fn take(&mut self, id: MessageId) -> Option<String> {
+        let place = self.in_flight.iter().position(|(other, _)| *other == id)?;
+        let (_, taken) = self.in_flight.remove(place);
+        let others = self.in_flight.iter().map(|(_, message)| message);
+        let on_link =
+            Vec::from_iter(others.filter(|other| other.from == taken.from && other.to == taken.to));
+        let link = format!("{} {}", self.names[taken.from], self.names[taken.to]);
+        Some(if on_link.is_empty() {
+            link
+        } else if on_link.iter().all(|other| other.kind != taken.kind) {
+            format!("{link} only {}", taken.kind)
+        } else {
+            format!("#{}", taken.number)
+        })
+    }
+}
+
+fn waited(command: &str) -> Option<u64> {
+    let time = command.strip_prefix("wait ")?.strip_suffix("ms")?;
+    time.parse().ok()
+}
