@@ -27,13 +27,15 @@ jobs:
         with:
           install: build book
       # The 404 page finds its styles and links only if mdBook knows the site's path: /REPOSITORY/, or / on a domain of its own.
-      - name: Set mdBook's site-url
+      # The front page's preview image needs the whole address.
+      - name: Set the book's address
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
           url=$(gh api "repos/$GITHUB_REPOSITORY/pages" --jq .html_url)
           url=${url%/}/
           echo "MDBOOK_OUTPUT__HTML__SITE_URL=/${url#*://*/}" >> "$GITHUB_ENV"
+          echo "SPLITBRAIN_BOOK_URL=$url" >> "$GITHUB_ENV"
       # To publish no hunts, add --no-hunts.
       - run: PATH="$PATH:$PWD/target/tools/bin" cargo xtask book
       - uses: actions/upload-pages-artifact@v5

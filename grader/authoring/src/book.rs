@@ -2,12 +2,14 @@
 
 use std::path::{Path, PathBuf};
 
+use rules::outline::Chapter;
 use rules::source::Files;
 use verdict::course::Course;
 
 mod concepts;
 mod contents;
 mod figures;
+mod front;
 mod links;
 mod live;
 mod markdown;
@@ -90,6 +92,10 @@ pub fn write_live(
         let path = to.join(path);
         std::fs::create_dir_all(path.parent().unwrap_or(to)).map_err(failed(to))?;
         std::fs::write(&path, text).map_err(failed(&path))?;
+    }
+    let preview = course.root().join(Chapter::FOLDER).join(front::PREVIEW);
+    if preview.exists() {
+        std::fs::copy(&preview, to.join("src").join(front::PREVIEW)).map_err(failed(&preview))?;
     }
     Ok(())
 }

@@ -1,8 +1,11 @@
 // Starts a figure of the book. The book's own script loads this one when a reader first uses a figure.
 
+/** @import { Ask, Frame } from "./playground-types.js" */
 /** @import { Engine, Outline } from "./types.js" */
+import { drawGallery } from "./gallery.js";
 import { openHunt } from "./hunt.js";
 import { Player } from "./player.js";
+import { Playground } from "./playground.js";
 import { wasmEngine } from "./wasm.js";
 
 /**
@@ -23,7 +26,7 @@ const enginesOfCluster = new WeakMap();
  * @param {string} id The name of a story, or `hunt-NUMBER`.
  */
 async function startFigure(figure, cluster, id) {
-  const engines = enginesOfCluster.get(cluster) ?? cluster.modules.map(wasmEngine);
+  const engines = enginesOfCluster.get(cluster) ?? cluster.modules.map((module) => wasmEngine(module));
   enginesOfCluster.set(cluster, engines);
   const isHunt = figure.classList.contains("hunt");
   const story = isHunt ? cluster.hunts[Number(id.slice("hunt-".length)) - 1] : id;
@@ -43,4 +46,33 @@ async function startFigure(figure, cluster, id) {
   }
 }
 
-Object.assign(globalThis, { startFigure });
+/** @type {(cluster: Cluster, livesOn: boolean) => Ask} */
+function askerOf({ modules, mistakes }, livesOn) {
+  const engines = modules.map((module) => wasmEngine(module, livesOn));
+  return async (request, story) => {
+    if (story && !Object.hasOwn(mistakes, story)) throw new Error(`there is no story \`${story}\``);
+    const [module, mutant] = story ? mistakes[story] : [0, 0];
+    return engines[module](request, mutant);
+  };
+}
+
+/**
+ * @param {HTMLElement} place It names the exercise in `data-playground`. Its template, if any, lists the switches.
+ */
+function startPlayground(place) {
+  /** @type {Cluster} */
+  const cluster = /** @type {any} */ (globalThis).liveClusters[place.dataset.playground ?? ""];
+  const items = place.querySelector("template")?.content.querySelectorAll("li") ?? [];
+  const rules = [...items].map(({ dataset: { story = "", nodes }, textContent: label }) => ({ story, nodes, label }));
+  const setting = { ask: askerOf(cluster, false), askForFrame: askerOf(cluster, true), stories: cluster.stories, rules };
+  return new Playground(place, setting);
+}
+
+/** @param {Record<string, Frame>} frames */
+function startFrontPage(frames) {
+  const place = /** @type {HTMLElement} */ (document.querySelector("[data-playground]"));
+  startPlayground(place);
+  drawGallery(frames);
+}
+
+Object.assign(globalThis, { startFigure, startPlayground, startFrontPage, askerOf });

@@ -2,9 +2,12 @@
 
 /** @import { Engine, Outline, Plot } from "./types.js" */
 import { fill, html, paragraph, reasonOf } from "./dom.js";
+import { isFoundStory } from "./found.js";
 import { linkedFigure } from "./link.js";
 import { Player, emptyPlot } from "./player.js";
+import { Playground } from "./playground.js";
 
+const PLAYGROUND = "playground";
 const FREE_PLAY = "free play";
 const SEED = "seed-";
 
@@ -36,6 +39,10 @@ async function showRun(parent, outline, id) {
   // A run that is still loading must not appear beside the one that was chosen after it.
   const figure = html("div");
   fill(parent, figure);
+  if (id === PLAYGROUND) {
+    void new Playground(figure, { ask: (request) => engine(request), askForFrame: (request) => post("frame", request) });
+    return;
+  }
   try {
     const plot = await plotOf(outline, id);
     const { name, rule } = plot.narration;
@@ -52,14 +59,18 @@ async function showPage(main) {
   document.title = `Play ${exercise}`;
   /** @type {Outline} */
   const outline = await engine({ ask: "outline" });
-  const titles = new Map([[FREE_PLAY, "Free play"]]);
+  const titles = new Map([[PLAYGROUND, "Playground: the cluster runs by itself"], [FREE_PLAY, "Free play: you make every move"]]);
   for (const { narration } of outline.plots) titles.set(narration.name, narration.title || narration.name);
-  const linked = linkedFigure() ?? FREE_PLAY;
+  const linked = isFoundStory(linkedFigure()) ? PLAYGROUND : (linkedFigure() ?? PLAYGROUND);
   if (linked.startsWith(SEED) && !titles.has(linked))
     titles.set(linked, `The failed run of seed ${linked.slice(SEED.length)}`);
   const options = [...titles].map(([value, title]) => html("option", { value, selected: value === linked }, title));
   const [choice, run] = [html("select", {}, ...options), html("div")];
-  choice.addEventListener("change", () => showRun(run, outline, choice.value));
+  choice.addEventListener("change", () => {
+    // The playground writes no address of its own, and a reload would return to the last story.
+    if (choice.value === PLAYGROUND) history.replaceState(null, "", location.pathname);
+    void showRun(run, outline, choice.value);
+  });
   const advice = paragraph(
     "",
     "",

@@ -15,9 +15,10 @@ function unpack(packed) {
 /**
  * Returns the function that asks the module. `mutant` is the number of a mistake in it, or 0 for the reference.
  * @param {string} packed
+ * @param {boolean} livesOn Whether one instance answers request after request, as a playground needs it.
  * @returns {(request: object, mutant: number) => Promise<any>}
  */
-export function wasmEngine(packed) {
+export function wasmEngine(packed, livesOn = false) {
   // A page that was opened from a file may start a worker only from a blob.
   const source = URL.createObjectURL(new Blob([`(${workerMain})()`], { type: "text/javascript" }));
   /** @type {Worker | undefined} */
@@ -51,7 +52,7 @@ export function wasmEngine(packed) {
   }
 
   return async (request, mutant) => {
-    const outcome = queue.then(() => runJob({ request: JSON.stringify(request), mutant }));
+    const outcome = queue.then(() => runJob({ request: JSON.stringify(request), mutant, livesOn }));
     queue = outcome.catch(() => {});
     const { output, errors, trap } = await outcome;
     if (trap) {

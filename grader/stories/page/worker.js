@@ -1,16 +1,23 @@
 // Runs a simulation in WebAssembly, on a thread that the page can end.
 
-/** @typedef {{bytes?: ArrayBuffer, request: string, mutant: number}} Job The first job of a worker brings the module. */
+/** @typedef {{bytes?: ArrayBuffer, request: string, mutant: number, livesOn: boolean}} Job The first one brings the module. */
 /** @typedef {{output: string, errors: string, trap?: string}} Outcome */
 
 /**
  * The worker gets this function as text, so it must use nothing outside itself. It provides the part of WASI that a simulation
- * needs: one variable, the standard streams, a clock and random bytes. Each job runs in a fresh instance.
+ * needs: one variable, the standard streams, a clock and random bytes. A job runs in a fresh instance, unless
+ * the last one lives on and has the same mutant.
  */
 export function workerMain() {
   const [SUCCESS, BAD_DESCRIPTOR, NOT_SUPPORTED] = [0, 8, 52];
   /** @type {Promise<WebAssembly.Module>} */
   let compiled;
+  /** The instance of the last job, and the calls of the present one. @type {any} */
+  let exports;
+  /** @type {ReturnType<typeof systemCalls>} */
+  let calls;
+  /** The mutant in that instance, if it lives on. @type {number | undefined} */
+  let living;
 
   /** @type {(job: Job, memory: () => ArrayBuffer, written: string[]) => Record<string, (...numbers: any[]) => number | void>} */
   function systemCalls({ request, mutant }, memory, written) {
@@ -66,21 +73,29 @@ export function workerMain() {
     };
   }
 
+  /** @type {(target: object, name: string) => (...numbers: number[]) => number} */
+  const get =
+    (_, name) =>
+    (...numbers) =>
+      calls[name] ? (calls[name](...numbers) ?? SUCCESS) : NOT_SUPPORTED;
+  const imports = { wasi_snapshot_preview1: new Proxy({}, { get }) };
+
   addEventListener("message", async (/** @type {MessageEvent<Job>} */ { data: job }) => {
     const written = ["", "", ""];
     let trap;
     try {
       if (job.bytes) compiled = WebAssembly.compile(job.bytes);
-      /** @type {any} */
-      let exports;
-      const calls = systemCalls(job, () => exports.memory.buffer, written);
-      /** @type {(target: object, name: string) => (...numbers: number[]) => number} */
-      const get =
-        (_, name) =>
-        (...numbers) =>
-          calls[name] ? (calls[name](...numbers) ?? SUCCESS) : NOT_SUPPORTED;
-      ({ exports } = await WebAssembly.instantiate(await compiled, { wasi_snapshot_preview1: new Proxy({}, { get }) }));
-      exports._start();
+      calls = systemCalls(job, () => exports.memory.buffer, written);
+      const isAlive = living === job.mutant;
+      // An instance that traps is not used again.
+      living = undefined;
+      if (isAlive) {
+        exports.answer_request();
+      } else {
+        ({ exports } = await WebAssembly.instantiate(await compiled, imports));
+        exports._start();
+      }
+      if (job.livesOn) living = job.mutant;
     } catch (error) {
       trap = String(error);
     }

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use super::markdown::{self, cell, escaped};
 use super::unit::Unit;
-use super::{BookFault, Edition, Live, concepts, failed, notes, read, run, story};
+use super::{BookFault, Edition, Live, concepts, failed, front, notes, read, run, story};
 use crate::chapter;
 use rules::outline::{Chapter, Placement, Step, working_time};
 use rules::source::Files;
@@ -41,7 +41,12 @@ pub(super) fn pages(course: &Course, edition: Edition, live: &Live) -> Result<Fi
         next_part: None,
         files: Files::new(),
     };
-    book.add("Start", "start.md", book.read("start.md")?);
+    let mut start = book.read("start.md")?;
+    if let Some(files) = front::files(course.title(), &folder, &units)? {
+        book.files.extend(files);
+        start += "\nOn the [front page](index.html), a Raft cluster runs in your browser, above a gallery of the other protocols.\n";
+    }
+    book.add("Start", "start.md", start);
     book.add("The path", "path.md", path(course, &units)?);
     book.add_existing(&GUIDES)?;
     let outline = course.outline();
@@ -128,6 +133,10 @@ impl Contents<'_> {
         if !unit.stories.is_empty() {
             pages.push(("Stories", unit.stories_page(), story::page(unit)));
             self.files.extend(story::drawings(unit));
+        }
+        if unit.live_hunts.is_some() {
+            let page = format!("{name}-playground.md");
+            pages.push(("Playground", page, front::playground_page(unit)));
         }
         if let Some(count @ 1..) = unit.live_hunts {
             pages.push((

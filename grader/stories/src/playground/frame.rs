@@ -27,12 +27,14 @@ pub(crate) struct Frame {
     is_weather_bad: bool,
     guarantees: Vec<String>,
     failure: Option<Failure>,
+    last_actor: Option<usize>,
     /// The page then begins a new run.
     is_over: bool,
     /// Milliseconds in a real second.
     pace: u64,
     /// Whether a kill only suspends a node.
     suspends: bool,
+    kinds: &'static [&'static str],
 }
 
 #[derive(Serialize)]
@@ -46,14 +48,12 @@ struct NodeView {
 
 #[derive(Serialize)]
 struct MessageView {
-    number: usize,
     from: usize,
     to: usize,
     kind: &'static str,
-    text: String,
+    is_reply: bool,
     departs: u64,
     arrives: u64,
-    lost_at: Option<u64>,
 }
 
 /// Keeps the cluster of the last frame, so that the next frame costs only the events between the two.
@@ -74,13 +74,13 @@ impl Runner {
             };
             cluster.album.get_or_insert_default();
             cluster.play(run, at)?;
-            Ok(Frame::new(self.0.insert(cluster)))
+            Ok(Frame::new(protocol, self.0.insert(cluster)))
         })
     }
 }
 
 impl Frame {
-    fn new(cluster: &mut Cluster) -> Self {
+    fn new(protocol: &Protocol, cluster: &mut Cluster) -> Self {
         let nodes = 0..cluster.names.len();
         let album = cluster.album.get_or_insert_with(Album::default);
         let picture = |node| album.take(&*cluster.world, node, &cluster.names).clone();
@@ -98,9 +98,11 @@ impl Frame {
             is_weather_bad: cluster.weather.is_some(),
             guarantees: cluster.world.guarantees(),
             failure: cluster.failure.clone(),
+            last_actor: cluster.last_actor,
             is_over: cluster.is_over(),
             pace: cluster.settings.pace,
             suspends: cluster.suspends,
+            kinds: protocol.vocabulary.kinds,
         }
     }
 }
@@ -120,13 +122,11 @@ fn node_view(cluster: &Cluster, node: usize) -> NodeView {
 fn message_view(cluster: &Cluster, flight: &Flight) -> MessageView {
     let message = cluster.world.message(flight.sent.number);
     MessageView {
-        number: message.number,
         from: message.from,
         to: message.to,
         kind: message.kind,
-        text: message.text,
+        is_reply: flight.is_reply,
         departs: flight.departs,
         arrives: flight.arrives,
-        lost_at: flight.lost_at,
     }
 }

@@ -165,3 +165,19 @@ for (const figure of all(document, "figure[data-cluster]")) {
   addEventListener("hashchange", openLinked);
   openLinked();
 }
+
+// A playground loads its code when it first comes into sight.
+for (const place of all(document, "[data-playground]")) {
+  const observer = new IntersectionObserver(async (entries) => {
+    if (!entries.some((entry) => entry.isIntersecting)) return;
+    observer.disconnect();
+    try {
+      await Promise.all(["live/page.css", "live/page.js", `live/${place.dataset.playground}.js`].map(load));
+      /** @type {any} */ (globalThis).startPlayground(place);
+    } catch (error) {
+      place.role = "alert";
+      place.textContent = `This playground cannot run here: ${error instanceof Error ? error.message : error}`;
+    }
+  });
+  observer.observe(place);
+}

@@ -1,0 +1,91 @@
+//! The front page of a book whose figures run, and the page of each exercise's playground.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use serde_json::Value;
+
+use super::story::entities;
+use super::unit::Unit;
+use super::{BookFault, read, read_json};
+use rules::source::Files;
+
+/// Beside the chapters. It takes the place of the copy of the first chapter that mdBook writes as `index.html`.
+const TEMPLATE: &str = "front.html";
+/// For each exercise, a title and a sentence.
+const CARDS: &str = "gallery.json";
+/// For each exercise, a frame of its playground. `docs/images/record.mjs` writes this file and the next.
+const FRAMES: &str = "gallery-frames.json";
+pub(super) const PREVIEW: &str = "preview.png";
+/// Where the book is published. Most sites show a link's preview image only if its address is absolute.
+const ADDRESS: &str = "SPLITBRAIN_BOOK_URL";
+
+/// None unless the course has a front page, and the exercise on it runs. `folder` has the chapters.
+pub(super) fn files(
+    title: &str,
+    folder: &Path,
+    units: &[Unit],
+) -> Result<Option<Files>, BookFault> {
+    if !folder.join(TEMPLATE).exists() {
+        return Ok(None);
+    }
+    let template = read(&folder.join(TEMPLATE))?;
+    let is_shown =
+        |unit: &&Unit| template.contains(&format!("data-playground=\"{}\"", unit.name()));
+    let running = units.iter().filter(|unit| unit.live_hunts.is_some());
+    let (shown, others): (Vec<&Unit>, Vec<&Unit>) = running.partition(is_shown);
+    if shown.is_empty() {
+        return Ok(None);
+    }
+    let texts: BTreeMap<String, [String; 2]> = read_json(&folder.join(CARDS))?;
+    let frames: Value = read_json(&folder.join(FRAMES))?;
+    let cards = others.iter().map(|unit| {
+        let has_picture = frames.get(unit.name()).is_some();
+        card(unit, texts.get(unit.name()), has_picture)
+    });
+    let address = std::env::var(ADDRESS).ok().filter(|url| !url.is_empty());
+    let address = address.map_or(String::new(), |url| {
+        format!("{}/", url.trim_end_matches('/'))
+    });
+    let page = template
+        .replace("{{gallery}}", &cards.collect::<String>())
+        .replace("{{address}}", &entities(&address))
+        .replace("{{title}}", &entities(title));
+    let style = include_str!("assets/front.css").to_owned();
+    Ok(Some(Files::from([
+        ("index.html".to_owned(), page),
+        ("live/front.css".to_owned(), style),
+        (
+            "live/front.js".to_owned(),
+            format!("startFrontPage({frames});\n"),
+        ),
+    ])))
+}
+
+fn card(unit: &Unit, texts: Option<&[String; 2]>, has_picture: bool) -> String {
+    let name = unit.name();
+    let (title, sentence) = match texts {
+        Some([title, sentence]) => (title.as_str(), sentence),
+        None => (name, &unit.exercise.spec.title),
+    };
+    let mut card = format!(
+        "<li><a href=\"{name}-playground.html\"><h3>{}</h3><p>{}</p>",
+        entities(title),
+        entities(sentence)
+    );
+    if has_picture {
+        card += &format!("<div class=\"live\" data-picture=\"{name}\" inert></div>");
+    }
+    card + "</a></li>\n"
+}
+
+pub(super) fn playground_page(unit: &Unit) -> String {
+    let name = unit.name();
+    format!(
+        "# Playground of {name}\n\n<div data-playground=\"{name}\"><noscript>A playground needs JavaScript.</noscript></div>\n\n\
+         These nodes run the course's own solution. The [lesson]({}) explains the protocol, and the [stories]({}) show what goes \
+         wrong without each of its rules. `cargo xtask play {name} --web` runs this playground on your code.\n",
+        unit.first_page(),
+        unit.stories_page()
+    )
+}

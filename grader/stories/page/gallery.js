@@ -1,0 +1,27 @@
+// Pictures of the other playgrounds, drawn from recorded frames, so that none of their code has to be loaded.
+
+/** @import { Frame } from "./playground-types.js" */
+import { Drawing } from "./picture.js";
+import { motionOfFrame, stillOfFrame } from "./playback.js";
+
+/**
+ * Fills each element that names an exercise in `data-picture`, shortly before it comes into sight.
+ * @param {Record<string, Frame>} frames
+ */
+export function drawGallery(frames) {
+  const observer = new IntersectionObserver(
+    (entries) => {
+      for (const { target } of entries.filter((entry) => entry.isIntersecting)) {
+        observer.unobserve(target);
+        const frame = frames[target.getAttribute("data-picture") ?? ""];
+        if (!frame) continue;
+        const drawing = new Drawing({ onNode() {}, onLink() {}, isWide: true });
+        drawing.show(stillOfFrame(frame));
+        drawing.move(motionOfFrame(frame, frame.now));
+        target.append(drawing.element);
+      }
+    },
+    { rootMargin: "600px" },
+  );
+  document.querySelectorAll("[data-picture]").forEach((element) => observer.observe(element));
+}

@@ -1,0 +1,136 @@
+// The controls of a playground, and its lists. Each is made once and then updated, so that it keeps the focus.
+
+/** @import { Frame, Rule } from "./playground-types.js" */
+import { button, fill, html } from "./dom.js";
+
+/** The speed is 2 to the power of the slider's value. */
+const SLOWEST = -2;
+const FASTEST = 5;
+
+/** @type {(element: Element, text: string) => void} */
+export function setText(element, text) {
+  if (element.textContent !== text) element.textContent = text;
+}
+
+/**
+ * @param {string} key
+ * @param {string} name
+ * @param {import("./dom.js").Attributes} range
+ * @param {(value: number) => void} onInput
+ */
+function labelledSlider(key, name, range, onInput) {
+  const input = html("input", { type: "range", "data-key": key, "aria-label": name, ...range });
+  const reading = html("span", { class: "reading", "aria-hidden": "true" });
+  input.addEventListener("input", () => onInput(input.valueAsNumber));
+  return {
+    element: html("label", { class: `slider ${key}` }, html("span", {}, name), input, reading),
+    /** @type {(value: number, text: string, max?: number) => void} */
+    show(value, text, max) {
+      if (max !== undefined && input.max !== String(max)) input.max = String(max);
+      if (input.valueAsNumber !== value) input.valueAsNumber = value;
+      if (reading.textContent !== text) input.setAttribute("aria-valuetext", text);
+      setText(reading, text);
+    },
+  };
+}
+
+/**
+ * Pause, the time and the speed.
+ * @param {import("./playback.js").Playback} playback
+ * @param {{toggle: () => void, seek: (time: number) => void, restart: () => void}} actions
+ */
+export function transportBar(playback, { toggle, seek, restart }) {
+  // A notch of the slider is a fifth of a real second.
+  const notch = () => (playback.frame?.pace ?? 1) / 5;
+  const pause = button("pause", "Pause", toggle);
+  const time = labelledSlider("time", "Time", { min: 0, max: 0 }, (value) =>
+    seek(Math.min(playback.reached, value * notch())),
+  );
+  const speed = labelledSlider("speed", "Speed", { min: SLOWEST, max: FASTEST, value: 0 }, (value) => {
+    playback.speed = 2 ** value;
+    showSpeed();
+  });
+  const showSpeed = () => speed.show(Math.log2(playback.speed), `${playback.speed}×`);
+  const parts = [pause, time.element, speed.element, button("afresh", "Start over", restart)];
+  return {
+    element: html("div", { class: "transport" }, ...parts),
+    /** @param {boolean} isPaused */
+    show(isPaused) {
+      const { now, reached } = playback;
+      setText(pause, isPaused ? "Play" : "Pause");
+      const last = Math.ceil(reached / notch());
+      time.show(now === reached ? last : Math.round(now / notch()), `${(now / 1000).toFixed(2)} s`, last);
+      showSpeed();
+    },
+  };
+}
+
+/**
+ * At most one rule is off, since each mistake is a version of the code.
+ * @param {Rule[]} rules
+ * @param {(off: Rule | undefined) => void} onChange
+ */
+export function ruleSwitches(rules, onChange) {
+  const switches = rules.map((rule, index) => {
+    const flip = () => {
+      const wasOn = switches[index].getAttribute("aria-checked") === "true";
+      switches.forEach((element, other) => element.setAttribute("aria-checked", String(!wasOn || other !== index)));
+      onChange(wasOn ? rule : undefined);
+    };
+    return button(`rule ${rule.story}`, rule.label, flip, { role: "switch", "aria-checked": "true" });
+  });
+  const title = "The rules. Turn one off:";
+  return html("div", { class: "rules", role: "group", "aria-label": title }, html("b", {}, title), ...switches);
+}
+
+export function guaranteeList() {
+  const list = html("ul");
+  let shown = "";
+  return {
+    element: html("div", { class: "checked" }, html("b", {}, "Checked after every event:"), list),
+    /** @param {Frame} frame */
+    show({ guarantees, failure }) {
+      const state = JSON.stringify([guarantees, failure?.guarantee]);
+      if (state === shown) return;
+      shown = state;
+      const items = guarantees.map((name) => {
+        const isBroken = name === failure?.guarantee;
+        const sign = html("span", { role: "img", "aria-label": isBroken ? "Broken:" : "Holds:" }, isBroken ? "✗" : "✓");
+        return html("li", { class: isBroken && "broken" }, sign, html("span", {}, name));
+      });
+      fill(list, ...items);
+    },
+  };
+}
+
+/** The facts of the nodes, and what a kill is. They are written only while they can be read. */
+export function factSheet() {
+  const list = html("ul");
+  const note = html("p");
+  const element = html("details", {}, html("summary", {}, "The nodes in words, and what is simulated"), list, note);
+  /** @type {Frame | undefined} */
+  let latest;
+  /** @param {Frame | undefined} frame */
+  function show(frame) {
+    latest = frame;
+    if (!frame || !element.open) return;
+    const items = frame.nodes.map(({ name, facts, down_since: since }) => {
+      const text = facts.map(([fact, value]) => `${fact}: ${value}`).join("; ");
+      return html("li", {}, html("b", {}, since === null ? name : `${name} (down)`), ` ${text}`);
+    });
+    fill(list, ...items);
+    setText(
+      note,
+      `The clock, the network and the clients are simulated: at the speed 1×, a second shows ${frame.pace} ms. ${killNote(frame)} ` +
+        "Logs would grow for ever, so the cluster begins afresh now and then. You can go back to any moment since then.",
+    );
+  }
+  element.addEventListener("toggle", () => show(latest));
+  return { element, show };
+}
+
+/** @param {Frame} frame */
+export const killNote = ({ suspends }) =>
+  suspends
+    ? "These nodes have no disk, so a kill only suspends one: it keeps its memory, and misses its messages."
+    : "A killed node restarts with only what it has stored.";

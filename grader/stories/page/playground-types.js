@@ -1,0 +1,49 @@
+// A playground, as `src/playground` writes it. Times are simulated milliseconds since the start of the run.
+
+/** @import { Picture } from "./picture-types.js" */
+
+/**
+ * @typedef {{kill: number} | {revive: number} | {cut: number[]} | {heal: number[]} | {bad_weather: boolean}} Action
+ * @typedef {{nodes?: string, seed: number, actions: [at: number, action: Action][]}} TimedRun
+ * @typedef {[name: string, set: number, due: number]} TimerSpan
+ * @typedef {{name: string, down_since: number | null, facts: [string, string][], timers: TimerSpan[]}} FrameNode
+ * @typedef {{from: number, to: number, kind: string, is_reply: boolean, departs: number, arrives: number}} Flight
+ */
+
+/**
+ * @typedef {object} Frame
+ * @property {number} now
+ * @property {number} next_event
+ * @property {FrameNode[]} nodes
+ * @property {Picture[]} pictures
+ * @property {Flight[]} messages
+ * @property {[number, number][]} cut_links
+ * @property {boolean} is_weather_bad
+ * @property {string[]} guarantees
+ * @property {{guarantee: string | null, text: string} | null} failure
+ * @property {number | null} last_actor
+ * @property {boolean} is_over
+ * @property {number} pace
+ * @property {boolean} suspends
+ * @property {string[]} kinds
+ */
+
+/**
+ * Sends a request to the code with the mistake of a story, or else to the code as it is.
+ * @typedef {(request: object, story?: string) => Promise<any>} Ask
+ */
+
+/**
+ * A switch. `nodes` replaces the playground's own, if the rule matters only in another cluster.
+ * @typedef {{story: string, label: string, nodes?: string}} Rule
+ */
+
+/**
+ * @typedef {object} PlaygroundSetting
+ * @property {Ask} ask
+ * @property {Ask} askForFrame Asks a process that lives on between requests.
+ * @property {[name: string, text: string][]} [stories]
+ * @property {Rule[]} [rules]
+ */
+
+export {};

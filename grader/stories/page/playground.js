@@ -1,0 +1,292 @@
+// A cluster that runs by itself, with what a visitor can do to it.
+
+/** @import { Action, Frame, PlaygroundSetting, Rule, TimedRun } from "./playground-types.js" */
+import { button, fill, html, prose, reasonOf } from "./dom.js";
+import { FoundSteps } from "./found.js";
+import { Drawing } from "./picture.js";
+import { Playback, motionOfFrame, stillOfFrame } from "./playback.js";
+import { factSheet, guaranteeList, killNote, ruleSwitches, setText, transportBar } from "./playground-parts.js";
+
+/** Of one search. The rarest mistake on the front page needs about 40. */
+const MOST_RUNS = 2000;
+const WEATHER_SPEED = 4;
+const INVITATION = "Click a node to kill it, or a link to cut it.";
+
+const prefersStillness = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
+
+export class Playground {
+  #setting;
+  #playback;
+  #found;
+  /** @type {Drawing | undefined} */
+  #drawing;
+  /** The rule that is off. @type {Rule | undefined} */
+  #missing;
+  #isPaused = prefersStillness();
+  #isInSight = false;
+  /** The request for the next animation frame, and the time of the last. */
+  #animation = 0;
+  #lastTick = 0;
+  /** The search that is under way. @type {{run: TimedRun, runs: number, isAsking: boolean} | undefined} */
+  #search;
+  #transport;
+  #guarantees = guaranteeList();
+  #facts = factSheet();
+  #weather = button("weather", "Bad weather", () => this.#toggleWeather(), { "aria-pressed": "false" });
+  #tally = html("p", { class: "tally" });
+  #status = html("span", { role: "status" });
+  #caption = html("p", { class: "caption" });
+  #stage = html("div", { class: "arena" });
+  element = html("div", { class: "live playground" });
+
+  /**
+   * @param {HTMLElement} parent
+   * @param {PlaygroundSetting} setting
+   */
+  constructor(parent, setting) {
+    this.#setting = setting;
+    this.#found = new FoundSteps(setting);
+    this.#playback = new Playback(
+      (request) => setting.askForFrame(request, this.#missing?.story),
+      (frame) => this.#show(frame),
+      (error) => this.#fail(error),
+    );
+    this.#transport = transportBar(this.#playback, {
+      toggle: () => this.#togglePause(),
+      seek: (time) => {
+        this.#isPaused = true;
+        this.#endSearch();
+        this.#playback.seek(time);
+      },
+      restart: () => this.#startOver(INVITATION),
+    });
+    const rules = setting.rules?.length && ruleSwitches(setting.rules, (rule) => this.#switchOff(rule));
+    fill(this.#caption, this.#status, " ", this.#found.offer);
+    fill(this.#stage, this.#caption, this.#transport.element);
+    const weather = html("div", { class: "weather" }, this.#weather, this.#tally);
+    const panel = html("div", { class: "panel" }, rules || null, weather, this.#guarantees.element);
+    fill(this.element, html("div", { class: "board" }, this.#stage, panel), this.#facts.element);
+    parent.append(this.element, html("div", { class: "live" }, this.#found.element));
+    // The book would turn the page.
+    this.element.addEventListener("keydown", (event) => event.stopPropagation());
+    new IntersectionObserver((entries) => {
+      this.#isInSight = entries[entries.length - 1].isIntersecting;
+      this.#wake();
+    }).observe(this.element);
+    document.addEventListener("visibilitychange", () => this.#wake());
+    addEventListener("hashchange", () => this.element.isConnected && this.#found.openLinked());
+    this.#say(this.#isPaused ? `Press Play to start the clock. ${INVITATION}` : INVITATION);
+    this.#tally.textContent = "Lost and late messages, partitions and crashes, in up to 2,000 runs.";
+    this.#playback.begin({ seed: 1, actions: [] });
+    void this.#found.openLinked();
+  }
+
+  /** @type {(text: string, isProblem?: boolean) => void} */
+  #say(text, isProblem = false) {
+    const parts = prose(text);
+    if (this.#status.textContent !== text.replaceAll("`", "")) fill(this.#status, ...parts);
+    this.#caption.classList.toggle("failed", isProblem);
+  }
+
+  /** @param {unknown} error */
+  #fail(error) {
+    this.#endSearch();
+    this.#isPaused = true;
+    this.#say(`${reasonOf(error)}\nThe cluster has stopped. You can go back in time, or start over.`, true);
+    this.#drawMotion();
+  }
+
+  /** @param {Frame} frame */
+  #show(frame) {
+    if (!this.#drawing) {
+      this.#drawing = new Drawing({
+        onNode: (node) => this.#toggleNode(node),
+        onLink: (low, high) => this.#toggleLink(low, high),
+        nodeLabel: (node) => `${node.is_down ? "Revive" : "Kill"} ${node.name}`,
+        kinds: frame.kinds,
+      });
+      this.#stage.prepend(this.#drawing.element);
+    }
+    this.#drawing.show(stillOfFrame(frame));
+    this.#guarantees.show(frame);
+    this.#facts.show(frame);
+    if (this.#playback.isCurrent) this.#follow(frame);
+    // While the cluster runs, the next tick draws the motion.
+    if (!this.#isRunning()) this.#drawMotion();
+    this.#wake();
+  }
+
+  /** @param {Frame} frame */
+  #follow(frame) {
+    this.#weather.setAttribute("aria-pressed", String(frame.is_weather_bad && !frame.failure));
+    if (frame.failure) {
+      this.#endSearch();
+      this.#say(`✗ ${frame.failure.text}`, true);
+      void this.#found.explain(this.#playback.run, this.#missing?.story);
+    } else if (frame.is_over) {
+      if (!this.#search) this.#say(`The cluster has begun afresh, to keep its history short. ${INVITATION}`);
+      this.#begin(frame.is_weather_bad);
+    } else if (this.#caption.matches(".failed")) {
+      this.#say("Every guarantee holds at this moment.");
+    }
+  }
+
+  #isRunning() {
+    return this.#isInSight && !this.#isPaused && !this.#playback.frame?.failure;
+  }
+
+  /** Starts what should run and does not. Both the animation and the search stop by themselves. */
+  #wake() {
+    if (this.#isRunning() && !this.#animation) {
+      this.#lastTick = performance.now();
+      this.#animation = requestAnimationFrame(() => this.#tick());
+    }
+    void this.#continueSearch();
+  }
+
+  #tick() {
+    this.#animation = 0;
+    if (!this.#isRunning()) return;
+    const time = performance.now();
+    this.#playback.advance((time - this.#lastTick) / 1000);
+    this.#lastTick = time;
+    this.#drawMotion();
+    this.#animation = requestAnimationFrame(() => this.#tick());
+  }
+
+  #drawMotion() {
+    const { frame, now, isCurrent } = this.#playback;
+    if (frame) this.#drawing?.move(motionOfFrame(frame, isCurrent ? now : frame.now));
+    this.#transport.show(this.#isPaused || Boolean(frame?.failure));
+  }
+
+  /** @param {boolean} isWeatherBad */
+  #begin(isWeatherBad) {
+    const seed = (this.#playback.run.seed + 1) >>> 0;
+    this.#playback.begin({ nodes: this.#missing?.nodes, seed, actions: isWeatherBad ? [[0, { bad_weather: true }]] : [] });
+  }
+
+  /** @param {string} notice */
+  #startOver(notice) {
+    this.#endSearch();
+    this.#found.clear();
+    this.#isPaused &&= prefersStillness();
+    this.#say(notice);
+    this.#begin(false);
+  }
+
+  #togglePause() {
+    const hasFailed = Boolean(this.#playback.frame?.failure);
+    this.#isPaused = !this.#isPaused && !hasFailed;
+    if (hasFailed) this.#startOver(INVITATION);
+    // After an error, this asks again.
+    else if (!this.#playback.isCurrent) this.#playback.seek(this.#playback.now);
+    this.#drawMotion();
+    this.#wake();
+  }
+
+  /** @type {(action: Action, notice: string) => void} */
+  #act(action, notice) {
+    if (this.#playback.frame?.failure) return;
+    this.#found.clear();
+    this.#say(notice);
+    this.#playback.act(action);
+  }
+
+  /** @param {number} node */
+  #toggleNode(node) {
+    const { frame } = this.#playback;
+    if (!frame) return;
+    const { name, down_since: since } = frame.nodes[node];
+    if (since === null) this.#act({ kill: node }, `You have killed ${name}; click it again to revive it. ${killNote(frame)}`);
+    else this.#act({ revive: node }, `You have revived ${name}.`);
+  }
+
+  /** @type {(low: number, high: number) => void} */
+  #toggleLink(low, high) {
+    const { frame } = this.#playback;
+    if (!frame) return;
+    const link = `the link between ${frame.nodes[low].name} and ${frame.nodes[high].name}`;
+    const isCut = frame.cut_links.some(([one, other]) => one === low && other === high);
+    if (isCut) this.#act({ heal: [low, high] }, `You have healed ${link}.`);
+    else this.#act({ cut: [low, high] }, `You have cut ${link}; click it again to heal it.`);
+  }
+
+  /** @param {Rule | undefined} rule */
+  #switchOff(rule) {
+    const { frame, run, now } = this.#playback;
+    const isRepair = !rule && frame?.failure && !run.nodes;
+    this.#missing = rule;
+    if (isRepair) {
+      this.#found.clear();
+      this.#say("The rule is back. The same weather goes on, with the same seed.");
+      this.#playback.seek(now);
+    } else if (rule) {
+      const size = rule.nodes ? ` It matters only in a cluster like this one, of ${rule.nodes.split(" ").length}.` : "";
+      this.#startOver(`The nodes now run without that rule.${size} Press “Bad weather” to see why it is there.`);
+    } else {
+      this.#startOver(`Every rule is on again. ${INVITATION}`);
+    }
+  }
+
+  #toggleWeather() {
+    const { frame } = this.#playback;
+    if (this.#weather.getAttribute("aria-pressed") === "true") {
+      this.#endSearch();
+      this.#act({ bad_weather: false }, "The weather is calm, and every node and link is back.");
+      return;
+    }
+    const notice = "The network loses and delays messages, and splits. Meanwhile it tries other runs, much faster.";
+    if (frame?.failure || !this.#playback.isCurrent) {
+      this.#found.clear();
+      this.#say(notice);
+      this.#begin(true);
+    } else {
+      this.#act({ bad_weather: true }, notice);
+    }
+    this.#isPaused &&= prefersStillness();
+    this.#playback.speed = Math.max(this.#playback.speed, WEATHER_SPEED);
+    const [seed] = crypto.getRandomValues(new Uint32Array(1));
+    this.#search = { run: { nodes: this.#missing?.nodes, seed, actions: [] }, runs: 0, isAsking: false };
+    this.#stage.scrollIntoView({ block: "nearest" });
+    this.#wake();
+  }
+
+  #endSearch() {
+    if (this.#search && this.#playback.speed === WEATHER_SPEED) this.#playback.speed = 1;
+    this.#search = undefined;
+  }
+
+  async #continueSearch() {
+    const search = this.#search;
+    if (!search || search.isAsking || search.runs === MOST_RUNS || !this.#isInSight || document.hidden) return;
+    search.isAsking = true;
+    try {
+      const run = { ...search.run, seed: (search.run.seed + search.runs) >>> 0 };
+      const request = { ask: "search", run, most_runs: MOST_RUNS - search.runs };
+      const { runs, found } = await this.#setting.ask(request, this.#missing?.story);
+      if (search !== this.#search) return;
+      search.runs += runs;
+      search.isAsking = false;
+      this.#report(search.runs, found);
+    } catch (error) {
+      if (search === this.#search) this.#fail(error);
+    }
+  }
+
+  /** @type {(runs: number, found: [run: TimedRun, failsAt: number] | null) => void} */
+  #report(runs, found) {
+    const count = runs.toLocaleString("en");
+    setText(this.#tally, found ? `Run ${count} has failed.` : `Runs so far: ${count}. Every guarantee has held.`);
+    if (found) {
+      this.#endSearch();
+      this.#say(`Run ${count} fails. Here it is, in fast motion.`);
+      this.#playback.begin(...found);
+      if (this.#isPaused) this.#playback.seek(found[1]);
+    } else if (runs === MOST_RUNS) {
+      const advice = this.#setting.rules?.length && !this.#missing ? " Now turn a rule off." : "";
+      this.#say(`✓ No guarantee has broken in ${count} runs of bad weather.${advice}`);
+    }
+    this.#wake();
+  }
+}
