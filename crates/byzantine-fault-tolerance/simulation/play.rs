@@ -3,9 +3,11 @@
 mod faulty;
 mod node;
 mod operation;
+mod picture;
 mod wire;
 
 use byzantine_fault_tolerance::PbftMessage;
+use stories::picture::{Picture, Viewpoint};
 use stories::{Playable, list};
 use testbed::{Cluster, World};
 
@@ -94,7 +96,7 @@ impl Playable for Node {
 
     fn input(&self, words: &[&str], names: &[String]) -> Result<Input, String> {
         match (self, words) {
-            (Node::Faulty, _) => faulty::parse(words, names),
+            (Node::Faulty(_), _) => faulty::parse(words, names),
             (_, ["request", letter @ ..]) => Operation::parse(&letter.concat()).map(Input::Request),
             _ => Err(
                 "you speak only for replica 0; a correct replica takes `request LETTER`".to_owned(),
@@ -117,7 +119,7 @@ impl Playable for Node {
 
     fn facts(&self) -> Vec<(&'static str, String)> {
         let row = match self {
-            Node::Faulty => ["faulty", "?", "?", "?", "?"].map(String::from),
+            Node::Faulty(_) => ["faulty", "?", "?", "?", "?"].map(String::from),
             Node::Correct(replica) => [
                 replica.pbft.view().to_string(),
                 list((replica.asked > replica.pbft.view()).then_some(replica.asked)),
@@ -128,5 +130,9 @@ impl Playable for Node {
         };
         let columns = ["view", "asks", "voted", "prepared", "executed"];
         columns.into_iter().zip(row).collect()
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }

@@ -1,5 +1,6 @@
 //! How stories and the prompt steer the shop.
 
+mod picture;
 mod shop;
 
 use std::cell::RefCell;
@@ -8,6 +9,7 @@ use std::rc::Rc;
 
 use cap_analyzer::ConsistencyLevel;
 use stories::Playable;
+use stories::picture::{Picture, Viewpoint};
 use testbed::{Boot, Cluster, Effects, NodeId, Process, World};
 
 use shop::{Action, GUARANTEES, Shop};
@@ -125,5 +127,10 @@ impl Playable for Node {
 
     fn facts(&self) -> Vec<(&'static str, String)> {
         self.shop.borrow_mut().facts(self.id)
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        let mut shop = self.shop.borrow_mut();
+        picture::of(shop.value(self.id), &shop.operations)
     }
 }

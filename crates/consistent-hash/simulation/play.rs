@@ -1,8 +1,10 @@
 //! How stories and the prompt steer routers that find the servers of three teas.
 
+mod picture;
 mod router;
 
 use stories::Playable;
+use stories::picture::{Picture, Viewpoint};
 use testbed::{Boot, Cluster, Effects, NodeId, Process, World};
 
 pub(crate) use router::Router;
@@ -123,6 +125,10 @@ impl Playable for Router {
 
     fn facts(&self) -> Vec<(&'static str, String)> {
         self.row()
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        picture::of(self)
     }
 }
 

@@ -3,8 +3,10 @@
 mod guarantees;
 mod history;
 mod phone;
+mod picture;
 mod state;
 
+use stories::picture::{Picture, Viewpoint};
 use stories::{Playable, node_named};
 use testbed::{Boot, Cluster, World};
 
@@ -92,5 +94,9 @@ impl Playable for Phone {
 
     fn facts(&self) -> Vec<(&'static str, String)> {
         self.state.facts()
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(&self.state, at)
     }
 }

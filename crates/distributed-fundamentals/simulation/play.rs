@@ -2,10 +2,12 @@
 
 mod bank;
 mod message;
+mod picture;
 mod shop;
 
 use distributed_fundamentals::CallError;
 use stories::Playable;
+use stories::picture::{Picture, Viewpoint};
 use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
 
 use bank::Bank;
@@ -132,6 +134,10 @@ impl Playable for Node {
             Self::Shop(shop) => shop.facts(),
             Self::Bank(bank) => bank.facts(),
         }
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        picture::of(self)
     }
 }
 

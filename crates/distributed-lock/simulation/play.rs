@@ -3,11 +3,13 @@
 mod client;
 mod message;
 mod node;
+mod picture;
 mod promises;
 mod service;
 mod store;
 
 use stories::Playable;
+use stories::picture::{Picture, Viewpoint};
 use testbed::{Boot, Cluster, World};
 
 use message::Message;
@@ -89,5 +91,9 @@ impl Playable for Node {
             Self::Store(store) => store.facts(),
             Self::Client(client) => client.facts(),
         }
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }

@@ -5,8 +5,10 @@ mod company;
 mod guarantees;
 mod message;
 mod node;
+mod picture;
 
 use stories::Playable;
+use stories::picture::{Picture, Viewpoint};
 use testbed::{Cluster, World};
 
 use message::{Body, Message};
@@ -80,5 +82,9 @@ impl Playable for Node {
             Self::Agency(agency) => agency.facts(),
             Self::Company(company) => company.facts(),
         }
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        picture::of(self)
     }
 }

@@ -1,7 +1,9 @@
 //! How stories and the prompt steer the members of the simulated cluster.
 
 mod guarantees;
+mod picture;
 
+use stories::picture::{Picture, Viewpoint};
 use stories::{Playable, Scenario, list};
 use testbed::{Cluster, World};
 
@@ -77,6 +79,10 @@ impl Playable for Node {
             ("suspect", show_members(self, MemberState::Suspect)),
             ("dead", show_members(self, MemberState::Dead)),
         ]
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 
     fn scenarios() -> Vec<Scenario<Self>> {

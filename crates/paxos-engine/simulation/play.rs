@@ -2,9 +2,11 @@
 
 mod guarantees;
 mod node;
+mod picture;
 mod wire;
 
 use paxos_engine::Value;
+use stories::picture::{Picture, Viewpoint};
 use stories::{Playable, list};
 use testbed::{Cluster, World};
 
@@ -60,7 +62,7 @@ impl Playable for Node {
 
     fn input(&self, words: &[&str], _: &[String]) -> Result<Value, String> {
         match (self, words) {
-            (Node::Acceptor(_), _) => {
+            (Node::Acceptor(..), _) => {
                 Err("an acceptor does not propose; try `do p propose x`".to_owned())
             }
             (_, [_, value]) if value.chars().all(char::is_alphanumeric) => {
@@ -82,7 +84,7 @@ impl Playable for Node {
                 ("sends", list(node.sent.iter().map(|it| value_text(&it.1)))),
                 ("learned", list(node.learned().iter().map(value_text))),
             ],
-            Node::Acceptor(acceptor) => vec![
+            Node::Acceptor(acceptor, _) => vec![
                 ("promised", list(acceptor.promised().map(number_text))),
                 (
                     "accepted",
@@ -94,5 +96,9 @@ impl Playable for Node {
                 ),
             ],
         }
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }

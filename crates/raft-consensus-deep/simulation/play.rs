@@ -1,12 +1,14 @@
 //! How stories and the prompt steer the servers.
 
 mod guarantees;
+mod picture;
 mod server;
 mod wire;
 
 use std::collections::{BTreeSet, HashSet};
 
 use raft_consensus_deep::{Disk, MembershipManager, Message};
+use stories::picture::{Picture, Viewpoint};
 use stories::{Playable, list, node_named};
 use testbed::{Cluster, World};
 
@@ -117,6 +119,10 @@ impl Playable for Server {
             ("members", show_members(self.member.members())),
             ("applied", list(&self.applied)),
         ]
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }
 

@@ -1,6 +1,5 @@
 //! The program behind `cargo xtask play`, `why` and `replay` for this exercise.
 
-mod picture;
 mod play;
 #[path = "mod.rs"]
 mod simulation;

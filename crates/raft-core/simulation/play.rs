@@ -1,5 +1,7 @@
 //! How stories and the prompt steer the members of the simulated cluster.
 
+mod picture;
+
 use stories::picture::{Picture, Viewpoint};
 use stories::{Playable, Scenario, list};
 use testbed::{Cluster, World};
@@ -97,7 +99,7 @@ impl Playable for Node {
     }
 
     fn picture(&self, at: Viewpoint<'_>) -> Picture {
-        crate::picture::of(self, at)
+        picture::of(self, at)
     }
 
     fn scenarios() -> Vec<Scenario<Self>> {

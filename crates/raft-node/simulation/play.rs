@@ -4,12 +4,14 @@ mod disk;
 mod history;
 mod message;
 mod node;
+mod picture;
 mod products;
 mod server;
 
 use std::rc::Rc;
 
 use stories::Playable;
+use stories::picture::{Picture, Viewpoint};
 use testbed::{Cluster, World};
 
 use history::GUARANTEES;
@@ -112,5 +114,9 @@ impl Playable for Node {
 
     fn facts(&self) -> Vec<(&'static str, String)> {
         self.facts.clone()
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        picture::of(self)
     }
 }

@@ -1,5 +1,6 @@
 //! How stories and the prompt steer the shop.
 
+mod picture;
 mod shop;
 
 use std::cell::RefCell;
@@ -7,6 +8,7 @@ use std::convert::Infallible;
 use std::rc::Rc;
 
 use stories::Playable;
+use stories::picture::{Picture, Viewpoint};
 use testbed::{Boot, Cluster, Effects, NodeId, Process, World};
 
 use shop::{Action, GUARANTEES, IDS, Shop};
@@ -120,5 +122,9 @@ impl Playable for Node {
 
     fn facts(&self) -> Vec<(&'static str, String)> {
         self.shop.borrow().facts(self.id)
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        picture::of(&self.shop.borrow(), self.id)
     }
 }

@@ -2,10 +2,12 @@
 
 mod address;
 mod machine;
+mod picture;
 mod reading;
 mod server;
 
 use stories::Playable;
+use stories::picture::{Picture, Viewpoint};
 use testbed::{Boot, Cluster, World};
 
 use address::Write;
@@ -109,6 +111,10 @@ impl Playable for Server {
             None => {}
         }
         facts
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }
 

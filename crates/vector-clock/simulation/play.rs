@@ -2,10 +2,12 @@
 
 mod history;
 mod note;
+mod picture;
 mod server;
 mod title;
 
 use stories::Playable;
+use stories::picture::{Picture, Viewpoint};
 use testbed::{Boot, Cluster, World};
 
 pub(crate) use server::Server;
@@ -90,6 +92,10 @@ impl Playable for Server {
         let note = self.note.iter().flat_map(note::Note::facts);
         note.chain(self.title.iter().flat_map(title::Title::facts))
             .collect()
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }
 

@@ -5,7 +5,8 @@ import { button, fill, html, keepingFocus, paragraph, reasonOf } from "./dom.js"
 import { linkTo, linkedRun, rememberRun } from "./link.js";
 import { clickableMoves, typedMoves } from "./moves.js";
 import { findingText, sceneText, spokenStep } from "./narration.js";
-import { animateDeliveries, ring, states } from "./ring.js";
+import { BoardPicture } from "./picture-board.js";
+import { states } from "./states.js";
 import { timeline } from "./timeline.js";
 
 /**
@@ -76,6 +77,7 @@ export class Player {
     status: html("p", { class: "spoken", role: "status" }),
     link: html("a", { class: "permalink" }, "Link to this run"),
   };
+  #picture = new BoardPicture();
   #timeline = timeline();
   element = html("div", { class: "live" });
 
@@ -118,6 +120,7 @@ export class Player {
       scene,
       findings,
       problem,
+      this.#picture.element,
       stage,
       moves,
       this.#timeline.element,
@@ -202,11 +205,10 @@ export class Player {
   }
 
   /** @param {Board} board */
-  #drawCluster(board) {
-    const picture = ring(board);
-    fill(this.#parts.stage, picture, states(board));
+  #drawCluster(board, hasAdvanced = false) {
+    this.#picture.draw(board, hasAdvanced);
+    fill(this.#parts.stage, states(board));
     fill(this.#parts.moves, ...clickableMoves(board, this.#setting.outline));
-    return picture;
   }
 
   #drawControls() {
@@ -245,8 +247,7 @@ export class Player {
     const board = this.#board();
     keepingFocus(this.element, moves, () => {
       this.#drawControls();
-      const picture = this.#drawCluster(board);
-      if (hasAdvanced) animateDeliveries(picture, board);
+      this.#drawCluster(board, hasAdvanced);
     });
     fill(scene, ...sceneText(plot, run, hasSwitch && run.isWithoutRule));
     fill(findings, ...findingText(view, run.own.length === 0 && run.step > 0 && run.step === plot.steps.length));

@@ -11,7 +11,7 @@
  * @typedef {{delivered?: Transmission, lost?: Transmission, local?: [number, string], waited?: number}} RunEvent
  * @typedef {{node: number, fact: string, value: string}} Change
  * @typedef {{event: RunEvent, sent_in: number | null, changes: Change[], broken: string | null}} Entry
- * @typedef {{number: number, from: number, to: number, text: string, sent_in: number | null, selector: string}} Message
+ * @typedef {{number: number, from: number, to: number, kind: string, text: string, sent_in: number | null, selector: string}} Message
  * @typedef {{state: {name: string, is_down?: boolean, facts: [string, string][]}, moves: [string, string][]}} ClusterNode
  * @typedef {{after: number, text: string, is_broken_guarantee: boolean}} Finding
  */
@@ -19,6 +19,7 @@
 /**
  * @typedef {object} View
  * @property {ClusterNode[]} nodes
+ * @property {import("./picture-types.js").Picture[]} pictures One for each node.
  * @property {Message[]} in_flight
  * @property {{name: string, messages: Message[], is_released: boolean}[]} kept
  * @property {[number, number][]} cut_links

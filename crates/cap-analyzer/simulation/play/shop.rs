@@ -6,6 +6,7 @@ use cap_analyzer::{
     CapClassification, CapError, CapSimulator, ClientSession, ConsistencyLevel, SessionGuarantees,
     Version,
 };
+use stories::picture::{Item, Mark};
 use stories::{Tasks, list};
 
 const KEY: &str = "tea";
@@ -72,6 +73,8 @@ pub(super) struct Shop {
     register: Known,
     refused: BTreeSet<String>,
     answers: BTreeMap<u32, String>,
+    /// For the picture.
+    pub(super) operations: Vec<Item>,
     pub(super) used: BTreeSet<String>,
     /// What went wrong, for each broken guarantee.
     pub(super) damage: BTreeMap<&'static str, String>,
@@ -88,6 +91,7 @@ impl Shop {
             register: Known::default(),
             refused: BTreeSet::new(),
             answers: BTreeMap::new(),
+            operations: Vec::new(),
             used: BTreeSet::new(),
             damage: BTreeMap::new(),
         }
@@ -99,7 +103,8 @@ impl Shop {
 
     pub(super) fn act(&mut self, node: u32, action: Action) {
         let reached = self.connect(node);
-        let answer = match action {
+        let damage = self.damage.clone();
+        let answer = match action.clone() {
             Action::Cut => {
                 self.cut.insert(node);
                 return;
@@ -116,6 +121,9 @@ impl Shop {
             }
             Action::Read(client, level) => self.read(&client, level, &reached),
         };
+        let operation = super::picture::operation(node, &action, &answer);
+        self.operations
+            .extend(operation.map(|it| it.mark_if(self.damage != damage, Mark::Wrong)));
         let answer = answer.unwrap_or_else(|error| match error {
             CapError::QuorumNotMet { .. } => "QuorumNotMet".into(),
             CapError::PartitionUnavailable => "PartitionUnavailable".into(),
@@ -123,8 +131,12 @@ impl Shop {
         self.answers.insert(node, answer);
     }
 
+    pub(super) fn value(&mut self, node: u32) -> Option<String> {
+        let record = self.system.network().look(node, KEY)?;
+        Some(String::from_utf8_lossy(&record.value).into_owned())
+    }
+
     pub(super) fn facts(&mut self, node: u32) -> Vec<(&'static str, String)> {
-        let record = self.system.network().look(node, KEY);
         let link = if self.cut.contains(&node) {
             "cut"
         } else {
@@ -132,10 +144,7 @@ impl Shop {
         };
         vec![
             ("link", link.into()),
-            (
-                "tea",
-                list(record.map(|it| String::from_utf8_lossy(&it.value))),
-            ),
+            ("tea", list(self.value(node))),
             ("answered", list(self.answers.get(&node))),
         ]
     }

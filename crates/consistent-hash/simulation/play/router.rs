@@ -28,10 +28,10 @@ impl fmt::Debug for Change {
     }
 }
 
-struct Stored {
-    tea: &'static str,
+pub(super) struct Stored {
+    pub(super) tea: &'static str,
     /// The servers that have a copy.
-    servers: Vec<String>,
+    pub(super) servers: Vec<String>,
     /// How many different servers got a copy when the tea was stored, and how many should have.
     reached: usize,
     required: usize,
@@ -41,13 +41,13 @@ struct Stored {
 pub(crate) struct Router {
     name: String,
     /// Made at its first use, so that a game can begin before `new` is written.
-    ring: Option<ConsistentHashRing>,
+    pub(super) ring: Option<ConsistentHashRing>,
     /// The weights that the router was told, whatever its ring has made of them.
-    members: BTreeMap<&'static str, u32>,
-    primaries: Primaries,
+    pub(super) members: BTreeMap<&'static str, u32>,
+    pub(super) primaries: Primaries,
     /// The server that changed last, and the primaries before that.
-    last_change: Option<(&'static str, Primaries)>,
-    stored: Option<Stored>,
+    pub(super) last_change: Option<(&'static str, Primaries)>,
+    pub(super) stored: Option<Stored>,
 }
 
 impl Router {
@@ -130,7 +130,7 @@ impl Router {
         });
     }
 
-    fn primary(&self, tea: &str) -> Option<&String> {
+    pub(super) fn primary(&self, tea: &str) -> Option<&String> {
         self.primaries[TEAS.iter().position(|it| *it == tea)?].as_ref()
     }
 

@@ -8,7 +8,7 @@ use super::message::Payment;
 #[derive(Default)]
 pub(crate) struct Bank {
     receiver: Receiver,
-    charges: Vec<(Payment, String)>,
+    pub(super) charges: Vec<(Payment, String)>,
 }
 
 impl Bank {

@@ -60,6 +60,8 @@ pub(crate) struct Shop {
     finished_call: Rc<Cell<Option<(Caller, Outcome)>>>,
     waiting_try: Option<CallId>,
     outbox: Vec<Message>,
+    /// For the picture.
+    pub(super) sent: Vec<Message>,
     responses: usize,
     pub(crate) orders: Vec<Order>,
 }
@@ -76,6 +78,7 @@ impl Shop {
             finished_call: Rc::default(),
             waiting_try: None,
             outbox: Vec::new(),
+            sent: Vec::new(),
             responses: 0,
             orders: Vec::new(),
         }
@@ -177,6 +180,7 @@ impl Shop {
                 order.outcome = Some(outcome);
             }
         }
+        self.sent.extend_from_slice(&self.outbox);
         std::mem::take(&mut self.outbox)
     }
 

@@ -1,6 +1,7 @@
 //! The resource that the lock protects. It knows nothing of leases, and compares only tokens.
 
 use stories::list;
+use stories::picture::{Item, Mark};
 
 use super::message::Grant;
 use super::promises::Violation;
@@ -10,21 +11,27 @@ pub(super) const FENCING: &str =
 
 #[derive(Default)]
 pub(crate) struct Store {
-    last: Option<(Grant, String)>,
+    pub(super) last: Option<(Grant, String)>,
+    /// For the picture.
+    pub(super) writes: Vec<Item>,
     pub(super) violation: Option<Violation>,
 }
 
 impl Store {
     /// Returns whether the write was accepted.
     pub(super) fn write(&mut self, grant: Grant, value: String) -> bool {
+        let mut write = super::picture::write(grant, &value);
         if let Some((last, old)) = &self.last {
             if grant.token < last.token {
+                self.writes.push(write.mark(Mark::Refused));
                 return false;
             }
             if grant.number < last.number {
+                write = write.mark(Mark::Wrong);
                 self.violation = Some((FENCING, format!("`{value}` has overwritten `{old}`")));
             }
         }
+        self.writes.push(write);
         self.last = Some((grant, value));
         true
     }

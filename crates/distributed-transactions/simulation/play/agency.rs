@@ -48,7 +48,7 @@ impl Participant for Connection {
 }
 
 #[derive(Default)]
-struct Log(Mutex<Vec<(String, TwoPCPhase)>>);
+pub(super) struct Log(Mutex<Vec<(String, TwoPCPhase)>>);
 
 impl TransactionLog for Log {
     fn log_phase(&self, txn: &str, phase: TwoPCPhase) -> bool {
@@ -64,7 +64,7 @@ impl TransactionLog for Log {
 /// What outlasts a crash: the log, and what the customer has asked for and been told.
 #[derive(Default)]
 pub(crate) struct Record {
-    log: Arc<Log>,
+    pub(super) log: Arc<Log>,
     pub(crate) has_started: bool,
     pub(crate) result: Option<Result<(), TwoPCError>>,
 }

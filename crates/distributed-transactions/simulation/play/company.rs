@@ -1,12 +1,14 @@
 //! A company that sells one part of the journey: a `TwoPhaseParticipant`.
 
-use distributed_transactions::{ParticipantState, TwoPhaseParticipant};
+use distributed_transactions::{ParticipantState, ParticipantVote, TwoPhaseParticipant};
 
 use super::message::Body;
 
 pub(crate) struct Company {
     pub(crate) participant: TwoPhaseParticipant,
     pub(crate) is_able: bool,
+    /// Its first vote since it started, for the picture.
+    pub(crate) vote: Option<ParticipantVote>,
 }
 
 impl Company {
@@ -14,12 +16,15 @@ impl Company {
         Self {
             participant: TwoPhaseParticipant::restore(state),
             is_able,
+            vote: None,
         }
     }
 
     pub(crate) fn answer(&mut self, request: Body) -> Body {
         if let Body::Prepare = request {
-            return Body::Vote(self.participant.prepare(self.is_able));
+            let vote = self.participant.prepare(self.is_able);
+            self.vote.get_or_insert(vote);
+            return Body::Vote(vote);
         }
         self.participant.decide(matches!(request, Body::Commit));
         Body::Confirmed

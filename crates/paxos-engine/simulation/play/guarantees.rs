@@ -18,7 +18,7 @@ struct History {
 impl History {
     fn observe(&mut self, world: &World<Node>, acceptors: usize) {
         for (id, node) in world.nodes() {
-            if let Node::Acceptor(acceptor) = node
+            if let Node::Acceptor(acceptor, _) = node
                 && let Some(proposal) = acceptor.accepted()
                 && self.held.insert((proposal.clone(), id))
                 && self.held.iter().filter(|it| it.0 == proposal).count() > acceptors / 2

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::DateTime;
 use replication_strategies::{HintedWrite, LeaderlessCluster, Record, ReplicationError};
+use stories::picture::{Item, Mark};
 use stories::{Tasks, list};
 
 const KEY: &str = "cart";
@@ -34,12 +35,14 @@ pub(super) struct Shop {
     /// Values that an acknowledged write has replaced.
     gone: BTreeSet<String>,
     answers: BTreeMap<&'static str, String>,
+    /// For the picture.
+    pub(super) operations: Vec<Item>,
     pub(super) used: BTreeSet<String>,
     /// What went wrong, for each broken guarantee.
     pub(super) damage: BTreeMap<&'static str, String>,
 }
 
-fn values(record: &Record) -> BTreeSet<String> {
+pub(super) fn values(record: &Record) -> BTreeSet<String> {
     record.values.iter().map(|it| it.value.clone()).collect()
 }
 
@@ -57,6 +60,7 @@ impl Shop {
             may_be_gone: BTreeSet::new(),
             gone: BTreeSet::new(),
             answers: BTreeMap::new(),
+            operations: Vec::new(),
             used: BTreeSet::new(),
             damage: BTreeMap::new(),
         }
@@ -67,18 +71,30 @@ impl Shop {
     }
 
     pub(super) fn act(&mut self, node: &'static str, action: Action) {
-        let answer = match action {
+        let damage = self.damage.clone();
+        let answer = match action.clone() {
             Action::Get(client) => self.get(client),
             Action::Put(client, value) => self.put(client, value),
-            Action::Handoff => return self.hand_off(),
-            Action::AntiEntropy => return self.tasks.block_on(self.cluster.anti_entropy()),
+            Action::Handoff => {
+                self.hand_off();
+                Ok(String::new())
+            }
+            Action::AntiEntropy => {
+                self.tasks.block_on(self.cluster.anti_entropy());
+                Ok(String::new())
+            }
             Action::Purge => Ok(format!(
                 "{} purged",
                 self.tasks.block_on(self.cluster.purge())
             )),
         };
-        self.answers
-            .insert(node, answer.unwrap_or_else(|error| format!("{error:?}")));
+        let operation = super::picture::operation(node, &action, &answer);
+        self.operations
+            .push(operation.mark_if(self.damage != damage, Mark::Wrong));
+        if !matches!(action, Action::Handoff | Action::AntiEntropy) {
+            self.answers
+                .insert(node, answer.unwrap_or_else(|error| format!("{error:?}")));
+        }
     }
 
     pub(super) fn facts(&self, node: &str) -> Vec<(&'static str, String)> {
@@ -100,13 +116,13 @@ impl Shop {
         ]
     }
 
-    fn record(&self, node: &str) -> Record {
+    pub(super) fn record(&self, node: &str) -> Record {
         self.cluster
             .inspect(node, |it| it.record(KEY))
             .unwrap_or_default()
     }
 
-    fn hints(&self, node: &str) -> Vec<HintedWrite> {
+    pub(super) fn hints(&self, node: &str) -> Vec<HintedWrite> {
         self.cluster
             .inspect(node, |it| it.hints.clone())
             .unwrap_or_default()

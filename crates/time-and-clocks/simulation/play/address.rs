@@ -14,8 +14,8 @@ const MAX_AHEAD_MS: u64 = 500;
 /// Ordered by timestamp. Two servers can issue the same one, and then the text decides.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Write {
-    stamp: HybridTimestamp,
-    text: String,
+    pub(super) stamp: HybridTimestamp,
+    pub(super) text: String,
 }
 
 impl fmt::Debug for Write {
@@ -24,7 +24,7 @@ impl fmt::Debug for Write {
     }
 }
 
-fn format_stamp(stamp: HybridTimestamp) -> String {
+pub(super) fn format_stamp(stamp: HybridTimestamp) -> String {
     format!("({}, {})", shown_ms(stamp.wall_ms), stamp.counter)
 }
 
@@ -32,12 +32,12 @@ pub(super) struct Address {
     server: String,
     machine: Arc<Machine>,
     clock: HybridClock,
-    last_stamp: Option<HybridTimestamp>,
+    pub(super) last_stamp: Option<HybridTimestamp>,
     /// The greatest wall time at any event. After the wall clock is set back, timestamps may stay ahead of it.
     greatest_wall_ms: i128,
-    winner: Option<Write>,
+    pub(super) winner: Option<Write>,
     /// A write of this server, and the address that it failed to replace.
-    lost: Option<(Write, Write)>,
+    pub(super) lost: Option<(Write, Write)>,
 }
 
 impl Address {

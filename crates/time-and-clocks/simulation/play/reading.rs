@@ -11,8 +11,8 @@ use super::machine::shown;
 const SLACK: Duration = Duration::from_micros(10);
 
 pub(super) struct Reading {
-    true_ms: i128,
-    bounds_ms: Option<(i128, i128)>,
+    pub(super) true_ms: i128,
+    pub(super) bounds_ms: Option<(i128, i128)>,
 }
 
 impl Reading {

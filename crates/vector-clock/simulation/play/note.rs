@@ -9,9 +9,9 @@ pub(super) type Version = TimestampedEvent<Edit>;
 
 pub(super) struct Note {
     server: String,
-    clock: VectorClock,
-    versions: Vec<Version>,
-    history: History,
+    pub(super) clock: VectorClock,
+    pub(super) versions: Vec<Version>,
+    pub(super) history: History,
 }
 
 impl Note {

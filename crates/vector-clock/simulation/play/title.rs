@@ -8,8 +8,8 @@ use super::history::{Edit, History};
 pub(super) struct Title {
     server: String,
     clock: LamportClock,
-    winner: Option<(Edit, LamportTimestamp)>,
-    history: History,
+    pub(super) winner: Option<(Edit, LamportTimestamp)>,
+    pub(super) history: History,
 }
 
 impl Title {

@@ -18,10 +18,19 @@ use rules::source::Files;
 use verdict::course::{Course, Exercise};
 
 /// The modules in the folder `page` of the package `stories`, each behind those that it imports.
-const MODULES: [&str; 11] = [
+const MODULES: &[&str] = &[
     "dom",
     "link",
-    "ring",
+    "picture-sketch",
+    "picture-meaning",
+    "picture-words",
+    "picture-layout",
+    "picture-cluster",
+    "picture-tables",
+    "picture-scales",
+    "picture",
+    "picture-board",
+    "states",
     "moves",
     "timeline",
     "narration",
@@ -166,7 +175,7 @@ fn page(folder: &Path) -> Result<Files, Box<dyn Error>> {
         ("live/page.js".to_owned(), script + "})();\n"),
         (
             "live/page.css".to_owned(),
-            super::read(&folder.join("page.css"))?,
+            super::read(&folder.join("page.css"))? + &super::read(&folder.join("picture.css"))?,
         ),
     ]))
 }

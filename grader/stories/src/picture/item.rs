@@ -58,14 +58,12 @@ impl Item {
 
     /// A box whose colour follows from its text, so that a value has the same colour on every node.
     pub fn value(text: impl Display) -> Self {
-        let item = Self::new(text);
-        let sum = item.text.bytes().map(u64::from).sum();
-        item.colour(sum)
+        Self::new(&text).colour_of(&text)
     }
 
     /// An entry of a log, with the colour and the number of its term.
     pub fn entry(text: impl Display, term: u64, is_committed: bool) -> Self {
-        let entry = Self::new(text).colour(term).note(term);
+        let entry = Self::new(text).colour(term).note(format!("t{term}"));
         entry.mark_if(!is_committed, Mark::Tentative)
     }
 
@@ -79,6 +77,11 @@ impl Item {
     pub fn colour(mut self, number: u64) -> Self {
         self.colour = Some(number);
         self
+    }
+
+    /// The colour that [`Item::value`] gives this text.
+    pub fn colour_of(self, text: impl Display) -> Self {
+        self.colour(text.to_string().bytes().map(u64::from).sum())
     }
 
     /// Replaces the mark.

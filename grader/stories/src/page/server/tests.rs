@@ -46,7 +46,7 @@ fn the_page_works_through_a_forwarded_port() {
         "Host: localhost:7\nOrigin: https://box.test\nX-Forwarded-Host: box.test",
         "Host: localhost:7\nOrigin: https://box.test\nSec-Fetch-Site: same-origin",
     ] {
-        expect("GET /secret/ring.js", headers, b"", &["200 OK"]);
+        expect("GET /secret/picture.js", headers, b"", &["200 OK"]);
     }
     let after_login = format!("{OWN}\n{NAVIGATION}");
     expect("GET /secret/?from=login", &after_login, b"", &["<title>"]);
@@ -73,8 +73,8 @@ fn other_sites_are_refused_with_the_reason() {
         ("POST /secret/ask", "Origin: null"),
         ("OPTIONS /secret/ask", "Origin: https://elsewhere.test"),
         ("POST /secret/build", NAVIGATION),
-        ("GET /secret/ring.js", NAVIGATION),
-        ("GET /secret/ring.js", "Sec-Fetch-Site: same-site"),
+        ("GET /secret/picture.js", NAVIGATION),
+        ("GET /secret/picture.js", "Sec-Fetch-Site: same-site"),
         ("GET /secret/", "Sec-Fetch-Site: cross-site"),
     ] {
         let headers = format!("{OWN}\n{sender}");

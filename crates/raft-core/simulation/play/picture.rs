@@ -5,7 +5,7 @@ use stories::picture::{Item, Part, Picture, Shape, Viewpoint};
 use crate::RaftState;
 use crate::simulation::node::Node;
 
-pub(crate) fn of(node: &Node, at: Viewpoint<'_>) -> Picture {
+pub(super) fn of(node: &Node, at: Viewpoint<'_>) -> Picture {
     let raft = &node.raft;
     let term = raft.current_term();
     let granted = node.votes.iter().filter(|(_, latest)| **latest == term);

@@ -1,0 +1,64 @@
+//! A server with its role and its votes, the snapshot and the log on its disk, and the members that it knows.
+
+use std::collections::{BTreeSet, HashSet};
+
+use raft_consensus_deep::{LogEntry, RaftState};
+use stories::list;
+use stories::picture::{Item, Mark, Part, Picture, Shape, Viewpoint};
+
+use super::server::{Power, Server};
+
+/// The format of an entry is the solution's choice, so this finds a client's number only if the entry ends with it.
+fn command(entry: &LogEntry) -> String {
+    let bytes = entry.command.iter().rev();
+    let digits = bytes.take_while(|byte| byte.is_ascii_digit()).count();
+    match &entry.command[entry.command.len() - digits..] {
+        [] => "·".to_owned(),
+        number => number.escape_ascii().to_string(),
+    }
+}
+
+fn configuration(members: &HashSet<u64>) -> Item {
+    let colour = members.iter().fold(0, |sum, id| id.wrapping_add(sum));
+    Item::new(format!("{{{}}}", list(BTreeSet::from_iter(members)))).colour(colour)
+}
+
+pub(super) fn of(server: &Server, at: Viewpoint<'_>) -> Picture {
+    let Server { member, disk, .. } = server;
+    let term = member.current_term();
+    let has_power = server.power != Power::Off;
+    let current = &member.members().current_config;
+    let pending = member.members().pending_config.as_ref();
+    let electorate = BTreeSet::from_iter(current.iter().chain(pending.into_iter().flatten()));
+    let granted = server.votes.iter().filter(|(_, latest)| **latest == term);
+    let voters = [at.id].into_iter().chain(granted.map(|(voter, _)| *voter));
+    let voters = voters.filter(|voter| electorate.contains(voter));
+    let picture = match member.state() {
+        _ if !has_power => Picture::new(Shape::Server, "no power"),
+        RaftState::Leader => Picture::new(Shape::Leader, "leader").votes(voters, electorate.len()),
+        RaftState::Candidate => Picture::new(Shape::Candidate, "candidate")
+            .timer("election")
+            .votes(voters, electorate.len()),
+        _ if electorate.contains(&at.id) => {
+            Picture::new(Shape::Server, "follower").timer("election")
+        }
+        _ => Picture::new(Shape::Server, "not a member"),
+    };
+
+    // After a power cut, the member's memory may be ahead of its disk.
+    let committed = if has_power { member.commit_index() } else { 0 };
+    let snapshot = disk.snapshot.as_ref();
+    let snapshot = snapshot.map_or(0, |snapshot| snapshot.last_included_index);
+    let log = Part::log(
+        "Raft log on disk",
+        snapshot,
+        &disk.entries,
+        |index, entry| Item::entry(command(entry), entry.term, index <= committed),
+    );
+    let old = (!current.is_empty()).then(|| configuration(current));
+    let new = pending.map(|it| configuration(it).mark(Mark::Tentative).note("joint"));
+    picture
+        .term("term", term)
+        .with(log.complete_if(has_power && member.state() == RaftState::Leader))
+        .with(Part::items("Members", old.into_iter().chain(new)))
+}

@@ -1,0 +1,75 @@
+// The picture in a story or a hunt, where time stands still and each message waits for the reader.
+
+/** @import { Board } from "./types.js" */
+/** @import { Still } from "./picture-types.js" */
+import { Drawing } from "./picture.js";
+
+const FLIGHT_MS = 350;
+/** Of one step. A longer exchange is read better in the timeline. */
+const MOST_FLIGHTS = 6;
+
+/** @type {(board: Board) => Still} */
+function stillOfBoard({ view, names, chosen }) {
+  const held = view.kept.flatMap((it) => (it.is_released ? [] : it.messages));
+  const waiting = names.flatMap((_, from) =>
+    names.flatMap((_, to) => {
+      const [flying, kept] = [view.in_flight, held].map(
+        (list) => list.filter((it) => it.from === from && it.to === to).length,
+      );
+      return flying + kept > 0 ? { from, to, count: flying + kept, isHeld: flying === 0 } : [];
+    }),
+  );
+  const breach = view.timeline.find((entry) => entry.broken)?.event;
+  return {
+    nodes: view.nodes.map(({ state }, node) => ({
+      name: state.name,
+      is_down: state.is_down,
+      picture: view.pictures[node],
+    })),
+    cutLinks: view.cut_links,
+    culprit: breach?.delivered?.[1] ?? breach?.local?.[0],
+    chosen,
+    waiting,
+  };
+}
+
+export class BoardPicture {
+  /** @type {Board | undefined} */
+  #board;
+  #frame = 0;
+  #drawing = new Drawing({
+    onNode: (node) => this.#board?.choose({ node }),
+    onMessages: (from, to) => this.#board?.choose({ from, to }),
+    onLink: (low, high) => {
+      if (!this.#board) return;
+      const { view, names, play } = this.#board;
+      const isCut = view.cut_links.some(([one, other]) => one === low && other === high);
+      play(`${isCut ? "heal" : "cut"} ${names[low]} ${names[high]}`);
+    },
+    nodeLabel: (node) => `Show the moves of ${node.name}${node.is_down ? ", which is down" : ""}`,
+  });
+  element = this.#drawing.element;
+
+  /**
+   * @param {Board} board
+   * @param {boolean} [hasAdvanced] Then the messages of the last step travel along their links, one after another.
+   */
+  draw(board, hasAdvanced = false) {
+    this.#board = board;
+    const { view, firstNew } = board;
+    this.#drawing.show(stillOfBoard(board));
+    const isAnimated = hasAdvanced && !matchMedia("(prefers-reduced-motion: reduce)").matches;
+    const events = isAnimated ? view.timeline.slice(firstNew) : [];
+    const flights = events.flatMap(({ event }) => (event.delivered ? [event.delivered] : [])).slice(0, MOST_FLIGHTS);
+    const start = performance.now();
+    const fly = () => {
+      const passed = (performance.now() - start) / FLIGHT_MS;
+      const flight = flights[Math.floor(passed)];
+      const messages = flight ? [{ from: flight[0], to: flight[1], progress: passed % 1 }] : [];
+      this.#drawing.move({ timers: [], messages });
+      if (flight) this.#frame = requestAnimationFrame(fly);
+    };
+    cancelAnimationFrame(this.#frame);
+    fly();
+  }
+}

@@ -1,0 +1,166 @@
+// The nodes, their links, and the messages that wait on the links.
+
+/** @import { DrawnNode, Picture, Sketch, SketchChild, Still } from "./picture-types.js" */
+/** @import { Layout } from "./picture-layout.js" */
+import { NODE_RADIUS, alongRoute, routeLength, routeOf } from "./picture-layout.js";
+import { hasRival, linksOf } from "./picture-meaning.js";
+import { CROWN_PATH, boxAt, chipOf, groupAt, hueOf, pathOf, sketch, textAt, textWidth } from "./picture-sketch.js";
+
+/** @type {(shape: Picture["shape"]) => SketchChild[]} */
+function outlineOf(shape) {
+  const disc = sketch("circle", { class: "body", r: NODE_RADIUS });
+  switch (shape) {
+    case "leader":
+    case "candidate":
+      return [disc, groupAt(0, shape === "leader" ? -30 : -37, "", pathOf("crown", CROWN_PATH))];
+    case "liar":
+      return [
+        pathOf("horns", "M-25 -11q-13 -16 -3 -34q2 16 18 20zM25 -11q13 -16 3 -34q-2 16 -18 20z"),
+        disc,
+        pathOf("eyes", "M-17 -15l12 5l-8 3zM17 -15l-12 5l8 3z"),
+      ];
+    case "client":
+      return [
+        pathOf("body", "M-28 24v-16q0 -22 22 -22h12q22 0 22 22v16z"),
+        sketch("circle", { class: "body", cy: -27, r: 12 }),
+      ];
+    case "store":
+      return [
+        pathOf("body", "M-27 -21a27 8 0 0 1 54 0v42a27 8 0 0 1 -54 0z"),
+        pathOf("detail", "M-27 -21a27 8 0 0 0 54 0"),
+      ];
+    case "phone":
+      return [boxAt(-21, -34, 42, 66, "body", 8), pathOf("detail", "M-6 -27h12")];
+    case "clock": {
+      const hours = [...Array(12).keys()].map((hour) => {
+        const [x, y] = [Math.cos((hour * Math.PI) / 6), Math.sin((hour * Math.PI) / 6)];
+        return `M${23 * x} ${23 * y}L${27 * x} ${27 * y}`;
+      });
+      return [disc, pathOf("detail", `${hours.join("")}M-7 -19l7 7l9 -5`)];
+    }
+    default:
+      return [disc];
+  }
+}
+
+/** A voter's name stands in its dot if it fits. @type {(votes: {from: number[], of: number}, nodes: DrawnNode[]) => Sketch} */
+function voteDots({ from, of }, nodes) {
+  const step = Math.min(15, 90 / of);
+  const dots = [...Array(of).keys()].map((place) => {
+    const name = nodes[from[place]]?.name;
+    return groupAt(
+      step * (place - (of - 1) / 2),
+      0,
+      name ? "vote granted" : "vote",
+      sketch("circle", { r: step / 2 - 0.8 }),
+      name?.length === 1 && textAt(0, 0, "", name),
+    );
+  });
+  return groupAt(0, NODE_RADIUS + 3, "votes", ...dots);
+}
+
+/** @type {(key: string, kind: string, label: string, more: import("./dom.js").Attributes, ...shapes: SketchChild[]) => Sketch} */
+const shapeButton = (key, kind, label, more, ...shapes) =>
+  sketch(
+    "g",
+    { class: kind, role: "button", tabindex: 0, "data-key": key, ...more },
+    sketch("title", {}, label),
+    ...shapes,
+  );
+
+/** @type {(still: Still, layout: Layout, index: number, label: string) => Sketch} */
+function nodeSketch({ nodes, chosen, culprit }, { places, scale }, index, label) {
+  const node = nodes[index];
+  const { shape, role, term, votes, holds } = node.picture;
+  const isRival = hasRival(node, nodes);
+  const room = shape === "phone" ? 36 : 46;
+  const size = Math.min(17, ...nodes.map((it) => (17 * room) / textWidth(it.name, 17)));
+  const nameY = term ? -6 : { liar: 6, client: 5, store: 4, clock: 2 }[/** @type {string} */ (shape)];
+  const held = holds && chipOf(holds, { room: 108 });
+  const caption = node.is_down ? "down" : role;
+  return shapeButton(
+    `node ${node.name}`,
+    `node ${shape} ${hueOf(term?.[1])}${node.is_down ? " down" : ""}${isRival ? " rival" : ""}`,
+    label,
+    {
+      "data-node": index,
+      "aria-pressed": chosen !== undefined && String(chosen?.node === index),
+      transform: `translate(${places[index].x} ${places[index].y}) scale(${scale})`,
+    },
+    sketch("circle", { class: "halo", r: NODE_RADIUS + 11 }),
+    sketch(
+      "g",
+      { class: "look" },
+      ...outlineOf(shape),
+      sketch("text", { class: "name", y: nameY, "font-size": Math.max(8, size).toFixed(1) }, node.name),
+      term && textAt(0, 10, "term", term[1] > 99 ? term[1] : term.join(" ")),
+      held ? held.at(-held.width / 2, NODE_RADIUS + 3) : votes && voteDots(votes, nodes),
+    ),
+    caption && textAt(0, held || votes ? 51 : 45, "role", caption),
+    node.is_down && groupAt(-25, -23, "stop", sketch("circle", { r: 10 }), pathOf("", "M-4 -4l8 8m0 -8l-8 8")),
+    culprit === index && groupAt(27, -21, "alarm", sketch("circle", { r: 10 }), pathOf("", "M0 -5v5.5m0 4v0.5")),
+  );
+}
+
+/** @type {(still: Still, layout: Layout, low: number, high: number) => Sketch} */
+function linkSketch({ nodes, cutLinks }, layout, low, high) {
+  const isCut = cutLinks.some(([one, other]) => one === low && other === high);
+  const route = routeOf(layout, low, high);
+  const [start, control, end] = route.map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`);
+  const line = `M${start}Q${control} ${end}`;
+  // Not in the middle of a long link, where others cross it.
+  const { x, y, degrees } = alongRoute(route, routeLength(route) > 150 && nodes.length > 3 ? 0.4 : 0.5);
+  const [one, other] = [nodes[low].name, nodes[high].name];
+  return shapeButton(
+    `link ${one} ${other}`,
+    isCut ? "link cut" : "link",
+    `${isCut ? "Heal" : "Cut"} the link between ${one} and ${other}`,
+    { "data-link": `${low} ${high}` },
+    pathOf("reach", line),
+    pathOf("wire", line),
+    isCut &&
+      sketch(
+        "g",
+        { transform: `translate(${x} ${y}) rotate(${degrees})` },
+        boxAt(-5, -4, 10, 8, "gap", 0),
+        pathOf("break", "M-2 -9l-5 7l4 4l-5 7M8 -9l-5 7l4 4l-5 7"),
+      ),
+  );
+}
+
+/** @type {(still: Still, layout: Layout, messages: NonNullable<Still["waiting"]>[0]) => Sketch} */
+function waitingSketch({ nodes, chosen }, layout, { from, to, count, isHeld }) {
+  const route = routeOf(layout, from, to);
+  const { x, y, degrees } = alongRoute(route, Math.min(0.3, 30 / routeLength(route)));
+  return shapeButton(
+    `messages ${from} ${to}`,
+    isHeld ? "message held" : "message",
+    `Show the ${count === 1 ? "message" : `${count} messages`} from ${nodes[from].name} to ${nodes[to].name}`,
+    {
+      "data-messages": `${from} ${to}`,
+      "aria-pressed": String(chosen?.from === from && chosen.to === to),
+      transform: `translate(${x} ${y})`,
+    },
+    sketch("path", { class: "drop", d: "M18 0L7 9.7A12 12 0 1 1 7 -9.7Z", transform: `rotate(${degrees})` }),
+    count > 1 ? textAt(0, 0, "", `×${count}`) : pathOf("envelope", "M-6.5 -4.5h13v9h-13zl6.5 5l6.5 -5"),
+  );
+}
+
+/**
+ * What lies below the things that move, and what lies above them.
+ * @param {Still} still
+ * @param {Layout} layout
+ * @param {(node: DrawnNode) => string} labelOf
+ */
+export function clusterSketch(still, layout, labelOf) {
+  const frames = layout.frames.map(({ name, x, y, width, height }) =>
+    groupAt(x, y, "group", boxAt(0, 0, width, height, "", 12), textAt(9, 12, "start small", name)),
+  );
+  return {
+    below: [...frames, ...linksOf(still.nodes).map(([low, high]) => linkSketch(still, layout, low, high))],
+    above: [
+      ...still.nodes.map((node, index) => nodeSketch(still, layout, index, labelOf(node))),
+      ...(still.waiting ?? []).map((it) => waitingSketch(still, layout, it)),
+    ],
+  };
+}

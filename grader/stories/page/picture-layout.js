@@ -1,0 +1,109 @@
+// Where the nodes stand, and which way a link takes.
+
+/** @import { DrawnNode, Point } from "./picture-types.js" */
+
+/**
+ * @typedef {object} Layout
+ * @property {number} height
+ * @property {Point[]} places
+ * @property {number} scale Of a node. It is below 1 in a crowded tier.
+ * @property {{name: string, x: number, y: number, width: number, height: number}[]} frames
+ */
+
+export const NODE_RADIUS = 28;
+/** From the centre of a node, with room for its crown and its role. */
+const ABOVE_NODE = 54;
+const BELOW_NODE = 62;
+const TIER_DISTANCE = 138;
+
+/** @type {(count: number, width: number) => Layout} */
+function circleLayout(count, width) {
+  const first = count % 2 ? -Math.PI / 2 : -Math.PI / 2 - Math.PI / count;
+  const angles = Array.from({ length: count }, (_, index) => first + (2 * Math.PI * index) / count);
+  const [xs, ys] = [angles.map(Math.cos), angles.map(Math.sin)];
+  const [top, bottom] = [Math.min(...ys), Math.max(...ys)];
+  const across = count < 3 ? 0 : Math.min(250, 70 + 26 * count);
+  const reach = Math.min(width / 2 - 50, count < 5 ? 100 : 130);
+  const places = angles.map((_, index) => ({
+    x: width / 2 + (count > 1 ? (reach * xs[index]) / Math.max(...xs) : 0),
+    y: ABOVE_NODE + (across && (across * (ys[index] - top)) / (bottom - top)),
+  }));
+  return { height: ABOVE_NODE + across + BELOW_NODE, places, scale: count > 7 ? 0.8 : 1, frames: [] };
+}
+
+/** @type {(nodes: DrawnNode[], width: number) => Layout} */
+function tierLayout(nodes, width) {
+  const tierOf = (/** @type {DrawnNode} */ node) => node.picture.tier ?? 0;
+  const tiers = [...new Set(nodes.map(tierOf))].sort((one, other) => one - other);
+  /** @type {Layout} */
+  const layout = { height: 0, places: [], scale: 1, frames: [] };
+  let y = ABOVE_NODE - TIER_DISTANCE;
+  for (const tier of tiers) {
+    const row = nodes.filter((it) => tierOf(it) === tier);
+    const groups = [...new Set(row.map((it) => it.picture.group))];
+    const step = Math.min(150, width / row.length);
+    y += TIER_DISTANCE + (groups.some(Boolean) ? 16 : 0);
+    layout.scale = Math.min(layout.scale, step / 76);
+    let x = (width - step * row.length) / 2;
+    for (const name of groups) {
+      const members = row.filter((it) => it.picture.group === name);
+      const size = { width: step * members.length - 6, height: ABOVE_NODE + BELOW_NODE + 12 };
+      if (name) layout.frames.push({ name, x: x + 3, y: y - ABOVE_NODE - 14, ...size });
+      for (const member of members) {
+        layout.places[nodes.indexOf(member)] = { x: x + step / 2, y };
+        x += step;
+      }
+    }
+  }
+  return { ...layout, height: y + BELOW_NODE };
+}
+
+/** @type {(nodes: DrawnNode[], width: number) => Layout} */
+export const layoutOf = (nodes, width) =>
+  nodes.some((it) => it.picture.tier !== undefined) ? tierLayout(nodes, width) : circleLayout(nodes.length, width);
+
+/**
+ * The way from the rim of one node to that of another, as a quadratic curve. It bends around the nodes between them.
+ * @param {Layout} layout
+ * @param {number} from
+ * @param {number} to
+ * @returns {[Point, Point, Point]}
+ */
+export function routeOf({ places, scale }, from, to) {
+  const [start, end] = [places[from], places[to]];
+  const length = Math.hypot(end.x - start.x, end.y - start.y);
+  /** @type {(one: Point, other: Point) => number} */
+  const distance = (one, other) => Math.hypot(one.x - other.x, one.y - other.y);
+  const isBlocked = places.some(
+    (it) => it !== start && it !== end && distance(start, it) + distance(it, end) < length + 4,
+  );
+  const control = { x: (start.x + end.x) / 2, y: (start.y + end.y) / 2 };
+  if (from === to) control.x += 110;
+  else if (isBlocked && Math.abs(end.y - start.y) < 1) control.y -= 100 * scale;
+  else if (isBlocked) control.x += 110 * scale;
+  const rim = (/** @type {Point} */ centre) => {
+    const part = ((NODE_RADIUS + 6) * scale) / distance(centre, control);
+    return { x: centre.x + part * (control.x - centre.x), y: centre.y + part * (control.y - centre.y) };
+  };
+  return [rim(start), control, rim(end)];
+}
+
+/**
+ * The point at a fraction of a route, `aside` to the right of it, and the direction there in degrees.
+ * @param {[Point, Point, Point]} route
+ * @param {number} fraction
+ */
+export function alongRoute([start, control, end], fraction, aside = 0) {
+  /** @type {(one: Point, other: Point) => Point} */
+  const between = (one, other) => ({
+    x: one.x + fraction * (other.x - one.x),
+    y: one.y + fraction * (other.y - one.y),
+  });
+  const [behind, ahead] = [between(start, control), between(control, end)];
+  const angle = Math.atan2(ahead.y - behind.y, ahead.x - behind.x);
+  const { x, y } = between(behind, ahead);
+  return { x: x - aside * Math.sin(angle), y: y + aside * Math.cos(angle), degrees: (angle * 180) / Math.PI };
+}
+
+/** @type {(route: [Point, Point, Point]) => number} */
+export const routeLength = ([start, , end]) => Math.hypot(end.x - start.x, end.y - start.y);

@@ -1,0 +1,87 @@
+// What follows from the pictures of all nodes together: links, charts, and conflicts between nodes.
+
+/** @import { BallotsPart, Chart, DrawnNode, Item, LogPart } from "./picture-types.js" */
+
+/**
+ * The pairs of nodes that have a link, the lower index first.
+ * @param {DrawnNode[]} nodes
+ * @returns {[number, number][]}
+ */
+export function linksOf(nodes) {
+  const allows = (/** @type {number} */ one, /** @type {number} */ other) =>
+    nodes[one].picture.links?.includes(other) ?? true;
+  return nodes.flatMap((_, high) =>
+    [...Array(high).keys()]
+      .filter((low) => allows(low, high) && allows(high, low))
+      .map((low) => /** @type {[number, number]} */ ([low, high])),
+  );
+}
+
+/** @type {(nodes: DrawnNode[]) => Chart[]} */
+export function chartsOf(nodes) {
+  /** @type {Map<string, Chart>} */
+  const charts = new Map();
+  for (const node of nodes) {
+    for (const part of node.picture.parts) {
+      const key = `${part.kind} ${part.title}`;
+      const chart = charts.get(key) ?? { title: part.title, rows: [] };
+      charts.set(key, chart);
+      if (!part.is_common) chart.rows.push({ node, part });
+      else if (chart.rows.length === 0 || !node.is_down) chart.rows = [{ part }];
+    }
+  }
+  return [...charts.values()];
+}
+
+/** Whether another node leads the same group in the same term. @type {(node: DrawnNode, nodes: DrawnNode[]) => boolean} */
+export function hasRival({ picture }, nodes) {
+  const leaders = nodes.filter(
+    ({ picture: it }) => it.shape === "leader" && it.group === picture.group && it.term?.[1] === picture.term?.[1],
+  );
+  return picture.shape === "leader" && picture.term !== undefined && leaders.length > 1;
+}
+
+/** @type {(log: LogPart, index: number) => Item | undefined} */
+export const logEntryAt = (log, index) => log.entries[index - log.first];
+
+/** @type {(log: LogPart) => number} */
+export const logEnd = (log) => log.first + log.entries.length - 1;
+
+/**
+ * For each index at which the logs contradict each other, the rows that take part.
+ * @param {Chart<LogPart>} chart
+ * @returns {Map<number, Set<number>>}
+ */
+export function logConflicts({ rows }) {
+  const conflicts = new Map();
+  rows.forEach(({ node, part }, row) => {
+    part.entries.forEach((entry, offset) => {
+      const index = part.first + offset;
+      if (entry.mark !== "firm") return;
+      rows.forEach((other, otherRow) => {
+        const theirs = logEntryAt(other.part, index);
+        const isSame = theirs?.text === entry.text && theirs.colour === entry.colour;
+        if (isSame || index < other.part.first || other.node?.picture.group !== node?.picture.group) return;
+        const isNewer = (other.node?.picture.term?.[1] ?? 0) >= (node?.picture.term?.[1] ?? 0);
+        if (theirs?.mark !== "firm" && !(other.part.is_complete && isNewer)) return;
+        conflicts.set(index, (conflicts.get(index) ?? new Set()).add(row).add(otherRow));
+      });
+    });
+  });
+  return conflicts;
+}
+
+/**
+ * The rounds in their order, each with a cell for each row and with the value that a quorum has voted for.
+ * @param {Chart<BallotsPart>} chart
+ */
+export function ballotRounds({ rows }) {
+  const numbers = rows.flatMap(({ part }) => part.ballots.map((it) => it.number));
+  numbers.sort((one, other) => one[0] - other[0] || one[1] - other[1]);
+  return [...new Set(numbers.map(String))].map((name) => {
+    const cells = rows.map(({ part }) => part.ballots.findLast((it) => String(it.number) === name));
+    const votes = cells.flatMap((it) => it?.vote?.text ?? []);
+    const chosen = votes.find((vote) => votes.filter((it) => it === vote).length >= rows[0].part.quorum);
+    return { name: `(${name})`, cells, chosen };
+  });
+}

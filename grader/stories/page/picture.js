@@ -1,0 +1,221 @@
+// The picture of a cluster. It draws the vocabulary of `src/picture.rs`, and knows no protocol.
+
+/** @import { Block, Chart, DrawnNode, Motion, Point, Still } from "./picture-types.js" */
+import { html, svg } from "./dom.js";
+import { clusterSketch } from "./picture-cluster.js";
+import { NODE_RADIUS, alongRoute, layoutOf, routeOf } from "./picture-layout.js";
+import { chartsOf } from "./picture-meaning.js";
+import { axisChart, ringChart } from "./picture-scales.js";
+import { groupAt, hueOf, paint, pathOf, sketch, textAt, textWidth } from "./picture-sketch.js";
+import { ballotsTable, barsTable, itemsTable, logTable } from "./picture-tables.js";
+import { nameColumn, opinionsTable, slotsTable } from "./picture-tables.js";
+import { pictureInWords } from "./picture-words.js";
+
+/**
+ * @typedef {object} DrawingOptions
+ * @property {(node: number) => void} onNode
+ * @property {(low: number, high: number) => void} onLink
+ * @property {(from: number, to: number) => void} [onMessages]
+ * @property {(node: DrawnNode) => string} [nodeLabel] What a click on the node does.
+ * @property {string[]} [kinds] The kinds of messages. Each gets a shape and a colour, which a key explains.
+ */
+
+/** The widths of the two arrangements, in the picture's own units. */
+const WIDE_PICTURE = 720;
+const NARROW_PICTURE = 350;
+/** In pixels. From here on, the charts stand beside the cluster. */
+const WIDE_FROM = 580;
+const CHART_TITLE = 24;
+const CHART_GAP = 10;
+const MOST_PACKETS = 200;
+
+const PACKET_SHAPES = [
+  "M-5.5 0a5.5 5.5 0 1 0 11 0a5.5 5.5 0 1 0 -11 0",
+  "M-5 -5h10v10h-10z",
+  "M0 -7l7 7l-7 7l-7 -7z",
+  "M0 -7l7 12h-14z",
+  "M-3 -6h6l4 6l-4 6h-6l-4 -6z",
+];
+
+/** @type {Record<string, (chart: Chart<any>, width: number, left: number, nodes: DrawnNode[]) => Block>} */
+const CHART_KINDS = {
+  log: logTable,
+  items: itemsTable,
+  slots: slotsTable,
+  bars: barsTable,
+  opinions: opinionsTable,
+  ballots: ballotsTable,
+  ring: ringChart,
+  axis: axisChart,
+};
+
+/** @type {(charts: Chart[], nodes: DrawnNode[], width: number) => Block} */
+function stackedCharts(charts, nodes, width) {
+  const left = nameColumn(nodes);
+  let height = 0;
+  const shapes = charts.map((chart) => {
+    const { kind } = chart.rows[0].part;
+    const block = CHART_KINDS[kind](chart, width, left, nodes);
+    const top = height + CHART_TITLE;
+    height = top + block.height + CHART_GAP;
+    return groupAt(0, top, `chart ${kind}-chart`, textAt(0, -13, "start title", chart.title), ...block.shapes);
+  });
+  return { height, shapes };
+}
+
+/** @type {(kind: number, isReply?: boolean) => import("./dom.js").Attributes} */
+const packetLook = (kind, isReply) => ({
+  class: `packet ${hueOf([2, 1, 4, 3, 6][kind % 5])}${isReply ? " reply" : ""}`,
+  d: PACKET_SHAPES[kind % PACKET_SHAPES.length],
+});
+
+/** @type {(kinds: string[], width: number) => Block} */
+function packetKey(kinds, width) {
+  const widths = kinds.map((it) => textWidth(it, 10) + 26);
+  const total = widths.reduce((sum, it) => sum + it, 0);
+  const scale = Math.min(1, width / total);
+  let x = -total / 2;
+  const entries = kinds.map((kind, index) => {
+    x += widths[index];
+    return groupAt(
+      x - widths[index] + 10,
+      0,
+      "",
+      sketch("path", packetLook(index)),
+      textAt(11, 0, "start small", kind),
+    );
+  });
+  const key = sketch(
+    "g",
+    { "aria-hidden": "true", transform: `translate(${width / 2} 9) scale(${scale})` },
+    ...entries,
+  );
+  return { height: kinds.length > 0 ? 20 : 0, shapes: [key] };
+}
+
+export class Drawing {
+  #layers = {
+    below: svg("g"),
+    moving: svg("g", { class: "moving", "aria-hidden": "true" }),
+    above: svg("g"),
+    charts: svg("g", { "aria-hidden": "true" }),
+  };
+  #cluster = svg("g", {}, this.#layers.below, this.#layers.moving, this.#layers.above);
+  #canvas = svg(
+    "svg",
+    { class: "ring", role: "group", "aria-label": "The cluster" },
+    this.#cluster,
+    this.#layers.charts,
+  );
+  #words = html("p", { class: "in-words" });
+  /** It has the picture's width and no height, so that a new arrangement does not resize it again. */
+  #gauge = html("div");
+  element = html("div", { class: "picture" }, this.#gauge, this.#canvas, this.#words);
+  #isWide = innerWidth >= WIDE_FROM + 60;
+  /** @type {Still | undefined} */
+  #still;
+  #drawn = "";
+  /** @type {Motion} */
+  #motion = { timers: [], messages: [] };
+  /** @type {import("./picture-layout.js").Layout | undefined} */
+  #layout;
+  /** By sender and receiver. @type {[Point, Point, Point][][]} */
+  #routes = [];
+  /** @type {DrawingOptions} */
+  #options;
+
+  /** @param {DrawingOptions} options */
+  constructor(options) {
+    this.#options = options;
+    this.#canvas.addEventListener("click", (event) => this.#activate(event));
+    this.#canvas.addEventListener("keydown", (event) => {
+      if (event.key === "Enter" || event.key === " ") this.#activate(event);
+    });
+    new ResizeObserver(([{ contentRect }]) => {
+      if (contentRect.width === 0 || this.#isWide === contentRect.width >= WIDE_FROM) return;
+      this.#isWide = !this.#isWide;
+      this.#drawn = "";
+      if (this.#still) this.show(this.#still);
+    }).observe(this.#gauge);
+  }
+
+  /** @param {Event} event */
+  #activate(event) {
+    const target = event.target instanceof Element && event.target.closest("[role=button]");
+    if (!(target instanceof SVGElement)) return;
+    event.preventDefault();
+    const { node, link, messages } = target.dataset;
+    const [one, other] = (node ?? link ?? messages ?? "").split(" ").map(Number);
+    if (node) this.#options.onNode(one);
+    else if (link) this.#options.onLink(one, other);
+    else this.#options.onMessages?.(one, other);
+  }
+
+  /**
+   * Draws the nodes, the links and the charts. It costs next to nothing if they have not changed.
+   * @param {Still} still
+   */
+  show(still) {
+    const text = JSON.stringify(still);
+    if (text === this.#drawn) return;
+    this.#drawn = text;
+    this.#still = still;
+    const { nodes } = still;
+    const { kinds = [], nodeLabel = (node) => node.name } = this.#options;
+    const charts = chartsOf(nodes);
+    const isBeside = this.#isWide && charts.length > 0;
+    const width = this.#isWide ? WIDE_PICTURE : NARROW_PICTURE;
+    const clusterWidth = isBeside ? ([0, 120, 270][nodes.length] ?? NARROW_PICTURE) : NARROW_PICTURE;
+    const chartsLeft = isBeside ? clusterWidth + 16 : 2;
+    const layout = layoutOf(nodes, clusterWidth);
+    const key = packetKey(kinds, clusterWidth);
+    const stack = stackedCharts(charts, nodes, width - chartsLeft - 2);
+    const clusterHeight = layout.height + key.height;
+    const height = isBeside ? Math.max(clusterHeight, stack.height) : clusterHeight + stack.height;
+
+    const { below, above } = clusterSketch(still, layout, nodeLabel);
+    paint(this.#layers.below, [groupAt(0, layout.height, "", ...key.shapes), ...below]);
+    paint(this.#layers.above, above);
+    paint(this.#layers.charts, [
+      groupAt(chartsLeft, isBeside ? (height - stack.height) / 2 : clusterHeight, "", ...stack.shapes),
+    ]);
+    const corner = isBeside ? `0 ${(height - clusterHeight) / 2}` : `${(width - clusterWidth) / 2} 0`;
+    /** @type {(element: Element, name: string, value: string) => void} */
+    const update = (element, name, value) => {
+      if (element.getAttribute(name) !== value) element.setAttribute(name, value);
+    };
+    update(this.#cluster, "transform", `translate(${corner})`);
+    update(this.#canvas, "viewBox", `0 0 ${width} ${height}`);
+    update(this.#canvas, "class", this.#isWide ? "ring" : "ring narrow");
+    this.#words.textContent = pictureInWords(still, charts);
+    this.#layout = layout;
+    this.#routes = nodes.map((_, from) => nodes.map((_, to) => routeOf(layout, from, to)));
+    this.move(this.#motion);
+  }
+
+  /**
+   * Draws the timers and the messages on their way, and touches nothing else.
+   * @param {Motion} motion
+   */
+  move(motion) {
+    this.#motion = motion;
+    if (!this.#layout || !this.#still) return;
+    const { places, scale } = this.#layout;
+    const radius = (NODE_RADIUS + 5) * scale;
+    const arcs = this.#still.nodes.map(({ is_down: isDown, picture }, index) => {
+      const left = isDown ? 0 : Math.min(0.999, motion.timers[index] ?? 0);
+      const { x, y } = places[index];
+      const end = [x + radius * Math.sin(2 * Math.PI * left), y - radius * Math.cos(2 * Math.PI * left)];
+      const arc = `M${x} ${y - radius}A${radius} ${radius} 0 ${Number(left > 0.5)} 1 ${end.map((it) => it.toFixed(2))}`;
+      return pathOf(`timer ${hueOf(picture.term?.[1])}`, left > 0 ? arc : "");
+    });
+    const packets = motion.messages.slice(0, MOST_PACKETS).flatMap(({ from, to, progress, kind = "", isReply }) => {
+      const route = this.#routes[from]?.[to];
+      if (!route) return [];
+      const { x, y } = alongRoute(route, Math.min(1, Math.max(0, progress)), 3);
+      const look = packetLook(this.#options.kinds ? Math.max(0, this.#options.kinds.indexOf(kind)) : 0, isReply);
+      return sketch("path", { ...look, transform: `translate(${x.toFixed(1)} ${y.toFixed(1)})` });
+    });
+    paint(this.#layers.moving, [...arcs, ...packets]);
+  }
+}
