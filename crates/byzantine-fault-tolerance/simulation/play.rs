@@ -3,9 +3,11 @@
 mod faulty;
 mod node;
 mod operation;
+mod picture;
 mod wire;
 
 use byzantine_fault_tolerance::PbftMessage;
+use stories::picture::{Picture, Viewpoint};
 use stories::{Playable, Playground, list};
 use testbed::{Cluster, World, ms};
 
@@ -94,7 +96,7 @@ impl Playable for Node {
 
     fn input(&self, words: &[&str], names: &[String]) -> Result<Input, String> {
         match (self, words) {
-            (Node::Faulty, _) => faulty::parse(words, names),
+            (Node::Faulty(_), _) => faulty::parse(words, names),
             (_, ["request", letter @ ..]) => Operation::parse(&letter.concat()).map(Input::Request),
             _ => Err(
                 "you speak only for replica 0; a correct replica takes `request LETTER`".to_owned(),
@@ -126,7 +128,7 @@ impl Playable for Node {
     fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
         match self {
             // In view 0, it tells one replica something else than the others.
-            Node::Faulty => match turn {
+            Node::Faulty(_) => match turn {
                 1 => vec!["pre-prepare v0 1:x to 1 2".to_owned()],
                 2 => vec!["pre-prepare v0 1:y to 3".to_owned()],
                 3 => vec!["commit v0 1:x to 1".to_owned()],
@@ -142,7 +144,7 @@ impl Playable for Node {
 
     fn facts(&self) -> Vec<(&'static str, String)> {
         let row = match self {
-            Node::Faulty => ["faulty", "?", "?", "?", "?"].map(String::from),
+            Node::Faulty(_) => ["faulty", "?", "?", "?", "?"].map(String::from),
             Node::Correct(replica) => [
                 replica.pbft.view().to_string(),
                 list((replica.asked > replica.pbft.view()).then_some(replica.asked)),
@@ -153,5 +155,9 @@ impl Playable for Node {
         };
         let columns = ["view", "asks", "voted", "prepared", "executed"];
         columns.into_iter().zip(row).collect()
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }

@@ -1,7 +1,9 @@
 //! How stories and the prompt steer routers that find the servers of three teas.
 
+mod picture;
 mod router;
 
+use stories::picture::{Picture, Viewpoint};
 use stories::{Playable, Playground};
 use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
 
@@ -138,6 +140,10 @@ impl Playable for Router {
 
     fn facts(&self) -> Vec<(&'static str, String)> {
         self.row()
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        picture::of(self)
     }
 }
 

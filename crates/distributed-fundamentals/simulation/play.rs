@@ -2,9 +2,11 @@
 
 mod bank;
 mod message;
+mod picture;
 mod shop;
 
 use distributed_fundamentals::CallError;
+use stories::picture::{Picture, Viewpoint};
 use stories::{Playable, Playground};
 use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
 
@@ -144,6 +146,10 @@ impl Playable for Node {
             Self::Shop(shop) => shop.facts(),
             Self::Bank(bank) => bank.facts(),
         }
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        picture::of(self)
     }
 }
 

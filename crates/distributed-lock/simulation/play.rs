@@ -3,10 +3,12 @@
 mod client;
 mod message;
 mod node;
+mod picture;
 mod promises;
 mod service;
 mod store;
 
+use stories::picture::{Picture, Viewpoint};
 use stories::{Playable, Playground};
 use testbed::{Boot, Cluster, World, ms};
 
@@ -96,5 +98,9 @@ impl Playable for Node {
             Self::Store(store) => store.facts(),
             Self::Client(client) => client.facts(),
         }
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }

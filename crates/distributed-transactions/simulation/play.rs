@@ -5,7 +5,9 @@ mod company;
 mod guarantees;
 mod message;
 mod node;
+mod picture;
 
+use stories::picture::{Picture, Viewpoint};
 use stories::{Playable, Playground};
 use testbed::{Cluster, World, ms};
 
@@ -102,5 +104,9 @@ impl Playable for Node {
             Self::Agency(agency) => agency.facts(),
             Self::Company(company) => company.facts(),
         }
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        picture::of(self)
     }
 }

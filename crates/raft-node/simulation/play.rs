@@ -4,11 +4,13 @@ mod disk;
 mod history;
 mod message;
 mod node;
+mod picture;
 mod products;
 mod server;
 
 use std::rc::Rc;
 
+use stories::picture::{Picture, Viewpoint};
 use stories::{Playable, Playground};
 use testbed::{Cluster, World, ms};
 
@@ -125,5 +127,9 @@ impl Playable for Node {
 
     fn facts(&self) -> Vec<(&'static str, String)> {
         self.facts.clone()
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        picture::of(self)
     }
 }

@@ -2,9 +2,11 @@
 
 mod address;
 mod machine;
+mod picture;
 mod reading;
 mod server;
 
+use stories::picture::{Picture, Viewpoint};
 use stories::{Playable, Playground};
 use testbed::{Boot, Cluster, World, ms};
 
@@ -122,6 +124,10 @@ impl Playable for Server {
             None => {}
         }
         facts
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }
 

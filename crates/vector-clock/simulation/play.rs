@@ -2,9 +2,11 @@
 
 mod history;
 mod note;
+mod picture;
 mod server;
 mod title;
 
+use stories::picture::{Picture, Viewpoint};
 use stories::{Playable, Playground};
 use testbed::{Boot, Cluster, World, ms};
 
@@ -101,6 +103,10 @@ impl Playable for Server {
         let note = self.note.iter().flat_map(note::Note::facts);
         note.chain(self.title.iter().flat_map(title::Title::facts))
             .collect()
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }
 
