@@ -52,6 +52,11 @@ impl<P: Process> World<P> {
         });
     }
 
+    /// The names of the invariants, in the order in which they were added.
+    pub fn invariant_names(&self) -> impl Iterator<Item = &str> {
+        self.rules.always.iter().map(|rule| rule.name.as_str())
+    }
+
     /// Has `holds` checked when the scenario is over; in an exhaustive exploration, at the end of
     /// every schedule that ran until nothing was left to happen.
     pub fn finally(
