@@ -26,7 +26,10 @@ const COMMANDS: &[(&str, &str)] = &[
         "release NAME",
         "deliver them; a second time duplicates them",
     ),
-    ("cut NODE NODE", "lose all messages between these two"),
+    (
+        "cut NODE NODE",
+        "lose all messages between these two; also `cut 1 *` and `cut 1 2 | 3 4`",
+    ),
     ("heal NODE NODE", "let them through again"),
     ("crash NODE", "stop a node; only its disk survives"),
     ("restart NODE", "start it again"),
@@ -51,7 +54,25 @@ const LONGEST_WAIT: Duration = Duration::from_secs(365 * 24 * 3_600);
 /// Of `until` and shorthands within each other. Each level takes room on the stack.
 const DEEPEST_NESTING: usize = 8;
 
+/// A command, and where it comes from.
+#[derive(Clone)]
+pub(crate) struct Move {
+    pub(crate) command: Command,
+    /// The command as a line of its own.
+    pub(crate) text: String,
+    pub(crate) origin: Origin,
+}
+
+#[derive(Clone, PartialEq)]
+pub(crate) enum Origin {
+    Written,
+    /// The first move of this shorthand.
+    OpensShorthand(String),
+    InShorthand,
+}
+
 /// Nodes are indices into the list of names.
+#[derive(Clone)]
 pub(crate) enum Command {
     Input(usize, String),
     Timeout(usize, &'static str),
@@ -60,25 +81,26 @@ pub(crate) enum Command {
     Drop(Selection),
     Keep(Selection, String),
     Release(String),
-    Cut(Link),
-    Heal(Link),
+    Cut(Vec<Link>),
+    Heal(Vec<Link>),
     Crash(usize),
     Restart(usize),
     Wait(Duration),
-    Until(Condition, Vec<Command>),
+    Until(Condition, Vec<Move>),
     Expect(Condition),
     Given(Condition),
 }
 
-/// Both directions between two nodes. The lower index comes first.
+/// Both directions between two nodes.
 pub(crate) type Link = (usize, usize);
 
+/// With the lower index first, as a game keeps it.
 pub(crate) fn link(one: usize, other: usize) -> Link {
     (one.min(other), one.max(other))
 }
 
 /// A filter on the messages in flight. An empty list allows all.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Selection {
     pub(crate) numbers: Vec<usize>,
     pub(crate) from: Vec<usize>,
@@ -86,6 +108,7 @@ pub(crate) struct Selection {
     pub(crate) kinds: Vec<&'static str>,
 }
 
+#[derive(Clone)]
 pub(crate) struct Condition {
     pub(crate) node: usize,
     pub(crate) fact: String,
@@ -114,6 +137,15 @@ pub(crate) fn moves(vocabulary: &Vocabulary) -> Vec<(&'static str, &'static str)
     common.chain(shorthands).collect()
 }
 
+fn mark_as_shorthand(moves: &mut [Move]) {
+    for part in moves {
+        part.origin = Origin::InShorthand;
+        if let Command::Until(_, body) = &mut part.command {
+            mark_as_shorthand(body);
+        }
+    }
+}
+
 pub(crate) struct Parser<'a> {
     pub(crate) vocabulary: &'a Vocabulary,
     pub(crate) nodes: &'a [String],
@@ -121,12 +153,12 @@ pub(crate) struct Parser<'a> {
 
 impl Parser<'_> {
     /// Commands are separated by `;`. The rest of the line belongs to an `until`.
-    pub(crate) fn line(&self, line: &str) -> Result<Vec<Command>, String> {
+    pub(crate) fn line(&self, line: &str) -> Result<Vec<Move>, String> {
         lines::check_length(line)?;
         self.nested(&with_plain_spaces(line), 0)
     }
 
-    fn nested(&self, mut line: &str, depth: usize) -> Result<Vec<Command>, String> {
+    fn nested(&self, mut line: &str, depth: usize) -> Result<Vec<Move>, String> {
         if depth > DEEPEST_NESTING {
             return Err(format!(
                 "`until` and shorthands are nested more than {DEEPEST_NESTING} deep, which is the limit; use several lines"
@@ -140,10 +172,11 @@ impl Parser<'_> {
                 .and_then(|it| it.split_once(": "))
             {
                 let goal: Vec<&str> = goal.split_whitespace().collect();
-                commands.push(Command::Until(
-                    self.condition(&goal)?,
-                    self.nested(body, depth + 1)?,
-                ));
+                commands.push(Move {
+                    command: Command::Until(self.condition(&goal)?, self.nested(body, depth + 1)?),
+                    text: line.trim().to_owned(),
+                    origin: Origin::Written,
+                });
                 break;
             }
             let (first, rest) = line.split_once(';').unwrap_or((line, ""));
@@ -156,21 +189,31 @@ impl Parser<'_> {
         Ok(commands)
     }
 
-    fn expand(&self, name: &str, arguments: &[&str], depth: usize) -> Result<Vec<Command>, String> {
+    fn expand(&self, name: &str, arguments: &[&str], depth: usize) -> Result<Vec<Move>, String> {
         let index = position("command", name, &names(self.vocabulary))?;
+        let written = [&[name], arguments].concat().join(" ");
         // An exercise's own shorthand keeps its meaning when a common command of that name is added.
         let mut shorthands = self.vocabulary.shorthands.iter();
         let Some((usage, _, meaning)) = shorthands.find(|it| first_word(it.0) == name) else {
-            return Ok(vec![self.command(name, arguments, COMMANDS[index].0)?]);
+            return Ok(vec![Move {
+                command: self.command(name, arguments, COMMANDS[index].0)?,
+                text: written,
+                origin: Origin::Written,
+            }]);
         };
         let mut text = meaning.replace("$*", &arguments.join(" "));
         for (number, argument) in (1..).zip(arguments) {
             text = text.replace(&format!("${number}"), argument);
         }
-        match text.contains('$') {
-            true => Err(format!("expected `{usage}`")),
-            false => self.nested(&text, depth + 1),
+        if text.contains('$') {
+            return Err(format!("expected `{usage}`"));
         }
+        let mut moves = self.nested(&text, depth + 1)?;
+        mark_as_shorthand(&mut moves);
+        if let Some(first) = moves.first_mut() {
+            first.origin = Origin::OpensShorthand(written);
+        }
+        Ok(moves)
     }
 
     fn command(&self, name: &str, arguments: &[&str], usage: &str) -> Result<Command, String> {
@@ -203,11 +246,8 @@ impl Parser<'_> {
                     ..selection
                 })
             }
-            ("cut" | "heal", [one, other]) if one == other => {
-                return Err("expected two different nodes".to_owned());
-            }
-            ("cut", [one, other]) => Command::Cut(link(self.node(one)?, self.node(other)?)),
-            ("heal", [one, other]) => Command::Heal(link(self.node(one)?, self.node(other)?)),
+            ("cut", sides) => Command::Cut(self.links(sides, usage)?),
+            ("heal", sides) => Command::Heal(self.links(sides, usage)?),
             ("crash", [node]) => Command::Crash(self.node(node)?),
             ("restart", [node]) => match self.vocabulary.no_restart {
                 Some(reason) => return Err(reason.to_owned()),
@@ -237,6 +277,26 @@ impl Parser<'_> {
             true => Ok(Vec::new()),
             false => names.iter().map(|name| self.node(name)).collect(),
         }
+    }
+
+    /// From each node of one side to each of the other. A second side `*` has all other nodes.
+    fn links(&self, words: &[&str], usage: &str) -> Result<Vec<Link>, String> {
+        let sides = match words {
+            [_, _] => Vec::from_iter(words.chunks(1)),
+            _ => Vec::from_iter(words.split(|word| *word == "|")),
+        };
+        let [first @ [_, ..], second @ [_, ..]] = sides[..] else {
+            return Err(format!("expected `{usage}`"));
+        };
+        let (first, mut second) = (self.nodes(first)?, self.nodes(second)?);
+        if second.is_empty() {
+            second.extend((0..self.nodes.len()).filter(|node| !first.contains(node)));
+        }
+        if first.is_empty() || second.is_empty() || first.iter().any(|it| second.contains(it)) {
+            return Err("expected two different nodes".to_owned());
+        }
+        let from = |one: &usize| Vec::from_iter(second.iter().map(|other| (*one, *other)));
+        Ok(first.iter().flat_map(from).collect())
     }
 
     fn split_off_kinds<'w>(

@@ -5,8 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use spacetime::story::{Event, Finding, Frame, Node};
 use testbed::Check;
 
-use crate::command::{Command, Condition, Link, Parser, Selection, link};
+use crate::command::{Command, Condition, Link, Move, Parser, Selection, link};
 use crate::guard::{catch_panic, forget_panics};
+use crate::links::Links;
+use crate::sentence::Wording;
 use crate::steered::{Message, Protocol, Steered};
 use crate::timeline::Entry;
 use crate::tracer::Tracer;
@@ -68,6 +70,18 @@ impl std::fmt::Display for Stop {
     }
 }
 
+/// A move with what it has done.
+pub(crate) struct Played {
+    pub(crate) source: Move,
+    /// The index in the timeline at which its events begin.
+    pub(crate) first_entry: usize,
+    pub(crate) events: Vec<Event>,
+    /// The messages that have reached a running node.
+    pub(crate) delivered: Vec<Message>,
+    /// False for an `until` too, whose rounds follow it.
+    pub(crate) has_effect: bool,
+}
+
 pub(crate) struct Game {
     vocabulary: Vocabulary,
     world: Box<dyn Steered>,
@@ -83,6 +97,12 @@ pub(crate) struct Game {
     /// Why commands of the last line had no effect.
     pub(crate) notes: Vec<String>,
     pub(crate) tracer: Option<Tracer>,
+    pub(crate) guarantees: Vec<String>,
+    /// A loop or a shorthand counts as the moves that it has played, and checks are free.
+    pub(crate) move_count: usize,
+    pub(crate) input_count: usize,
+    /// Only during [`Game::play_and_list`].
+    played: Option<Vec<Played>>,
 }
 
 fn guarded<T>(work: impl FnOnce() -> Result<T, Stop>) -> Result<T, Stop> {
@@ -125,6 +145,10 @@ impl Game {
         }
         let mut game = Self {
             vocabulary: protocol.vocabulary,
+            guarantees: world.guarantees(),
+            move_count: 0,
+            input_count: 0,
+            played: None,
             world,
             names,
             in_flight: Vec::new(),
@@ -163,6 +187,25 @@ impl Game {
         guarded(|| commands.iter().try_for_each(|command| self.run(command)))
     }
 
+    /// Plays a line, and returns its moves, with shorthands and loops unrolled.
+    pub(crate) fn play_and_list(&mut self, line: &str) -> Result<Vec<Played>, Stop> {
+        self.played = Some(Vec::new());
+        let outcome = self.play(line);
+        let played = self.played.take().unwrap_or_default();
+        outcome.map(|()| played)
+    }
+
+    pub(crate) fn wording(&self) -> Wording<'_> {
+        Wording {
+            vocabulary: &self.vocabulary,
+            names: &self.names,
+        }
+    }
+
+    pub(crate) fn shared_links(&self) -> Option<&Links> {
+        self.world.links()
+    }
+
     pub(crate) fn take_frame(&mut self) -> Frame {
         let frame = self.frame.clone();
         self.frame.events.clear();
@@ -178,9 +221,37 @@ impl Game {
         catch_panic(|| self.world.accepts(node, input, &self.names)).unwrap_or(false)
     }
 
-    fn run(&mut self, command: &Command) -> Result<(), Stop> {
+    fn run(&mut self, source: &Move) -> Result<(), Stop> {
+        let first_entry = self.timeline.len();
+        if let Some(played) = &mut self.played {
+            played.push(Played {
+                source: source.clone(),
+                first_entry,
+                events: Vec::new(),
+                delivered: Vec::new(),
+                has_effect: false,
+            });
+        }
+        if let Command::Until(..) | Command::Expect(_) | Command::Given(_) = source.command {
+            return self.carry_out(&source.command);
+        }
+        self.move_count += 1;
+        let network = |game: &Self| (game.in_flight.len(), game.cut_links.len());
+        let before = network(self);
+        self.carry_out(&source.command)?;
+        let has_changed_network = network(self) != before;
+        if let Some(played) = self.played.as_mut().and_then(|list| list.last_mut()) {
+            let entries = self.timeline[first_entry..].iter();
+            played.events = entries.map(|entry| entry.event.clone()).collect();
+            played.has_effect = has_changed_network || !played.events.is_empty();
+        }
+        Ok(())
+    }
+
+    fn carry_out(&mut self, command: &Command) -> Result<(), Stop> {
         match command {
             Command::Input(node, text) => {
+                self.input_count += 1;
                 let step = self
                     .world
                     .input(*node, text, &self.names)
@@ -208,14 +279,13 @@ impl Game {
                 .take(selection)
                 .into_iter()
                 .for_each(|it| self.lose(it)),
-            Command::Cut(link) => {
-                self.cut_links.insert(*link);
-                self.lose_messages_on_cut_links();
-            }
-            Command::Heal(link) => {
-                if !self.cut_links.remove(link) {
+            Command::Cut(links) => self.set_links(links, true),
+            Command::Heal(links) => {
+                let is_cut = |(one, other): &Link| self.cut_links.contains(&link(*one, *other));
+                if !links.iter().any(is_cut) {
                     self.notes.push("That link is not cut.".to_owned());
                 }
+                self.set_links(links, false);
             }
             Command::Keep(selection, name) => {
                 let messages = self.take(selection);
@@ -267,7 +337,7 @@ impl Game {
     }
 
     /// The goal is tested after each command, so that no timer fires once it is reached.
-    fn repeat_until(&mut self, goal: &Condition, body: &[Command]) -> Result<(), Stop> {
+    fn repeat_until(&mut self, goal: &Condition, body: &[Move]) -> Result<(), Stop> {
         for command in body.iter().cycle().take(MOST_ROUNDS * body.len()) {
             if self.unmet(goal)?.is_none() {
                 break;
@@ -332,6 +402,33 @@ impl Game {
         );
     }
 
+    fn set_links(&mut self, links: &[Link], is_cut: bool) {
+        for &(one, other) in links {
+            self.world.set_link(one, other, is_cut);
+            if is_cut {
+                self.cut_links.insert(link(one, other));
+            } else {
+                self.cut_links.remove(&link(one, other));
+            }
+        }
+        // Nodes that share their links may show them among their facts.
+        for node in 0..self.names.len() {
+            if let Some(facts) = self.facts(node) {
+                self.frame.nodes[node].facts = facts;
+            }
+        }
+        self.lose_messages_on_cut_links();
+    }
+
+    fn facts(&self, node: usize) -> Option<Vec<(String, String)>> {
+        let facts = self.world.facts(node)?.into_iter();
+        Some(
+            facts
+                .map(|(name, value)| (name.to_owned(), value))
+                .collect(),
+        )
+    }
+
     fn lose_messages_on_cut_links(&mut self) {
         let is_cut = |it: &mut Message| self.cut_links.contains(&link(it.from, it.to));
         let lost = Vec::from_iter(self.in_flight.extract_if(.., is_cut));
@@ -345,6 +442,9 @@ impl Game {
         let event = if self.frame.nodes[message.to].is_down {
             Event::Lost
         } else {
+            if let Some(played) = self.played.as_mut().and_then(|list| list.last_mut()) {
+                played.delivered.push(message.clone());
+            }
             Event::Delivered
         };
         self.note(
@@ -374,15 +474,14 @@ impl Game {
         for message in &mut sent {
             message.sent_in = self.timeline.len().checked_sub(1);
         }
-        for (index, node) in self.frame.nodes.iter_mut().enumerate() {
-            let facts = self.world.facts(index);
+        if let Some(links) = self.world.links() {
+            self.cut_links = links.cut_links();
+        }
+        for index in 0..self.names.len() {
+            let facts = self.facts(index);
+            let node = &mut self.frame.nodes[index];
             node.is_down = facts.is_none();
             let Some(facts) = facts else { continue };
-            let facts = Vec::from_iter(
-                facts
-                    .into_iter()
-                    .map(|(name, value)| (name.to_owned(), value)),
-            );
             if let Some(entry) = self.timeline.last_mut() {
                 entry.note_changes(index, node, &facts);
             }

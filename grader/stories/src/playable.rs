@@ -4,6 +4,7 @@ use std::fmt::Display;
 
 use testbed::{Check, Cluster, NodeId, Process, World};
 
+use crate::links::Links;
 use crate::words;
 
 /// A process that stories and the prompt can steer. A message is shown in its `Debug` form, so keep that short.
@@ -25,6 +26,10 @@ pub trait Playable: Process + 'static {
     const SHORTHANDS: &[(&str, &str, &str)] = &[];
     /// Why a node that has crashed must stay down, if it must.
     const NO_RESTART: Option<&str> = None;
+    /// How the page words inputs, timers and shorthands: `("do @1 propose $2", "A client proposes $2 to @1.")`. The first
+    /// pattern that fits a move is used. `$1` stands for a word, `@1` for the name of a node, and `$*` or `@*` for all
+    /// remaining ones. A shorthand without a sentence is shown command by command.
+    const SENTENCES: &[(&str, &str)] = &[];
 
     /// A cluster with one node for each name. The error says which nodes the protocol needs.
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String>;
@@ -51,6 +56,28 @@ pub trait Playable: Process + 'static {
     /// Inputs from which a random run chooses, as they would follow `do NODE`. Those that [`Playable::input`] refuses are
     /// skipped. `unique` is another number in each move.
     fn sample_inputs(unique: usize, names: &[String]) -> Vec<String>;
+
+    /// The label and the input of each button that the page has for this node. They must suffice to win every hunt. In
+    /// an input, `#` becomes a number that is new in each move, `{label=a|b}` lets the reader pick one word, and
+    /// `[label=a|b]` one or more. If no node has a button, the page offers [`Playable::sample_inputs`].
+    fn buttons(_node: &str, _names: &[String]) -> Vec<(&'static str, String)> {
+        Vec::new()
+    }
+
+    /// What a sentence calls the node with this name, such as "replica 2" or "the bank".
+    fn title(name: &str) -> String {
+        if name.starts_with(char::is_uppercase) {
+            name.to_owned()
+        } else {
+            format!("node {name}")
+        }
+    }
+
+    /// A cut link loses messages. Nodes that share their state instead of sending messages return the same [`Links`]
+    /// here, and let nothing pass where it has a cut.
+    fn links(&self) -> Option<Links> {
+        None
+    }
 
     /// The node's row in the table, which is also all that a story can ask about it. A fact's name is one word.
     fn facts(&self) -> Vec<(&'static str, String)>;

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use testbed::{Broken, Check, Envelope, Event, NodeId, Replay, World};
 
+use crate::links::Links;
 use crate::playable::{Playable, Scenario};
 use crate::words::{Vocabulary, first_word};
 
@@ -41,6 +42,12 @@ pub(crate) trait Steered {
     /// None while the node is down.
     fn facts(&self, node: usize) -> Option<Vec<(&'static str, String)>>;
     fn continue_unchecked(&mut self);
+    /// Their names. None are left after [`Steered::continue_unchecked`].
+    fn guarantees(&self) -> Vec<String>;
+    /// Tells nodes that share their state. The caller loses the messages on a cut link.
+    fn set_link(&mut self, one: usize, other: usize, is_cut: bool);
+    /// Those of nodes that share their state, where an input may cut a link too.
+    fn links(&self) -> Option<&Links>;
 }
 
 /// A graded simulation, one step before it fails.
@@ -63,7 +70,11 @@ pub(crate) struct Protocol {
     /// None if the exercise has no graded simulations.
     pub(crate) replay: fn() -> Option<Replay>,
     pub(crate) sample_inputs: fn(usize, &[String]) -> Vec<String>,
+    pub(crate) buttons: fn(&str, &[String]) -> Vec<Button>,
 }
+
+/// A label and an input.
+pub(crate) type Button = (&'static str, String);
 
 impl Protocol {
     pub(crate) fn new<P: Playable>() -> Self {
@@ -76,15 +87,14 @@ impl Protocol {
                 inputs: P::INPUTS,
                 shorthands: P::SHORTHANDS,
                 no_restart: P::NO_RESTART,
+                sentences: P::SENTENCES,
+                title: P::title,
             },
             legend: P::LEGEND,
             open: |names| {
                 let mut world = P::cluster(names)?.steer(SEED);
                 P::guarantees(&mut world, names);
-                Ok(Box::new(Typed {
-                    world,
-                    sent: Vec::new(),
-                }))
+                Ok(Box::new(Typed::new(world)))
             },
             open_failure: |seed| {
                 let failure = scenarios::<P>()
@@ -98,10 +108,7 @@ impl Protocol {
                         .ids()
                         .map(|id| format!("{prefix}{id}"))
                         .collect(),
-                    world: Box::new(Typed {
-                        world: failure.world,
-                        sent: Vec::new(),
-                    }),
+                    world: Box::new(Typed::new(failure.world)),
                     next: failure.next,
                     broken: failure.broken,
                 })
@@ -116,6 +123,7 @@ impl Protocol {
                 replay
             },
             sample_inputs: P::sample_inputs,
+            buttons: P::buttons,
         }
     }
 }
@@ -132,6 +140,18 @@ fn scenarios<P: Playable>() -> Vec<Scenario<P>> {
 struct Typed<P: Playable> {
     world: World<P>,
     sent: Vec<Envelope<P::Message>>,
+    links: Option<Links>,
+}
+
+impl<P: Playable> Typed<P> {
+    fn new(world: World<P>) -> Self {
+        let links = world.nodes().find_map(|(_, node)| node.links());
+        Self {
+            world,
+            sent: Vec::new(),
+            links,
+        }
+    }
 }
 
 fn id(node: usize) -> NodeId {
@@ -210,5 +230,19 @@ impl<P: Playable> Steered for Typed<P> {
 
     fn continue_unchecked(&mut self) {
         self.world.continue_unchecked();
+    }
+
+    fn guarantees(&self) -> Vec<String> {
+        self.world.invariant_names().map(str::to_owned).collect()
+    }
+
+    fn set_link(&mut self, one: usize, other: usize, is_cut: bool) {
+        if let Some(links) = &self.links {
+            links.set_cut(id(one), id(other), is_cut);
+        }
+    }
+
+    fn links(&self) -> Option<&Links> {
+        self.links.as_ref()
     }
 }

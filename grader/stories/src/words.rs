@@ -13,6 +13,8 @@ pub(crate) struct Vocabulary {
     pub(crate) inputs: &'static [(&'static str, &'static str)],
     pub(crate) shorthands: &'static [(&'static str, &'static str, &'static str)],
     pub(crate) no_restart: Option<&'static str>,
+    pub(crate) sentences: &'static [(&'static str, &'static str)],
+    pub(crate) title: fn(&str) -> String,
 }
 
 impl Vocabulary {

@@ -1,0 +1,224 @@
+//! Moves in words. The protocol words its inputs, timers and shorthands, and all else is worded here.
+
+use std::time::Duration;
+
+use spacetime::story::Event;
+
+use crate::command::{Command, Condition, Link, Move, Origin, Parser, Selection};
+use crate::words::Vocabulary;
+
+/// In letters. A longer message is read in the timeline.
+const LONGEST_QUOTED: usize = 60;
+
+pub(crate) struct Wording<'a> {
+    pub(crate) vocabulary: &'a Vocabulary,
+    pub(crate) names: &'a [String],
+}
+
+impl Wording<'_> {
+    /// What a line does, without playing it. A check has no words.
+    pub(crate) fn of_line(&self, line: &str) -> Result<String, String> {
+        let parser = Parser {
+            vocabulary: self.vocabulary,
+            nodes: self.names,
+        };
+        Ok(self.of_moves(&parser.line(line)?))
+    }
+
+    fn of_moves(&self, moves: &[Move]) -> String {
+        let mut sentences = Vec::new();
+        for group in moves.chunk_by(|_, next| next.origin == Origin::InShorthand) {
+            let own = match &group[0].origin {
+                Origin::OpensShorthand(text) => self.of_protocol(text),
+                _ => None,
+            };
+            match own {
+                Some(sentence) => sentences.push(sentence),
+                None => sentences.extend(group.iter().map(|it| self.of_command(&it.command, &[]))),
+            }
+        }
+        sentences.retain(|it| !it.is_empty());
+        sentences.join(" ")
+    }
+
+    /// `events` are those that the command has caused, if it has been played.
+    pub(crate) fn of_command(&self, command: &Command, events: &[Event]) -> String {
+        capitalised(&match command {
+            Command::Input(node, text) => self
+                .of_protocol(&format!("do {} {text}", self.names[*node]))
+                .unwrap_or_else(|| format!("{} gets the input `{text}`.", self.title(*node))),
+            Command::Timeout(node, timer) => self
+                .of_protocol(&format!("timeout {} {timer}", self.names[*node]))
+                .unwrap_or_else(|| format!("the {timer} timer of {} fires.", self.title(*node))),
+            Command::Deliver(selection) => self
+                .of_one_message(events)
+                .unwrap_or_else(|| format!("{} arrive.", self.messages(selection))),
+            Command::Drop(selection) => self
+                .of_one_message(events)
+                .unwrap_or_else(|| format!("{} are lost.", self.messages(selection))),
+            Command::Settle(selection) => self
+                .of_one_message(events)
+                .unwrap_or_else(|| self.of_exchange(selection)),
+            Command::Keep(selection, _) => {
+                format!("the network holds back {}.", self.messages(selection))
+            }
+            Command::Release(_) => match self.of_one_message(events) {
+                Some(sentence) => format!("the network releases a message. {sentence}"),
+                None => "the network releases the messages that it has held back.".to_owned(),
+            },
+            Command::Cut(links) => match self.sides(links) {
+                (one, other) if links.len() == 1 => {
+                    format!("the link between {one} and {other} is cut.")
+                }
+                (one, other) => format!("the network cuts {one} off from {other}."),
+            },
+            Command::Heal(links) => {
+                let (one, other) = self.sides(links);
+                format!("{one} can reach {other} again.")
+            }
+            Command::Crash(node) => format!("{} crashes.", self.title(*node)),
+            Command::Restart(node) => format!("{} restarts.", self.title(*node)),
+            Command::Wait(time) => format!("the clock moves on by {}.", duration(*time)),
+            Command::Until(goal, body) => format!(
+                "{} This repeats until {}.",
+                self.of_moves(body),
+                self.condition(goal)
+            ),
+            Command::Expect(_) | Command::Given(_) => String::new(),
+        })
+    }
+
+    /// The sentence of the first pattern in `Playable::SENTENCES` that fits this move.
+    pub(crate) fn of_protocol(&self, text: &str) -> Option<String> {
+        let words = Vec::from_iter(text.split_whitespace());
+        let mut sentences = self.vocabulary.sentences.iter();
+        sentences.find_map(|(pattern, sentence)| self.fill(pattern, sentence, &words))
+    }
+
+    fn fill(&self, pattern: &str, sentence: &str, mut words: &[&str]) -> Option<String> {
+        let mut sentence = sentence.to_owned();
+        for part in pattern.split_whitespace() {
+            let count = if part.ends_with('*') { words.len() } else { 1 };
+            let (taken, rest) = words.split_at_checked(count.max(1))?;
+            words = rest;
+            if part.starts_with('@') {
+                let titles = taken.iter().map(|name| (self.vocabulary.title)(name));
+                sentence = sentence.replace(part, &enumeration(titles.collect()));
+            } else if part.starts_with('$') {
+                let values = taken.iter().map(|word| (*word).to_owned());
+                sentence = sentence.replace(part, &enumeration(values.collect()));
+            } else if taken != [part] {
+                return None;
+            }
+        }
+        words.is_empty().then(|| capitalised(&sentence))
+    }
+
+    fn of_one_message(&self, events: &[Event]) -> Option<String> {
+        let quoted = |text: &str| match text.chars().count() {
+            ..=LONGEST_QUOTED => format!("“{text}”"),
+            _ => "a message".to_owned(),
+        };
+        Some(capitalised(&match events {
+            [Event::Delivered(from, to, text)] => format!(
+                "{} receives {} from {}.",
+                self.title(*to),
+                quoted(text),
+                self.title(*from)
+            ),
+            [Event::Lost(from, to, text)] => format!(
+                "{} from {} does not reach {}.",
+                quoted(text),
+                self.title(*from),
+                self.title(*to)
+            ),
+            _ => return None,
+        }))
+    }
+
+    fn of_exchange(&self, selection: &Selection) -> String {
+        let kinds = kinds(selection);
+        match selection.from.as_slice() {
+            [] => format!("all {kinds}messages arrive, and so do the responses."),
+            [only] => format!("{} receives its own {kinds}messages.", self.title(*only)),
+            nodes => format!("{} exchange {kinds}messages.", self.titles(nodes)),
+        }
+    }
+
+    /// A noun in the plural.
+    fn messages(&self, selection: &Selection) -> String {
+        let mut text = format!("the {}messages", kinds(selection));
+        let Selection {
+            numbers, from, to, ..
+        } = selection;
+        if !numbers.is_empty() {
+            let numbers = numbers.iter().map(|number| format!("#{number}"));
+            return format!("{text} {}", enumeration(numbers.collect()));
+        }
+        for (preposition, nodes) in [("from", from), ("to", to)] {
+            if !nodes.is_empty() {
+                text += &format!(" {preposition} {}", self.titles(nodes));
+            }
+        }
+        if from.is_empty() && to.is_empty() {
+            text += " in flight";
+        }
+        text
+    }
+
+    /// The nodes at the first ends of these links, and those at the second ends.
+    fn sides(&self, links: &[Link]) -> (String, String) {
+        let side = |end: fn(&Link) -> usize| {
+            let mut nodes = Vec::from_iter(links.iter().map(end));
+            nodes.sort_unstable();
+            nodes.dedup();
+            self.titles(&nodes)
+        };
+        (side(|link| link.0), side(|link| link.1))
+    }
+
+    fn condition(&self, condition: &Condition) -> String {
+        let Condition { fact, value, .. } = condition;
+        let relation = if condition.is_equal { "is" } else { "is not" };
+        let node = self.title(condition.node);
+        format!("`{fact}` of {node} {relation} `{value}`")
+    }
+
+    pub(crate) fn title(&self, node: usize) -> String {
+        (self.vocabulary.title)(&self.names[node])
+    }
+
+    fn titles(&self, nodes: &[usize]) -> String {
+        enumeration(nodes.iter().map(|node| self.title(*node)).collect())
+    }
+}
+
+/// With a space behind them, if there are any.
+fn kinds(selection: &Selection) -> String {
+    match selection.kinds.as_slice() {
+        [] => String::new(),
+        kinds => kinds.join(" and ") + " ",
+    }
+}
+
+fn enumeration(mut items: Vec<String>) -> String {
+    let last = items.pop().unwrap_or_default();
+    if items.is_empty() {
+        return last;
+    }
+    format!("{} and {last}", items.join(", "))
+}
+
+pub(crate) fn capitalised(text: &str) -> String {
+    let mut letters = text.chars();
+    let first = letters.next().into_iter().flat_map(char::to_uppercase);
+    first.chain(letters).collect()
+}
+
+pub(crate) fn duration(time: Duration) -> String {
+    match time.as_millis() {
+        millis if millis % 1_000 != 0 || millis == 0 => format!("{millis} ms"),
+        millis if millis % 60_000 != 0 || millis == 60_000 => format!("{} s", millis / 1_000),
+        millis => format!("{} minutes", millis / 60_000),
+    }
+}
