@@ -17,6 +17,7 @@ import { pictureInWords } from "./picture-words.js";
  * @property {(low: number, high: number) => void} onLink
  * @property {(from: number, to: number) => void} [onMessages]
  * @property {(node: DrawnNode) => string} [nodeLabel] What a click on the node does.
+ * @property {boolean} [isWide] Puts the charts beside the cluster, however little room there is.
  * @property {string[]} [kinds] The kinds of messages. Each gets a shape and a colour, which a key explains.
  */
 
@@ -131,6 +132,8 @@ export class Drawing {
     this.#canvas.addEventListener("keydown", (event) => {
       if (event.key === "Enter" || event.key === " ") this.#activate(event);
     });
+    this.#isWide ||= Boolean(options.isWide);
+    if (options.isWide) return;
     new ResizeObserver(([{ contentRect }]) => {
       if (contentRect.width === 0 || this.#isWide === contentRect.width >= WIDE_FROM) return;
       this.#isWide = !this.#isWide;

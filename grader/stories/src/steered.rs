@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use testbed::{Broken, Check, Envelope, Event, NodeId, Replay, World};
 
+use crate::links::Links;
 use crate::picture::{Picture, Viewpoint};
 use crate::playable::{Playable, Scenario};
 use crate::playground::Playground;
@@ -66,8 +67,13 @@ pub(crate) trait Steered {
     fn facts(&self, node: usize) -> Option<Vec<(&'static str, String)>>;
     /// None while the node is down.
     fn picture(&self, node: usize, names: &[String]) -> Option<Picture>;
-    fn guarantees(&self) -> Vec<String>;
     fn continue_unchecked(&mut self);
+    /// Their names. None are left after [`Steered::continue_unchecked`].
+    fn guarantees(&self) -> Vec<String>;
+    /// Tells nodes that share their state. The caller loses the messages on a cut link.
+    fn set_link(&mut self, one: usize, other: usize, is_cut: bool);
+    /// Those of nodes that share their state, where an input may cut a link too.
+    fn links(&self) -> Option<&Links>;
 }
 
 /// A graded simulation, one step before it fails.
@@ -91,7 +97,11 @@ pub(crate) struct Protocol {
     /// None if the exercise has no graded simulations.
     pub(crate) replay: fn() -> Option<Replay>,
     pub(crate) sample_inputs: fn(usize, &[String]) -> Vec<String>,
+    pub(crate) buttons: fn(&str, &[String]) -> Vec<Button>,
 }
+
+/// A label and an input.
+pub(crate) type Button = (&'static str, String);
 
 impl Protocol {
     pub(crate) fn new<P: Playable>() -> Self {
@@ -104,16 +114,15 @@ impl Protocol {
                 inputs: P::INPUTS,
                 shorthands: P::SHORTHANDS,
                 no_restart: P::NO_RESTART,
+                sentences: P::SENTENCES,
+                title: P::title,
             },
             legend: P::LEGEND,
             playground: P::playground,
             open: |names| {
                 let mut world = P::cluster(names)?.steer(SEED);
                 P::guarantees(&mut world, names);
-                Ok(Box::new(Typed {
-                    world,
-                    sent: Vec::new(),
-                }))
+                Ok(Box::new(Typed::new(world)))
             },
             open_failure: |seed| {
                 let failure = scenarios::<P>()
@@ -127,10 +136,7 @@ impl Protocol {
                         .ids()
                         .map(|id| format!("{prefix}{id}"))
                         .collect(),
-                    world: Box::new(Typed {
-                        world: failure.world,
-                        sent: Vec::new(),
-                    }),
+                    world: Box::new(Typed::new(failure.world)),
                     next: failure.next,
                     broken: failure.broken,
                 })
@@ -145,6 +151,7 @@ impl Protocol {
                 replay
             },
             sample_inputs: P::sample_inputs,
+            buttons: P::buttons,
         }
     }
 }
@@ -161,6 +168,18 @@ fn scenarios<P: Playable>() -> Vec<Scenario<P>> {
 struct Typed<P: Playable> {
     world: World<P>,
     sent: Vec<Envelope<P::Message>>,
+    links: Option<Links>,
+}
+
+impl<P: Playable> Typed<P> {
+    fn new(world: World<P>) -> Self {
+        let links = world.nodes().find_map(|(_, node)| node.links());
+        Self {
+            world,
+            sent: Vec::new(),
+            links,
+        }
+    }
 }
 
 fn id(node: usize) -> NodeId {
@@ -279,11 +298,21 @@ impl<P: Playable> Steered for Typed<P> {
         Some(self.world.get(at.id)?.picture(at))
     }
 
+    fn continue_unchecked(&mut self) {
+        self.world.continue_unchecked();
+    }
+
     fn guarantees(&self) -> Vec<String> {
         self.world.invariant_names().map(str::to_owned).collect()
     }
 
-    fn continue_unchecked(&mut self) {
-        self.world.continue_unchecked();
+    fn set_link(&mut self, one: usize, other: usize, is_cut: bool) {
+        if let Some(links) = &self.links {
+            links.set_cut(id(one), id(other), is_cut);
+        }
+    }
+
+    fn links(&self) -> Option<&Links> {
+        self.links.as_ref()
     }
 }

@@ -36,6 +36,11 @@ const MODULES: &[&str] = &[
     "narration",
     "player",
     "hunt",
+    "playback",
+    "playground-parts",
+    "found",
+    "playground",
+    "gallery",
     "worker",
     "wasm",
     "book",
@@ -171,11 +176,12 @@ fn page(folder: &Path) -> Result<Files, Box<dyn Error>> {
             script = script + line.strip_prefix("export ").unwrap_or(line) + "\n";
         }
     }
+    let mut style = String::new();
+    for sheet in ["page.css", "picture.css", "playground.css"] {
+        style += &super::read(&folder.join(sheet))?;
+    }
     Ok(Files::from([
         ("live/page.js".to_owned(), script + "})();\n"),
-        (
-            "live/page.css".to_owned(),
-            super::read(&folder.join("page.css"))? + &super::read(&folder.join("picture.css"))?,
-        ),
+        ("live/page.css".to_owned(), style),
     ]))
 }

@@ -139,11 +139,15 @@ impl Replay {
             Step::Restart(node) => return Some(self.world.restart(*node)),
             Step::Crash(node) => self.world.crash(*node),
             Step::SetLink(changed, true) => {
-                self.cut_links.insert(*changed).then_some(())?;
+                self.cut_links.insert(*changed);
+                self.world.set_link(changed.0, changed.1, true);
                 self.messages
                     .retain(|_, sent| link(sent.from, sent.to) != *changed);
             }
-            Step::SetLink(changed, false) => self.cut_links.remove(changed).then_some(())?,
+            Step::SetLink(changed, false) => {
+                self.cut_links.remove(changed);
+                self.world.set_link(changed.0, changed.1, false);
+            }
             Step::Wait(time) => self.world.wait(Duration::from_millis(*time)),
         }
         Some(Ok(()))

@@ -52,7 +52,7 @@ impl<P: Process> World<P> {
         });
     }
 
-    /// The names that [`World::invariant`] was given.
+    /// The names of the invariants, in the order in which they were added.
     pub fn invariant_names(&self) -> impl Iterator<Item = &str> {
         self.rules.always.iter().map(|rule| rule.name.as_str())
     }
