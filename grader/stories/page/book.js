@@ -64,7 +64,12 @@ function startPlayground(place) {
   const cluster = /** @type {any} */ (globalThis).liveClusters[place.dataset.playground ?? ""];
   const items = place.querySelector("template")?.content.querySelectorAll("li") ?? [];
   const rules = [...items].map(({ dataset: { story = "", nodes }, textContent: label }) => ({ story, nodes, label }));
-  const setting = { ask: askerOf(cluster, false), askForFrame: askerOf(cluster, true), stories: cluster.stories, rules };
+  const setting = {
+    ask: askerOf(cluster, false),
+    askForFrame: askerOf(cluster, true),
+    stories: cluster.stories,
+    rules,
+  };
   return new Playground(place, setting);
 }
 

@@ -40,7 +40,10 @@ async function showRun(parent, outline, id) {
   const figure = html("div");
   fill(parent, figure);
   if (id === PLAYGROUND) {
-    void new Playground(figure, { ask: (request) => engine(request), askForFrame: (request) => post("frame", request) });
+    void new Playground(figure, {
+      ask: (request) => engine(request),
+      askForFrame: (request) => post("frame", request),
+    });
     return;
   }
   try {
@@ -59,7 +62,10 @@ async function showPage(main) {
   document.title = `Play ${exercise}`;
   /** @type {Outline} */
   const outline = await engine({ ask: "outline" });
-  const titles = new Map([[PLAYGROUND, "Playground: the cluster runs by itself"], [FREE_PLAY, "Free play: you make every move"]]);
+  const titles = new Map([
+    [PLAYGROUND, "Playground: the cluster runs by itself"],
+    [FREE_PLAY, "Free play: you make every move"],
+  ]);
   for (const { narration } of outline.plots) titles.set(narration.name, narration.title || narration.name);
   const linked = isFoundStory(linkedFigure()) ? PLAYGROUND : (linkedFigure() ?? PLAYGROUND);
   if (linked.startsWith(SEED) && !titles.has(linked))

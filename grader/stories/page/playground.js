@@ -163,7 +163,11 @@ export class Playground {
   /** @param {boolean} isWeatherBad */
   #begin(isWeatherBad) {
     const seed = (this.#playback.run.seed + 1) >>> 0;
-    this.#playback.begin({ nodes: this.#missing?.nodes, seed, actions: isWeatherBad ? [[0, { bad_weather: true }]] : [] });
+    this.#playback.begin({
+      nodes: this.#missing?.nodes,
+      seed,
+      actions: isWeatherBad ? [[0, { bad_weather: true }]] : [],
+    });
   }
 
   /** @param {string} notice */
@@ -198,7 +202,8 @@ export class Playground {
     const { frame } = this.#playback;
     if (!frame) return;
     const { name, down_since: since } = frame.nodes[node];
-    if (since === null) this.#act({ kill: node }, `You have killed ${name}; click it again to revive it. ${killNote(frame)}`);
+    if (since === null)
+      this.#act({ kill: node }, `You have killed ${name}; click it again to revive it. ${killNote(frame)}`);
     else this.#act({ revive: node }, `You have revived ${name}.`);
   }
 

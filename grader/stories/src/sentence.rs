@@ -201,7 +201,7 @@ fn kinds(selection: &Selection) -> String {
     }
 }
 
-fn enumeration(mut items: Vec<String>) -> String {
+pub(crate) fn enumeration(mut items: Vec<String>) -> String {
     let last = items.pop().unwrap_or_default();
     if items.is_empty() {
         return last;

@@ -1,22 +1,27 @@
-//! Sentences for moves that no author has written: what happens in each line, and what it changes.
+//! A story for moves that no author has written: what happens in each line, and what it changes.
+
+use std::collections::BTreeSet;
 
 use serde::Serialize;
-use spacetime::story::{Event, Node};
+use spacetime::story::Node;
 
-use crate::game::{Game, Start};
+use crate::command::Command;
+use crate::game::{Game, Played, Start};
 use crate::guard::{TIME_LIMIT, within};
 use crate::lines::MOST_LINES;
+use crate::sentence::{Wording, capitalised, enumeration};
 use crate::steered::Protocol;
 use crate::words::with_plain_spaces;
 
 #[derive(Serialize)]
 pub(crate) struct Narrated {
-    /// One for each move.
+    /// For each move, what happens and what follows from it.
     pub(super) sentences: Vec<String>,
-    /// The text of a story with a scene for each move.
+    /// The text of a story with a scene for each move. It leaves out what follows, which differs with the rule.
     pub(super) story: String,
 }
 
+/// It ends with the first move that the code cannot make.
 pub(crate) fn narrate(
     protocol: &Protocol,
     start: &str,
@@ -37,25 +42,20 @@ pub(crate) fn narrate(
         };
         for line in moves {
             let before = game.take_frame().nodes;
-            let cut_before = game.cut_links.clone();
-            let played = game.play(line);
-            let mut sentences = Vec::new();
-            for (links, verb) in [
-                (game.cut_links.difference(&cut_before), "is cut"),
-                (cut_before.difference(&game.cut_links), "heals"),
-            ] {
-                let name = |node: &usize| &game.names[*node];
-                sentences.extend(links.map(|(one, other)| {
-                    format!("The link between {} and {} {verb}.", name(one), name(other))
-                }));
-            }
-            sentences.extend(events(&game.frame.events, &game.names));
-            sentences.extend(changes(&before, &game.frame.nodes));
-            sentences.extend(played.as_ref().err().map(ToString::to_string));
-            let text = with_plain_spaces(&sentences.join(" "));
-            narrated.story += &format!("\n> {text}\n{}", with_plain_spaces(line));
-            narrated.sentences.push(text);
-            if played.is_err() {
+            let outcome = game.play_and_list(line);
+            let wording = game.wording();
+            let scene = match &outcome {
+                Ok(played) => what_happens(&wording, played),
+                Err(_) => wording.of_line(line)?,
+            };
+            let result = match &outcome {
+                Ok(_) => what_changes(&wording, &before, &game.frame.nodes),
+                Err(stop) => format!(" {stop}"),
+            };
+            let [text, line] = [&scene, line].map(|text| with_plain_spaces(text));
+            narrated.story += &format!("\n> {text}\n{line}");
+            narrated.sentences.push(scene + &result);
+            if outcome.is_err() {
                 break;
             }
         }
@@ -63,102 +63,91 @@ pub(crate) fn narrate(
     })
 }
 
-fn events(events: &[Event], names: &[String]) -> Vec<String> {
-    let node = |index: usize| subject(&names[index]);
+/// The first event, and the nodes that the messages after it reach. Messages that are lost or held back go unmentioned.
+fn what_happens(wording: &Wording<'_>, played: &[Played]) -> String {
     let mut sentences = Vec::new();
-    // The node at which the exchange begins, and those that it talks to.
     let mut first = None;
-    let mut reached: Vec<usize> = Vec::new();
-    let mut answering: Vec<usize> = Vec::new();
-    for event in events {
-        match event {
-            Event::Waited(millis) => sentences.push(format!("{millis} ms pass.")),
-            Event::Local(at, text) => {
-                first = Some(*at);
-                sentences.push(match text.as_str() {
-                    "crashes" | "restarts" => capitalized(&format!("{} {text}.", node(*at))),
-                    _ if text.ends_with(" timer fires") => format!("At {}, the {text}.", node(*at)),
-                    _ => format!("A client gives {} `{text}`.", node(*at)),
-                });
+    let mut reached = BTreeSet::new();
+    let mut answering = BTreeSet::new();
+    for step in played {
+        match &step.source.command {
+            Command::Keep(..) | Command::Drop(_) | Command::Deliver(_) | Command::Release(_) => {}
+            command => {
+                sentences.push(wording.of_command(command, &step.events));
+                if let Command::Input(node, _)
+                | Command::Timeout(node, _)
+                | Command::Restart(node) = command
+                {
+                    first = Some(*node);
+                }
             }
-            Event::Delivered(from, to, text) if first.is_none() => {
-                first = Some(*to);
-                sentences.push(format!(
-                    "A late message from {} reaches {}: `{text}`.",
-                    node(*from),
-                    node(*to)
-                ));
+        }
+        for message in &step.delivered {
+            match first {
+                Some(node) if node == message.to => {
+                    answering.insert(message.from);
+                }
+                Some(_) => {
+                    reached.insert(message.to);
+                }
+                None => {
+                    first = Some(message.to);
+                    sentences.push(format!(
+                        "A late message from {} reaches {}: `{}`.",
+                        wording.title(message.from),
+                        wording.title(message.to),
+                        message.text
+                    ));
+                }
             }
-            Event::Delivered(from, to, _) if Some(*to) == first => answering.push(*from),
-            Event::Delivered(_, to, _) => reached.push(*to),
-            _ => {}
         }
     }
-    for list in [&mut reached, &mut answering] {
-        list.sort_unstable();
-        list.dedup();
-    }
-    let listed =
-        |nodes: &[usize]| in_words(nodes.iter().map(|node| names[*node].clone()).collect());
-    if !answering.is_empty() && answering == reached {
-        sentences.push(format!("It talks with {}.", listed(&reached)));
-    } else {
-        if !reached.is_empty() {
-            sentences.push(format!("Its messages reach {}.", listed(&reached)));
-        }
+    if let Some(node) = first {
+        let mut clauses = Vec::new();
+        let titles = |nodes: &BTreeSet<usize>| {
+            enumeration(nodes.iter().map(|node| wording.title(*node)).collect())
+        };
         if !answering.is_empty() {
-            sentences.push(format!("It hears from {}.", listed(&answering)));
+            clauses.push(format!("hears back from {}", titles(&answering)));
+        }
+        let silent = &reached - &answering;
+        if !silent.is_empty() {
+            let also = if clauses.is_empty() { "" } else { "also " };
+            clauses.push(format!("{also}reaches {}", titles(&silent)));
+        }
+        if !clauses.is_empty() {
+            sentences.push(capitalised(&format!(
+                "{} {}.",
+                wording.title(node),
+                clauses.join(", and ")
+            )));
         }
     }
-    sentences
+    sentences.join(" ")
 }
 
-/// Nodes with the same new facts are named together.
-fn changes(before: &[Node], after: &[Node]) -> Option<String> {
+/// With a space in front, unless it is empty. Nodes with the same new facts are named together.
+fn what_changes(wording: &Wording<'_>, before: &[Node], after: &[Node]) -> String {
     let mut groups: Vec<(Vec<String>, String)> = Vec::new();
-    for (old, new) in before.iter().zip(after) {
+    for (node, (old, new)) in before.iter().zip(after).enumerate() {
         let changed = new.facts.iter().filter(|fact| !old.facts.contains(fact));
-        let facts = in_words(
+        let facts = enumeration(
             changed
                 .map(|(name, value)| format!("{name} `{value}`"))
                 .collect(),
         );
         match groups.iter_mut().find(|(_, other)| *other == facts) {
-            Some((nodes, _)) => nodes.push(new.name.clone()),
+            Some((nodes, _)) => nodes.push(wording.title(node)),
             None if facts.is_empty() => {}
-            None => groups.push((vec![new.name.clone()], facts)),
+            None => groups.push((vec![wording.title(node)], facts)),
         }
     }
     let clauses = Vec::from_iter(groups.into_iter().map(|(nodes, facts)| {
         let verb = if nodes.len() == 1 { "has" } else { "have" };
-        format!("{} {verb} {facts}", in_words(nodes))
+        format!("{} {verb} {facts}", enumeration(nodes))
     }));
-    (!clauses.is_empty()).then(|| format!("Now {}.", clauses.join("; ")))
-}
-
-/// A bare number would not be read as a name.
-fn subject(name: &str) -> String {
-    if name.parse::<u64>().is_ok() {
-        format!("node {name}")
-    } else {
-        name.to_owned()
+    if clauses.is_empty() {
+        return String::new();
     }
-}
-
-/// A node's own name keeps its case.
-fn capitalized(sentence: &str) -> String {
-    match sentence.strip_prefix("node ") {
-        Some(rest) => format!("Node {rest}"),
-        None => sentence.to_owned(),
-    }
-}
-
-/// `a`, `a and b`, `a, b and c`.
-fn in_words(mut items: Vec<String>) -> String {
-    let last = items.pop().unwrap_or_default();
-    if items.is_empty() {
-        last
-    } else {
-        format!("{} and {last}", items.join(", "))
-    }
+    format!(" Now {}.", clauses.join("; "))
 }
