@@ -1,12 +1,16 @@
 // The picture in a story or a hunt, where time stands still and each message waits for the reader.
 
-/** @import { Board } from "./types.js" */
-/** @import { Still } from "./picture-types.js" */
+/** @import { Board, View } from "./types.js" */
+/** @import { DrawnNode, Still } from "./picture-types.js" */
 import { Drawing } from "./picture.js";
 
 const FLIGHT_MS = 350;
 /** Of one step. A longer exchange is read better in the timeline. */
 const MOST_FLIGHTS = 6;
+
+/** @type {(view: View) => DrawnNode[]} */
+const drawnNodes = ({ nodes, pictures }) =>
+  nodes.map(({ state }, node) => ({ name: state.name, is_down: state.is_down, picture: pictures[node] }));
 
 /** @type {(board: Board) => Still} */
 function stillOfBoard({ view, names, chosen }) {
@@ -21,11 +25,7 @@ function stillOfBoard({ view, names, chosen }) {
   );
   const breach = view.timeline.find((entry) => entry.broken)?.event;
   return {
-    nodes: view.nodes.map(({ state }, node) => ({
-      name: state.name,
-      is_down: state.is_down,
-      picture: view.pictures[node],
-    })),
+    nodes: drawnNodes(view),
     cutLinks: view.cut_links,
     culprit: breach?.delivered?.[1] ?? breach?.local?.[0],
     chosen,
@@ -49,6 +49,11 @@ export class BoardPicture {
     nodeLabel: (node) => `Show the moves of ${node.name}${node.is_down ? ", which is down" : ""}`,
   });
   element = this.#drawing.element;
+
+  /** @param {View} ending Of the story. The charts that it leaves empty are not drawn. */
+  prepareFor(ending) {
+    this.#drawing.prepareFor(drawnNodes(ending));
+  }
 
   /**
    * @param {Board} board

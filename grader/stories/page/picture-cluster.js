@@ -4,7 +4,8 @@
 /** @import { Layout } from "./picture-layout.js" */
 import { NODE_RADIUS, alongRoute, routeLength, routeOf } from "./picture-layout.js";
 import { hasRival, linksOf } from "./picture-meaning.js";
-import { CROWN_PATH, boxAt, chipOf, groupAt, hueOf, pathOf, sketch, textAt, textWidth } from "./picture-sketch.js";
+import { CROWN_PATH, OPINION_COLOURS, boxAt, chipOf, groupAt, hueOf, pathOf, sketch } from "./picture-sketch.js";
+import { textAt, textWidth } from "./picture-sketch.js";
 
 /** @type {(shape: Picture["shape"]) => SketchChild[]} */
 function outlineOf(shape) {
@@ -26,17 +27,17 @@ function outlineOf(shape) {
       ];
     case "store":
       return [
-        pathOf("body", "M-27 -21a27 8 0 0 1 54 0v42a27 8 0 0 1 -54 0z"),
-        pathOf("detail", "M-27 -21a27 8 0 0 0 54 0"),
+        pathOf("body", "M-27 -25a27 8 0 0 1 54 0v41a27 8 0 0 1 -54 0z"),
+        pathOf("detail", "M-27 -25a27 8 0 0 0 54 0"),
       ];
     case "phone":
-      return [boxAt(-21, -34, 42, 66, "body", 8), pathOf("detail", "M-6 -27h12")];
+      return [boxAt(-21, -38, 42, 66, "body", 8), pathOf("detail", "M-6 -31h12")];
     case "clock": {
       const hours = [...Array(12).keys()].map((hour) => {
         const [x, y] = [Math.cos((hour * Math.PI) / 6), Math.sin((hour * Math.PI) / 6)];
         return `M${23 * x} ${23 * y}L${27 * x} ${27 * y}`;
       });
-      return [disc, pathOf("detail", `${hours.join("")}M-7 -19l7 7l9 -5`)];
+      return [pathOf("body", "M-3 -27v-6h-5v-6h16v6h-5v6"), disc, pathOf("detail", hours.join(""))];
     }
     default:
       return [disc];
@@ -69,15 +70,18 @@ const shapeButton = (key, kind, label, more, ...shapes) =>
   );
 
 /** @type {(still: Still, layout: Layout, index: number, label: string) => Sketch} */
-function nodeSketch({ nodes, chosen, culprit }, { places, scale }, index, label) {
+function nodeSketch({ nodes, chosen, culprit }, { places, scale, width }, index, label) {
   const node = nodes[index];
   const { shape, role, term, votes, holds } = node.picture;
   const isRival = hasRival(node, nodes);
-  const room = shape === "phone" ? 36 : 46;
+  const room = shape === "phone" || shape === "clock" ? 36 : 46;
   const size = Math.min(17, ...nodes.map((it) => (17 * room) / textWidth(it.name, 17)));
-  const nameY = term ? -6 : { liar: 6, client: 5, store: 4, clock: 2 }[/** @type {string} */ (shape)];
+  const nameY = term ? -6 : { liar: 6, client: 5, store: 1, phone: -3 }[/** @type {string} */ (shape)];
   const held = holds && chipOf(holds, { room: 108 });
   const caption = node.is_down ? "down" : role;
+  // A long caption at the edge moves inwards.
+  const half = textWidth(caption ?? "", 11) / 2;
+  const shift = Math.max(0, half - places[index].x / scale) - Math.max(0, half - (width - places[index].x) / scale);
   return shapeButton(
     `node ${node.name}`,
     `node ${shape} ${hueOf(term?.[1])}${node.is_down ? " down" : ""}${isRival ? " rival" : ""}`,
@@ -96,7 +100,7 @@ function nodeSketch({ nodes, chosen, culprit }, { places, scale }, index, label)
       term && textAt(0, 10, "term", term[1] > 99 ? term[1] : term.join(" ")),
       held ? held.at(-held.width / 2, NODE_RADIUS + 3) : votes && voteDots(votes, nodes),
     ),
-    caption && textAt(0, held || votes ? 51 : 45, "role", caption),
+    caption && textAt(shift, held || votes ? 51 : 45, "role", caption),
     node.is_down && groupAt(-25, -23, "stop", sketch("circle", { r: 10 }), pathOf("", "M-4 -4l8 8m0 -8l-8 8")),
     culprit === index && groupAt(27, -21, "alarm", sketch("circle", { r: 10 }), pathOf("", "M0 -5v5.5m0 4v0.5")),
   );
@@ -146,21 +150,45 @@ function waitingSketch({ nodes, chosen }, layout, { from, to, count, isHeld }) {
   );
 }
 
+/** An arrow to each node that this one suspects or has given up. @type {(still: Still, layout: Layout, from: number) => Sketch[]} */
+function accusations({ nodes }, layout, from) {
+  const { picture, is_down: isDown } = nodes[from];
+  const opinions = isDown ? [] : picture.parts.flatMap((it) => (it.kind === "opinions" ? it.opinions : []));
+  return opinions.slice(0, nodes.length).flatMap((it, to) => {
+    if (!it || it[0] === "alive" || to === from) return [];
+    const [sign] = it;
+    const route = routeOf(layout, from, to);
+    const { x, y, degrees } = alongRoute(route, 1 - Math.min(0.35, 30 / routeLength(route)));
+    const arrow = sketch("path", {
+      class: "accusation",
+      d: "M-20 0h44m-6 -5l6 5l-6 5",
+      transform: `rotate(${degrees})`,
+    });
+    const chip = chipOf({ text: "", mark: "firm", colour: OPINION_COLOURS[sign] }, { sign });
+    return groupAt(x, y, "", arrow, chip.at(-chip.width / 2, 0));
+  });
+}
+
+/** A button as a mere shape. @type {(button: Sketch) => Sketch} */
+const withoutAction = ({ attributes, children }) =>
+  sketch("g", { class: attributes.class, transform: attributes.transform }, ...children.slice(1));
+
 /**
  * What lies below the things that move, and what lies above them.
  * @param {Still} still
  * @param {Layout} layout
- * @param {(node: DrawnNode) => string} labelOf
+ * @param {import("./picture.js").DrawingOptions} options
  */
-export function clusterSketch(still, layout, labelOf) {
+export function clusterSketch(still, layout, { onNode, onLink, nodeLabel = (node) => node.name }) {
   const frames = layout.frames.map(({ name, x, y, width, height }) =>
     groupAt(x, y, "group", boxAt(0, 0, width, height, "", 12), textAt(9, 12, "start small", name)),
   );
+  const links = linksOf(still.nodes).map(([low, high]) => linkSketch(still, layout, low, high));
+  const nodes = still.nodes.map((node, index) => nodeSketch(still, layout, index, nodeLabel(node)));
+  const arrows = still.nodes.flatMap((_, index) => accusations(still, layout, index));
+  const waiting = (still.waiting ?? []).map((it) => waitingSketch(still, layout, it));
   return {
-    below: [...frames, ...linksOf(still.nodes).map(([low, high]) => linkSketch(still, layout, low, high))],
-    above: [
-      ...still.nodes.map((node, index) => nodeSketch(still, layout, index, labelOf(node))),
-      ...(still.waiting ?? []).map((it) => waitingSketch(still, layout, it)),
-    ],
+    below: [...frames, ...(onLink ? links : links.map(withoutAction)), sketch("g", { class: "moving" }, ...arrows)],
+    above: [...(onNode ? nodes : nodes.map(withoutAction)), ...waiting],
   };
 }

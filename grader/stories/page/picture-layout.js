@@ -4,9 +4,10 @@
 
 /**
  * @typedef {object} Layout
+ * @property {number} width
  * @property {number} height
  * @property {Point[]} places
- * @property {number} scale Of a node. It is below 1 in a crowded tier.
+ * @property {number} scale Of a node. It is below 1 in a crowd.
  * @property {{name: string, x: number, y: number, width: number, height: number}[]} frames
  */
 
@@ -22,13 +23,19 @@ function circleLayout(count, width) {
   const angles = Array.from({ length: count }, (_, index) => first + (2 * Math.PI * index) / count);
   const [xs, ys] = [angles.map(Math.cos), angles.map(Math.sin)];
   const [top, bottom] = [Math.min(...ys), Math.max(...ys)];
-  const across = count < 3 ? 0 : Math.min(250, 70 + 26 * count);
-  const reach = Math.min(width / 2 - 50, count < 5 ? 100 : 130);
+  const reach = Math.min(width / 2 - 50, Math.max(100, 26 * count));
+  const across = count < 3 ? 0 : Math.min(2 * reach + 20, 70 + 26 * count);
   const places = angles.map((_, index) => ({
     x: width / 2 + (count > 1 ? (reach * xs[index]) / Math.max(...xs) : 0),
     y: ABOVE_NODE + (across && (across * (ys[index] - top)) / (bottom - top)),
   }));
-  return { height: ABOVE_NODE + across + BELOW_NODE, places, scale: count > 7 ? 0.8 : 1, frames: [] };
+  return {
+    width,
+    height: ABOVE_NODE + across + BELOW_NODE,
+    places,
+    scale: count < 3 ? 1 : Math.min(1, (across + 2 * reach) / (64 * count)),
+    frames: [],
+  };
 }
 
 /** @type {(nodes: DrawnNode[], width: number) => Layout} */
@@ -36,7 +43,7 @@ function tierLayout(nodes, width) {
   const tierOf = (/** @type {DrawnNode} */ node) => node.picture.tier ?? 0;
   const tiers = [...new Set(nodes.map(tierOf))].sort((one, other) => one - other);
   /** @type {Layout} */
-  const layout = { height: 0, places: [], scale: 1, frames: [] };
+  const layout = { width, height: 0, places: [], scale: 1, frames: [] };
   let y = ABOVE_NODE - TIER_DISTANCE;
   for (const tier of tiers) {
     const row = nodes.filter((it) => tierOf(it) === tier);

@@ -33,6 +33,34 @@ export function chartsOf(nodes) {
   return [...charts.values()];
 }
 
+/** @type {(part: import("./picture-types.js").Part) => boolean} */
+function isBlank(part) {
+  if (part.kind === "items") return part.items.length === 0;
+  return part.kind === "bars" && part.bars.every(([, count]) => count === 0);
+}
+
+/**
+ * The titles of the charts and the names of the lanes that show something.
+ * @param {DrawnNode[]} nodes
+ */
+export function chartsInUse(nodes) {
+  const parts = nodes.flatMap((it) => it.picture.parts).filter((it) => !isBlank(it));
+  const lanes = parts.flatMap((it) => (it.kind === "axis" ? it.lanes : []));
+  return [...parts.map((it) => it.title), ...lanes.flatMap((it) => (it.spans.length > 0 ? it.name : []))];
+}
+
+/** @type {(charts: Chart[], names: Set<string>) => Chart[]} */
+export const chartsAmong = (charts, names) =>
+  charts
+    .filter((chart) => names.has(chart.title))
+    .map(({ title, rows }) => ({
+      title,
+      rows: rows.map(({ node, part }) => ({
+        node,
+        part: part.kind === "axis" ? { ...part, lanes: part.lanes.filter((it) => names.has(it.name)) } : part,
+      })),
+    }));
+
 /** Whether another node leads the same group in the same term. @type {(node: DrawnNode, nodes: DrawnNode[]) => boolean} */
 export function hasRival({ picture }, nodes) {
   const leaders = nodes.filter(

@@ -110,14 +110,14 @@ function laneSketch({ spans }, xOf, width) {
     if (end - start > 36) return chipOf(item, { width: end - start }).at(start, y);
     const text = [item.text, item.note].filter(Boolean).join(" ");
     const isLeft = end + 12 + textWidth(text, 10) > width;
+    const hasRoom = !spans[index + 1] || xOf(spans[index + 1].from) > end + 16 + textWidth(text, 10);
     const length = Math.max(10, end - start);
     return groupAt(
       (start + end - length) / 2,
       y,
       `item ${item.mark} ${hueOf(item.colour)}`,
       from === to ? boxAt(0, -5, 10, 10, "box") : boxAt(0, -11, length, 22, "box", 3),
-      index === spans.length - 1 &&
-        textAt(isLeft ? -5 : length + 5, 0, `${isLeft ? "end" : "start"} small beside`, text),
+      hasRoom && textAt(isLeft ? -5 : length + 5, 0, `${isLeft ? "end" : "start"} small beside`, text),
     );
   });
 }

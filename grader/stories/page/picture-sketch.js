@@ -6,7 +6,8 @@ import { svg } from "./dom.js";
 /** As in `picture.css`. */
 const SKETCH_FONT = "system-ui, sans-serif";
 const HUE_COUNT = 8;
-export const CHIP_HEIGHT = 22;
+const CHIP_HEIGHT = 22;
+const MOST_KNOWN_WIDTHS = 2000;
 
 /** @type {(tag: string, attributes?: import("./dom.js").Attributes, ...children: SketchChild[]) => Sketch} */
 export const sketch = (tag, attributes = {}, ...children) => ({
@@ -64,6 +65,8 @@ export function paint(parent, children) {
 
 /** @type {CanvasRenderingContext2D | null | undefined} */
 let textRuler;
+/** At a size of 100. @type {Map<string, number>} */
+const knownWidths = new Map();
 
 /** The width of bold text. @type {(text: string, size: number) => number} */
 export function textWidth(text, size) {
@@ -71,7 +74,10 @@ export function textWidth(text, size) {
     textRuler = document.createElement("canvas").getContext("2d");
     if (textRuler) textRuler.font = `600 100px ${SKETCH_FONT}`;
   }
-  return Math.ceil(((textRuler?.measureText(text).width ?? 60 * text.length) * size) / 100);
+  if (knownWidths.size > MOST_KNOWN_WIDTHS) knownWidths.clear();
+  const width = knownWidths.get(text) ?? textRuler?.measureText(text).width ?? 60 * text.length;
+  knownWidths.set(text, width);
+  return Math.ceil((width * size) / 100);
 }
 
 /** @type {(text: string, size: number, room: number) => string} */
@@ -99,6 +105,9 @@ const SIGNS = {
   dead: "M0 -5.5v11M-3.5 -2h7",
 };
 
+/** @type {Record<import("./picture-types.js").Opinion, number | undefined>} */
+export const OPINION_COLOURS = { alive: 3, suspect: 5, dead: undefined };
+
 export const CROWN_PATH = "M-12 0l-3 -14l8.5 6l6.5 -10l6.5 10l8.5 -6l-3 14z";
 
 /**
@@ -109,13 +118,13 @@ export const CROWN_PATH = "M-12 0l-3 -14l8.5 6l6.5 -10l6.5 10l8.5 -6l-3 14z";
  */
 export function chipOf(item, { width: fixed, room = fixed ?? 200, sign = item.mark } = {}) {
   const path = SIGNS[sign];
-  const signWidth = path ? 14 : 0;
+  const signWidth = path ? (item.text ? 14 : 10) : 0;
   const text = textWithin(item.text, 12, room - 10 - signWidth);
   const mainWidth = textWidth(text, 12);
   const noteRoom = room - 14 - signWidth - mainWidth;
   const note = item.note && noteRoom > 12 ? textWithin(item.note, 10, noteRoom) : "";
   const content = signWidth + mainWidth + (note ? textWidth(note, 10) + 4 : 0);
-  const width = fixed ?? Math.min(room, Math.max(CHIP_HEIGHT, content + 14));
+  const width = fixed ?? Math.min(room, Math.max(CHIP_HEIGHT, content + (item.text ? 14 : 0)));
   const left = (width - content) / 2;
   const shapes = [
     boxAt(0, -CHIP_HEIGHT / 2, width, CHIP_HEIGHT, "box"),
@@ -123,5 +132,5 @@ export function chipOf(item, { width: fixed, room = fixed ?? 200, sign = item.ma
     textAt(left + signWidth, 0, "start main", text),
     note && textAt(left + signWidth + mainWidth + 4, 0.5, "start small", note),
   ];
-  return { width, at: (x, y) => groupAt(x, y, `item ${item.mark} ${hueOf(item.colour)}`, ...shapes) };
+  return { width, at: (x, y) => groupAt(x, y, `item ${item.mark} ${sign} ${hueOf(item.colour)}`, ...shapes) };
 }

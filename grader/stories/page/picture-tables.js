@@ -3,13 +3,14 @@
 /** @import { BallotsPart, BarsPart, Block, Chart, DrawnNode, Item, ItemsPart, LogPart } from "./picture-types.js" */
 /** @import { OpinionsPart, Sketch, SketchChild, SlotsPart } from "./picture-types.js" */
 import { ballotRounds, logConflicts, logEnd, logEntryAt } from "./picture-meaning.js";
-import { CROWN_PATH, boxAt, chipOf, groupAt, hueOf, sketch, textAt, textWidth, textWithin } from "./picture-sketch.js";
+import { CROWN_PATH, OPINION_COLOURS, boxAt, chipOf, groupAt, hueOf, sketch } from "./picture-sketch.js";
+import { textAt, textWidth, textWithin } from "./picture-sketch.js";
 
 const TABLE_ROW = 28;
 const TABLE_HEAD = 16;
 const LOG_ROW = 32;
 /** Of the items that belong to the whole cluster. */
-const COMMON_LINES = 3;
+const COMMON_LINES = 4;
 
 /** The room for the names at the left of the rows. @type {(nodes: DrawnNode[]) => number} */
 export const nameColumn = (nodes) => Math.min(80, Math.max(...nodes.map((it) => textWidth(it.name, 12)))) + 24;
@@ -51,15 +52,20 @@ const logCell = ({ text, note, colour, mark }, x, width, isAtFault) =>
 /** @type {(chart: Chart<LogPart>, width: number, left: number) => Block} */
 export function logTable(chart, width, left) {
   const logs = chart.rows.map((it) => it.part);
-  const widest = Math.max(0, ...logs.flatMap((log) => log.entries.map((it) => textWidth(it.text, 12))));
+  const widest = Math.max(
+    0,
+    ...logs.flatMap((log) => log.entries.map((it) => Math.max(textWidth(it.text, 12), textWidth(it.note ?? "", 8)))),
+  );
   const count = Math.floor((width - left) / (Math.min(60, Math.max(30, widest + 6)) + 3));
   const step = (width - left) / count;
   const conflicts = logConflicts(chart);
   // One column stays free for the next entry, unless a conflict would be out of sight.
   const first = Math.max(1, Math.min(Math.max(...logs.map(logEnd)) + 2 - count, ...conflicts.keys()));
-  const indices = Array.from({ length: count }, (_, column) => first + column);
+  // An index keeps its element while the log moves to the left, so that only one column is drawn anew.
+  const columns = [...Array(count).keys()].sort((one, other) => ((first + one) % count) - ((first + other) % count));
   const height = TABLE_HEAD + LOG_ROW * logs.length;
-  const heads = indices.map((index, column) => {
+  const heads = columns.map((column) => {
+    const index = first + column;
     const isConflict = conflicts.has(index);
     return groupAt(
       left + step * column,
@@ -70,7 +76,10 @@ export function logTable(chart, width, left) {
     );
   });
   const rows = namedRows(chart, { left, top: TABLE_HEAD, step: LOG_ROW }, (log, row) => {
-    const cells = indices.map((index, column) => {
+    const cells = columns.map((column) => {
+      const index = first + column;
+      // The part has only the end of a long log.
+      if (log.snapshot < index && index < log.first) return textAt(step * (column + 0.5), 0, "small", "…");
       const isAtFault = conflicts.get(index)?.has(row) ?? false;
       const lacking = isAtFault ? /** @type {Item} */ ({ text: "lost", mark: "missing" }) : undefined;
       const entry = logEntryAt(log, index) ?? lacking;
@@ -82,7 +91,7 @@ export function logTable(chart, width, left) {
     return [
       ...cells,
       covered > 0 && logCell({ text, note: `to ${log.snapshot}`, mark: "firm" }, 0, step * covered - 3, false),
-      end < first && first > 1 && textAt(4, 0, "start small label", `← ends at ${end}`),
+      end < first && first > 1 && textAt(4, 0, "start small", `← ends at ${end}`),
     ];
   });
   const key = groupAt(
@@ -178,10 +187,12 @@ export function opinionsTable(chart, width, left, nodes) {
     opinions.slice(0, nodes.length).map((it, column) => {
       if (!it) return emptyCell(step * column, step - 4);
       const [sign, item] = it;
-      const colour = { alive: 3, suspect: 5, dead: undefined }[sign];
       // Where the word does not fit, the sign says the same.
       const short = step < 90 ? { text: step < 40 ? "" : (item.note ?? ""), note: "" } : {};
-      return chipOf({ colour, ...item, ...short }, { width: step - 4, sign }).at(step * column, 0);
+      return chipOf({ colour: OPINION_COLOURS[sign], ...item, ...short }, { width: step - 4, sign }).at(
+        step * column,
+        0,
+      );
     }),
   );
   const names = nodes.map((it) => (step < 70 ? it.name : `about ${it.name}`));

@@ -3,6 +3,9 @@
 /** @import { Chart, Content, DrawnNode, Item, Mark, Still } from "./picture-types.js" */
 import { ballotRounds, hasRival, logConflicts } from "./picture-meaning.js";
 
+/** From the end of a log. */
+const SPOKEN_ENTRIES = 8;
+
 /** @type {Record<Mark, string>} */
 const MARK_WORDS = {
   firm: "",
@@ -44,7 +47,9 @@ function partInWords(part, names) {
     case "log":
       return [
         ...(part.snapshot > 0 ? [`a snapshot up to index ${part.snapshot}`] : []),
-        ...part.entries.map((it, offset) => `${itemInWords(it)} at index ${part.first + offset}`),
+        ...part.entries
+          .map((it, offset) => `${itemInWords(it)} at index ${part.first + offset}`)
+          .slice(-SPOKEN_ENTRIES),
       ];
     case "items":
       return [...(part.omitted > 0 ? [`${part.omitted} earlier ones`] : []), ...part.items.map(itemInWords)];

@@ -4,7 +4,7 @@
 import { html, svg } from "./dom.js";
 import { clusterSketch } from "./picture-cluster.js";
 import { NODE_RADIUS, alongRoute, layoutOf, routeOf } from "./picture-layout.js";
-import { chartsOf } from "./picture-meaning.js";
+import { chartsAmong, chartsInUse, chartsOf } from "./picture-meaning.js";
 import { axisChart, ringChart } from "./picture-scales.js";
 import { groupAt, hueOf, paint, pathOf, sketch, textAt, textWidth } from "./picture-sketch.js";
 import { ballotsTable, barsTable, itemsTable, logTable } from "./picture-tables.js";
@@ -13,10 +13,11 @@ import { pictureInWords } from "./picture-words.js";
 
 /**
  * @typedef {object} DrawingOptions
- * @property {(node: number) => void} onNode
- * @property {(low: number, high: number) => void} onLink
+ * @property {(node: number) => void} [onNode] Without it, the nodes are not buttons.
+ * @property {(low: number, high: number) => void} [onLink]
  * @property {(from: number, to: number) => void} [onMessages]
  * @property {(node: DrawnNode) => string} [nodeLabel] What a click on the node does.
+ * @property {boolean} [isWide] Whether the charts stand beside the cluster. By default, they do if there is room.
  * @property {string[]} [kinds] The kinds of messages. Each gets a shape and a colour, which a key explains.
  */
 
@@ -124,19 +125,36 @@ export class Drawing {
   /** @type {DrawingOptions} */
   #options;
 
+  /** The charts and lanes that are drawn, unless all are. @type {Set<string> | undefined} */
+  #inUse;
+  /** It stays there when a chart is added. @type {number | undefined} */
+  #clusterTop;
+
   /** @param {DrawingOptions} options */
-  constructor(options) {
+  constructor(options = {}) {
     this.#options = options;
     this.#canvas.addEventListener("click", (event) => this.#activate(event));
     this.#canvas.addEventListener("keydown", (event) => {
       if (event.key === "Enter" || event.key === " ") this.#activate(event);
     });
+    this.#isWide = options.isWide ?? this.#isWide;
+    if (options.isWide !== undefined) return;
     new ResizeObserver(([{ contentRect }]) => {
       if (contentRect.width === 0 || this.#isWide === contentRect.width >= WIDE_FROM) return;
       this.#isWide = !this.#isWide;
       this.#drawn = "";
+      this.#clusterTop = undefined;
       if (this.#still) this.show(this.#still);
     }).observe(this.#gauge);
+  }
+
+  /**
+   * Leaves out the charts that a run will not use, given its nodes at the end. Such a chart appears if it is used after all.
+   * @param {DrawnNode[]} nodes
+   */
+  prepareFor(nodes) {
+    const names = chartsInUse(nodes);
+    if (names.length > 0) this.#inUse = new Set(names);
   }
 
   /** @param {Event} event */
@@ -146,8 +164,8 @@ export class Drawing {
     event.preventDefault();
     const { node, link, messages } = target.dataset;
     const [one, other] = (node ?? link ?? messages ?? "").split(" ").map(Number);
-    if (node) this.#options.onNode(one);
-    else if (link) this.#options.onLink(one, other);
+    if (node) this.#options.onNode?.(one);
+    else if (link) this.#options.onLink?.(one, other);
     else this.#options.onMessages?.(one, other);
   }
 
@@ -161,30 +179,30 @@ export class Drawing {
     this.#drawn = text;
     this.#still = still;
     const { nodes } = still;
-    const { kinds = [], nodeLabel = (node) => node.name } = this.#options;
-    const charts = chartsOf(nodes);
+    if (this.#inUse) for (const name of chartsInUse(nodes)) this.#inUse.add(name);
+    const charts = this.#inUse ? chartsAmong(chartsOf(nodes), this.#inUse) : chartsOf(nodes);
     const isBeside = this.#isWide && charts.length > 0;
     const width = this.#isWide ? WIDE_PICTURE : NARROW_PICTURE;
-    const clusterWidth = isBeside ? ([0, 120, 270][nodes.length] ?? NARROW_PICTURE) : NARROW_PICTURE;
+    const clusterWidth = isBeside ? ([0, 120, 270][nodes.length] ?? NARROW_PICTURE) : width;
     const chartsLeft = isBeside ? clusterWidth + 16 : 2;
     const layout = layoutOf(nodes, clusterWidth);
-    const key = packetKey(kinds, clusterWidth);
+    const key = packetKey(this.#options.kinds ?? [], clusterWidth);
     const stack = stackedCharts(charts, nodes, width - chartsLeft - 2);
     const clusterHeight = layout.height + key.height;
     const height = isBeside ? Math.max(clusterHeight, stack.height) : clusterHeight + stack.height;
 
-    const { below, above } = clusterSketch(still, layout, nodeLabel);
+    const { below, above } = clusterSketch(still, layout, this.#options);
     paint(this.#layers.below, [groupAt(0, layout.height, "", ...key.shapes), ...below]);
     paint(this.#layers.above, above);
     paint(this.#layers.charts, [
       groupAt(chartsLeft, isBeside ? (height - stack.height) / 2 : clusterHeight, "", ...stack.shapes),
     ]);
-    const corner = isBeside ? `0 ${(height - clusterHeight) / 2}` : `${(width - clusterWidth) / 2} 0`;
+    this.#clusterTop ??= isBeside ? (height - clusterHeight) / 2 : 0;
     /** @type {(element: Element, name: string, value: string) => void} */
     const update = (element, name, value) => {
       if (element.getAttribute(name) !== value) element.setAttribute(name, value);
     };
-    update(this.#cluster, "transform", `translate(${corner})`);
+    update(this.#cluster, "transform", `translate(0 ${this.#clusterTop})`);
     update(this.#canvas, "viewBox", `0 0 ${width} ${height}`);
     update(this.#canvas, "class", this.#isWide ? "ring" : "ring narrow");
     this.#words.textContent = pictureInWords(still, charts);

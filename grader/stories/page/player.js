@@ -93,6 +93,11 @@ export class Player {
     wanted.isWithoutRule ||= !setting.hasSwitch;
     const { run, view, problem } = await playPossiblePart((it) => Player.#viewOf(setting, it), wanted);
     const player = new Player(setting, run, view);
+    if (setting.hasSwitch && setting.plot.steps.length > 0) {
+      player.#picture.prepareFor(
+        await Player.#viewOf(setting, { ...usual, step: setting.plot.steps.length }).catch(() => view),
+      );
+    }
     parent.append(player.element);
     player.#show(run, view, problem);
     // The address keeps a move that has failed, so that a reload tries it on the corrected code.

@@ -1,10 +1,10 @@
-//! A server with its role and its votes, the snapshot and the log on its disk, and the members that it knows.
+//! A server with its role and its votes, the snapshot and the log on its disk, and the commands that it has applied.
 
 use std::collections::{BTreeSet, HashSet};
 
 use raft_consensus_deep::{LogEntry, RaftState};
 use stories::list;
-use stories::picture::{Item, Mark, Part, Picture, Shape, Viewpoint};
+use stories::picture::{Item, Part, Picture, Shape, Viewpoint};
 
 use super::server::{Power, Server};
 
@@ -18,9 +18,8 @@ fn command(entry: &LogEntry) -> String {
     }
 }
 
-fn configuration(members: &HashSet<u64>) -> Item {
-    let colour = members.iter().fold(0, |sum, id| id.wrapping_add(sum));
-    Item::new(format!("{{{}}}", list(BTreeSet::from_iter(members)))).colour(colour)
+fn set(members: &HashSet<u64>) -> String {
+    format!("{{{}}}", list(BTreeSet::from_iter(members)))
 }
 
 pub(super) fn of(server: &Server, at: Viewpoint<'_>) -> Picture {
@@ -33,14 +32,22 @@ pub(super) fn of(server: &Server, at: Viewpoint<'_>) -> Picture {
     let granted = server.votes.iter().filter(|(_, latest)| **latest == term);
     let voters = [at.id].into_iter().chain(granted.map(|(voter, _)| *voter));
     let voters = voters.filter(|voter| electorate.contains(voter));
+    // The members are worth a mention only if they are not simply all nodes.
+    let members = match pending {
+        Some(pending) => format!(" in {}+{}", set(current), set(pending)),
+        None if current.len() == at.names.len() => String::new(),
+        None => format!(" in {}", set(current)),
+    };
     let picture = match member.state() {
         _ if !has_power => Picture::new(Shape::Server, "no power"),
-        RaftState::Leader => Picture::new(Shape::Leader, "leader").votes(voters, electorate.len()),
-        RaftState::Candidate => Picture::new(Shape::Candidate, "candidate")
+        RaftState::Leader => {
+            Picture::new(Shape::Leader, format!("leader{members}")).votes(voters, electorate.len())
+        }
+        RaftState::Candidate => Picture::new(Shape::Candidate, format!("candidate{members}"))
             .timer("election")
             .votes(voters, electorate.len()),
         _ if electorate.contains(&at.id) => {
-            Picture::new(Shape::Server, "follower").timer("election")
+            Picture::new(Shape::Server, format!("follower{members}")).timer("election")
         }
         _ => Picture::new(Shape::Server, "not a member"),
     };
@@ -55,10 +62,11 @@ pub(super) fn of(server: &Server, at: Viewpoint<'_>) -> Picture {
         &disk.entries,
         |index, entry| Item::entry(command(entry), entry.term, index <= committed),
     );
-    let old = (!current.is_empty()).then(|| configuration(current));
-    let new = pending.map(|it| configuration(it).mark(Mark::Tentative).note("joint"));
     picture
         .term("term", term)
         .with(log.complete_if(has_power && member.state() == RaftState::Leader))
-        .with(Part::items("Members", old.into_iter().chain(new)))
+        .with(Part::items(
+            "Applied to the state machine",
+            server.applied.iter().map(Item::new),
+        ))
 }

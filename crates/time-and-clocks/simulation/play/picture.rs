@@ -19,8 +19,9 @@ fn point(ms: i128, item: Item) -> Span {
 fn offset(ms: i128) -> String {
     match ms.abs() {
         0 => "0 ms".to_owned(),
-        ..1_000 => format!("{ms:+} ms"),
-        _ => format!("{:+.1} s", ms as f64 / 1_000.0),
+        1..1_000 => format!("{ms:+} ms"),
+        1_000..120_000 => format!("{:+.1} s", ms as f64 / 1_000.0),
+        _ => format!("{:+.0} min", ms as f64 / 60_000.0),
     }
     .replace('-', "−")
 }
