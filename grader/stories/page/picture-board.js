@@ -50,9 +50,9 @@ export class BoardPicture {
   });
   element = this.#drawing.element;
 
-  /** @param {View} ending Of the story. The charts that it leaves empty are not drawn. */
-  prepareFor(ending) {
-    this.#drawing.prepareFor(drawnNodes(ending));
+  /** @param {View[]} endings Of the story. The charts that all of them leave empty are not drawn. */
+  prepareFor(endings) {
+    this.#drawing.prepareFor(endings.flatMap(drawnNodes));
   }
 
   /**

@@ -149,7 +149,8 @@ export class Drawing {
   }
 
   /**
-   * Leaves out the charts that a run will not use, given its nodes at the end. Such a chart appears if it is used after all.
+   * Leaves out the charts that a run will not use, given its nodes at each of its possible ends. Such a chart appears if it
+   * is used after all.
    * @param {DrawnNode[]} nodes
    */
   prepareFor(nodes) {

@@ -6,6 +6,8 @@
 mod album;
 mod item;
 mod part;
+#[cfg(test)]
+mod tests;
 
 use std::time::Duration;
 
