@@ -44,6 +44,33 @@ impl Playable for Node {
     ];
     const NO_RESTART: Option<&str> =
         Some("a replica has no disk and would forget its votes, so it must stay down");
+    const SENTENCES: &[(&str, &str)] = &[
+        ("do @1 request $2", "A client sends the request $2 to @1."),
+        (
+            "do @1 pre-prepare $2 $3 to @*",
+            "@1, the faulty primary, orders $3 in view $2 at @*.",
+        ),
+        (
+            "do @1 prepare $2 $3 to @*",
+            "@1 sends its prepare for $3 in view $2 to @*.",
+        ),
+        (
+            "do @1 commit $2 $3 to @*",
+            "@1 sends its commit for $3 in view $2 to @*.",
+        ),
+        (
+            "do @1 view-change $2 to @*",
+            "@1 asks @* for view $2, and reports that it has prepared nothing.",
+        ),
+        (
+            "do @1 claim $2 $3 to @*",
+            "@1 asks @* for view $2, and claims to have prepared $3.",
+        ),
+        (
+            "timeout @1 view",
+            "@1 times out, and asks for the next view.",
+        ),
+    ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
         let size = names.len() as u64;
@@ -113,6 +140,31 @@ impl Playable for Node {
         }
         inputs.push("view-change v1 to 1".to_owned());
         inputs
+    }
+
+    fn buttons(node: &str, names: &[String]) -> Vec<(&'static str, String)> {
+        if node != names[0] {
+            return vec![
+                ("Request x", "request x".into()),
+                ("Request y", "request y".into()),
+            ];
+        }
+        let to = format!("to [recipients={}]", names[1..].join("|"));
+        let (view, request) = ("{view=v0|v1}", "{request=1:x|1:y}");
+        vec![
+            ("Pre-prepare", format!("pre-prepare v0 {request} {to}")),
+            ("Prepare", format!("prepare {view} {request} {to}")),
+            ("Commit", format!("commit {view} {request} {to}")),
+            ("View change", format!("view-change v1 {to}")),
+            (
+                "View change with a false report",
+                format!("claim v1 {request} {to}"),
+            ),
+        ]
+    }
+
+    fn title(name: &str) -> String {
+        format!("replica {name}")
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

@@ -14,6 +14,7 @@ expect 3 executed = -
 > Replica 3 is cut off. Replicas 0, 1 and 2 report what they have prepared, and replica 1 becomes the primary.
 ? A quorum has voted for x. Does the new primary hear of it?
 ! No. Replica 2 has voted for x, but only replica 3 has collected the votes. All three reports are empty.
+links: cut 3 *
 timeout 1; timeout 2
 do 0 view-change v1 to 1
 settle 0 1 2

@@ -7,7 +7,7 @@ use std::convert::Infallible;
 use std::rc::Rc;
 
 use cap_analyzer::ConsistencyLevel;
-use stories::Playable;
+use stories::{Links, Playable};
 use testbed::{Boot, Cluster, Effects, NodeId, Process, World};
 
 use shop::{Action, GUARANTEES, Shop};
@@ -44,8 +44,8 @@ impl Process for Node {
 impl Playable for Node {
     const NODES: &str = "1 2 3";
     const INTRODUCTION: &str = "The nodes are the replicas of one CP `CapSimulator`, and store the tea of the day. \
-        An operation is one move, so no message stays in flight: use `do 3 cut` to lose messages. \
-        Each client has a session. Try `do 1 write Ann green`, and then `do 2 read Bob strong`.";
+        An operation is one move, so no message stays in flight: it reaches the nodes whose links to its own node are \
+        not cut. `do 3 cut` cuts all links of node 3. Each client has a session. Try `do 1 write Ann green`, and then `do 2 read Bob strong`.";
     const INPUTS: &[(&str, &str)] = &[
         ("write CLIENT VALUE", "a client writes at this node"),
         (
@@ -60,6 +60,18 @@ impl Playable for Node {
         the named client at that node, and `answered` is the node's latest answer. Each client has a default \
         session. `cut` isolates a node until `join`. A `half-write` loses the messages of its second round.";
     const KINDS: &[&str] = &[];
+    const SENTENCES: &[(&str, &str)] = &[
+        ("do @1 write $2 $3", "$2 writes $3 at @1."),
+        (
+            "do @1 half-write $2 $3",
+            "$2 writes $3 at @1, and the second round of that write is lost.",
+        ),
+        ("do @1 read $2 strong", "$2 asks @1 for a strong read."),
+        ("do @1 read $2 session", "$2 asks @1 for a session read."),
+        ("do @1 read $2 eventual", "$2 asks @1 for an eventual read."),
+        ("do @1 cut", "The network cuts @1 off from the others."),
+        ("do @1 join", "@1 is connected again."),
+    ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
         if names.join(" ") != Self::NODES {
@@ -121,6 +133,27 @@ impl Playable for Node {
             );
         }
         inputs
+    }
+
+    fn buttons(_: &str, _: &[String]) -> Vec<(&'static str, String)> {
+        let client = "{client=Ann|Bob|Eve}";
+        vec![
+            ("Write", format!("write {client} t#")),
+            (
+                "Write, and lose the second round",
+                format!("half-write {client} t#"),
+            ),
+            (
+                "Read",
+                format!("read {client} {{level=strong|session|eventual}}"),
+            ),
+            ("Cut off", "cut".into()),
+            ("Reconnect", "join".into()),
+        ]
+    }
+
+    fn links(&self) -> Option<Links> {
+        Some(self.shop.borrow().links.clone())
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

@@ -59,6 +59,17 @@ impl Playable for Router {
         ("leave SERVER", "remove a server"),
         ("store TEA", "write rooibos, assam or chai to its servers"),
     ];
+    const SENTENCES: &[(&str, &str)] = &[
+        (
+            "do @1 join $2 $3",
+            "@1 puts server $2 on its ring, with weight $3.",
+        ),
+        ("do @1 leave $2", "@1 takes server $2 off its ring."),
+        (
+            "do @1 store $2",
+            "@1 writes $2 to its primary and its replicas.",
+        ),
+    ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
         let names = names.to_vec();
@@ -119,6 +130,15 @@ impl Playable for Router {
         let leave = format!("leave {}", SERVERS[unique % SERVERS.len()]);
         let others = [leave, "store chai".to_owned()];
         joins.into_iter().chain(others).collect()
+    }
+
+    fn buttons(_: &str, _: &[String]) -> Vec<(&'static str, String)> {
+        let server = format!("{{server={}}}", SERVERS.join("|"));
+        vec![
+            ("Add a server", format!("join {server} {{weight=1|2|3|4}}")),
+            ("Remove a server", format!("leave {server}")),
+            ("Store a tea", format!("store {{tea={}}}", TEAS.join("|"))),
+        ]
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

@@ -34,6 +34,15 @@ impl Playable for Phone {
         "FROM sends its state, and TO merges it",
         "do $1 send $2; deliver $1 $2",
     )];
+    const SENTENCES: &[(&str, &str)] = &[
+        ("do @1 like", "@1 counts a like."),
+        ("do @1 title $2", "@1 sets the title to $2."),
+        ("do @1 add $2", "@1 puts $2 on the list."),
+        ("do @1 remove $2", "@1 takes $2 off the list."),
+        ("do @1 clock $2", "The clock of @1 is set to $2."),
+        ("do @1 send @2", "@1 sends its state to @2."),
+        ("sync @1 @2", "@1 sends its state to @2, which merges it."),
+    ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
         let names = names.to_vec();
@@ -88,6 +97,26 @@ impl Playable for Phone {
         ];
         inputs.extend(names.iter().map(|name| format!("send {name}")));
         inputs
+    }
+
+    fn buttons(node: &str, names: &[String]) -> Vec<(&'static str, String)> {
+        let mut others = names.to_vec();
+        others.retain(|name| name != node);
+        vec![
+            ("Like", "like".into()),
+            ("Set a new title", "title t#".into()),
+            ("Add an item", "add {item=milk|eggs}".into()),
+            ("Remove an item", "remove {item=milk|eggs}".into()),
+            ("Set the clock", "clock {time=50|100|200}".into()),
+            (
+                "Send the state",
+                format!("send {{recipient={}}}", others.join("|")),
+            ),
+        ]
+    }
+
+    fn title(name: &str) -> String {
+        format!("phone {name}")
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

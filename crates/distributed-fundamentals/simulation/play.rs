@@ -78,6 +78,22 @@ impl Playable for Node {
     ];
     const NO_RESTART: Option<&str> =
         Some("the shop and the bank keep their keys in memory, so neither can restart safely");
+    const SENTENCES: &[(&str, &str)] = &[
+        (
+            "do @1 send $2",
+            "@1 sends a request with the key $2, to charge 10 euros.",
+        ),
+        ("do @1 pay $2", "@1 starts a call to charge $2 euros."),
+        (
+            "do @1 disconnect",
+            "@1 loses its connection, so its further tries are refused.",
+        ),
+        ("do @1 connect", "@1 has its connection back."),
+        (
+            "timeout @1 try",
+            "@1 stops waiting for the response to this try.",
+        ),
+    ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
         if names != ["shop", "bank"] {
@@ -125,6 +141,23 @@ impl Playable for Node {
         ["send 7", "pay 10", "pay 90", "disconnect", "connect"]
             .map(str::to_owned)
             .into()
+    }
+
+    fn buttons(node: &str, _: &[String]) -> Vec<(&'static str, String)> {
+        if node != "shop" {
+            return Vec::new();
+        }
+        vec![
+            ("Pay 10 euros", "pay 10".into()),
+            ("Pay 90 euros", "pay 90".into()),
+            ("Send a request with key 7", "send 7".into()),
+            ("Disconnect", "disconnect".into()),
+            ("Connect", "connect".into()),
+        ]
+    }
+
+    fn title(name: &str) -> String {
+        format!("the {name}")
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

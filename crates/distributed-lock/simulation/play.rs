@@ -28,6 +28,15 @@ impl Playable for Node {
         ("release", "a client gives the lock back"),
         ("write WORD", "a client writes to the store, with its token"),
     ];
+    const SENTENCES: &[(&str, &str)] = &[
+        ("do @1 acquire", "@1 asks for the lock."),
+        ("do @1 renew", "@1 asks to renew the lease."),
+        ("do @1 release", "@1 sends a request to release the lock."),
+        (
+            "do @1 write $2",
+            "@1 sends $2 to the store, with the lock's token.",
+        ),
+    ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
         if !names.iter().any(|name| name == "service") {
@@ -81,6 +90,30 @@ impl Playable for Node {
         ]
         .map(str::to_owned)
         .into()
+    }
+
+    fn buttons(node: &str, names: &[String]) -> Vec<(&'static str, String)> {
+        if ["service", "store"].contains(&node) {
+            return Vec::new();
+        }
+        let mut buttons = vec![
+            ("Acquire the lock", "acquire".into()),
+            ("Renew the lease", "renew".into()),
+            ("Release the lock", "release".into()),
+        ];
+        if names.iter().any(|name| name == "store") {
+            buttons.push(("Write to the store", "write v#".into()));
+        }
+        buttons
+    }
+
+    fn title(name: &str) -> String {
+        if ["service", "store"].contains(&name) {
+            return format!("the {name}");
+        }
+        let mut letters = name.chars();
+        let initial = letters.next().into_iter().flat_map(char::to_uppercase);
+        initial.chain(letters).collect()
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

@@ -27,6 +27,18 @@ impl Playable for Node {
         ("resume", "the coordinator goes through its log"),
         ("sell-out", "a participant is no longer able to commit"),
     ];
+    const SENTENCES: &[(&str, &str)] = &[
+        ("do @1 execute", "@1 starts the transaction."),
+        (
+            "do @1 resume",
+            "@1 goes through its log, to finish what is open.",
+        ),
+        (
+            "do @1 sell-out",
+            "@1 sells out, so it can no longer commit.",
+        ),
+        ("timeout @1 waiting", "@1 times out."),
+    ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
         if names.len() < 2 {
@@ -73,6 +85,21 @@ impl Playable for Node {
         let mut inputs = vec!["execute".to_owned(); 4];
         inputs.extend(["resume", "resume", "sell-out"].map(str::to_owned));
         inputs
+    }
+
+    fn buttons(node: &str, names: &[String]) -> Vec<(&'static str, String)> {
+        if node == names[0] {
+            vec![
+                ("Start the transaction", "execute".into()),
+                ("Resume from the log", "resume".into()),
+            ]
+        } else {
+            vec![("Sell out", "sell-out".into())]
+        }
+    }
+
+    fn title(name: &str) -> String {
+        format!("the {name}")
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

@@ -30,6 +30,18 @@ impl Playable for Node {
         "timeout $1 tick; settle $* only ping; drop; timeout $1 probe; settle $* only ping; drop; \
          timeout $1 indirect",
     )];
+    const SENTENCES: &[(&str, &str)] = &[
+        ("timeout @1 tick", "@1 starts its next probe."),
+        (
+            "timeout @1 probe",
+            "The time is up in which @1 expects a direct answer to its ping.",
+        ),
+        (
+            "timeout @1 indirect",
+            "The time is up in which @1 expects an answer through other members.",
+        ),
+        ("timeout @1 suspicion", "A suspicion timer of @1 runs out."),
+    ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
         if !(1..).zip(names).all(|(number, name)| *name == id(number).0) {
@@ -69,6 +81,10 @@ impl Playable for Node {
 
     fn sample_inputs(_: usize, _: &[String]) -> Vec<String> {
         Vec::new()
+    }
+
+    fn title(name: &str) -> String {
+        format!("member {name}")
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

@@ -33,6 +33,16 @@ impl Playable for Node {
         "propose until acceptors A and B have promised",
         "do $1 propose $2; until $1 sends != -: settle $1 $3 $4 only prepare; do $1 propose $2",
     )];
+    const SENTENCES: &[(&str, &str)] = &[
+        (
+            "do @1 propose $2",
+            "@1 starts a proposal, and wants the value $2.",
+        ),
+        (
+            "prepare @1 $2 @*",
+            "@1 wants the value $2, and collects the promises of @*.",
+        ),
+    ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
         let proposers = count_proposers(names);
@@ -74,6 +84,25 @@ impl Playable for Node {
 
     fn sample_inputs(unique: usize, _: &[String]) -> Vec<String> {
         vec![format!("propose v{unique}")]
+    }
+
+    fn buttons(node: &str, names: &[String]) -> Vec<(&'static str, String)> {
+        if !names[..count_proposers(names)].iter().any(|it| it == node) {
+            return Vec::new();
+        }
+        vec![
+            ("Propose x", "propose x".into()),
+            ("Propose y", "propose y".into()),
+            ("Propose z", "propose z".into()),
+        ]
+    }
+
+    fn title(name: &str) -> String {
+        if ["p", "q", "r"].contains(&name) {
+            format!("proposer {name}")
+        } else {
+            format!("acceptor {name}")
+        }
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

@@ -53,6 +53,34 @@ impl Playable for Server {
             "crash $1; restart $1",
         ),
     ];
+    const SENTENCES: &[(&str, &str)] = &[
+        (
+            "do @1 propose $2",
+            "A client proposes the command $2 to @1.",
+        ),
+        ("do @1 snapshot", "@1 takes a snapshot."),
+        (
+            "do @1 change $*",
+            "@1 is asked to change the members to $*.",
+        ),
+        (
+            "do @1 unplug",
+            "@1 is about to lose power: in its next step with a write, right after the first send.",
+        ),
+        (
+            "timeout @1 silence",
+            "@1 has not heard from its leader for so long that it may vote again.",
+        ),
+        (
+            "elect @1 @*",
+            "@1 asks @* for votes, and wins the election.",
+        ),
+        (
+            "sync @1 @*",
+            "@1 sends a heartbeat, and exchanges messages with @*.",
+        ),
+        ("reboot @1", "@1 crashes, and starts again from its disk."),
+    ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
         let is_numbered = (1..).zip(names).all(|(id, name)| *name == id.to_string());
@@ -102,6 +130,22 @@ impl Playable for Server {
             format!("change {}", list(members)),
             "snapshot".to_owned(),
         ]
+    }
+
+    fn buttons(_: &str, names: &[String]) -> Vec<(&'static str, String)> {
+        vec![
+            ("Propose a new command", "propose #".into()),
+            ("Take a snapshot", "snapshot".into()),
+            (
+                "Change the members",
+                format!("change [members={}]", names.join("|")),
+            ),
+            ("Lose power during the next write", "unplug".into()),
+        ]
+    }
+
+    fn title(name: &str) -> String {
+        format!("member {name}")
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

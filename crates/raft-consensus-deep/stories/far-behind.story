@@ -5,6 +5,7 @@ rule: A follower that installs a snapshot also loads it into its state machine.
 nodes 1 2 3
 
 > The members 1 and 2 commit the command 10 while member 3 is cut off. The leader takes a snapshot.
+links: cut 3 *
 elect 1 2
 do 1 propose 10
 until 1 applied = 10: settle 1 2; timeout 1 heartbeat
@@ -15,6 +16,7 @@ drop
 > Member 3 can be reached again, and gets the snapshot in place of the entries 1 and 2.
 ? The disk of member 3 will be up to date. When does its state machine get the command 10?
 ! Not before the next restart. No entry holds 10 any more, so no `Apply` will bring it.
+links: heal 3 *
 until 3 log = [2]: sync 1 3
 drop
 expect 3 applied = 10

@@ -5,6 +5,7 @@ rule: A follower writes the entries first, and only then sends its success.
 nodes 1 2 3
 
 > Member 1 leads, and member 2 has its empty entry. Member 3 is cut off.
+links: cut 3 *
 elect 1 2
 until 2 log = 1: sync 1 2
 settle 1 2
@@ -22,6 +23,7 @@ expect 2 log = 1 1
 > Member 1 crashes. Member 2 comes back, is elected, and takes the command 20.
 crash 1
 reboot 2
+links: heal 3 *
 elect 2 3
 do 2 propose 20
 until 2 applied != -: settle 2 3; timeout 2 heartbeat

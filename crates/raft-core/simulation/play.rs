@@ -39,6 +39,20 @@ impl Playable for Node {
     ];
     const NO_RESTART: Option<&str> =
         Some("a member has no disk and would forget its vote, so it must stay down (1.3)");
+    const SENTENCES: &[(&str, &str)] = &[
+        (
+            "do @1 propose $2",
+            "A client proposes the command $2 to @1.",
+        ),
+        (
+            "elect @1 @*",
+            "@1 asks @* for votes, and wins the election.",
+        ),
+        (
+            "sync @1 @*",
+            "@1 sends a heartbeat, and exchanges messages with @*.",
+        ),
+    ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
         let size = names.len() as u64;
@@ -76,6 +90,14 @@ impl Playable for Node {
 
     fn sample_inputs(unique: usize, _: &[String]) -> Vec<String> {
         vec![format!("propose {unique}")]
+    }
+
+    fn buttons(_: &str, _: &[String]) -> Vec<(&'static str, String)> {
+        vec![("Propose a new command", "propose #".into())]
+    }
+
+    fn title(name: &str) -> String {
+        format!("member {name}")
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

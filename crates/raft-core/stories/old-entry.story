@@ -7,14 +7,17 @@ nodes 1 2 3
 > Member 1 leads, takes the command 10, and is cut off.
 elect 1 2
 do 1 propose 10
+links: cut 1 *
 drop
 
 > Member 3 wins with the vote of member 2, takes the command 20, and is cut off too.
 elect 3 2
 do 3 propose 20
+links: cut 3 *
 drop
 
 > Member 1 comes back, is elected again, and copies 10 to member 2. Now a majority holds it.
+links: heal 1 2
 until 1 role != Leader: sync 1 2
 elect 1 2
 until 2 log = 10(1): sync 1 2
@@ -25,6 +28,7 @@ expect 1 applied = -
 ! It does. A voter compares the terms of the last entries, and 2 beats 1.
 crash 1
 drop
+links: heal 3 2
 until 3 role != Leader: sync 3 2
 elect 3 2
 

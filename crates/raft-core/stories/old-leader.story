@@ -7,6 +7,7 @@ nodes 1 2 3
 > Member 1 leads term 1, takes the command 10, and is cut off.
 elect 1 2 3
 do 1 propose 10
+links: cut 1 *
 drop
 
 > The others elect member 2, which commits the command 20.
@@ -18,6 +19,7 @@ drop
 > Member 1 reaches member 3 again. It still believes that it leads, and sends its entry.
 ? Member 3 has another entry at that index. Which one does it keep?
 ! It takes the old leader's. A follower always gives way in a conflict, so only the term could have protected 20.
+links: heal 1 3
 sync 1 3
 expect 3 log = 20(2)
 expect 1 role = Follower

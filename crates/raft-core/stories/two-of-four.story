@@ -5,6 +5,7 @@ rule: A candidate needs the votes of more than half of all members, each counted
 nodes 1 2 3 4
 
 > The network splits in the middle. Member 1 gets the vote of member 2, and the network delivers that vote twice.
+links: cut 1 2 | 3 4
 timeout 1
 deliver 1 2
 keep 2 1 as vote

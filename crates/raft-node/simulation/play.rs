@@ -58,6 +58,25 @@ impl Playable for Node {
             "until $1 answer != waiting: settle $*; timeout $1",
         ),
     ];
+    const SENTENCES: &[(&str, &str)] = &[
+        ("do @1 create $2", "A client asks @1 to create $2."),
+        ("do @1 read", "A client asks @1 for a strong read."),
+        ("do @1 fill-disk", "The disk of @1 fills up."),
+        ("do @1 free-disk", "The disk of @1 has room again."),
+        (
+            "timeout @1 next",
+            "@1 runs until its next heartbeat, election or answer.",
+        ),
+        ("elect @1 @2", "@1 wins an election with the vote of @2."),
+        (
+            "sync @1 @*",
+            "@1 sends a heartbeat, and exchanges messages with @*.",
+        ),
+        (
+            "serve @1 @*",
+            "@1 exchanges messages with @* until it answers its client.",
+        ),
+    ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
         if !["1 2 3", "1 2 3 4 5"].contains(&names.join(" ").as_str()) {
@@ -108,6 +127,18 @@ impl Playable for Node {
             "free-disk",
         ];
         inputs.map(str::to_owned).to_vec()
+    }
+
+    fn buttons(_: &str, _: &[String]) -> Vec<(&'static str, String)> {
+        vec![
+            (
+                "Create a product",
+                format!("create {{product={}}}", PRODUCTS.join("|")),
+            ),
+            ("Strong read", "read".into()),
+            ("Fill the disk", "fill-disk".into()),
+            ("Free the disk", "free-disk".into()),
+        ]
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

@@ -14,6 +14,7 @@ until 3 lists = tea: sync 1 2 3
 until 2 lists = tea: sync 1 2 3
 
 > Node 1 is cut off. The others elect node 2, which creates coffee.
+links: cut 1 *
 drop
 elect 2 3
 sync 2 3
@@ -29,5 +30,6 @@ do 1 read
 expect 1 answer != [tea]
 
 > The partition heals, and node 1 hears from the new leader.
+links: heal 1 *
 sync 2 1 3
 serve 1 2 3

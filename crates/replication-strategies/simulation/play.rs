@@ -6,7 +6,7 @@ use std::cell::RefCell;
 use std::convert::Infallible;
 use std::rc::Rc;
 
-use stories::Playable;
+use stories::{Links, Playable};
 use testbed::{Boot, Cluster, Effects, NodeId, Process, World};
 
 use shop::{Action, GUARANTEES, IDS, Shop};
@@ -43,8 +43,8 @@ impl Process for Node {
 impl Playable for Node {
     const NODES: &str = "a b c d";
     const INTRODUCTION: &str = "One `LeaderlessCluster` with R = W = 2 stores a cart at its home nodes a, b and c; \
-        d is a stand-in. An operation is one move, so no message stays in flight: use `crash` and `restart`. \
-        A client's context is that of its last `get`. Try `do a put Ann milk`, and then `do b get Bob`.";
+        d is a stand-in. An operation is one move, so no message stays in flight: it reaches the running nodes \
+        whose links to its own node are not cut. A client's context is that of its last `get`. Try `do a put Ann milk`, and then `do b get Bob`.";
     const INPUTS: &[(&str, &str)] = &[
         ("get CLIENT", "a client reads the cart"),
         ("put CLIENT VALUE", "it replaces what it has read"),
@@ -58,6 +58,17 @@ impl Playable for Node {
         client's context is that of its last `get`. Spaces separate siblings, and `hints` names the targets of a \
         node's hints. A crash loses no data.";
     const KINDS: &[&str] = &[];
+    const SENTENCES: &[(&str, &str)] = &[
+        ("do @1 get $2", "$2 reads the cart at @1."),
+        ("do @1 put $2 $3", "$2 writes $3 to the cart at @1."),
+        ("do @1 delete $2", "$2 deletes the cart at @1."),
+        ("do @1 handoff", "@1 starts the delivery of hints."),
+        (
+            "do @1 anti-entropy",
+            "@1 has the home nodes compare their hash trees.",
+        ),
+        ("do @1 purge", "@1 starts a purge of deleted keys."),
+    ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
         if names.join(" ") != Self::NODES {
@@ -116,6 +127,22 @@ impl Playable for Node {
             ]);
         }
         inputs
+    }
+
+    fn buttons(_: &str, _: &[String]) -> Vec<(&'static str, String)> {
+        let client = "{client=Ann|Bob}";
+        vec![
+            ("Put", format!("put {client} v#")),
+            ("Get", format!("get {client}")),
+            ("Delete", format!("delete {client}")),
+            ("Deliver hints", "handoff".into()),
+            ("Run anti-entropy", "anti-entropy".into()),
+            ("Purge deleted keys", "purge".into()),
+        ]
+    }
+
+    fn links(&self) -> Option<Links> {
+        Some(self.shop.borrow().links.clone())
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

@@ -37,6 +37,25 @@ impl Playable for Server {
         ),
         ("read", "read the bounds of the time"),
     ];
+    const SENTENCES: &[(&str, &str)] = &[
+        (
+            "do @1 write $2",
+            "A customer changes her address to $2 at @1.",
+        ),
+        (
+            "do @1 skew $2",
+            "The wall clock of @1 is set to the true time plus $2 ms.",
+        ),
+        (
+            "do @1 sync",
+            "@1 asks the time servers, and all of them reply.",
+        ),
+        (
+            "do @1 sync $*",
+            "@1 asks the time servers, and hears only from $*.",
+        ),
+        ("do @1 read", "@1 reads the bounds of the time."),
+    ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
         let names = names.to_vec();
@@ -95,6 +114,22 @@ impl Playable for Server {
         let fixed = ["skew 300", "skew 3600000", "sync", "sync C", "read"].map(str::to_owned);
         let write = format!("write Elm{unique}");
         [write].into_iter().chain(fixed).collect()
+    }
+
+    fn buttons(_: &str, _: &[String]) -> Vec<(&'static str, String)> {
+        vec![
+            ("Write a new address", "write Elm#".into()),
+            (
+                "Set the clock ahead",
+                "skew {milliseconds=0|300|3600000}".into(),
+            ),
+            ("Ask all time servers", "sync".into()),
+            (
+                "Ask, and hear only some",
+                format!("sync [servers={}]", TIME_SERVERS.join("|")),
+            ),
+            ("Read the bounds", "read".into()),
+        ]
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

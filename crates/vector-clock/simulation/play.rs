@@ -26,6 +26,18 @@ impl Playable for Server {
         ("title WORD", "a user replaces the title"),
         ("wire whole|cut", "send clocks as bytes, whole or cut short"),
     ];
+    const SENTENCES: &[(&str, &str)] = &[
+        ("do @1 write $2", "A user at @1 changes the note to $2."),
+        ("do @1 title $2", "A user at @1 changes the title to $2."),
+        (
+            "do @1 wire whole",
+            "From now on, @1 sends its vector clocks as bytes.",
+        ),
+        (
+            "do @1 wire cut",
+            "From now on, @1 sends its vector clocks as bytes, and the network loses the last byte.",
+        ),
+    ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
         let names = names.to_vec();
@@ -83,6 +95,15 @@ impl Playable for Server {
             format!("write n{unique}"),
             format!("title t{unique}"),
             format!("wire {}", ["whole", "cut"][unique % 2]),
+        ]
+    }
+
+    fn buttons(_: &str, _: &[String]) -> Vec<(&'static str, String)> {
+        vec![
+            ("Edit the note", "write n#".into()),
+            ("Edit the title", "title t#".into()),
+            ("Send clocks as bytes", "wire whole".into()),
+            ("Send clocks cut short", "wire cut".into()),
         ]
     }
 

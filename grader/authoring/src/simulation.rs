@@ -220,12 +220,16 @@ impl Version {
     }
 
     /// What the program prints, if `command` fails.
-    pub(crate) fn failure_of(&self, command: &str) -> Result<Option<String>, Box<dyn Error>> {
+    pub(crate) fn failure_of(
+        &self,
+        command: &str,
+        arguments: &[&str],
+    ) -> Result<Option<String>, Box<dyn Error>> {
         let Output {
             status,
             stdout,
             stderr,
-        } = self.command(command).output()?;
+        } = self.command(command).args(arguments).output()?;
         Ok((!status.success()).then(|| {
             String::from_utf8_lossy(&[stdout, stderr].concat())
                 .trim()

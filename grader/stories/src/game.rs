@@ -236,7 +236,7 @@ impl Game {
             return self.carry_out(&source.command);
         }
         self.move_count += 1;
-        let network = |game: &Self| (game.in_flight.len(), game.cut_links.len());
+        let network = |game: &Self| [game.in_flight.len(), game.kept.len(), game.cut_links.len()];
         let before = network(self);
         self.carry_out(&source.command)?;
         let has_changed_network = network(self) != before;

@@ -1,11 +1,15 @@
 //! `hunt`: the nodes have the mistake of one story. The player breaks a guarantee, and then names the missing rule.
 
 use serde::Serialize;
-use spacetime::story::{Narration, wrap};
+use spacetime::story::{Finding, Narration, wrap};
 
-use crate::random;
+use crate::game::{Game, Start};
+use crate::guard::{TIME_LIMIT, within};
 use crate::steered::Protocol;
 use crate::story::{self, Story};
+use crate::{buttons, clicks, random};
+
+const CONTEXT: &str = "the story of this hunt";
 
 pub(crate) const COMMANDS: &[(&str, &str)] = &[
     ("hint", "show one more hint"),
@@ -23,7 +27,10 @@ pub(crate) struct Hunt {
     rules: Vec<String>,
     hints: Vec<String>,
     hints_shown: usize,
+    guarantees: Vec<String>,
+    par: usize,
     shortest: Vec<String>,
+    sentences: Vec<String>,
     /// The fewest moves in which the player has broken a guarantee.
     best: Option<usize>,
     /// None until the player has answered or given up.
@@ -37,14 +44,108 @@ pub(crate) struct Sheet {
     hints: Vec<String>,
     rules: Vec<String>,
     shortest: Vec<String>,
+    /// The same run in words.
+    sentences: Vec<String>,
 }
 
-/// Writing several commands on one line saves nothing, and checks are free.
-pub(crate) fn count_moves(lines: &[String]) -> usize {
-    let commands = lines.iter().flat_map(|line| line.split(';'));
-    commands
-        .filter(|it| !it.trim().is_empty() && !story::is_check(it))
-        .count()
+/// A run that breaks a guarantee with its last move.
+struct Breach {
+    game: Game,
+    lines: Vec<String>,
+    sentences: Vec<String>,
+    finding: Finding,
+    /// The first line that has no button.
+    typed: Option<String>,
+}
+
+impl Breach {
+    fn play(
+        protocol: &Protocol,
+        story: &Story,
+        all: &[Story],
+        lines: Vec<String>,
+    ) -> Result<Self, String> {
+        let game = Game::new(protocol, &story.start).map_err(|stop| stop.to_string())?;
+        let mut game = game.ok_or("the story of this hunt does not begin")?;
+        let (waits, mut sentences, mut typed) = (buttons::waits(all), Vec::new(), None);
+        for line in &lines {
+            if !game.frame.findings.is_empty() {
+                return Err(format!("a guarantee is broken before `{line}`"));
+            }
+            if !buttons::offers(protocol, &game, &waits, line) {
+                typed.get_or_insert_with(|| line.clone());
+            }
+            let played = within(TIME_LIMIT, CONTEXT, || game.play_and_list(line));
+            let played = played.map_err(|stop| format!("`{line}` is not possible: {stop}"))?;
+            let effective = played.iter().filter(|it| it.has_effect);
+            sentences.extend(
+                effective.map(|it| game.wording().of_command(&it.source.command, &it.events)),
+            );
+        }
+        let finding = game
+            .frame
+            .findings
+            .pop()
+            .filter(Finding::is_broken_guarantee);
+        Ok(Self {
+            finding: finding.ok_or("the run breaks no guarantee")?,
+            game,
+            lines,
+            sentences,
+            typed,
+        })
+    }
+
+    /// The story's `par:`, or else the shortest run that a search finds.
+    fn shortest(protocol: &Protocol, story: &Story, all: &[Story]) -> Result<Self, String> {
+        let play = |lines| Self::play(protocol, story, all, lines);
+        play(story.par.clone()).or_else(|_| {
+            let clicked =
+                has_buttons(protocol, story).then(|| clicks::shortest_run(protocol, story, all));
+            match clicked {
+                Some(Ok(lines)) => play(lines),
+                _ => play(typed_run(protocol, story)?),
+            }
+        })
+    }
+}
+
+fn has_buttons(protocol: &Protocol, story: &Story) -> bool {
+    matches!(&story.start, Start::Nodes(names) if buttons::has_own(protocol, names))
+}
+
+/// The story without the lines that the breach does not need.
+fn typed_run(protocol: &Protocol, story: &Story) -> Result<Vec<String>, String> {
+    let mut moves = story.lines();
+    moves.retain(|line| !story::is_check(line));
+    let failure = random::replay(protocol, &story.start, moves, CONTEXT)
+        .filter(|(_, finding)| finding.is_broken_guarantee())
+        .ok_or("the story of this hunt breaks no guarantee; `cargo xtask verify` in the course says why")?;
+    Ok(random::shrink(protocol, &story.start, failure, CONTEXT).0)
+}
+
+/// The story's `par:` must win the hunt with the page's buttons. If the protocol has buttons of its own, the story must
+/// have that line, since the search for it would keep a reader waiting. The error says what to write.
+pub(crate) fn check_buttons(
+    protocol: &Protocol,
+    story: &Story,
+    all: &[Story],
+) -> Result<(), String> {
+    let fault = match Breach::play(protocol, story, all, story.par.clone()) {
+        _ if story.par.is_empty() && !has_buttons(protocol, story) => return Ok(()),
+        _ if story.par.is_empty() => "The story has no line `par:`".to_owned(),
+        Ok(Breach { typed: None, .. }) => return Ok(()),
+        Ok(Breach {
+            typed: Some(line), ..
+        }) => format!("In `par:`, no button plays `{line}`"),
+        Err(fault) => format!("In `par:`, {fault}"),
+    };
+    Err(match clicks::shortest_run(protocol, story, all) {
+        Ok(lines) => format!("{fault}. This line would do:\npar: {}", lines.join("; ")),
+        Err(reason) => {
+            format!("{fault}. In the story itself, {reason}; add to `Playable::buttons`.")
+        }
+    })
 }
 
 impl Hunt {
@@ -54,13 +155,13 @@ impl Hunt {
         story: &Story,
         all: &[Story],
     ) -> Result<Self, String> {
-        let mut moves = story.lines();
-        moves.retain(|line| !story::is_check(line));
-        let context = "the story of this hunt";
-        let failure = random::replay(protocol, &story.start, moves, context)
-            .filter(|(_, finding)| finding.is_broken_guarantee())
-            .ok_or("the story of this hunt breaks no guarantee; `cargo xtask verify` in the course says why")?;
-        let (shortest, finding) = random::shrink(protocol, &story.start, failure, context);
+        let Breach {
+            game,
+            lines,
+            sentences,
+            finding,
+            ..
+        } = Breach::shortest(protocol, story, all)?;
         let narration = story.narration.clone();
         let plot = Vec::from_iter(narration.scenes.iter().map(|it| it.text.as_str()));
         Ok(Self {
@@ -73,7 +174,10 @@ impl Hunt {
             exercise: exercise.to_owned(),
             rules: all.iter().map(|it| it.narration.rule.clone()).collect(),
             hints_shown: 0,
-            shortest,
+            par: game.move_count,
+            guarantees: game.guarantees,
+            shortest: lines,
+            sentences,
             best: None,
             is_won: None,
         })
@@ -81,27 +185,31 @@ impl Hunt {
 
     pub(crate) fn sheet(self) -> Sheet {
         Sheet {
-            par: count_moves(&self.shortest),
+            par: self.par,
             hints: self.hints,
             rules: self.rules,
             shortest: self.shortest,
+            sentences: self.sentences,
         }
     }
 
     pub(crate) fn task(&self) -> String {
-        let par = count_moves(&self.shortest);
-        wrap(
+        let mut text = wrap(
             "",
-            &format!(
-                "These nodes run a solution with one mistake. Make them break a guarantee of the handout, and then \
-                 say which rule is missing. Par, the shortest run that the course knows, is {par} moves. If you are stuck, type `hint`."
-            ),
-        )
+            "These nodes run a solution with one mistake. Make them break one of these guarantees:",
+        );
+        text.extend(self.guarantees.iter().map(|it| wrap("  - ", it)));
+        let advice = format!(
+            "Then say which rule is missing. Par, the shortest run that the course knows, is {} moves. If you are stuck, \
+             type `hint`.",
+            self.par
+        );
+        text + &wrap("", &advice)
     }
 
-    /// What to print when the last of these `moves` has broken a guarantee.
-    pub(crate) fn note_breach(&mut self, moves: &[String]) -> String {
-        let (count, par) = (count_moves(moves), count_moves(&self.shortest));
+    /// What to print when the last of `count` moves has broken a guarantee.
+    pub(crate) fn note_breach(&mut self, count: usize) -> String {
+        let par = self.par;
         self.best = Some(self.best.map_or(count, |best| best.min(count)));
         let mut text = format!("\nYou have broken a guarantee in {count} moves; par is {par}.\n");
         if self.is_won.is_none() {
@@ -142,8 +250,7 @@ impl Hunt {
         let verdict = match self.is_won.insert(*rule == self.narration.rule) {
             true => format!(
                 "✓ Right. Moves: {best}, par: {}, hints: {}.\n",
-                count_moves(&self.shortest),
-                self.hints_shown
+                self.par, self.hints_shown
             ),
             false => "✗ No, another rule is missing.\n".to_owned(),
         };

@@ -6,6 +6,7 @@
 mod outline;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) mod server;
+mod stops;
 #[cfg(test)]
 mod tests;
 mod view;
@@ -31,6 +32,11 @@ enum Request {
     Outline { stories: Texts },
     /// The failing run of a seed, as a story.
     Failure { seed: String },
+    /// Where a reader stops in these steps of a story.
+    Stops {
+        start: String,
+        steps: Vec<outline::Step>,
+    },
     /// The state after these moves. `start` is the first line of a saved game.
     View { start: String, moves: Vec<String> },
     /// Par, hints and solution. The code must have the mistake of this story.
@@ -82,6 +88,7 @@ fn answer(protocol: &Protocol, folder: &Path, request: Request) -> Result<Value,
     Ok(match request {
         Request::Outline { stories } => json!(outline::of_exercise(protocol, &read(stories)?)),
         Request::Failure { seed } => json!(outline::of_failure(protocol, &seed)?),
+        Request::Stops { start, steps } => json!(stops::of_story(protocol, &start, &steps)?),
         Request::View { start, moves } => json!(view::after(protocol, &start, &moves)?),
         Request::Hunt { story, stories } => {
             let stories = read(stories)?;

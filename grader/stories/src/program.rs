@@ -8,17 +8,17 @@ use std::process::ExitCode;
 use spacetime::story::{FOLDER, main_finding, wrap};
 
 use crate::game::{Start, Stop};
-use crate::hunt::Hunt;
+use crate::hunt::{self, Hunt};
 use crate::playable::Playable;
 use crate::script::Script;
 use crate::session::Session;
 use crate::steered::Protocol;
 use crate::story::{self, Story};
 use crate::why::{self, Narrator};
-use crate::{editor, page, random, run, variations, words};
+use crate::{editor, page, partition, random, run, variations, words};
 
-const COMMANDS: [&str; 9] = [
-    "page", "play", "hunt", "vary", "trace", "why", "test", "record", "random",
+const COMMANDS: [&str; 11] = [
+    "page", "play", "hunt", "vary", "trace", "why", "test", "record", "random", "cuts", "buttons",
 ];
 const USAGE: &str = "expected `play [--seed SEED] [--web [--port PORT]]`, `why [SECTION|STORY]`, `test [STORY]`, or a seed to replay";
 
@@ -37,6 +37,13 @@ pub(crate) struct Console<'a> {
     pub(crate) input: Box<dyn BufRead + Send>,
     pub(crate) out: &'a mut dyn Write,
     pub(crate) is_terminal: bool,
+}
+
+/// For the checks of `verify`, which are silent if they pass.
+fn report(check: Result<(), String>, out: &mut dyn Write) -> Outcome {
+    let Err(fault) = check else { return Ok(0) };
+    writeln!(out, "{fault}")?;
+    Ok(1)
 }
 
 impl Program {
@@ -132,6 +139,15 @@ impl Program {
                 Ok(u8::from(finding.is_some()))
             }
             ["hunt", story] => self.hunt(story, console),
+            ["cuts"] => report(partition::check(&self.protocol), console.out),
+            ["buttons", name] => {
+                let stories = self.stories()?;
+                let story = story::named(&stories, name)?;
+                report(
+                    hunt::check_buttons(&self.protocol, story, &stories),
+                    console.out,
+                )
+            }
             ["vary", seed] => {
                 let drawn = variations::draw(&self.protocol, &self.stories()?, seed.parse()?)?;
                 console.out.write_all(&serde_json::to_vec(&drawn)?)?;

@@ -51,21 +51,22 @@ impl Wording<'_> {
                 .of_protocol(&format!("timeout {} {timer}", self.names[*node]))
                 .unwrap_or_else(|| format!("the {timer} timer of {} fires.", self.title(*node))),
             Command::Deliver(selection) => self
-                .of_one_message(events)
+                .of_few_messages(events)
                 .unwrap_or_else(|| format!("{} arrive.", self.messages(selection))),
             Command::Drop(selection) => self
-                .of_one_message(events)
+                .of_few_messages(events)
                 .unwrap_or_else(|| format!("{} are lost.", self.messages(selection))),
             Command::Settle(selection) => self
-                .of_one_message(events)
+                .of_few_messages(events)
                 .unwrap_or_else(|| self.of_exchange(selection)),
             Command::Keep(selection, _) => {
                 format!("the network holds back {}.", self.messages(selection))
             }
-            Command::Release(_) => match self.of_one_message(events) {
-                Some(sentence) => format!("the network releases a message. {sentence}"),
-                None => "the network releases the messages that it has held back.".to_owned(),
-            },
+            Command::Release(_) => {
+                let arrivals = self.of_few_messages(events).unwrap_or_default();
+                let text = format!("the network releases what it has held back. {arrivals}");
+                text.trim_end().to_owned()
+            }
             Command::Cut(links) => match self.sides(links) {
                 (one, other) if links.len() == 1 => {
                     format!("the link between {one} and {other} is cut.")
@@ -114,26 +115,30 @@ impl Wording<'_> {
         words.is_empty().then(|| capitalised(&sentence))
     }
 
-    fn of_one_message(&self, events: &[Event]) -> Option<String> {
+    /// None unless one or two messages have arrived, or a single one is lost.
+    fn of_few_messages(&self, events: &[Event]) -> Option<String> {
         let quoted = |text: &str| match text.chars().count() {
             ..=LONGEST_QUOTED => format!("“{text}”"),
             _ => "a message".to_owned(),
         };
-        Some(capitalised(&match events {
-            [Event::Delivered(from, to, text)] => format!(
-                "{} receives {} from {}.",
-                self.title(*to),
-                quoted(text),
-                self.title(*from)
-            ),
-            [Event::Lost(from, to, text)] => format!(
-                "{} from {} does not reach {}.",
-                quoted(text),
-                self.title(*from),
-                self.title(*to)
-            ),
-            _ => return None,
-        }))
+        let mut sentences = Vec::new();
+        for event in events {
+            let sentence = match event {
+                Event::Delivered(from, to, text) => {
+                    let (sender, receiver) = (self.title(*from), self.title(*to));
+                    format!("{receiver} receives {} from {sender}.", quoted(text))
+                }
+                Event::Lost(from, to, text) if events.len() == 1 => {
+                    let (sender, receiver) = (self.title(*from), self.title(*to));
+                    format!("{} from {sender} does not reach {receiver}.", quoted(text))
+                }
+                _ => continue,
+            };
+            sentences.push(capitalised(&sentence));
+        }
+        (1..=2)
+            .contains(&sentences.len())
+            .then(|| sentences.join(" "))
     }
 
     fn of_exchange(&self, selection: &Selection) -> String {

@@ -1,5 +1,6 @@
 //! Reading `.story` files.
 
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
@@ -12,13 +13,20 @@ use crate::words::{self, Vocabulary, first_word};
 
 pub(crate) const EXTENSION: &str = "story";
 
+/// Begins a line that cuts or heals links, in a story whose other moves lose the same messages without it.
+pub(crate) const LINKS: &str = "links:";
+
 pub(crate) struct Story {
     pub(crate) narration: Narration,
     pub(crate) start: Start,
     /// False after `exam: no`.
     pub(crate) is_examined: bool,
+    /// The moves after `par:`.
+    pub(crate) par: Vec<String>,
     /// For each scene, its commands with their line numbers.
     pub(crate) moves: Vec<Vec<(usize, String)>>,
+    /// The numbers of the lines that begin with [`LINKS`].
+    pub(crate) link_lines: BTreeSet<usize>,
 }
 
 impl Story {
@@ -31,7 +39,9 @@ impl Story {
             narration: Narration::default(),
             start: Start::Nodes(words::split(vocabulary.nodes)),
             is_examined: true,
+            par: Vec::new(),
             moves: Vec::new(),
+            link_lines: BTreeSet::new(),
         };
         name.clone_into(&mut story.narration.name);
         let file = format!("{name}.{EXTENSION}");
@@ -44,10 +54,12 @@ impl Story {
         Ok(story)
     }
 
+    /// The plot, from which exams and hunts are made. It needs none of the lines that begin with [`LINKS`].
     pub(crate) fn lines(&self) -> Vec<String> {
         self.moves
             .iter()
             .flatten()
+            .filter(|(number, _)| !self.link_lines.contains(number))
             .map(|(_, line)| line.clone())
             .collect()
     }
@@ -61,6 +73,9 @@ impl Story {
             "sections:" => self.narration.sections = words::split(rest),
             "mistake:" => append(&mut self.narration.mistake, rest),
             "rule:" => append(&mut self.narration.rule, rest),
+            "par:" => self
+                .par
+                .extend(rest.split(';').map(|it| words::split(it).join(" "))),
             "exam:" if rest == "no" => self.is_examined = false,
             "exam:" => return Err("expected `exam: no`".to_owned()),
             "nodes" | "seed" if !self.moves.is_empty() => {
@@ -82,6 +97,14 @@ impl Story {
                     ">" => append(&mut scene.text, rest),
                     "?" => append(&mut scene.question, rest),
                     "!" => append(&mut scene.answer, rest),
+                    LINKS => {
+                        let is_about_links = |it| ["cut", "heal"].contains(&first_word(it));
+                        if !rest.split(';').all(is_about_links) {
+                            return Err(format!("expected only `cut` and `heal` after `{LINKS}`"));
+                        }
+                        self.link_lines.insert(number);
+                        self.moves[last].push((number, rest.to_owned()));
+                    }
                     _ => self.moves[last].push((number, line.to_owned())),
                 }
             }
@@ -103,6 +126,7 @@ pub(crate) fn is_prose(line: &str) -> bool {
             "mistake:",
             "rule:",
             "exam:",
+            "par:",
             ">",
             "?",
             "!",

@@ -12,8 +12,12 @@ const MUTANTS: &str = "crates/quorum/mutants/stories.txt";
 const SIMULATION: &str = r##"
 fn main() {
     let is_broken = quorum::majority(4) == 2;
-    if std::env::args().nth(1).unwrap() != "record" {
-        std::process::exit(is_broken.into());
+    let (lacks_button, leaks) = (false, false);
+    match std::env::args().nth(1).unwrap().as_str() {
+        "record" => {}
+        "buttons" => std::process::exit(lacks_button.into()),
+        "cuts" => std::process::exit(leaks.into()),
+        _ => std::process::exit(is_broken.into()),
     }
     let narration = r#"{"name": "split", "title": "A split", "sections": ["1.2"], "mistake": "Half.", "rule": "More.",
         "scenes": [{"text": "The network splits.", "question": "Who decides?", "answer": "Both halves."}]}"#;
@@ -51,6 +55,8 @@ const STORY: [Change; 4] = [
 pub fn stories_are_checked_in_both_directions() {
     const UNSEEN: &str = "reject no mutant of the essential rule \"Half is too few.\"";
     const STALE: &str = "differs from what the stories show";
+    const CLICKS: &str = "how its hunt is won by clicks";
+    const CUT: &str = "lets state cross a cut link";
     let tiny = Tiny::with(&[]);
     let verify_after = |changes: &[Change], present: &[&str], absent: &[&str]| {
         tiny.change(changes);
@@ -72,7 +78,12 @@ pub fn stories_are_checked_in_both_directions() {
             && text.contains("decision-waits-for-all-nodes: -"),
         "expected that the story rejects only its own mutant:\n{text}"
     );
-    verify_after(&[], &[], &[STALE, UNSEEN, "fails a story"]);
+    verify_after(&[], &[], &[STALE, UNSEEN, "fails a story", CLICKS, CUT]);
+    verify_after(
+        &[(PROGRAM, "(false, false)", "(true, true)")],
+        &[CLICKS, CUT],
+        &[],
+    );
     verify_after(
         &[(MUTANTS, "", "split: decision-waits-for-all-nodes")],
         &["it breaks no guarantee", UNSEEN],

@@ -6,9 +6,10 @@ use cap_analyzer::{
     CapClassification, CapError, CapSimulator, ClientSession, ConsistencyLevel, SessionGuarantees,
     Version,
 };
-use stories::{Tasks, list};
+use stories::{Links, Tasks, list};
 
 const KEY: &str = "tea";
+const NODES: [u32; 3] = [1, 2, 3];
 const REGISTER: &str = "strong operations are linearizable";
 const REFUSAL: &str = "a refused write never takes effect";
 const SESSION: &str = "a session never goes back in time";
@@ -66,7 +67,9 @@ impl Default for Client {
 pub(super) struct Shop {
     system: CapSimulator,
     tasks: Tasks,
-    cut: BTreeSet<u32>,
+    pub(super) links: Links,
+    /// The nodes that were cut off by an input. A link between two of them stays cut until both have joined.
+    isolated: BTreeSet<u32>,
     running: BTreeMap<u32, bool>,
     clients: BTreeMap<String, Client>,
     register: Known,
@@ -82,7 +85,8 @@ impl Shop {
         Self {
             system: CapSimulator::new(3, CapClassification::CP),
             tasks: Tasks::default(),
-            cut: BTreeSet::new(),
+            links: Links::default(),
+            isolated: BTreeSet::new(),
             running: BTreeMap::new(),
             clients: BTreeMap::new(),
             register: Known::default(),
@@ -98,15 +102,20 @@ impl Shop {
     }
 
     pub(super) fn act(&mut self, node: u32, action: Action) {
+        // The player may have healed one of their links.
+        self.isolated = NODES
+            .into_iter()
+            .filter(|it| self.is_isolated(*it))
+            .collect();
         let reached = self.connect(node);
         let answer = match action {
             Action::Cut => {
-                self.cut.insert(node);
-                return;
+                self.isolated.insert(node);
+                return self.rewire(node);
             }
             Action::Join => {
-                self.cut.remove(&node);
-                return;
+                self.isolated.remove(&node);
+                return self.rewire(node);
             }
             Action::Write(client, value) => self.write(client, value),
             Action::HalfWrite(client, value) => {
@@ -124,12 +133,16 @@ impl Shop {
     }
 
     pub(super) fn facts(&mut self, node: u32) -> Vec<(&'static str, String)> {
-        let record = self.system.network().look(node, KEY);
-        let link = if self.cut.contains(&node) {
+        // A node is not cut off merely because both others are.
+        let mut unreached = self.unreached(node).into_iter();
+        let link = if self.is_alone(node)
+            && (self.is_isolated(node) || unreached.any(|it| !self.is_isolated(it)))
+        {
             "cut"
         } else {
             "up"
         };
+        let record = self.system.network().look(node, KEY);
         vec![
             ("link", link.into()),
             (
@@ -140,14 +153,38 @@ impl Shop {
         ]
     }
 
+    /// The nodes whose links to `node` are cut.
+    fn unreached(&self, node: u32) -> Vec<u32> {
+        let is_cut = |other: &u32| self.links.is_cut(node.into(), (*other).into());
+        NODES.into_iter().filter(is_cut).collect()
+    }
+
+    fn is_alone(&self, node: u32) -> bool {
+        self.unreached(node).len() == NODES.len() - 1
+    }
+
+    fn is_isolated(&self, node: u32) -> bool {
+        self.isolated.contains(&node) && self.is_alone(node)
+    }
+
+    /// Cuts or heals the links of a node that has just been cut off, or has joined.
+    fn rewire(&self, node: u32) {
+        for other in NODES {
+            let is_cut = self.isolated.contains(&node) || self.isolated.contains(&other);
+            self.links.set_cut(node.into(), other.into(), is_cut);
+        }
+    }
+
     /// Sets the network up for a client at `node`, and returns the nodes that it reaches.
     fn connect(&mut self, node: u32) -> Vec<u32> {
         self.system.client_at(&format!("node-{node}"));
+        let unreached = self.unreached(node);
         let network = self.system.network();
         network.heal();
         network.stop_after(None);
+        network.cut(unreached);
         for (&other, &running) in &self.running {
-            if !running || self.cut.contains(&other) {
+            if !running || self.isolated.contains(&other) {
                 network.cut([other]);
             }
         }

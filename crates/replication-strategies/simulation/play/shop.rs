@@ -4,10 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::DateTime;
 use replication_strategies::{HintedWrite, LeaderlessCluster, Record, ReplicationError};
-use stories::{Tasks, list};
+use stories::{Links, Tasks, list};
+use testbed::NodeId;
 
 const KEY: &str = "cart";
 pub(super) const IDS: [&str; 4] = ["a", "b", "c", "d"];
+const STAND_IN: &str = "d";
 const KEPT: &str = "a value that was acknowledged or read stays until it is replaced";
 const GONE: &str = "what was replaced or deleted does not come back";
 const HINTS: &str = "a stand-in's copy lasts until the home node has the write";
@@ -26,6 +28,8 @@ pub(crate) enum Action {
 pub(super) struct Shop {
     cluster: LeaderlessCluster,
     tasks: Tasks,
+    pub(super) links: Links,
+    running: BTreeSet<&'static str>,
     last_read: BTreeMap<String, Record>,
     /// Values that were acknowledged or read.
     confirmed: BTreeSet<String>,
@@ -52,6 +56,8 @@ impl Shop {
         Self {
             cluster,
             tasks: Tasks::default(),
+            links: Links::default(),
+            running: BTreeSet::new(),
             last_read: BTreeMap::new(),
             confirmed: BTreeSet::new(),
             may_be_gone: BTreeSet::new(),
@@ -62,11 +68,39 @@ impl Shop {
         }
     }
 
-    pub(super) fn set_running(&mut self, node: &str, running: bool) {
-        self.cluster.set_available(node, running);
+    pub(super) fn set_running(&mut self, node: &'static str, running: bool) {
+        if running {
+            self.running.insert(node);
+        } else {
+            self.running.remove(node);
+        }
+    }
+
+    fn is_cut(&self, one: &str, other: &str) -> bool {
+        let id = |name| IDS.iter().take_while(|it| **it != name).count() as NodeId + 1;
+        self.links.is_cut(id(one), id(other))
+    }
+
+    /// Lets only those nodes answer that can take part in this action at `node`.
+    fn connect(&self, node: &str, action: &Action) {
+        let reached = Vec::from_iter(self.running.iter().filter(|it| !self.is_cut(node, it)));
+        for id in IDS {
+            // Hints and hash trees do not pass through `node`, so they need a link of their own.
+            let has_partner = match action {
+                Action::Handoff => !self.is_cut(STAND_IN, id),
+                Action::AntiEntropy => {
+                    let mut others = reached.iter().filter(|it| ![id, STAND_IN].contains(it));
+                    others.any(|it| !self.is_cut(id, it))
+                }
+                _ => true,
+            };
+            self.cluster
+                .set_available(id, reached.contains(&&id) && has_partner);
+        }
     }
 
     pub(super) fn act(&mut self, node: &'static str, action: Action) {
+        self.connect(node, &action);
         let answer = match action {
             Action::Get(client) => self.get(client),
             Action::Put(client, value) => self.put(client, value),
@@ -150,7 +184,7 @@ impl Shop {
     }
 
     fn hand_off(&mut self) {
-        let before = self.hints("d");
+        let before = self.hints(STAND_IN);
         self.tasks.block_on(self.cluster.deliver_hints());
         for hint in before {
             let target = hint.target_node;
@@ -160,7 +194,12 @@ impl Shop {
                 .seen
                 .iter()
                 .any(|(id, number)| seen.get(id).unwrap_or(&0) < number);
-            if lacks && self.hints("d").iter().all(|it| it.target_node != target) {
+            if lacks
+                && self
+                    .hints(STAND_IN)
+                    .iter()
+                    .all(|it| it.target_node != target)
+            {
                 self.damage.insert(
                     HINTS,
                     format!("d has thrown away a write that {target} lacks"),

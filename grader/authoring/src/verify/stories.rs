@@ -12,6 +12,7 @@ use super::under_test::{ExerciseUnderTest, PreparedMutant};
 use crate::handout::Handout;
 use crate::simulation::patches::{MUTANTS, mutant_names};
 use crate::simulation::{Version, Workspace, write_if_changed};
+use verdict::course::SIMULATION;
 
 /// With `write`, recordings and figures that are out of date are written instead of being reported.
 pub(super) fn check(exercise: &ExerciseUnderTest, write: bool) -> Outcome {
@@ -56,7 +57,7 @@ fn rejected(
     let workspace = open(exercise)?;
     for mutant in mutants {
         let version = workspace.version(mutant.number, &mutant.files)?;
-        if version.failure_of("test")?.is_some() {
+        if version.failure_of("test", &[])?.is_some() {
             rejected.push(mutant.name.clone());
         }
     }
@@ -78,6 +79,14 @@ fn check_all(
     let version = |it: &PreparedMutant| workspace.version(it.number, &it.files);
     let runs = workspace.reference().record()?;
     check_correct(&workspace.reference(), Law::Reference, "src", outcome)?;
+    if let Some(leak) = workspace.reference().failure_of("cuts", &[])? {
+        let message = format!(
+            "lets state cross a cut link; nodes that share their state must implement `Playable::links`. {leak}"
+        );
+        outcome
+            .breaches
+            .push(Breach::new(Law::Agreement, SIMULATION, message));
+    }
     for variant in exercise.variants.iter().take(exercise.options.variants) {
         check_correct(&version(variant)?, Law::Variants, &variant.file, outcome)?;
     }
@@ -86,7 +95,8 @@ fn check_all(
     for (index, (narration, with_rule)) in runs.into_iter().enumerate() {
         let mutant = mutant_of(exercise, &narration.name)?;
         let mut recording = Recording::default();
-        recording.without_rule = version(mutant)?.record()?.swap_remove(index).1;
+        let mistaken = version(mutant)?;
+        recording.without_rule = mistaken.record()?.swap_remove(index).1;
         (recording.narration, recording.with_rule) = (narration, with_rule);
         let file = format!("{FOLDER}/{}.story", recording.narration.name);
         match fault_on_mutant(&recording) {
@@ -95,7 +105,15 @@ fn check_all(
                 &file,
                 format!("on {}, {fault}", mutant.file),
             )),
-            None => outcome.seen_at_home.push(mutant.name.clone()),
+            None => {
+                outcome.seen_at_home.push(mutant.name.clone());
+                if let Some(fault) = mistaken.failure_of("buttons", &[&recording.narration.name])? {
+                    let message = format!("must show how its hunt is won by clicks. {fault}");
+                    outcome
+                        .breaches
+                        .push(Breach::new(Law::Agreement, &file, message));
+                }
+            }
         }
         let fault = fault_in_texts(&recording, &handout);
         outcome
@@ -129,7 +147,7 @@ fn check_correct(
     outcome: &mut Outcome,
 ) -> Result<(), Box<dyn Error>> {
     for (command, what) in [("test", "a story"), ("random", "a run of random moves")] {
-        let failure = version.failure_of(command)?;
+        let failure = version.failure_of(command, &[])?;
         outcome.breaches.extend(failure.map(|report| {
             Breach::new(
                 law,

@@ -1,17 +1,17 @@
 //! What the page needs before the first move: the stories in steps, and the words of the protocol.
 
-use std::collections::BTreeSet;
-
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use spacetime::story::Narration;
 
+use crate::buttons;
 use crate::command;
 use crate::game::Start;
 use crate::random;
+use crate::sentence::Wording;
 use crate::session::PASSES;
 use crate::steered::Protocol;
 use crate::story::{self, Story};
-use crate::words::{self, first_word};
+use crate::words;
 
 #[derive(Serialize)]
 pub(super) struct Outline {
@@ -21,8 +21,10 @@ pub(super) struct Outline {
     /// Usage and help of all that can be typed.
     commands: Vec<(String, &'static str)>,
     notation: &'static str,
-    /// The moves with which the stories let time pass. There are none if the protocol reads no clock.
     waits: Vec<String>,
+    has_messages: bool,
+    /// Why a node that has crashed must stay down, if it must.
+    no_restart: Option<&'static str>,
     plots: Vec<Plot>,
 }
 
@@ -33,11 +35,15 @@ pub(super) struct Plot {
     steps: Vec<Step>,
 }
 
-/// A move, and the checks around it.
-#[derive(Serialize)]
-struct Step {
-    scene: usize,
-    lines: Vec<String>,
+/// A line of the plot, the checks around it, and the links that are cut or healed before it. The address of a run counts
+/// these steps, so their number must stay the same.
+#[derive(Default, Serialize, Deserialize)]
+pub(super) struct Step {
+    pub(super) scene: usize,
+    pub(super) lines: Vec<String>,
+    /// Without the story's `links:`.
+    plot_lines: Vec<String>,
+    pub(super) sentence: String,
 }
 
 pub(super) fn of_exercise(protocol: &Protocol, stories: &[Story]) -> Outline {
@@ -51,52 +57,55 @@ pub(super) fn of_exercise(protocol: &Protocol, stories: &[Story]) -> Outline {
         start: Start::Nodes(words::split(vocabulary.nodes)).line(),
         commands: moves.chain(inputs).collect(),
         notation: command::NOTATION,
-        waits: waits(stories),
-        plots: stories.iter().map(plot).collect(),
+        waits: buttons::waits(stories),
+        has_messages: !vocabulary.kinds.is_empty(),
+        no_restart: vocabulary.no_restart,
+        plots: stories.iter().map(|it| plot(protocol, it)).collect(),
     }
 }
 
-/// The shortest and the longest wait, and one between them.
-fn waits(stories: &[Story]) -> Vec<String> {
-    let lines = Vec::from_iter(stories.iter().flat_map(Story::lines));
-    let commands = lines
-        .iter()
-        .flat_map(|line| line.split([';', ':']))
-        .map(str::trim);
-    let times = commands
-        .filter(|it| first_word(it) == "wait")
-        .filter_map(|it| {
-            let time = humantime::parse_duration(&it["wait".len()..].replace(' ', "")).ok()?;
-            Some((time, it))
-        });
-    let times = Vec::from_iter(BTreeSet::from_iter(times));
-    let chosen = BTreeSet::from([0, times.len() / 2, times.len().saturating_sub(1)]);
-    let chosen = chosen.into_iter().filter_map(|index| times.get(index));
-    chosen.map(|(_, command)| (*command).to_owned()).collect()
-}
-
-fn plot(story: &Story) -> Plot {
+fn plot(protocol: &Protocol, story: &Story) -> Plot {
     let mut steps: Vec<Step> = Vec::new();
     for (scene, moves) in story.moves.iter().enumerate() {
-        for (_, line) in moves {
-            let has_no_move = |step: &Step| step.lines.iter().all(|it| story::is_check(it));
-            match steps.last_mut() {
-                Some(step)
-                    if step.scene == scene && (story::is_check(line) || has_no_move(step)) =>
-                {
-                    step.lines.push(line.clone());
-                }
-                _ => steps.push(Step {
+        for (number, line) in moves {
+            let has_move = |step: &Step| !step.plot_lines.iter().all(|it| story::is_check(it));
+            let joins =
+                |step: &Step| step.scene == scene && (story::is_check(line) || !has_move(step));
+            if !steps.last().is_some_and(joins) {
+                steps.push(Step {
                     scene,
-                    lines: vec![line.clone()],
-                }),
+                    ..Step::default()
+                });
+            }
+            let last = steps.len() - 1;
+            steps[last].lines.push(line.clone());
+            if !story.link_lines.contains(number) {
+                steps[last].plot_lines.push(line.clone());
             }
         }
     }
-    Plot {
-        narration: story.narration.clone(),
-        start: story.start.line(),
-        steps,
+    Plot::new(protocol, story.narration.clone(), &story.start, steps)
+}
+
+impl Plot {
+    fn new(protocol: &Protocol, narration: Narration, start: &Start, mut steps: Vec<Step>) -> Self {
+        let wording = Wording {
+            vocabulary: &protocol.vocabulary,
+            names: match start {
+                Start::Nodes(names) => names,
+                Start::BeforeFailure(_) => &[],
+            },
+        };
+        for step in &mut steps {
+            let in_words = |line: &String| wording.of_line(line).unwrap_or(format!("`{line}`"));
+            let sentences = Vec::from_iter(step.lines.iter().map(in_words));
+            sentences.join(" ").trim().clone_into(&mut step.sentence);
+        }
+        Self {
+            narration,
+            start: start.line(),
+            steps,
+        }
     }
 }
 
@@ -109,13 +118,15 @@ pub(super) fn of_failure(protocol: &Protocol, seed: &str) -> Result<Plot, String
         let found = random::try_seed(protocol, seed).ok_or(PASSES)?;
         (found.start, found.moves)
     };
-    let step = |line| Step {
-        scene: 0,
-        lines: vec![line],
-    };
-    Ok(Plot {
-        narration: Narration::default(),
-        start: start.line(),
-        steps: moves.into_iter().map(step).collect(),
-    })
+    let steps = moves.into_iter().map(|line| Step {
+        lines: vec![line.clone()],
+        plot_lines: vec![line],
+        ..Step::default()
+    });
+    Ok(Plot::new(
+        protocol,
+        Narration::default(),
+        &start,
+        steps.collect(),
+    ))
 }

@@ -3,14 +3,15 @@
 use serde::Serialize;
 use spacetime::story::{Finding, Node};
 
-use crate::game::{Game, Start, Stop};
+use super::stops;
+use crate::buttons::{self, Button};
+use crate::game::{Game, Played, Start, Stop};
 use crate::guard::{TIME_LIMIT, within};
-use crate::hunt::count_moves;
 use crate::lines::MOST_LINES;
+use crate::sentence::capitalised;
 use crate::session::PASSES;
 use crate::steered::{Message, Protocol};
 use crate::timeline::Entry;
-use crate::words::first_word;
 
 #[derive(Serialize)]
 pub(super) struct View {
@@ -22,6 +23,9 @@ pub(super) struct View {
     /// For each move, the index of its first entry in the timeline.
     first_entries: Vec<usize>,
     findings: Vec<FindingView>,
+    guarantees: Vec<String>,
+    /// What the last move has done.
+    sentence: String,
     /// Why the last move had no effect.
     notes: Vec<String>,
     /// As a hunt counts them.
@@ -31,8 +35,9 @@ pub(super) struct View {
 #[derive(Serialize)]
 struct NodeView {
     state: Node,
-    /// The label and the line of each move that the node can make now.
-    moves: Vec<(String, String)>,
+    /// As it begins a sentence.
+    title: String,
+    buttons: Vec<Button>,
 }
 
 #[derive(Serialize)]
@@ -88,21 +93,21 @@ pub(super) fn after(protocol: &Protocol, start: &str, moves: &[String]) -> Resul
         );
     };
     note_findings(0, &mut game);
+    let mut last_played = Vec::new();
     for (index, line) in moves.iter().enumerate() {
         first_entries.push(game.timeline.len());
-        match within(TIME_LIMIT, &format!("`{line}`."), || game.play(line)) {
-            Ok(()) => note_findings(index, &mut game),
+        match within(TIME_LIMIT, &format!("`{line}`."), || {
+            game.play_and_list(line)
+        }) {
+            Ok(played) => last_played = played,
             Err(Stop::Failed(finding)) => return Err(finding.to_string()),
             Err(stop) => return Err(format!("`{line}` is not possible: {stop}")),
         }
+        note_findings(index, &mut game);
     }
-    let inputs = moves.iter().filter(|line| first_word(line) == "do").count();
-    let inputs = sample_inputs(protocol, inputs + 1, &game.names);
     let messages = |list: &[Message]| Vec::from_iter(list.iter().map(|it| message(&game, it)));
     Ok(View {
-        nodes: Vec::from_iter(
-            (0..game.names.len()).map(|index| node(protocol, &game, index, &inputs)),
-        ),
+        nodes: Vec::from_iter((0..game.names.len()).map(|index| node(protocol, &game, index))),
         in_flight: messages(&game.in_flight),
         kept: Vec::from_iter(game.kept.iter().map(|(name, kept)| KeptView {
             name: name.clone(),
@@ -112,82 +117,44 @@ pub(super) fn after(protocol: &Protocol, start: &str, moves: &[String]) -> Resul
         cut_links: Vec::from_iter(game.cut_links.iter().copied()),
         first_entries,
         findings,
-        move_count: count_moves(moves),
+        sentence: in_words(&game, &last_played),
+        move_count: game.move_count,
+        guarantees: game.guarantees,
         notes: game.notes,
         timeline: game.timeline,
     })
 }
 
-/// A sample may alternate between two choices, so the next one adds the inputs that differ by more than a number.
-fn sample_inputs(protocol: &Protocol, unique: usize, names: &[String]) -> Vec<String> {
-    let without_digits = |text: &str| text.replace(|it: char| it.is_ascii_digit(), "");
-    let mut inputs: Vec<String> = Vec::new();
-    for input in (protocol.sample_inputs)(unique, names) {
-        if !inputs.contains(&input) {
-            inputs.push(input);
-        }
+/// Of a loop, the first moves.
+fn in_words(game: &Game, played: &[Played]) -> String {
+    const MOST_PASSAGES: usize = 3;
+    let passages = stops::passages(game, played);
+    let first = passages.iter().take(MOST_PASSAGES);
+    let mut sentences = Vec::from_iter(first.map(|it| it.sentence.as_str()));
+    if passages.len() > MOST_PASSAGES {
+        sentences.push("The timeline has the rest.");
     }
-    for input in (protocol.sample_inputs)(unique + 1, names) {
-        if inputs
-            .iter()
-            .all(|it| without_digits(it) != without_digits(&input))
-        {
-            inputs.push(input);
-        }
-    }
-    inputs
+    sentences.join(" ")
 }
 
-fn node(protocol: &Protocol, game: &Game, index: usize, inputs: &[String]) -> NodeView {
-    let state = game.frame.nodes[index].clone();
-    let (name, mut moves) = (&state.name, Vec::new());
-    if !state.is_down {
-        for timer in game.timers(index) {
-            let offer = (
-                format!("Fire the {timer} timer"),
-                format!("timeout {name} {timer}"),
-            );
-            if !moves.contains(&offer) {
-                moves.push(offer);
-            }
-        }
-        let accepted = inputs.iter().filter(|input| game.accepts(index, input));
-        moves.extend(accepted.map(|input| (format!("`{input}`"), format!("do {name} {input}"))));
-        moves.push(("Crash".to_owned(), format!("crash {name}")));
-    } else if protocol.vocabulary.no_restart.is_none() {
-        moves.push(("Restart".to_owned(), format!("restart {name}")));
+fn node(protocol: &Protocol, game: &Game, index: usize) -> NodeView {
+    NodeView {
+        state: game.frame.nodes[index].clone(),
+        title: capitalised(&game.wording().title(index)),
+        buttons: buttons::of_node(protocol, game, index),
     }
-    NodeView { state, moves }
 }
 
-/// A link keeps its meaning when the same moves run on other code, and a number may not. So the number comes last.
 fn message(game: &Game, message: &Message) -> MessageView {
     let Message {
-        number,
-        from,
-        to,
-        kind,
-        ..
+        number, from, to, ..
     } = *message;
-    let link = format!("{} {}", game.names[from], game.names[to]);
-    let on_link = game
-        .in_flight
-        .iter()
-        .filter(|it| (it.from, it.to) == (from, to));
-    let selector = match (
-        on_link.clone().count(),
-        on_link.filter(|it| it.kind == kind).count(),
-    ) {
-        (1, _) => link,
-        (_, 1) => format!("{link} only {kind}"),
-        _ => format!("#{number}"),
-    };
     MessageView {
         number,
         from,
         to,
         text: message.text.clone(),
         sent_in: message.sent_in,
-        selector,
+        selector: buttons::selector(game, message),
     }
 }

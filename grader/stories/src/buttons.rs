@@ -1,0 +1,226 @@
+//! The moves that the page offers as buttons.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+
+use crate::game::Game;
+use crate::steered::{Message, Protocol};
+use crate::story::Story;
+use crate::words::first_word;
+
+/// In an input, it becomes a number that is new in each move.
+const FRESH: char = '#';
+/// In a line, it marks the place of a choice.
+const GAP: &str = "…";
+
+/// A node has the same buttons in the same order, whatever has happened.
+#[derive(Serialize)]
+pub(crate) struct Button {
+    label: String,
+    /// The same in every view, unlike the line.
+    pub(crate) key: String,
+    line: String,
+    /// One for each [`GAP`] in the line.
+    choices: Vec<Choice>,
+    is_enabled: bool,
+}
+
+#[derive(Serialize)]
+struct Choice {
+    label: String,
+    options: Vec<String>,
+    is_multiple: bool,
+}
+
+impl Choice {
+    fn parse(word: &str) -> Option<Self> {
+        let inner = word.strip_prefix(['{', '['])?.strip_suffix(['}', ']'])?;
+        let (label, options) = inner.split_once('=')?;
+        Some(Self {
+            label: label.to_owned(),
+            options: options.split('|').map(str::to_owned).collect(),
+            is_multiple: word.starts_with('['),
+        })
+    }
+}
+
+impl Button {
+    fn plain(label: String, line: String, is_enabled: bool) -> Self {
+        Self {
+            label,
+            key: line.clone(),
+            line,
+            choices: Vec::new(),
+            is_enabled,
+        }
+    }
+
+    fn for_input(game: &Game, node: usize, label: &str, input: &str) -> Self {
+        let (mut key, mut choices) = (format!("do {}", game.names[node]), Vec::new());
+        let mut examples = vec![String::new()];
+        for word in input.split_whitespace() {
+            let choice = Choice::parse(word);
+            key += &format!(" {}", if choice.is_some() { GAP } else { word });
+            let plain = [with_fresh_number(game, word)];
+            let options = choice.as_ref().map_or(&plain[..], |it| &it.options);
+            let continued =
+                |start: &String| Vec::from_iter(options.iter().map(|it| format!("{start} {it}")));
+            examples = examples.iter().flat_map(continued).collect();
+            choices.extend(choice);
+        }
+        Self {
+            label: label.to_owned(),
+            line: with_fresh_number(game, &key),
+            key,
+            choices,
+            is_enabled: examples.iter().any(|it| game.accepts(node, it.trim())),
+        }
+    }
+
+    /// The line that this button plays when the reader picks what `wanted` says. A fresh value may replace any word.
+    pub(crate) fn line_like(&self, wanted: &str) -> Option<String> {
+        let mut wanted = wanted.split_whitespace().peekable();
+        let (mut choices, mut words) = (self.choices.iter(), Vec::new());
+        for (pattern, word) in self.key.split(' ').zip(self.line.split(' ')) {
+            if pattern == GAP {
+                let choice = choices.next()?;
+                let is_option = |word: &&str| choice.options.iter().any(|it| it == word);
+                words.push(wanted.next_if(is_option)?);
+                while let Some(more) = wanted.next_if(|it| choice.is_multiple && is_option(it)) {
+                    words.push(more);
+                }
+            } else {
+                wanted.next_if(|it| *it == word || pattern.contains(FRESH))?;
+                words.push(word);
+            }
+        }
+        (self.is_enabled && wanted.next().is_none()).then(|| words.join(" "))
+    }
+}
+
+fn with_fresh_number(game: &Game, text: &str) -> String {
+    text.replace(FRESH, &(game.input_count + 1).to_string())
+}
+
+pub(crate) fn of_node(protocol: &Protocol, game: &Game, node: usize) -> Vec<Button> {
+    let (name, vocabulary) = (&game.names[node], &protocol.vocabulary);
+    let is_down = game.frame.nodes[node].is_down;
+    let mut buttons = Vec::new();
+    if has_own(protocol, &game.names) {
+        let inputs = (protocol.buttons)(name, &game.names).into_iter();
+        buttons.extend(inputs.map(|(label, input)| Button::for_input(game, node, label, &input)));
+    } else {
+        buttons.extend(sample_inputs(protocol, game).iter().map(|input| {
+            let line = format!("do {name} {input}");
+            Button::plain(format!("`{input}`"), line, game.accepts(node, input))
+        }));
+    }
+    let pending = game.timers(node);
+    buttons.extend(vocabulary.timers.iter().map(|timer| {
+        Button::plain(
+            format!("Fire the {timer} timer"),
+            format!("timeout {name} {timer}"),
+            !is_down && pending.iter().any(|it| it == timer),
+        )
+    }));
+    let crash = format!("crash {name}");
+    buttons.push(Button::plain("Crash".to_owned(), crash, !is_down));
+    if vocabulary.no_restart.is_none() {
+        let restart = format!("restart {name}");
+        buttons.push(Button::plain("Restart".to_owned(), restart, is_down));
+    }
+    buttons
+}
+
+/// Whether a button of the page plays this line now.
+pub(crate) fn offers(protocol: &Protocol, game: &Game, waits: &[String], line: &str) -> bool {
+    let (names, mut lines) = (&game.names, waits.to_vec());
+    for node in 0..names.len() {
+        let buttons = of_node(protocol, game, node);
+        lines.extend(buttons.iter().filter_map(|it| it.line_like(line)));
+        for other in node + 1..names.len() {
+            let is_cut = game.cut_links.contains(&(node, other));
+            let verb = if is_cut { "heal" } else { "cut" };
+            lines.push(format!("{verb} {} {}", names[node], names[other]));
+        }
+    }
+    for message in &game.in_flight {
+        let link = format!("{} {}", names[message.from], names[message.to]);
+        for verb in ["deliver", "drop", "settle"] {
+            lines.extend([verb.to_owned(), format!("{verb} {link}")]);
+        }
+        let selector = selector(game, message);
+        lines.extend([
+            format!("deliver {selector}"),
+            format!("drop {selector}"),
+            format!("keep {selector} as held{}", message.number),
+        ]);
+    }
+    lines.extend(game.kept.keys().map(|name| format!("release {name}")));
+    lines.iter().any(|it| it == line)
+}
+
+/// Whether the protocol says which buttons its nodes have.
+pub(crate) fn has_own(protocol: &Protocol, names: &[String]) -> bool {
+    let has_buttons = |name: &String| !(protocol.buttons)(name, names).is_empty();
+    protocol.vocabulary.inputs.is_empty() || names.iter().any(has_buttons)
+}
+
+/// A sample may alternate between two choices, or lack an input. So the next sample adds the inputs that differ by more
+/// than a number, and each input without arguments is added too.
+fn sample_inputs(protocol: &Protocol, game: &Game) -> Vec<String> {
+    let without_digits = |text: &str| text.replace(|it: char| it.is_ascii_digit(), "");
+    let sample = |ahead| (protocol.sample_inputs)(game.input_count + ahead, &game.names);
+    let mut inputs: Vec<String> = Vec::new();
+    for input in sample(1) {
+        if !inputs.contains(&input) {
+            inputs.push(input);
+        }
+    }
+    let usages = protocol.vocabulary.inputs.iter().map(|(usage, _)| *usage);
+    let bare = usages.filter(|it| !it.contains(' ')).map(str::to_owned);
+    for input in sample(2).into_iter().chain(bare) {
+        let is_like = |it: &String| without_digits(it) == without_digits(&input);
+        if !inputs.iter().any(is_like) {
+            inputs.push(input);
+        }
+    }
+    inputs.sort();
+    inputs
+}
+
+/// What selects this message alone, after `deliver`, `drop` or `keep`. A link keeps its meaning when the same moves run
+/// on other code, and a number may not. So the number comes last.
+pub(crate) fn selector(game: &Game, message: &Message) -> String {
+    let Message { from, to, kind, .. } = *message;
+    let link = format!("{} {}", game.names[from], game.names[to]);
+    let on_link = game
+        .in_flight
+        .iter()
+        .filter(|it| (it.from, it.to) == (from, to));
+    match (
+        on_link.clone().count(),
+        on_link.filter(|it| it.kind == kind).count(),
+    ) {
+        (1, _) => link,
+        (_, 1) => format!("{link} only {kind}"),
+        _ => format!("#{}", message.number),
+    }
+}
+
+/// The moves with which the stories let time pass, the shortest first. There are none if the protocol reads no clock.
+pub(crate) fn waits(stories: &[Story]) -> Vec<String> {
+    let lines = Vec::from_iter(stories.iter().flat_map(Story::lines));
+    let commands = lines
+        .iter()
+        .flat_map(|line| line.split([';', ':']))
+        .map(str::trim);
+    let times = commands
+        .filter(|it| first_word(it) == "wait")
+        .filter_map(|it| {
+            let time = humantime::parse_duration(&it["wait".len()..].replace(' ', "")).ok()?;
+            Some((time, it.to_owned()))
+        });
+    BTreeMap::from_iter(times).into_values().collect()
+}

@@ -1,0 +1,125 @@
+//! The places at which a reader stops in a story. They depend on the code, since that decides how often a loop runs.
+
+use serde::Serialize;
+
+use super::outline::Step;
+use crate::command::{Command, Origin};
+use crate::game::{Game, Played, Start};
+use crate::guard::{TIME_LIMIT, within};
+use crate::steered::Protocol;
+
+const NOTHING: &str = "Nothing happens.";
+
+#[derive(Serialize)]
+pub(super) struct Stop {
+    scene: usize,
+    /// How many steps of the story have been played to their end.
+    step: usize,
+    /// What has been played of the step after those.
+    lines: Vec<String>,
+    /// What has happened since the stop before.
+    sentence: String,
+    /// Where that begins in the timeline. None after a step that fails.
+    first_entry: Option<usize>,
+}
+
+/// The moves between two stops.
+pub(super) struct Passage {
+    lines: Vec<String>,
+    pub(super) sentence: String,
+    first_entry: usize,
+}
+
+/// A step that the code cannot play is one stop, and so is each after it. The view of such a stop says what is wrong.
+pub(super) fn of_story(
+    protocol: &Protocol,
+    start: &str,
+    steps: &[Step],
+) -> Result<Vec<Stop>, String> {
+    let start = Start::parse(start)?;
+    let game = within(TIME_LIMIT, "the start of the game.", || {
+        Game::new(protocol, &start)
+    });
+    let mut game = game.ok().flatten();
+    let mut stops: Vec<Stop> = Vec::new();
+    for (index, step) in steps.iter().enumerate() {
+        let whole = |sentence: &str, first_entry| Stop {
+            scene: step.scene,
+            step: index + 1,
+            lines: Vec::new(),
+            sentence: sentence.to_owned(),
+            first_entry,
+        };
+        let Some(mut passages) = game.as_mut().and_then(|game| play(game, step)) else {
+            game = None;
+            stops.push(whole(&step.sentence, None));
+            continue;
+        };
+        if let Some(last) = passages.pop() {
+            let mut lines = Vec::new();
+            for passage in passages {
+                lines.extend(passage.lines);
+                stops.push(Stop {
+                    step: index,
+                    lines: lines.clone(),
+                    ..whole(&passage.sentence, Some(passage.first_entry))
+                });
+            }
+            stops.push(whole(&last.sentence, Some(last.first_entry)));
+        } else if let Some(last) = stops.last_mut().filter(|it| it.scene == step.scene) {
+            last.step = index + 1;
+        } else if steps.get(index + 1).is_none_or(|it| it.scene != step.scene) {
+            stops.push(whole(NOTHING, game.as_ref().map(|it| it.timeline.len())));
+        }
+    }
+    Ok(stops)
+}
+
+fn play(game: &mut Game, step: &Step) -> Option<Vec<Passage>> {
+    let mut played = Vec::new();
+    for line in &step.lines {
+        let moves = within(TIME_LIMIT, &format!("`{line}`."), || {
+            game.play_and_list(line)
+        });
+        played.extend(moves.ok()?);
+    }
+    Some(passages(game, &played))
+}
+
+/// One for each move that has an effect. A shorthand that the protocol words stays together, and a `drop` stays with
+/// the exchange that it ends.
+pub(super) fn passages(game: &Game, played: &[Played]) -> Vec<Passage> {
+    let wording = game.wording();
+    let mut passages: Vec<Passage> = Vec::new();
+    for group in played.chunk_by(|_, next| next.source.origin == Origin::InShorthand) {
+        let effective = Vec::from_iter(group.iter().filter(|it| it.has_effect));
+        if let Origin::OpensShorthand(text) = &group[0].source.origin
+            && let Some(sentence) = wording.of_protocol(text)
+            && effective.len() > 1
+        {
+            passages.push(Passage {
+                lines: effective.iter().map(|it| it.source.text.clone()).collect(),
+                sentence,
+                first_entry: effective[0].first_entry,
+            });
+            continue;
+        }
+        for (index, one) in effective.iter().enumerate() {
+            let line = one.source.text.clone();
+            let sentence = wording.of_command(&one.source.command, &one.events);
+            let ends_exchange = index > 0 && matches!(one.source.command, Command::Drop(_));
+            match passages.last_mut().filter(|_| ends_exchange) {
+                Some(last) => {
+                    last.lines.push(line);
+                    last.sentence += &format!(" {sentence}");
+                }
+                None => passages.push(Passage {
+                    lines: vec![line],
+                    sentence,
+                    first_entry: one.first_entry,
+                }),
+            }
+        }
+    }
+    passages
+}
