@@ -1,5 +1,6 @@
 //! How stories and the prompt steer the shop.
 
+mod picture;
 mod shop;
 
 use std::cell::RefCell;
@@ -7,6 +8,7 @@ use std::convert::Infallible;
 use std::rc::Rc;
 
 use cap_analyzer::ConsistencyLevel;
+use stories::picture::{Picture, Viewpoint};
 use stories::{Links, Playable};
 use testbed::{Boot, Cluster, Effects, NodeId, Process, World};
 
@@ -158,5 +160,10 @@ impl Playable for Node {
 
     fn facts(&self) -> Vec<(&'static str, String)> {
         self.shop.borrow_mut().facts(self.id)
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        let mut shop = self.shop.borrow_mut();
+        picture::of(shop.value(self.id), &shop.operations)
     }
 }

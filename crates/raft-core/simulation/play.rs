@@ -1,5 +1,8 @@
 //! How stories and the prompt steer the members of the simulated cluster.
 
+mod picture;
+
+use stories::picture::{Picture, Viewpoint};
 use stories::{Playable, Scenario, list};
 use testbed::{Cluster, World};
 
@@ -115,6 +118,10 @@ impl Playable for Node {
                 list(self.applied.iter().map(|(_, command)| command)),
             ),
         ]
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 
     fn scenarios() -> Vec<Scenario<Self>> {

@@ -1,11 +1,13 @@
 //! How stories and the prompt steer the shop.
 
+mod picture;
 mod shop;
 
 use std::cell::RefCell;
 use std::convert::Infallible;
 use std::rc::Rc;
 
+use stories::picture::{Picture, Viewpoint};
 use stories::{Links, Playable};
 use testbed::{Boot, Cluster, Effects, NodeId, Process, World};
 
@@ -147,5 +149,9 @@ impl Playable for Node {
 
     fn facts(&self) -> Vec<(&'static str, String)> {
         self.shop.borrow().facts(self.id)
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        picture::of(&self.shop.borrow(), self.id)
     }
 }

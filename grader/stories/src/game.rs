@@ -8,6 +8,7 @@ use testbed::Check;
 use crate::command::{Command, Condition, Link, Move, Parser, Selection, link};
 use crate::guard::{catch_panic, forget_panics};
 use crate::links::Links;
+use crate::picture::{Album, Picture};
 use crate::sentence::Wording;
 use crate::steered::{Message, Protocol, Steered};
 use crate::timeline::Entry;
@@ -97,6 +98,8 @@ pub(crate) struct Game {
     /// Why commands of the last line had no effect.
     pub(crate) notes: Vec<String>,
     pub(crate) tracer: Option<Tracer>,
+    /// Only a game for the web page draws its nodes.
+    pub(crate) album: Option<Album>,
     pub(crate) guarantees: Vec<String>,
     /// A loop or a shorthand counts as the moves that it has played, and checks are free.
     pub(crate) move_count: usize,
@@ -159,6 +162,7 @@ impl Game {
             frame,
             notes: Vec::new(),
             tracer: None,
+            album: None,
         };
         let booted = game.world.boot();
         game.after_step(booted, None);
@@ -215,6 +219,10 @@ impl Game {
 
     pub(crate) fn timers(&self, node: usize) -> Vec<String> {
         self.world.timers(node)
+    }
+
+    pub(crate) fn picture(&mut self, node: usize) -> Option<&Picture> {
+        Some(self.album.as_mut()?.take(&*self.world, node, &self.names))
     }
 
     pub(crate) fn accepts(&self, node: usize, input: &str) -> bool {
@@ -306,6 +314,7 @@ impl Game {
                     .for_each(|it| self.deliver(it));
             }
             Command::Crash(node) if !self.frame.nodes[*node].is_down => {
+                self.picture(*node);
                 self.world.crash(*node);
                 self.after_local_step(*node, "crashes", Ok(()));
             }

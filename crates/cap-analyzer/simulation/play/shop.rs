@@ -6,6 +6,7 @@ use cap_analyzer::{
     CapClassification, CapError, CapSimulator, ClientSession, ConsistencyLevel, SessionGuarantees,
     Version,
 };
+use stories::picture::{Item, Mark};
 use stories::{Links, Tasks, list};
 
 const KEY: &str = "tea";
@@ -75,6 +76,8 @@ pub(super) struct Shop {
     register: Known,
     refused: BTreeSet<String>,
     answers: BTreeMap<u32, String>,
+    /// For the picture.
+    pub(super) operations: Vec<Item>,
     pub(super) used: BTreeSet<String>,
     /// What went wrong, for each broken guarantee.
     pub(super) damage: BTreeMap<&'static str, String>,
@@ -92,6 +95,7 @@ impl Shop {
             register: Known::default(),
             refused: BTreeSet::new(),
             answers: BTreeMap::new(),
+            operations: Vec::new(),
             used: BTreeSet::new(),
             damage: BTreeMap::new(),
         }
@@ -108,7 +112,8 @@ impl Shop {
             .filter(|it| self.is_isolated(*it))
             .collect();
         let reached = self.connect(node);
-        let answer = match action {
+        let damage = self.damage.clone();
+        let answer = match action.clone() {
             Action::Cut => {
                 self.isolated.insert(node);
                 return self.rewire(node);
@@ -125,11 +130,19 @@ impl Shop {
             }
             Action::Read(client, level) => self.read(&client, level, &reached),
         };
+        let operation = super::picture::operation(node, &action, &answer);
+        self.operations
+            .extend(operation.map(|it| it.mark_if(self.damage != damage, Mark::Wrong)));
         let answer = answer.unwrap_or_else(|error| match error {
             CapError::QuorumNotMet { .. } => "QuorumNotMet".into(),
             CapError::PartitionUnavailable => "PartitionUnavailable".into(),
         });
         self.answers.insert(node, answer);
+    }
+
+    pub(super) fn value(&mut self, node: u32) -> Option<String> {
+        let record = self.system.network().look(node, KEY)?;
+        Some(String::from_utf8_lossy(&record.value).into_owned())
     }
 
     pub(super) fn facts(&mut self, node: u32) -> Vec<(&'static str, String)> {
@@ -142,13 +155,9 @@ impl Shop {
         } else {
             "up"
         };
-        let record = self.system.network().look(node, KEY);
         vec![
             ("link", link.into()),
-            (
-                "tea",
-                list(record.map(|it| String::from_utf8_lossy(&it.value))),
-            ),
+            ("tea", list(self.value(node))),
             ("answered", list(self.answers.get(&node))),
         ]
     }

@@ -8,6 +8,7 @@ use crate::buttons::{self, Button};
 use crate::game::{Game, Played, Start, Stop};
 use crate::guard::{TIME_LIMIT, within};
 use crate::lines::MOST_LINES;
+use crate::picture::{Album, Picture};
 use crate::sentence::capitalised;
 use crate::session::PASSES;
 use crate::steered::{Message, Protocol};
@@ -16,6 +17,8 @@ use crate::timeline::Entry;
 #[derive(Serialize)]
 pub(super) struct View {
     nodes: Vec<NodeView>,
+    /// One for each node.
+    pictures: Vec<Picture>,
     in_flight: Vec<MessageView>,
     kept: Vec<KeptView>,
     cut_links: Vec<(usize, usize)>,
@@ -45,6 +48,7 @@ struct MessageView {
     number: usize,
     from: usize,
     to: usize,
+    kind: &'static str,
     text: String,
     sent_in: Option<usize>,
     /// What selects this message alone, after `deliver`, `drop` or `keep`.
@@ -79,6 +83,7 @@ pub(super) fn after(protocol: &Protocol, start: &str, moves: &[String]) -> Resul
         Game::new(protocol, &start)
     });
     let mut game = game.map_err(|stop| stop.to_string())?.ok_or(PASSES)?;
+    game.album = Some(Album::default());
     let (mut first_entries, mut findings) = (Vec::new(), Vec::new());
     let mut note_findings = |after, game: &mut Game| {
         findings.extend(
@@ -105,9 +110,13 @@ pub(super) fn after(protocol: &Protocol, start: &str, moves: &[String]) -> Resul
         }
         note_findings(index, &mut game);
     }
+    let pictures = within(TIME_LIMIT, "the pictures of the nodes.", || {
+        Vec::from_iter((0..game.names.len()).filter_map(|node| game.picture(node).cloned()))
+    });
     let messages = |list: &[Message]| Vec::from_iter(list.iter().map(|it| message(&game, it)));
     Ok(View {
         nodes: Vec::from_iter((0..game.names.len()).map(|index| node(protocol, &game, index))),
+        pictures,
         in_flight: messages(&game.in_flight),
         kept: Vec::from_iter(game.kept.iter().map(|(name, kept)| KeptView {
             name: name.clone(),
@@ -147,12 +156,17 @@ fn node(protocol: &Protocol, game: &Game, index: usize) -> NodeView {
 
 fn message(game: &Game, message: &Message) -> MessageView {
     let Message {
-        number, from, to, ..
+        number,
+        from,
+        to,
+        kind,
+        ..
     } = *message;
     MessageView {
         number,
         from,
         to,
+        kind,
         text: message.text.clone(),
         sent_in: message.sent_in,
         selector: buttons::selector(game, message),
