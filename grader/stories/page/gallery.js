@@ -15,8 +15,10 @@ export function drawGallery(frames) {
         observer.unobserve(target);
         const frame = frames[target.getAttribute("data-picture") ?? ""];
         if (!frame) continue;
-        const drawing = new Drawing({ onNode() {}, onLink() {}, isWide: true });
-        drawing.show(stillOfFrame(frame));
+        const drawing = new Drawing({ isWide: true });
+        const still = stillOfFrame(frame);
+        drawing.prepareFor(still.nodes);
+        drawing.show(still);
         drawing.move(motionOfFrame(frame, frame.now));
         target.append(drawing.element);
       }

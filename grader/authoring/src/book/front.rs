@@ -74,7 +74,7 @@ fn card(unit: &Unit, texts: Option<&[String; 2]>, has_picture: bool) -> String {
         entities(sentence)
     );
     if has_picture {
-        card += &format!("<div class=\"live\" data-picture=\"{name}\" inert></div>");
+        card += &format!("<div class=\"live\" data-picture=\"{name}\" aria-hidden=\"true\"></div>");
     }
     card + "</a></li>\n"
 }
