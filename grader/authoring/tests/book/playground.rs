@@ -1,0 +1,154 @@
+//! The front page, and the playgrounds. Limits count simulated time and runs, so a busy machine only takes longer.
+
+use std::path::Path;
+
+use serde_json::{Value, json};
+
+use crate::browser::Browser;
+use crate::live::gzip;
+
+/// Of all that the front page loads, as a server compresses it.
+const MOST_BYTES: usize = 400 << 10;
+/// A run takes about 2 ms, so a machine that is ten times slower still finds each mistake within 20 s.
+const MOST_RUNS: u64 = 500;
+const MOST_STEPS: u64 = 15;
+const LEADER: &str = "document.querySelector('.playground .node.leader:not(.down)')";
+
+pub struct Visitor<'a> {
+    pub browser: &'a mut Browser,
+    pub html: &'a Path,
+}
+
+impl Visitor<'_> {
+    pub fn tries_everything(&mut self, exercises: &[&str]) {
+        self.sees_a_leader_elected_and_replaced();
+        self.causes_no_work_out_of_sight();
+        self.breaks_a_guarantee_on_a_phone_and_shares_the_steps();
+        self.finds_each_mistake_and_none_with_all_rules();
+        for exercise in exercises {
+            self.watches_a_playground(exercise);
+        }
+    }
+
+    fn open(&mut self, page: &str, motion: &str) {
+        let features = json!([{ "name": "prefers-reduced-motion", "value": motion }]);
+        self.browser.call("Emulation.setEmulatedMedia", json!({ "features": features }));
+        self.browser.visit("about:blank");
+        self.browser.visit(&format!("file://{}/{page}", self.html.display()));
+        self.browser.eval(include_str!("playground.js"));
+        self.wait("document.querySelector('.playground .ring')");
+    }
+
+    #[track_caller]
+    fn wait(&mut self, condition: &str) {
+        self.browser.eval(&format!("probe.until(() => {condition})"));
+    }
+
+    fn click(&mut self, key: &str) {
+        self.browser.click(&format!("document.querySelector('.playground [data-key=\"{key}\"]')"));
+    }
+
+    fn seconds(&mut self) -> f64 {
+        self.browser.eval("probe.seconds()").as_f64().unwrap()
+    }
+
+    fn sees_a_leader_elected_and_replaced(&mut self) {
+        self.browser.look_like(1280, 720, "light");
+        let earlier = self.browser.requests().len();
+        self.open("index.html", "no-preference");
+        self.wait(&format!("{LEADER} || probe.seconds() > 1"));
+        let first = self.browser.eval(&format!("{LEADER}?.dataset.key"));
+        let first = first.as_str().expect("a leader within a simulated second");
+        assert_eq!(self.browser.eval("probe.isOnFirstScreen('.ring, [data-key=weather]')"), true);
+
+        self.click(first);
+        self.wait("document.querySelector('.playground .node.down')");
+        let limit = self.seconds() + 2.0;
+        self.browser.eval("probe.slide('speed', 2)");
+        self.wait(&format!("{LEADER} || probe.seconds() > {limit}"));
+        let second = self.browser.eval(&format!("{LEADER}?.dataset.key"));
+        assert!(second.is_string() && second != first, "after {first}: {second}");
+        self.click(first);
+        self.wait("document.querySelectorAll('.playground .node.leader').length == 1 && !document.querySelector('.playground .node.down')");
+
+        self.browser.eval("probe.slide('time', 0)");
+        self.wait("!document.querySelector('.playground .node.leader')");
+        self.browser.assert_accessible();
+
+        let requests = self.browser.requests().into_iter().skip(earlier);
+        let files = requests.filter_map(|url| url.strip_prefix("file://"));
+        let bytes: usize = files.map(|file| gzip(&std::fs::read(file).unwrap()).len()).sum();
+        assert!((1..=MOST_BYTES).contains(&bytes), "the front page loads {bytes} bytes, expected at most {MOST_BYTES}");
+        let image = self.browser.eval("document.querySelector('[property=\"og:image\"]').content");
+        assert!(self.html.join(image.as_str().unwrap()).exists(), "{image}");
+    }
+
+    fn causes_no_work_out_of_sight(&mut self) {
+        self.click("pause");
+        self.wait("probe.seconds() > 0");
+        self.browser.eval("scrollTo(0, document.body.scrollHeight)");
+        self.wait("[...document.querySelectorAll('[data-picture]')].at(-1).querySelector('.node')");
+        self.browser.eval("probe.untilIdle()");
+        let stopped = self.seconds();
+        self.browser.eval("scrollTo(0, 0)");
+        self.wait(&format!("probe.seconds() != {stopped}"));
+    }
+
+    fn breaks_a_guarantee_on_a_phone_and_shares_the_steps(&mut self) {
+        self.browser.look_like(390, 664, "dark");
+        self.open("index.html", "reduce");
+        self.browser.eval("probe.untilIdle()");
+        assert_eq!(self.browser.eval(LEADER), Value::Null, "nothing runs until it is asked to");
+        assert_eq!(self.browser.eval("probe.isOnFirstScreen('.node')"), true);
+        assert_eq!(self.browser.eval("document.documentElement.scrollWidth"), 390);
+
+        self.browser.eval("void (crypto.getRandomValues = () => [8])");
+        self.click("rule old-entry");
+        self.click("weather");
+        self.wait("document.querySelector('.offer')");
+        let broken = self.browser.eval("document.querySelector('.checked .broken').textContent");
+        assert_eq!(broken, "✗a committed entry is in the log of every later leader");
+        let steps = self.browser.eval("document.querySelectorAll('.found li').length");
+        let link = self.browser.eval("document.querySelector('.offer').hash");
+        self.browser.assert_accessible();
+
+        self.open(&format!("index.html{}", link.as_str().unwrap()), "reduce");
+        self.wait("document.querySelector('.found .ring')");
+        for _ in 0..steps.as_u64().unwrap() {
+            assert_eq!(self.browser.eval("document.querySelector('.found .finding.broken')"), Value::Null);
+            self.browser.click("document.querySelector('.found [data-key=next]')");
+            self.wait("!document.querySelector('.found [aria-busy=true]')");
+        }
+        let finding = "document.querySelector('.found .finding.broken')?.textContent.includes('every later leader')";
+        assert_eq!(self.browser.eval(finding), true, "after {steps} steps");
+        self.browser.click("document.querySelector('.found [data-key=switch]')");
+        self.wait("!document.querySelector('.found .finding.broken')");
+    }
+
+    fn finds_each_mistake_and_none_with_all_rules(&mut self) {
+        let rules = "[...document.querySelector('template').content.children].map(it => ({ ...it.dataset }))";
+        let rules = self.browser.eval(rules);
+        assert_eq!(rules.as_array().unwrap().len(), 7);
+        for rule in rules.as_array().unwrap() {
+            for seed in (1..=10).map(|number| number * 10_000) {
+                let found = self.browser.eval(&format!("probe.search('raft-core', {rule}, {seed}, {MOST_RUNS})"));
+                let context = format!("{rule}, seed {seed}: {found}");
+                assert!(found["guarantee"].is_string(), "{context}");
+                assert!(found["steps"].as_u64().unwrap() <= MOST_STEPS, "{context}");
+                assert_eq!(found["isBrokenBySteps"], true, "{context}");
+            }
+        }
+        for (rule, runs) in [(json!({}), 2_000), (json!({ "nodes": "1 2 3 4" }), 200)] {
+            let found = self.browser.eval(&format!("probe.search('raft-core', {rule}, 1, {runs})"));
+            assert_eq!(found, Value::Null, "{rule}");
+        }
+    }
+
+    fn watches_a_playground(&mut self, exercise: &str) {
+        self.open(&format!("{exercise}-playground.html"), "reduce");
+        let expected = json!({ "failure": null, "isOver": true, "hasChanged": true, "goesBackExactly": true });
+        assert_eq!(self.browser.eval(&format!("probe.watch('{exercise}')")), expected, "{exercise}");
+        let found = self.browser.eval(&format!("probe.search('{exercise}', {{}}, 1, 10)"));
+        assert_eq!(found, Value::Null, "{exercise} in bad weather");
+    }
+}
