@@ -3,6 +3,7 @@ sections: 1.5
 mistake: A ViewChange asks for the next view, but leaves out what the replica has prepared.
 rule: A ViewChange proves what the replica has prepared, and the new primary orders it again.
 nodes 0 1 2 3
+par: do 0 pre-prepare v0 1:x to 2 3; do 0 commit v0 1:x to 3; settle; timeout 2 view; do 0 view-change v1 to 1; settle; do 1 request y; settle
 
 > Replicas 2 and 3 prepare x. The primary sends its commit only to replica 3, which executes x. Replica 1 hears nothing.
 do 0 pre-prepare v0 1:x to 2 3

@@ -3,6 +3,7 @@ sections: 1.5
 mistake: A replica keeps voting in the old view until the new one starts.
 rule: After its ViewChange, a replica no longer votes in the old view.
 nodes 0 1 2 3
+par: timeout 2 view; do 0 pre-prepare v0 1:x to 2 3; do 0 commit v0 1:x to 3; settle; do 0 view-change v1 to 1; settle; do 1 request y; settle
 
 > Replicas 1 and 2 time out, and truthfully report that they have prepared nothing.
 timeout 1; timeout 2

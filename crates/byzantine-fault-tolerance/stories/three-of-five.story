@@ -3,6 +3,7 @@ sections: 1.3
 mistake: A quorum is 2f + 1 replicas, whatever the size of the group.
 rule: Any two quorums share a correct replica, so five replicas need a quorum of four.
 nodes 0 1 2 3 4
+par: do 0 pre-prepare v0 1:x to 1 2; do 0 commit v0 1:x to 1 2; do 0 pre-prepare v0 1:y to 3 4; do 0 commit v0 1:y to 3 4; settle
 
 > Five replicas tolerate one fault. The faulty primary orders x at replicas 1 and 2, and sends them its commit.
 do 0 pre-prepare v0 1:x to 1 2

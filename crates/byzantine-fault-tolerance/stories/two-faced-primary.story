@@ -3,6 +3,7 @@ sections: 1.4
 mistake: A replica counts all votes for a view and sequence number, whatever their digest.
 rule: Votes count together only if view, sequence number and digest are all equal.
 nodes 0 1 2 3
+par: do 0 pre-prepare v0 1:x to 1 2; do 0 pre-prepare v0 1:y to 3; settle
 
 > The faulty primary gives sequence number 1 to x at replicas 1 and 2, and to y at replica 3.
 do 0 pre-prepare v0 1:x to 1 2

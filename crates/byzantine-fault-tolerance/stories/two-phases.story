@@ -3,6 +3,7 @@ sections: 1.4 1.5
 mistake: A replica executes a request as soon as it is prepared.
 rule: A replica executes a request only when a quorum has sent commits for it.
 nodes 0 1 2 3
+par: do 0 pre-prepare v0 1:x to 2 3; deliver; timeout 2 view; do 0 view-change v1 to 1; settle; do 1 request y; settle
 
 > The primary orders x at replicas 2 and 3. Only the prepare from 2 to 3 arrives, so only replica 3 has prepared x.
 do 0 pre-prepare v0 1:x to 2 3

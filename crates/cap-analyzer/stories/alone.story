@@ -3,6 +3,7 @@ sections: 1.5
 mistake: An operation needs a majority of the nodes that answer.
 rule: A quorum is counted out of all nodes, whether they answer or not.
 nodes 1 2 3
+par: do 3 cut; do 1 write Ann t2; do 3 read Bob strong
 
 > Node 3 is cut off. Ann writes green at the other two nodes.
 do 3 cut

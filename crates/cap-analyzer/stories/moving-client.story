@@ -3,6 +3,7 @@ sections: 1.6
 mistake: A session remembers only what its client has read.
 rule: A session also remembers what its client has written.
 nodes 1 2 3
+par: do 3 cut; do 1 write Ann t2; do 3 read Ann session
 
 > Bob writes black. Ann writes green while node 3 is cut off.
 do 2 write Bob black

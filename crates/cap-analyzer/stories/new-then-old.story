@@ -3,6 +3,7 @@ sections: 1.4
 mistake: A strong read returns the newest record that it finds, and stores nothing.
 rule: A strong read makes sure that W nodes have a record before it returns it.
 nodes 1 2 3
+par: do 1 half-write Ann t1; do 1 read Bob strong; do 1 cut; do 3 read Eve strong
 
 > Ann writes black. Her next write, green, gets no further than node 1.
 do 1 write Ann black

@@ -3,6 +3,7 @@ sections: 1.6
 mistake: A session read fails whenever the client's own node is behind.
 rule: The nearest node that has what the client must see answers.
 nodes 1 2 3
+par: do 3 cut; do 1 write Ann t2; do 3 join; do 3 read Ann session
 
 > Bob writes black. Ann writes green while node 3 is cut off.
 do 2 write Bob black

@@ -3,6 +3,7 @@ sections: 1.4
 mistake: A write stores its value first, and counts the answers afterwards.
 rule: A write that fails with QuorumNotMet has stored nothing.
 nodes 1 2 3
+par: do 1 cut; do 1 write Ann t2; do 1 join; do 1 read Bob strong
 
 > Node 1 is cut off, and refuses Ann's write.
 do 1 cut

@@ -3,6 +3,7 @@ sections: 1.12 1.5
 mistake: The remainder of a key's hash picks its server.
 rule: A key belongs to the first server at or after its hash.
 nodes Lima
+par: do Lima join a 1; do Lima join b 1; do Lima join c 1
 
 > The router in Lima learns of the servers a and b, and looks up three teas.
 do Lima join a 1

@@ -3,6 +3,7 @@ sections: 1.11 1.4 1.5
 mistake: Adding a member again only inserts positions.
 rule: Adding a member again replaces all its positions.
 nodes Lima Oslo
+par: do Lima join a 2; deliver Lima Oslo; do Lima join b 4; do Lima join b 2; deliver #3
 
 > Both routers learn of a. Then b joins with weight 4, but Oslo misses that message.
 do Lima join a 2

@@ -3,6 +3,7 @@ sections: 1.7
 mistake: The walk skips only the primary.
 rule: The walk skips every server that already has a copy.
 nodes Lima
+par: do Lima join a 2; do Lima join b 2; do Lima join c 2; do Lima store chai
 
 > The router in Lima learns of a, b and c, with two positions each.
 do Lima join a 2

@@ -3,6 +3,7 @@ sections: 1.9
 mistake: A join returns the positions of the servers that lose keys.
 rule: A join returns the positions of the new server.
 nodes Lima
+par: do Lima join a 2; do Lima store chai; do Lima join d 2
 
 > The router in Lima learns of a, b and c, with two positions each, and stores chai.
 do Lima join a 2

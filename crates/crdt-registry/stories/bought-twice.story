@@ -3,6 +3,7 @@ sections: 1.10
 mistake: A merge keeps every insertion that the set has.
 rule: An insertion goes if the other side has seen it and no longer has it.
 nodes a b
+par: do a add milk; do a send b; deliver a b; do b remove milk; do b send a; deliver b a
 
 > Milk is on both lists. The user of phone b buys it and removes it, while phone a adds eggs.
 do a add milk

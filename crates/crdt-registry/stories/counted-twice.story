@@ -3,6 +3,7 @@ sections: 1.4 1.3
 mistake: A merge adds the counts of the two states.
 rule: A merge keeps the greater count of each replica.
 nodes a b c
+par: do a like; do a send b; do a send c; settle; do b send c; deliver b c
 
 > The user of phone a likes the list, and both other phones hear of it.
 do a like

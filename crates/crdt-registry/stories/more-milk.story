@@ -3,6 +3,7 @@ sections: 1.9
 mistake: Inserting a value that is already there does nothing.
 rule: Each insertion gets a new tag, even if the value is already there.
 nodes a b
+par: do a add milk; do a send b; deliver a b; do b remove milk; do a add milk; do b send a; deliver b a
 
 > Milk is on both lists. The user of phone b removes it, while the user of phone a asks for milk again.
 do a add milk

@@ -3,6 +3,7 @@ sections: 1.7 1.6 1.3
 mistake: At equal times, a register keeps its own write.
 rule: At equal times, the write of the replica with the greater name wins.
 nodes a b
+par: do a title t1; do b title t2; do a send b; do b send a; settle
 
 > Two users change the title while both clocks show 100.
 do a title Picnic

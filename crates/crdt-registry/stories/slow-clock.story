@@ -3,6 +3,7 @@ sections: 1.8
 mistake: The time of a write takes no account of the times that its replica has merged.
 rule: A write gets a later time than all that its replica has written or merged.
 nodes a b
+par: do a clock 200; do a title t2; do a send b; deliver a b; do b title t4; do a send b; deliver a b
 
 > The clock of phone a shows 200, and that of phone b shows 100. Phone a sets the title.
 do a clock 200

@@ -3,6 +3,7 @@ sections: 1.11
 mistake: A replica that has lost its state counts its tags from the beginning.
 rule: A replica that merges its own old tags goes on after them.
 nodes a b
+par: do a add milk; do a send b; deliver a b; crash a; restart a; do b send a; deliver b a; do a add eggs; do a send b; deliver a b
 
 > Phone a adds milk, and tells phone b. Then phone a is wiped, and gets the list back from phone b.
 do a add milk

@@ -3,6 +3,7 @@ sections: 1.5
 mistake: The bank carries out every request that arrives.
 rule: The bank carries out each key once, and repeats its first response.
 nodes shop bank
+par: do shop send 7; do shop send 7; settle
 
 > The shop asks for 10 euros, with key 7. The bank charges the card, but its response is lost.
 do shop send 7

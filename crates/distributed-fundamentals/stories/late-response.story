@@ -3,6 +3,7 @@ sections: 1.5
 mistake: The shop accepts a response with the key of an earlier call.
 rule: Only a response with the call's own key counts.
 nodes shop bank
+par: do shop pay 10; deliver shop bank; timeout shop try; timeout shop try; timeout shop try; do shop pay 90; deliver bank shop
 
 > The bank charges 10 euros, but its response is slow. The retries are lost, and the shop gives up.
 do shop pay 10

@@ -3,6 +3,7 @@ sections: 1.5
 mistake: The shop gives every try a fresh key.
 rule: All tries of one call have the same key.
 nodes shop bank
+par: do shop pay 10; timeout shop try; settle
 
 > A customer orders tea for 10 euros. The bank charges the card, but its response is lost.
 do shop pay 10

@@ -5,6 +5,7 @@ rule: Every call has a new key, whatever its body.
 # The wrong version first differs in the value of a key, which a reader cannot judge.
 exam: no
 nodes shop bank
+par: do shop pay 10; settle; do shop pay 10; settle
 
 > A customer orders tea for 10 euros, and pays.
 do shop pay 10

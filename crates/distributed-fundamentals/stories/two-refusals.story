@@ -3,6 +3,7 @@ sections: 1.5
 mistake: The shop reports whatever its last try has told it.
 rule: A call is `NotDone` only if none of its tries can have reached the bank.
 nodes shop bank
+par: do shop pay 10; deliver shop bank; do shop disconnect; timeout shop try
 
 > The bank charges 10 euros, but its response is lost.
 do shop pay 10

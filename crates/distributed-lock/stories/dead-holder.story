@@ -3,6 +3,7 @@ sections: 1.3
 mistake: A lock counts as held until a release or a clean-up removes its lease.
 rule: A lease ends at its time, whether or not a clean-up has run.
 nodes alice service bob
+par: do alice acquire; deliver alice service; wait 60s; do bob acquire; deliver bob service
 
 > Alice gets the lock for 30 seconds, and her machine loses power.
 do alice acquire

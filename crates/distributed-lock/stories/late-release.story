@@ -3,6 +3,7 @@ sections: 1.3 1.7
 mistake: A release is accepted if it carries the name of the holder.
 rule: A release must also carry the token of the current grant.
 nodes alice service bob
+par: do alice acquire; settle; do alice release; wait 40s; do alice acquire; deliver alice service only acquire; do bob acquire; settle
 
 > Alice gets the lock and releases it, but her release is held up. Later she gets the lock again.
 do alice acquire

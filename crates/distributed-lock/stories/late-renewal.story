@@ -3,6 +3,7 @@ sections: 1.3 1.7
 mistake: A renewal is accepted whenever its client and its token are right.
 rule: A lease that has expired cannot be renewed.
 nodes alice service bob
+par: do alice acquire; settle; wait 15s; do alice renew; wait 25s; deliver alice service
 
 > Alice gets the lock, and asks for a renewal in good time. The request is held up, and she crashes.
 do alice acquire

@@ -3,6 +3,7 @@ sections: 1.4
 mistake: A client that gets the lock again gets its previous token.
 rule: Each grant has a greater token than all grants before it.
 nodes service alice store
+par: do alice acquire; settle; do alice write v2; wait 40s; do alice acquire; settle alice service; do alice write v4; deliver #6; deliver alice store
 
 > Alice gets the lock and writes a draft. The write is held up in the network.
 do alice acquire

@@ -3,6 +3,7 @@ sections: 1.7 1.3
 mistake: A release that is repeated is carried out again.
 rule: A release that is repeated succeeds, and changes nothing.
 nodes service alice bob carol
+par: do alice acquire; settle; do alice release; keep alice service as held3; release held3; do bob acquire; deliver bob service; release held3; do carol acquire; deliver carol service
 
 > Alice gets the lock and releases it. Then Bob gets it.
 do alice acquire

@@ -3,6 +3,7 @@ sections: 1.3
 mistake: A held lock is granted again if its holder asks.
 rule: A held lock is granted to no client, not even to its holder.
 nodes alice service
+par: do alice acquire; do alice acquire; settle
 
 > A thread on Alice's machine gets the lock, and starts the job.
 do alice acquire

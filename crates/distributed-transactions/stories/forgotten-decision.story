@@ -3,6 +3,7 @@ sections: 1.4
 mistake: The coordinator sends "commit" first, and logs it afterwards.
 rule: The decision to commit is on disk before any participant hears it.
 nodes agency flight hotel
+par: do agency execute; deliver; deliver; deliver agency flight; crash agency; restart agency; do agency resume; deliver #9
 
 > Both companies vote yes. The decision reaches only the flight, and then the agency crashes.
 do agency execute

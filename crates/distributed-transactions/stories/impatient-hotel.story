@@ -3,6 +3,7 @@ sections: 1.3
 mistake: A participant aborts at a timeout, even after it has voted yes.
 rule: A participant that has voted yes waits for the decision.
 nodes agency flight hotel
+par: do agency execute; deliver; timeout hotel waiting; settle
 
 > Both companies vote yes. The agency decides to commit, but its messages are slow.
 do agency execute

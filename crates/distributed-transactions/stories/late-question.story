@@ -3,6 +3,7 @@ sections: 1.3
 mistake: A participant that has aborted still votes yes.
 rule: A participant that has aborted without a vote answers `prepare` with no.
 nodes agency flight hotel
+par: do agency execute; timeout hotel waiting; settle
 
 > The agency's question is slow. The hotel has promised nothing, so it gives up and frees the room.
 do agency execute

@@ -3,6 +3,7 @@ sections: 1.4
 mistake: `resume` sends commits again, but no aborts.
 rule: `resume` sends every decision again, whether it is commit or abort.
 nodes agency flight hotel
+par: do flight sell-out; do agency execute; deliver; deliver; timeout agency waiting; do agency resume
 
 > The hotel votes yes, but the flight is full. The agency aborts, and its messages are lost.
 do flight sell-out

@@ -3,6 +3,7 @@ sections: 1.4
 mistake: The coordinator commits if most participants have voted yes.
 rule: The coordinator commits only if all participants have voted yes.
 nodes agency flight hotel car
+par: do car sell-out; do agency execute; settle
 
 > The flight and the hotel vote yes. There is no car left, so the car rental votes no.
 do car sell-out

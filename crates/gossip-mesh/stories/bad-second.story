@@ -3,6 +3,7 @@ sections: 1.6 1.5
 mistake: A member whose probe fails declares the target dead at once.
 rule: A failed probe only makes the target a suspect, which has time to object.
 nodes m1 m2 m3
+par: timeout m1 tick; timeout m1 probe; timeout m1 indirect
 
 > All three members run, and m2 has just probed one of the others with success.
 probe m2 m1 m3

@@ -3,6 +3,7 @@ sections: 1.6
 mistake: When a suspicion's timer fires, the member is declared dead without another look.
 rule: When a suspicion's timer fires, the member is declared dead only if it is still a suspect.
 nodes m1 m2 m3
+par: timeout m1 tick; timeout m1 probe; timeout m1 indirect; timeout m1 tick; settle; timeout m1 suspicion
 
 > For a moment, all messages to m2 are lost, so m1 suspects it.
 until m1 suspect = m2@0: probe m1 m3

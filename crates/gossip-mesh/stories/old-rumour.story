@@ -3,6 +3,7 @@ sections: 1.7
 mistake: Bad news always wins: a Suspect replaces an Alive of any incarnation.
 rule: The greater incarnation wins, and the state only breaks a tie.
 nodes m1 m2 m3
+par: timeout m1 tick; settle; timeout m1 probe; timeout m1 tick; timeout m1 probe; timeout m1 indirect; timeout m1 tick; deliver m1 m2 only gossip; deliver m2 m3; deliver m1 m3 only gossip
 
 > For a moment, all messages to m2 are lost, so m1 suspects it.
 until m1 suspect = m2@0: probe m1 m3

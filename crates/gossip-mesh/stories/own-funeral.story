@@ -3,6 +3,7 @@ sections: 1.8
 mistake: A member treats a claim about itself like a claim about any other member.
 rule: A member answers an accusation with an Alive of a greater incarnation.
 nodes m1 m2 m3
+par: timeout m1 tick; timeout m1 probe; timeout m1 indirect; timeout m1 tick; settle
 
 > For a moment, all messages to m2 are lost, so m1 suspects it.
 until m1 suspect = m2@0: probe m1 m3

@@ -3,6 +3,7 @@ sections: 1.4 1.6
 mistake: A proposer with promises from a majority always sends its own value.
 rule: A proposer sends its own value only if no promise reports one.
 nodes p q a b c
+par: do p propose x; settle; do q propose y; settle
 
 > Acceptors a and b accept x from proposer p, so x is chosen. Acceptor c hears nothing.
 prepare p x a b

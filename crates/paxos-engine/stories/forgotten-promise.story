@@ -3,6 +3,7 @@ sections: 1.3 1.6
 mistake: After a restart, an acceptor remembers only the proposal that it has accepted.
 rule: An acceptor keeps its promise across a restart, even if it has accepted nothing.
 nodes p q a b c
+par: do p propose x; deliver; deliver; do q propose y; settle q b; settle q c; crash b; restart b; settle
 
 > Proposer p gets promises from a and b, and sends x. Acceptor a accepts it. The copy for b is slow.
 prepare p x a b

@@ -3,6 +3,7 @@ sections: 1.5
 mistake: A learner adds up the acceptances of a value from different rounds.
 rule: A value is chosen only when a majority has accepted it under one number.
 nodes p q a b c
+par: do p propose x; deliver; deliver; do p propose x; settle p a; deliver p b only prepare; settle b p
 
 > Proposer p gets x accepted by a alone. Then q, with promises from b and c, gets y accepted by c alone.
 prepare p x a b

@@ -3,6 +3,7 @@ sections: 1.4 1.6
 mistake: After a restart, a proposer counts its rounds from the beginning.
 rule: A proposer never uses a number twice, even after a restart.
 nodes p a b c
+par: do p propose x; crash p; restart p; do p propose y
 
 > Proposer p gets x chosen by a and b. The network keeps copies of their promises.
 do p propose x

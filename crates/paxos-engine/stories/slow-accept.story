@@ -3,6 +3,7 @@ sections: 1.3 1.6
 mistake: An acceptor compares an Accept only with what it has accepted, and not with its promise.
 rule: An acceptor refuses every number below the one that it has promised.
 nodes p q a b c
+par: do p propose x; do q propose y; settle
 
 > Proposer p gets promises from a and b, and sends x. Acceptor a accepts it. The copy for b is slow.
 prepare p x a b

@@ -3,6 +3,7 @@ sections: 1.6
 mistake: A restarted member reads its term from the disk, but not its vote.
 rule: A vote holds for the whole term, however often the member restarts.
 nodes 1 2 3
+par: timeout 1 election; timeout 3 election; deliver 1 2; crash 2; restart 2; settle
 
 > The members 1 and 3 both start an election in term 1. The request of member 3 is slow.
 timeout 1

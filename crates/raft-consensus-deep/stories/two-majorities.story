@@ -3,6 +3,7 @@ sections: 1.10 1.9
 mistake: The leader replaces the old configuration by the new one in a single entry.
 rule: The leader first appends a joint configuration, which needs a majority of both sets.
 nodes 1 2 3 4 5
+par: timeout 1 election; settle 1 2; do 1 change 1 4 5; settle 1 4; timeout 2 election; settle 2 3; timeout 4 election; settle 4 5
 
 > Member 1 leads the members 1, 2 and 3. The servers 4 and 5 are new.
 elect 1 2 3

@@ -3,6 +3,7 @@ sections: 1.5 1.11
 mistake: A member votes for every candidate whose log is good enough.
 rule: A member votes for one candidate in each term.
 nodes 1 2 3
+par: timeout 1 election; timeout 3 election; settle
 
 > Members 1 and 3 time out together. Member 2 hears from 1 first, and votes for it.
 timeout 1

@@ -3,6 +3,7 @@ sections: 1.4 1.11
 mistake: A candidate leads as soon as half of the members have voted for it.
 rule: A candidate needs the votes of more than half of all members, each counted once.
 nodes 1 2 3 4
+par: timeout 1 election; settle 1 2; timeout 3 election; settle 3 4
 
 > The network splits in the middle. Member 1 gets the vote of member 2, and the network delivers that vote twice.
 links: cut 1 2 | 3 4

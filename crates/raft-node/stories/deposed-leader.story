@@ -3,6 +3,7 @@ sections: 1.5
 mistake: A leader answers a strong read from its own memory.
 rule: A leader answers a strong read only after a majority has replied to a later message.
 nodes 1 2 3
+par: timeout 1 next; settle; timeout 3 next; timeout 2 next; deliver 2 3; deliver 3 2 only response; do 2 create coffee; settle 2 3; do 1 read
 
 > Node 1 leads, and all nodes have tea.
 elect 1 2

@@ -3,6 +3,7 @@ sections: 1.7
 mistake: The leader checks the key when it proposes an event, and nodes apply every event.
 rule: The state machine checks the key when it applies an event.
 nodes 1 2 3
+par: timeout 2 next; do 1 create tea; do 2 create tea; settle
 
 > Node 1 leads, and a client asks it for tea. The entry reaches node 2, and then node 1 crashes without having answered.
 elect 1 2

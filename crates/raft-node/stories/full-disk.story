@@ -3,6 +3,7 @@ sections: 1.3
 mistake: A node sends its messages first, and stores afterwards.
 rule: A node sends nothing until the commit to its store has succeeded.
 nodes 1 2 3
+par: timeout 1 next; settle; do 2 fill-disk; do 1 create coffee; settle 1 2; crash 2; restart 2; timeout 3 next; drop; timeout 2 next; do 2 read; settle
 
 > Node 1 leads, and all nodes have tea. Then the disk of node 2 fills up.
 elect 1 2

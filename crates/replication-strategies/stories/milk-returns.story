@@ -3,6 +3,7 @@ sections: 1.9 1.3
 mistake: A purge forgets a key as soon as all home nodes know that it is deleted.
 rule: A purge also waits until no node has a hint for the key.
 nodes a b c d
+par: crash c; do a put Ann v1; restart c; do a get Ann; do a delete Ann; do a purge; do d handoff; do a get Ann
 
 > Ann adds milk while c is down, so d keeps a hint. Then c returns.
 crash c

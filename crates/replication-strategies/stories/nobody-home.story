@@ -3,6 +3,7 @@ sections: 1.7
 mistake: A stand-in forgets a hint once it has tried to deliver it.
 rule: A stand-in keeps a hint until its target has the write.
 nodes a b c d
+par: crash c; do a put Ann v1; do d handoff
 
 > Node c is down, so d keeps Ann's write as a hint for c.
 crash c

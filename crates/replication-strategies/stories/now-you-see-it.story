@@ -3,6 +3,7 @@ sections: 1.6
 mistake: A read merges the answers, and stores nothing.
 rule: A read stores its result at the home nodes that answer, before it returns.
 nodes a b c d
+par: crash b; crash c; do a put Ann v1; restart b; do b get Bob; crash a; restart c; do c get Bob
 
 > Only node a is running. Ann's write fails, but stays there.
 crash b

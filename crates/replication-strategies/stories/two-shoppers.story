@@ -3,6 +3,7 @@ sections: 1.3
 mistake: A write replaces everything that its node has under the key.
 rule: A write replaces only the values that its client had seen.
 nodes a b c d
+par: do a put Ann v1; do b put Bob v2; do a get Ann
 
 > The cart holds milk. Ann and Bob both read it, and Ann adds tea.
 do a put Ann milk

@@ -3,6 +3,7 @@ sections: 1.6
 mistake: A receipt is stamped like a local event, whatever the message's timestamp is.
 rule: A receipt gets a greater timestamp than its message.
 nodes Lima Oslo
+par: do Lima skew 300; do Lima write Elm2; deliver Lima Oslo; do Oslo write Elm3
 
 > Lima's clock is 300 ms ahead. A customer saves her address there, with a typo.
 do Lima skew 300

@@ -3,6 +3,7 @@ sections: 1.6
 mistake: A hybrid clock accepts every timestamp.
 rule: A message from more than 500 ms ahead of the wall clock is refused.
 nodes Lima Oslo Pune
+par: do Pune skew 3600000; do Pune write Elm2; deliver Pune Lima
 
 > Pune's clock is an hour ahead. It sends one write, which is lost on its way to Oslo.
 do Pune skew 3600000

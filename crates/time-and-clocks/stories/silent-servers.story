@@ -3,6 +3,7 @@ sections: 1.4
 mistake: Only the servers that reply to this request have a vote.
 rule: A silent server keeps its vote, with its old sample widened by its age.
 nodes Lima
+par: do Lima sync; wait 10m; do Lima sync C
 
 > Lima asks three time servers. A and B are right, and outvote C, which is 5 seconds ahead.
 do Lima sync

@@ -3,6 +3,7 @@ sections: 1.4 1.3
 mistake: The bounds stay as narrow as they were when they were measured.
 rule: The bounds grow on both sides by 15 ppm of their age.
 nodes Lima
+par: do Lima sync; wait 10m; do Lima read
 
 > Lima asks its time servers. They reply at once, so it knows the time exactly.
 do Lima sync

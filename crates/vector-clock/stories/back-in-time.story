@@ -3,6 +3,7 @@ sections: 1.10
 mistake: A receive sets the Lamport clock to the time of the message, plus 1.
 rule: A receive takes the greater of the two times, plus 1.
 nodes Lima Oslo Pune
+par: do Pune title t1; deliver Pune Oslo; do Oslo title t2; deliver Oslo Lima; deliver Pune Lima; do Lima title t3
 
 > Pune chooses a title, and its message to Lima is slow. Meanwhile Oslo changes the title twice.
 do Pune title Drinks

@@ -3,6 +3,7 @@ sections: 1.9
 mistake: Bytes that cannot be read count as an empty clock.
 rule: Bytes that are not one whole JSON object are refused.
 nodes Lima Oslo
+par: do Lima write n1; do Lima wire cut; do Lima write n3; settle
 
 > Lima writes tea, and Oslo hears of it.
 do Lima write tea

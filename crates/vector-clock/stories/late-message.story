@@ -3,6 +3,7 @@ sections: 1.4 1.5
 mistake: A receiver copies the counts of the message.
 rule: A receiver keeps the greater count for each node.
 nodes Lima Oslo
+par: do Lima write n1; do Lima write n2; deliver #2; deliver Lima Oslo; do Oslo write n3
 
 > Lima writes tea, and then coffee. The second message overtakes the first.
 do Lima write tea

@@ -3,6 +3,7 @@ sections: 1.7
 mistake: The reader of a clock tidies up the names, by changing them to lower case.
 rule: A clock arrives with exactly the nodes and counts that it was sent with.
 nodes Lima Oslo
+par: do Lima wire whole; do Lima write n2; deliver Lima Oslo; do Oslo write n3; deliver Oslo Lima
 
 > Both servers send their clocks as bytes. Lima writes tea, and Oslo hears of it.
 do Lima wire whole

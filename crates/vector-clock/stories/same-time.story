@@ -3,6 +3,7 @@ sections: 1.10
 mistake: Lamport timestamps are compared by their times alone.
 rule: At equal times, the names of the nodes decide.
 nodes Lima Oslo
+par: do Lima title t1; do Oslo title t2; settle
 
 > Both servers change the title. For each of them this is the first event.
 do Lima title Drinks

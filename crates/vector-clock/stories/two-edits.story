@@ -3,6 +3,7 @@ sections: 1.5
 mistake: A comparison visits only the nodes of its own clock.
 rule: A comparison visits the nodes of both clocks, and a missing count is 0.
 nodes Lima Oslo
+par: do Lima write n1; do Oslo write n2; deliver Lima Oslo
 
 > Lima writes tea and Oslo writes coffee. Neither has heard from the other.
 do Lima write tea

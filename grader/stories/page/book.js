@@ -37,7 +37,8 @@ async function startFigure(figure, cluster, id) {
   if (!plot) throw new Error(`there is no story \`${story}\``);
   if (isHunt) {
     const sheet = await engine({ ask: "hunt", story, stories: cluster.stories }, true);
-    await openHunt(figure, { id, engine, outline, plot, sheet });
+    const handout = JSON.parse(figure.dataset.handout ?? "");
+    await openHunt(figure, { id, engine, outline, plot, sheet, handout });
   } else {
     await Player.open(figure, { id, engine, outline, plot, hasSwitch: true });
   }

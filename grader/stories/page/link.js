@@ -1,4 +1,5 @@
-// A run as the fragment of an address: #run=two-leaders&step=2&rule=on&move=crash+1
+// A run as the fragment of an address: #run=two-leaders&step=2&part=1&rule=on&move=crash+1&links=on
+// Moves without `links=on` were made on a story that cut no links, and are played on such a story again.
 
 /** @import { Run } from "./types.js" */
 
@@ -34,9 +35,12 @@ export function linkedRun(figure, usual) {
     );
   }
   const step = Number.parseInt(fields.get("step") ?? "", 10);
+  const part = Number.parseInt(fields.get("part") ?? "", 10);
   return {
     step: step >= 0 ? step : usual.step,
+    part: part >= 0 ? part : 0,
     own,
+    skipsLinks: own.length > 0 && fields.get("links") !== "on" && step > 0,
     isWithoutRule: fields.get("rule") !== "on",
   };
 }
@@ -46,10 +50,12 @@ export function linkedRun(figure, usual) {
  * @param {string} figure
  * @param {Run} run
  */
-export function linkTo(figure, { step, own, isWithoutRule }) {
+export function linkTo(figure, { step, part, own, skipsLinks, isWithoutRule }) {
   const fields = new URLSearchParams({ run: figure, step: String(step) });
+  if (part > 0) fields.set("part", String(part));
   if (!isWithoutRule) fields.set("rule", "on");
   for (const line of own) fields.append("move", line);
+  if (own.length > 0 && step + part > 0 && !skipsLinks) fields.set("links", "on");
   return `#${fields}`;
 }
 

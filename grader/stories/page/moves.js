@@ -1,13 +1,24 @@
-// The moves that a reader can click or type. Each is a line of `play`.
+// The moves that a reader can click or type. Each is a line of `play`, and `offers` in `src/buttons.rs` knows them all.
 
-/** @import { Board, Message, Outline } from "./types.js" */
+/** @import { Child } from "./dom.js" */
+/** @import { Board, Choice, Message, NodeButton, Outline } from "./types.js" */
 import { button, html, paragraph, prose } from "./dom.js";
 
-/** @type {(board: Board, label: string, line: string, spoken?: string) => HTMLElement} */
-const moveButton = ({ play }, label, line, spoken) =>
-  button(line, label, () => play(line), { title: line, "aria-label": spoken });
+/** Marks the place of a choice in a button's line. */
+const CHOICE_GAP = "…";
 
-/** @type {(...buttons: import("./dom.js").Child[]) => HTMLElement} */
+/**
+ * A button that cannot be used now stays in its place.
+ * @type {(board: Board, label: string, line: string, more?: {key?: string, spoken?: string, isEnabled?: boolean}) => HTMLElement}
+ */
+const moveButton = ({ play }, label, line, { key = line, spoken, isEnabled = true } = {}) =>
+  button(key, label, () => isEnabled && play(line), {
+    title: line,
+    "aria-label": spoken,
+    "aria-disabled": String(!isEnabled),
+  });
+
+/** @type {(...buttons: Child[]) => HTMLElement} */
 const buttonRow = (...buttons) => html("span", { class: "buttons" }, ...buttons);
 
 /** @type {(board: Board, message: Message) => HTMLElement} */
@@ -29,33 +40,14 @@ function messageRow(board, message) {
     "li",
     {},
     text,
-    buttonRow(...moves.map(([label, line]) => moveButton(board, label, line, `${label} ${subject}`))),
+    buttonRow(...moves.map(([label, line]) => moveButton(board, label, line, { spoken: `${label} ${subject}` }))),
   );
 }
 
-/** @type {(board: Board, node: number) => HTMLElement} */
-function nodeMoves(board, node) {
-  const { state, moves } = board.view.nodes[node];
-  const buttons = moves.map(([label, line]) => moveButton(board, label, line));
-  const label = html("b", {}, moves.length ? `At ${state.name}:` : `${state.name} is down, and cannot restart.`);
-  return html("div", { class: "chosen" }, buttonRow(label, ...buttons));
-}
-
-/**
- * The moves of the chosen node, and the messages in flight: all, or those of the chosen link.
- * @param {Board} board
- * @param {Outline} outline
- */
-export function clickableMoves(board, { waits }) {
-  const { view, names, chosen, choose } = board;
-  const link = chosen?.from === undefined || chosen.to === undefined ? undefined : [chosen.from, chosen.to];
-  const isFolded = board.followsStory && (!chosen || chosen.node !== undefined);
-  const isListed = (/** @type {Message} */ it) => !link || (it.from === link[0] && it.to === link[1]);
-  const flying = view.in_flight.filter(isListed);
-  const kept = view.kept.filter((it) => it.messages.some(isListed));
-  const [scope, pair] = link
-    ? [` from ${names[link[0]]} to ${names[link[1]]}`, ` ${names[link[0]]} ${names[link[1]]}`]
-    : ["", ""];
+/** @type {(board: Board, isListed: (message: Message) => boolean) => Child} */
+function messageList(board, isListed) {
+  const flying = board.view.in_flight.filter(isListed).map((it) => messageRow(board, it));
+  const kept = board.view.kept.filter((it) => it.messages.some(isListed));
   const keptRows = kept.map(({ name, messages, is_released: isReleased }) => {
     const label = html("span", { class: "number" }, isReleased ? "was held " : "held ");
     const texts = html("span", { class: "text" }, label, ...messages.map((it) => messageText(board, it)));
@@ -66,25 +58,131 @@ export function clickableMoves(board, { waits }) {
       buttonRow(moveButton(board, isReleased ? "Duplicate" : "Release", `release ${name}`)),
     );
   });
-  const invitation = `${board.followsStory ? "Take over at any step: click" : "Click"} a node or a message, or a link to cut it.`;
-  const hasMessages = flying.length > 0 || kept.some((it) => !isFolded || !it.is_released);
+  return flying.length + kept.length > 0 && html("ul", { class: "messages" }, ...flying, ...keptRows);
+}
+
+/**
+ * What the reader has picked last under this label, so that the next message can go to the same recipients.
+ * @type {(board: Board, choice: Choice) => string[]}
+ */
+function pickedOptions({ picks }, { label, options, is_multiple: isMultiple }) {
+  const picked = options.filter((it) => picks.get(label)?.includes(it));
+  return isMultiple ? picked : [picked[0] ?? options[0]];
+}
+
+/** @type {(board: Board, choice: Choice) => HTMLElement} */
+function choiceRow(board, choice) {
+  const { label, options, is_multiple: isMultiple } = choice;
+  const picked = pickedOptions(board, choice);
+  const toggles = options.map((option) => {
+    const isPicked = picked.includes(option);
+    const others = isMultiple ? picked.filter((it) => it !== option) : [];
+    const toggle = () => board.pick(label, isMultiple && isPicked ? others : [...others, option]);
+    return button(`pick ${label} ${option}`, option, toggle, { "aria-pressed": String(isPicked) });
+  });
+  const caption = html("span", {}, `${label[0].toUpperCase()}${label.slice(1)}:`);
+  return html("span", { class: "buttons", role: "group", "aria-label": label }, caption, ...toggles);
+}
+
+/** @type {(board: Board, offer: NodeButton) => HTMLElement} */
+function choiceForm(board, { label, line, choices, is_enabled: isEnabled }) {
+  const picked = choices.map((choice) => pickedOptions(board, choice).join(" "));
+  const filled = line.split(CHOICE_GAP).reduce((start, rest, index) => start + picked[index - 1] + rest);
+  const isComplete = isEnabled && !picked.includes("");
+  return html(
+    "div",
+    { class: "choices", role: "group", "aria-label": label },
+    ...choices.map((choice) => choiceRow(board, choice)),
+    moveButton(board, label, filled, { key: "confirm", isEnabled: isComplete }),
+  );
+}
+
+/** @type {(board: Board, outline: Outline, node: number) => HTMLElement} */
+function nodeMoves(board, { no_restart: noRestart }, node) {
+  const { state, title, buttons } = board.view.nodes[node];
+  const opened = buttons.find((it) => it.key === board.chosen?.button);
+  const row = buttons.map((offer) => {
+    const { label, key, line, choices, is_enabled: isEnabled } = offer;
+    if (choices.length === 0) return moveButton(board, label, line, { key, isEnabled });
+    const open = () => isEnabled && board.choose({ node, button: offer === opened ? undefined : key });
+    return button(key, `${label}…`, open, {
+      "aria-expanded": String(offer === opened),
+      "aria-disabled": String(!isEnabled),
+    });
+  });
+  return html(
+    "div",
+    { class: "chosen" },
+    buttonRow(html("b", {}, `${title}:`), ...row),
+    opened && choiceForm(board, opened),
+    state.is_down && noRestart && paragraph("note", "", `${title} cannot restart here: ${noRestart}.`),
+  );
+}
+
+/** @type {(board: Board, from: number, to: number) => HTMLElement} */
+function linkMoves(board, from, to) {
+  const isListed = (/** @type {Message} */ it) => it.from === from && it.to === to;
+  const count = board.view.in_flight.filter(isListed).length;
+  const pair = `${board.names[from]} ${board.names[to]}`;
+  return html(
+    "div",
+    { class: "chosen" },
+    buttonRow(
+      html("b", {}, `From ${board.names[from]} to ${board.names[to]}:`),
+      count > 0 && moveButton(board, "Let these two talk until quiet", `settle ${pair}`),
+      count > 1 && moveButton(board, "Deliver these", `deliver ${pair}`),
+      count > 1 && moveButton(board, "Drop these", `drop ${pair}`),
+    ),
+    messageList(board, isListed),
+  );
+}
+
+/**
+ * The buttons right below the picture: those of the whole network, and those of the chosen node or link.
+ * @type {(board: Board, outline: Outline) => Child[]}
+ */
+export function clickableMoves(board, outline) {
+  const { view, chosen, followsStory } = board;
+  if (followsStory && !chosen) return [];
+  const isEnabled = view.in_flight.length > 0;
+  const forMessages = [
+    moveButton(board, "Deliver all", "deliver", { isEnabled }),
+    moveButton(board, "Drop all", "drop", { isEnabled }),
+    moveButton(board, "Deliver until quiet", "settle", { isEnabled }),
+  ];
+  const waits = outline.waits.map((line) => moveButton(board, line.replace("wait", "Wait"), line));
   return [
-    chosen?.node !== undefined ? nodeMoves(board, chosen.node) : html("p", { class: "invitation" }, invitation),
+    buttonRow(...(outline.has_messages && view.nodes.length > 1 ? forMessages : []), ...waits),
+    chosen?.node !== undefined && nodeMoves(board, outline, chosen.node),
+    chosen?.from !== undefined && chosen.to !== undefined && linkMoves(board, chosen.from, chosen.to),
+  ];
+}
+
+/**
+ * What can be clicked in this figure, and the messages in flight. A story lists them only on request.
+ * @type {(board: Board, outline: Outline) => Child[]}
+ */
+export function messagesInFlight(board, outline) {
+  const { view, chosen, choose, followsStory } = board;
+  const hasLinks = view.nodes.length > 1;
+  const targets = hasLinks ? `a node${outline.has_messages ? " or a message" : ""}, or a link to cut it` : "the node";
+  const invitation = paragraph(
+    "invitation",
+    "",
+    `${followsStory ? "Take over at any step: click" : "Click"} ${targets}.`,
+  );
+  if (!outline.has_messages || !hasLinks) return [invitation];
+  const isFolded = chosen?.from !== undefined || (followsStory && !chosen);
+  const hasMessages = view.in_flight.length > 0 || view.kept.some((it) => !it.is_released);
+  return [
+    invitation,
     html(
       "div",
       { class: "heading" },
-      html("b", {}, `In flight${scope}: ${flying.length || "nothing"}`),
-      buttonRow(
-        (isFolded ? hasMessages : link !== undefined) && button("all messages", "List all", () => choose({})),
-        flying.length > 1 && moveButton(board, "Deliver all", `deliver${pair}`),
-        flying.length > 1 && moveButton(board, "Drop all", `drop${pair}`),
-        flying.length > 0 && moveButton(board, "Deliver until quiet", `settle${pair}`),
-        ...waits.map((line) => moveButton(board, line.replace("wait", "Wait"), line)),
-      ),
+      html("b", {}, `In flight: ${view.in_flight.length || "nothing"}`),
+      isFolded && hasMessages && button("all messages", "List all", () => choose({})),
     ),
-    hasMessages &&
-      !isFolded &&
-      html("ul", { class: "messages" }, ...flying.map((it) => messageRow(board, it)), ...keptRows),
+    !isFolded && messageList(board, () => true),
   ];
 }
 

@@ -1,12 +1,14 @@
 // A figure that runs. It keeps the list of moves, sends it to the engine, and draws what comes back.
 
 /** @import { Board, Chosen, Engine, Outline, Plot, Run, View } from "./types.js" */
+/** @import { Scenery } from "./stops.js" */
 import { button, fill, html, keepingFocus, paragraph, reasonOf } from "./dom.js";
 import { linkTo, linkedRun, rememberRun } from "./link.js";
-import { clickableMoves, typedMoves } from "./moves.js";
-import { findingText, sceneText, spokenStep } from "./narration.js";
+import { clickableMoves, messagesInFlight, typedMoves } from "./moves.js";
+import { findingText, ownMoveText, sceneText, spokenStep } from "./narration.js";
 import { BoardPicture } from "./picture-board.js";
 import { states } from "./states.js";
+import { RunPlayer, runAtStop, runWithMoves, stopIndex } from "./stops.js";
 import { timeline } from "./timeline.js";
 
 /**
@@ -18,40 +20,8 @@ import { timeline } from "./timeline.js";
  * @property {boolean} [hasSwitch] Whether the engine has the code both with the story's rule and without it.
  * @property {number} [firstStep]
  * @property {(view: View) => void} [onView]
+ * @property {{inToolbar: Element, abovePicture: Element, belowText: Element}} [additions]
  */
-
-/** @type {(plot: Plot, run: Run) => string[][]} */
-const stepsOf = ({ steps }, { step, own }) => [
-  ...steps.slice(0, step).map((it) => it.lines),
-  ...own.map((line) => [line]),
-];
-
-/** @type {(run: Run, length: number) => Run} */
-const shortened = (run, length) => ({
-  ...run,
-  step: Math.min(run.step, length),
-  own: run.own.slice(0, Math.max(0, length - run.step)),
-});
-
-/**
- * Plays as much of a run as the code allows. It searches from the start, so that it waits for an endless loop only once more.
- * @param {(run: Run) => Promise<View>} viewOf
- * @param {Run} wanted
- * @returns {Promise<{run: Run, view: View, problem?: string}>}
- */
-async function playPossiblePart(viewOf, wanted) {
-  try {
-    return { run: wanted, view: await viewOf(wanted) };
-  } catch (error) {
-    let reached = { run: shortened(wanted, 0), view: await viewOf(shortened(wanted, 0)) };
-    for (let length = 1; length < wanted.step + wanted.own.length; length++) {
-      const view = await viewOf(shortened(wanted, length)).catch(() => undefined);
-      if (!view) break;
-      reached = { run: shortened(wanted, length), view };
-    }
-    return { ...reached, problem: `${reasonOf(error)}\nThe run stops before that move.` };
-  }
-}
 
 export class Player {
   /** @type {Chosen} */
@@ -62,10 +32,10 @@ export class Player {
   #spokenScene = "";
   /** @type {Setting} */
   #setting;
-  /** @type {Run} */
-  #run;
-  /** @type {View} */
-  #view;
+  #runs;
+  #shown;
+  /** @type {Map<string, string[]>} */
+  #picks = new Map();
   #parts = {
     controls: html("div", { class: "toolbar" }),
     premise: html("div"),
@@ -74,6 +44,7 @@ export class Player {
     problem: html("div", { role: "alert" }),
     stage: html("div", { class: "stage" }),
     moves: html("div", { class: "moves", role: "group", "aria-label": "Your moves", tabindex: -1 }),
+    flying: html("div", { role: "group", "aria-label": "The messages in flight", tabindex: -1 }),
     status: html("p", { class: "spoken", role: "status" }),
     link: html("a", { class: "permalink" }, "Link to this run"),
   };
@@ -87,47 +58,52 @@ export class Player {
    * @param {Setting} setting
    */
   static async open(parent, setting) {
-    const usual = { step: setting.firstStep ?? 0, own: [], isWithoutRule: true };
-    const wanted = linkedRun(setting.id, usual) ?? usual;
-    wanted.step = Math.min(wanted.step, setting.plot.steps.length);
-    wanted.isWithoutRule ||= !setting.hasSwitch;
-    const { run, view, problem } = await playPossiblePart((it) => Player.#viewOf(setting, it), wanted);
-    const player = new Player(setting, run, view);
-    if (setting.hasSwitch && setting.plot.steps.length > 0) {
-      player.#picture.prepareFor(
-        await Player.#viewOf(setting, { ...usual, step: setting.plot.steps.length }).catch(() => view),
+    const { id, plot, hasSwitch, firstStep = 0 } = setting;
+    const usual = { step: firstStep, part: 0, own: [], skipsLinks: false, isWithoutRule: true };
+    const wanted = linkedRun(id, usual) ?? usual;
+    wanted.step = Math.min(wanted.step, plot.steps.length);
+    wanted.isWithoutRule ||= !hasSwitch;
+    const runs = new RunPlayer(setting.engine, plot);
+    const first = await runs.playPossiblePart(wanted);
+    const player = new Player(setting, runs, first);
+    if (hasSwitch && plot.steps.length > 0) {
+      const endings = await Promise.allSettled(
+        [true, false].map((isWithoutRule) => runs.play({ ...usual, step: plot.steps.length, isWithoutRule })),
       );
+      player.#picture.prepareFor(endings.flatMap((it) => (it.status === "fulfilled" ? it.value.view : [])));
     }
     parent.append(player.element);
-    player.#show(run, view, problem);
+    player.#show(first);
     // The address keeps a move that has failed, so that a reload tries it on the corrected code.
-    if (!problem) rememberRun(setting.id, run);
+    if (!first.problem) rememberRun(id, first.run);
     return player;
   }
 
-  /** @type {(setting: Setting, run: Run) => Promise<View>} */
-  static #viewOf = ({ engine, plot }, run) =>
-    engine({ ask: "view", start: plot.start, moves: stepsOf(plot, run).flat() }, run.isWithoutRule);
-
   /**
    * @param {Setting} setting
-   * @param {Run} run
-   * @param {View} view
+   * @param {RunPlayer} runs
+   * @param {Scenery} first
    */
-  constructor(setting, run, view) {
-    [this.#setting, this.#run, this.#view] = [setting, run, view];
-    const { controls, premise, scene, findings, problem, stage, moves, status, link } = this.#parts;
+  constructor(setting, runs, first) {
+    this.#setting = setting;
+    this.#runs = runs;
+    this.#shown = first;
+    const { controls, premise, scene, findings, problem, stage, moves, flying, status, link } = this.#parts;
     const typed = typedMoves(setting.outline, (line) => this.#play(line));
+    // Nothing that changes its height stands above the picture, or between the picture and the buttons.
     fill(
       this.element,
       controls,
       premise,
-      scene,
-      findings,
-      problem,
+      setting.additions?.abovePicture,
       this.#picture.element,
-      stage,
       moves,
+      problem,
+      findings,
+      scene,
+      setting.additions?.belowText,
+      stage,
+      flying,
       this.#timeline.element,
       ...typed,
       link,
@@ -144,20 +120,17 @@ export class Player {
 
   /**
    * Goes to the run that `change` makes of the present one, and tells whether all of its moves could be made.
-   * @param {(run: Run) => Run | false} change
+   * @param {(shown: Scenery) => Run | false} change
    */
   #go(change) {
-    const viewOf = (/** @type {Run} */ run) => Player.#viewOf(this.#setting, run);
     const attempt = async () => {
-      const wanted = change(this.#run);
+      const wanted = change(this.#shown);
       if (!wanted) return false;
-      const isOtherCode = wanted.isWithoutRule !== this.#run.isWithoutRule;
-      const { run, view, problem } = isOtherCode
-        ? await playPossiblePart(viewOf, wanted)
-        : { run: wanted, view: await viewOf(wanted) };
-      this.#show(run, view, problem);
-      rememberRun(this.#setting.id, run);
-      return !problem;
+      const isOtherCode = wanted.isWithoutRule !== this.#shown.run.isWithoutRule;
+      const reached = await (isOtherCode ? this.#runs.playPossiblePart(wanted) : this.#runs.play(wanted));
+      this.#show(reached);
+      rememberRun(this.#setting.id, reached.run);
+      return !reached.problem;
     };
     this.#waiting++;
     this.element.ariaBusy = "true";
@@ -174,39 +147,70 @@ export class Player {
 
   /** @param {string} line */
   #play(line) {
-    return this.#go((run) => ({ ...run, own: [...run.own, line] }));
+    return this.#go(({ run }) => runWithMoves(run, [...run.own, line]));
+  }
+
+  startOver() {
+    return this.#go(({ run }) => runAtStop(run));
   }
 
   #back() {
-    return this.#go((run) => run.step + run.own.length > 0 && shortened(run, run.step + run.own.length - 1));
+    return this.#go(({ run, stops }) => {
+      if (run.own.length > 0) return runWithMoves(run, run.own.slice(0, -1));
+      const index = stopIndex(stops, run);
+      return index >= 0 && runAtStop(run, stops[index - 1]);
+    });
   }
 
   #next() {
-    return this.#go(
-      (run) => run.own.length === 0 && run.step < this.#setting.plot.steps.length && { ...run, step: run.step + 1 },
-    );
+    return this.#go(({ run, stops }) => {
+      const next = stops[stopIndex(stops, run) + 1];
+      return run.own.length === 0 && next !== undefined && runAtStop(run, next);
+    });
+  }
+
+  async #resume() {
+    this.#chosen = null;
+    await this.#go(({ run }) => runWithMoves(run, []));
+    /** @type {HTMLElement | null} */ (this.element.querySelector("[data-key=next]"))?.focus({ preventScroll: true });
   }
 
   /** @returns {Board} */
   #board() {
-    const earlierLines = stepsOf(this.#setting.plot, this.#run).slice(0, -1).flat().length;
+    const { run, view, stops } = this.#shown;
+    const stop = run.own.length === 0 ? stops[stopIndex(stops, run)] : undefined;
+    const linesOfStep = (stop && this.#setting.plot.steps[stop.step - 1]?.lines.length) ?? 1;
     return {
-      view: this.#view,
-      names: this.#view.nodes.map((node) => node.state.name),
-      firstNew: this.#view.first_entries[earlierLines] ?? 0,
-      followsStory: this.#run.own.length === 0 && this.#setting.plot.steps.length > 0,
+      view,
+      names: view.nodes.map((node) => node.state.name),
+      firstNew: stop?.first_entry ?? view.first_entries.at(-linesOfStep) ?? 0,
+      followsStory: run.own.length === 0 && stops.length > 0,
       chosen: this.#chosen,
       choose: (chosen) => this.#choose(chosen),
+      picks: this.#picks,
+      pick: (label, options) => {
+        this.#picks.set(label, options);
+        this.#redrawCluster();
+      },
       play: (line) => void this.#play(line),
     };
   }
 
   /** @param {Chosen} chosen */
   #choose(chosen) {
+    const { moves, flying } = this.#parts;
     const isSame = JSON.stringify(chosen) === JSON.stringify(this.#chosen);
+    const isInPanel = moves.contains(document.activeElement);
     this.#chosen = isSame ? null : chosen;
+    this.#redrawCluster();
+    if (!this.#chosen || isInPanel) return;
+    const opened = (this.#chosen.node ?? this.#chosen.from) === undefined ? flying : moves;
+    opened.focus({ preventScroll: true });
+    opened.scrollIntoView({ block: "nearest" });
+  }
+
+  #redrawCluster() {
     keepingFocus(this.element, this.#parts.moves, () => this.#drawCluster(this.#board()));
-    if (this.#chosen) this.#parts.moves.focus();
   }
 
   /** @param {Board} board */
@@ -214,56 +218,76 @@ export class Player {
     this.#picture.draw(board, hasAdvanced);
     fill(this.#parts.stage, states(board));
     fill(this.#parts.moves, ...clickableMoves(board, this.#setting.outline));
+    fill(this.#parts.flying, ...messagesInFlight(board, this.#setting.outline));
   }
 
   #drawControls() {
-    const { plot, hasSwitch } = this.#setting;
-    const { step, own, isWithoutRule } = this.#run;
+    const { plot, hasSwitch, additions } = this.#setting;
+    const { run, stops } = this.#shown;
+    const { own, isWithoutRule } = run;
+    const index = stopIndex(stops, run);
     // A button that is disabled outright would lose the focus.
     const unless = (/** @type {boolean} */ isUseless) => ({ "aria-disabled": String(isUseless) });
-    const toggle = () => this.#go((run) => ({ ...run, isWithoutRule: !run.isWithoutRule }));
+    const toggle = () => this.#go(({ run }) => ({ ...run, isWithoutRule: !run.isWithoutRule }));
+    const isAtStart = index < 0 && own.length === 0;
     fill(
       this.#parts.controls,
+      additions?.inToolbar,
       hasSwitch &&
         button("switch", "Without this rule", toggle, { role: "switch", "aria-checked": String(isWithoutRule) }),
-      button("start", "Start over", () => this.#go((run) => shortened(run, 0)), unless(step + own.length === 0)),
-      button("back", "Back", () => this.#back(), unless(step + own.length === 0)),
-      plot.steps.length > 0 &&
-        button("next", "Next", () => this.#next(), unless(own.length > 0 || step === plot.steps.length)),
+      button("start", "Start over", () => this.startOver(), unless(isAtStart)),
+      button("back", "Back", () => this.#back(), unless(isAtStart)),
+      stops.length > 0 &&
+        button("next", "Next", () => this.#next(), unless(own.length > 0 || index === stops.length - 1)),
     );
     const { mistake, rule } = plot.narration;
     const premise = paragraph(isWithoutRule ? "premise without" : "premise", "The rule:", rule);
-    if (isWithoutRule) premise.append(html("br"), " ", ...paragraph("", "Without it:", mistake).childNodes);
+    // Also with the rule, so that the switch does not move the picture.
+    premise.append(html("br"), " ", ...paragraph("", "Without it:", mistake).childNodes);
     fill(this.#parts.premise, hasSwitch && premise);
   }
 
-  /**
-   * @param {Run} run
-   * @param {View} view
-   * @param {string} [problem]
-   */
-  #show(run, view, problem) {
-    const { id, plot, hasSwitch = false, onView } = this.#setting;
-    const { premise, scene, findings, moves, status, link } = this.#parts;
-    const hasAdvanced = run.step + run.own.length > this.#run.step + this.#run.own.length;
-    [this.#run, this.#view] = [run, view];
+  #drawText() {
+    const { plot, hasSwitch = false } = this.#setting;
+    const { run, view, stops, problem } = this.#shown;
+    const index = stopIndex(stops, run);
+    const isOwn = run.own.length > 0;
+    fill(
+      this.#parts.scene,
+      ...(isOwn ? ownMoveText(view, run) : sceneText(plot, stops, index, hasSwitch && run.isWithoutRule)),
+      isOwn && stops.length > 0 && button("resume", "Resume the story", () => this.#resume()),
+      // A run that begins just before a failure says here what comes next.
+      ...(isOwn || index >= 0 ? [] : view.notes.map((note) => paragraph("note", "", note))),
+    );
+    fill(this.#parts.findings, ...findingText(view, !isOwn && index >= 0 && index === stops.length - 1));
+    fill(this.#parts.problem, problem && paragraph("problem", "", problem));
+  }
+
+  /** @param {Scenery} scenery */
+  #show(scenery) {
+    const { id, plot, hasSwitch, onView } = this.#setting;
+    const { scene, findings, moves, status, link } = this.#parts;
+    const { run, view } = scenery;
+    const length = (/** @type {Scenery} */ { run, stops }) => stopIndex(stops, run) + run.own.length;
+    const hasAdvanced = run.isWithoutRule === this.#shown.run.isWithoutRule && length(scenery) > length(this.#shown);
+    this.#shown = scenery;
     // The list of one link would hide the responses to the message that was just delivered.
     if (this.#chosen?.to !== undefined) this.#chosen = null;
     const board = this.#board();
     keepingFocus(this.element, moves, () => {
       this.#drawControls();
       this.#drawCluster(board, hasAdvanced);
+      this.#drawText();
     });
-    fill(scene, ...sceneText(plot, run, hasSwitch && run.isWithoutRule));
-    fill(findings, ...findingText(view, run.own.length === 0 && run.step > 0 && run.step === plot.steps.length));
-    fill(this.#parts.problem, problem && paragraph("problem", "", problem));
     this.#timeline.draw(board);
     link.href = linkTo(id, run);
 
-    const setting = `${premise.textContent} ${scene.querySelector(".scene")?.textContent ?? ""}`;
+    const { rule, mistake } = plot.narration;
+    const premise = hasSwitch ? `The rule: ${rule} ${run.isWithoutRule ? `Without it: ${mistake}` : ""}` : "";
+    const setting = `${premise} ${scene.querySelector(".scene")?.textContent ?? ""}`;
     const said = (/** @type {Element} */ part) =>
-      [...part.querySelectorAll("p:not(.scene)")].map((it) => it.textContent).join(". ");
-    status.textContent = `${setting === this.#spokenScene ? "" : setting} ${said(scene)}. ${spokenStep(board)} ${said(findings)}`;
+      [...part.querySelectorAll("p:not(.scene)")].map((it) => it.textContent).join(" ");
+    status.textContent = `${setting === this.#spokenScene ? "" : setting} ${said(scene)} ${spokenStep(board)} ${said(findings)}`;
     this.#spokenScene = setting;
     onView?.(view);
   }

@@ -3,16 +3,21 @@
 /**
  * @typedef {{text: string, question?: string, answer?: string}} Scene
  * @typedef {{name: string, title: string, sections: string[], mistake: string, rule: string, scenes: Scene[]}} Narration
- * @typedef {{narration: Narration, start: string, steps: {scene: number, lines: string[]}[]}} Plot
- * @typedef {{legend: string, start: string, commands: [string, string][], notation: string, waits: string[], plots: Plot[]}} Outline
- * @typedef {{par: number, hints: string[], rules: string[], shortest: string[]}} HuntSheet
+ * @typedef {{scene: number, lines: string[], plot_lines: string[], sentence: string}} Step
+ * @typedef {{narration: Narration, start: string, steps: Step[]}} Plot
+ * @typedef {{scene: number, step: number, last_step: number, lines: string[], sentence: string, first_entry?: number | null}} Stop
+ * @typedef {{legend: string, start: string, commands: [string, string][], notation: string, waits: string[], has_messages: boolean, no_restart: string | null, plots: Plot[]}} Outline
+ * @typedef {{par: number, hints: string[], section_hint: number, rules: string[], shortest: string[], sentences: string[]}} HuntSheet
+ * @typedef {{page: string, sections: Record<string, string>, guarantees: Record<string, string[]>}} Handout
  *
  * @typedef {[from: number, to: number, text: string]} Transmission
  * @typedef {{delivered?: Transmission, lost?: Transmission, local?: [number, string], waited?: number}} RunEvent
  * @typedef {{node: number, fact: string, value: string}} Change
  * @typedef {{event: RunEvent, sent_in: number | null, changes: Change[], broken: string | null}} Entry
  * @typedef {{number: number, from: number, to: number, kind: string, text: string, sent_in: number | null, selector: string}} Message
- * @typedef {{state: {name: string, is_down?: boolean, facts: [string, string][]}, moves: [string, string][]}} ClusterNode
+ * @typedef {{label: string, options: string[], is_multiple: boolean}} Choice
+ * @typedef {{label: string, key: string, line: string, choices: Choice[], is_enabled: boolean}} NodeButton
+ * @typedef {{state: {name: string, is_down?: boolean, facts: [string, string][]}, title: string, buttons: NodeButton[]}} ClusterNode
  * @typedef {{after: number, text: string, is_broken_guarantee: boolean}} Finding
  */
 
@@ -26,6 +31,8 @@
  * @property {Entry[]} timeline
  * @property {number[]} first_entries
  * @property {Finding[]} findings
+ * @property {string[]} guarantees
+ * @property {string} sentence What the last move has done.
  * @property {string[]} notes
  * @property {number} move_count
  */
@@ -34,7 +41,9 @@
  * All that a link has to restore.
  * @typedef {object} Run
  * @property {number} step How many steps of the story have been played.
+ * @property {number} part How many moves of the next step have been played.
  * @property {string[]} own The reader's moves after them.
+ * @property {boolean} skipsLinks Whether the story is played without its `links:`.
  * @property {boolean} isWithoutRule
  */
 
@@ -45,7 +54,8 @@
 
 /**
  * What the reader has clicked in the picture of the cluster: a node, the messages from one node to another, or with `{}` all messages.
- * @typedef {{node?: number, from?: number, to?: number} | null} Chosen
+ * `button` is the key of the node's button whose choices are open.
+ * @typedef {{node?: number, button?: string, from?: number, to?: number} | null} Chosen
  */
 
 /**
@@ -57,6 +67,8 @@
  * @property {boolean} followsStory Until the reader takes over, the messages are listed only on request.
  * @property {Chosen} chosen
  * @property {(chosen: Chosen) => void} choose
+ * @property {Map<string, string[]>} picks The options that the reader has picked, by the label of their choice.
+ * @property {(label: string, options: string[]) => void} pick
  * @property {(line: string) => void} play
  */
 

@@ -6,7 +6,7 @@ use spacetime::story::{Finding, Narration, wrap};
 use crate::game::{Game, Start};
 use crate::guard::{TIME_LIMIT, within};
 use crate::steered::Protocol;
-use crate::story::{self, Story};
+use crate::story::Story;
 use crate::{buttons, clicks, random};
 
 const CONTEXT: &str = "the story of this hunt";
@@ -42,6 +42,8 @@ pub(crate) struct Hunt {
 pub(crate) struct Sheet {
     par: usize,
     hints: Vec<String>,
+    /// The index of the hint that names the sections of the handout, which the page links.
+    section_hint: usize,
     rules: Vec<String>,
     shortest: Vec<String>,
     /// The same run in words.
@@ -65,8 +67,7 @@ impl Breach {
         all: &[Story],
         lines: Vec<String>,
     ) -> Result<Self, String> {
-        let game = Game::new(protocol, &story.start).map_err(|stop| stop.to_string())?;
-        let mut game = game.ok_or("the story of this hunt does not begin")?;
+        let mut game = open(protocol, story)?;
         let (waits, mut sentences, mut typed) = (buttons::waits(all), Vec::new(), None);
         for line in &lines {
             if !game.frame.findings.is_empty() {
@@ -110,14 +111,26 @@ impl Breach {
     }
 }
 
+fn open(protocol: &Protocol, story: &Story) -> Result<Game, String> {
+    let game = Game::new(protocol, &story.start).map_err(|stop| stop.to_string())?;
+    game.ok_or_else(|| "the story of this hunt does not begin".to_owned())
+}
+
 fn has_buttons(protocol: &Protocol, story: &Story) -> bool {
     matches!(&story.start, Start::Nodes(names) if buttons::has_own(protocol, names))
 }
 
-/// The story without the lines that the breach does not need.
+/// The moves of the story, with its loops unrolled, and without those that the breach does not need.
 fn typed_run(protocol: &Protocol, story: &Story) -> Result<Vec<String>, String> {
-    let mut moves = story.lines();
-    moves.retain(|line| !story::is_check(line));
+    let mut game = open(protocol, story)?;
+    let mut moves = Vec::new();
+    for line in story.lines() {
+        let Ok(played) = within(TIME_LIMIT, CONTEXT, || game.play_and_list(&line)) else {
+            break;
+        };
+        let effective = played.into_iter().filter(|it| it.has_effect);
+        moves.extend(effective.map(|it| it.source.text));
+    }
     let failure = random::replay(protocol, &story.start, moves, CONTEXT)
         .filter(|(_, finding)| finding.is_broken_guarantee())
         .ok_or("the story of this hunt breaks no guarantee; `cargo xtask verify` in the course says why")?;
@@ -187,6 +200,7 @@ impl Hunt {
         Sheet {
             par: self.par,
             hints: self.hints,
+            section_hint: 1,
             rules: self.rules,
             shortest: self.shortest,
             sentences: self.sentences,

@@ -34,6 +34,7 @@ const MODULES: &[&str] = &[
     "moves",
     "timeline",
     "narration",
+    "stops",
     "player",
     "hunt",
     "worker",

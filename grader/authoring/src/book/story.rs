@@ -47,12 +47,14 @@ pub(super) fn hunts_page(unit: &Unit, count: usize) -> String {
     let mut page = format!(
         "# Hunts in {exercise}\n\nIn each hunt, the nodes run a solution with one mistake. You are the network: make them \
          break a guarantee of the [handout]({}), and then say which rule is missing. Par is the shortest run that the \
-         course knows. It may use moves that stand for several clicks, which you find under \"Type a move\".\n",
+         course knows, and each of its moves is a button.\n",
         unit.handout_page()
     );
+    let links = entities(&unit.handout_links().to_string());
     for number in 1..=count {
         page += &format!(
-            "\n## Hunt {number}\n\n<figure class=\"story hunt\"{}><noscript>A hunt needs JavaScript.</noscript></figure>\n",
+            "\n## Hunt {number}\n\n<figure class=\"story hunt\"{} data-handout=\"{links}\">\
+             <noscript>A hunt needs JavaScript.</noscript></figure>\n",
             live_attributes(unit, &format!("hunt-{number}"))
         );
     }

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use spacetime::story::{FOLDER, RECORDED, Recording};
+use serde_json::{Value, json};
+use spacetime::story::{FOLDER, Finding, RECORDED, Recording, main_finding};
 
 use super::{BookFault, failed, read, read_json};
 use crate::handout::Handout;
@@ -80,5 +81,26 @@ impl Unit {
             Some(anchor) => format!("[{section}]({}#{anchor})", self.handout_page()),
             None => section.to_owned(),
         }
+    }
+
+    /// What a hunt links to, as `Handout` in `page/types.js` has it. A guarantee has the sections whose rules protect it.
+    pub(super) fn handout_links(&self) -> Value {
+        let page = format!("{}.html", self.name());
+        let mut sections = BTreeMap::new();
+        let mut guarantees: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+        for story in &self.stories {
+            for section in &story.narration.sections {
+                let anchor = self.anchors.get(section_number(section));
+                sections.extend(anchor.map(|anchor| (section, format!("{page}#{anchor}"))));
+            }
+            if let Some(Finding::Broken(text)) = main_finding(&story.without_rule)
+                && let Some((guarantee, _)) = text.split_once(". Here, ")
+            {
+                let protecting = guarantees.entry(guarantee).or_default();
+                protecting.extend(story.narration.sections.first().map(String::as_str));
+                protecting.dedup();
+            }
+        }
+        json!({ "page": page, "sections": sections, "guarantees": guarantees })
     }
 }

@@ -29,7 +29,11 @@ fn stories_and_hunts_run_in_the_book() {
     };
     reader.browser.look_like(1280, 900, "light");
     reader.wins_a_hunt_by_clicks();
+    reader.picks_a_message_and_then_its_recipients();
+    reader.sees_cap_behind_cut_links();
     reader.takes_over_on_a_phone_and_shares_the_run();
+    reader.sees_the_picture_stay_still_and_resumes_the_story();
+    reader.opens_a_released_link_without_the_cuts_of_its_story();
     reader.gets_a_link_to_the_run_that_the_switch_has_shortened();
     reader.has_focus_and_colours_in_an_older_safari();
     reader.goes_on_after_code_that_crashes_or_never_returns();
@@ -46,6 +50,7 @@ fn stories_and_hunts_run_in_the_book() {
             .join(RECORDED);
         if recorded.exists() {
             reader.sees_each_story_end_as_recorded(exercise, &recorded);
+            reader.wins_each_hunt_with_its_buttons(exercise);
         }
     }
     assert_eq!(json!(reader.browser.complaints()), json!([]));
@@ -161,6 +166,94 @@ impl Reader<'_> {
         );
     }
 
+    /// Presses the buttons that play each story's `par:`. They are all that `verify` assumes the page to have.
+    fn wins_each_hunt_with_its_buttons(&mut self, exercise: &str) {
+        self.open(&format!("{exercise}-hunts"), "");
+        let count = self
+            .browser
+            .eval("document.querySelectorAll('figure.hunt').length");
+        assert_ne!(count, 0, "{exercise} has no hunt");
+        for number in 1..=count.as_u64().unwrap() {
+            self.start(&format!("hunt-{number}"));
+            let outcome = self.browser.eval(&format!(
+                "({})(figure, liveClusters['{exercise}'], {number})",
+                include_str!("win_hunt.js").trim().trim_end_matches(';')
+            ));
+            let par = &outcome["par"];
+            assert_eq!(
+                outcome["verdict"],
+                format!("✓ Right. Moves: {par}, par: {par}, hints: 0."),
+                "hunt {number} of {exercise}: {outcome}"
+            );
+        }
+    }
+
+    /// Of the elements that fit the selector, in the whole page.
+    fn places(&mut self, selector: &str) -> Value {
+        self.browser.eval(&format!(
+            "[...figure.querySelectorAll('.live {selector}')].map(it => it.getBoundingClientRect())
+                 .map(it => [it.left - figure.getBoundingClientRect().left, it.top - figure.getBoundingClientRect().top].map(Math.round))"
+        ))
+    }
+
+    fn picks_a_message_and_then_its_recipients(&mut self) {
+        self.open("byzantine-fault-tolerance-hunts", "");
+        self.start("hunt-1");
+        self.click(&["node 0", "do 0 pre-prepare v0 … to …"]);
+        let buttons = (self.text(".moves button"), self.places(".moves button"));
+        self.click(&["pick recipients 1", "pick recipients 2", "confirm"]);
+        self.assert_shows(".move", "orders 1:x in view v0 at replica 1 and replica 2");
+        assert_eq!(
+            (self.text(".moves button"), self.places(".moves button")),
+            buttons
+        );
+        self.browser.assert_accessible();
+        self.click(&["node 1", "crash 1"]);
+        self.assert_shows(".chosen", "cannot restart here: a replica has no disk");
+    }
+
+    fn sees_cap_behind_cut_links(&mut self) {
+        self.open(
+            "cap-analyzer-stories",
+            "#run=alone&rule=on&move=cut+1+2&move=cut+1+3",
+        );
+        self.wait_for_figure("alone");
+        self.click(&["node 1", "do 1 write … t#", "confirm"]);
+        self.click(&["node 2", "do 2 write … t#", "confirm"]);
+        self.assert_shows(
+            ".states",
+            "1linkcuttea-answeredQuorumNotMet2linkupteat2answeredOk",
+        );
+        self.click(&["node 1", "do 1 read … …", "pick level eventual", "confirm"]);
+        self.assert_shows(".states", "1linkcuttea-answerednothing");
+    }
+
+    fn sees_the_picture_stay_still_and_resumes_the_story(&mut self) {
+        self.open("raft-core-stories", "");
+        self.start("old-leader");
+        let place = self.places(".ring");
+        for key in [
+            "next", "next", "next", "switch", "next", "node 2", "crash 2", "node 3", "crash 3",
+        ] {
+            self.click(&[key]);
+            assert_eq!(self.places(".ring"), place, "after `{key}`");
+        }
+        self.click(&["resume"]);
+        self.assert_shows(".move", "Step 4 of 10: Member 2 asks member 3 for votes");
+        assert_eq!(self.places(".link.cut").as_array().unwrap().len(), 2);
+    }
+
+    fn opens_a_released_link_without_the_cuts_of_its_story(&mut self) {
+        let released = "#run=old-leader&step=3&move=sync+1+3";
+        for (suffix, log) in [("", "log10(1)"), ("&links=on", "log-")] {
+            self.open("raft-core-stories", &format!("{released}{suffix}"));
+            self.wait_for_figure("old-leader");
+            self.assert_shows(".state:last-child", log);
+            let link = self.browser.eval("figure.querySelector('.permalink').hash");
+            assert_eq!(link, format!("{released}{suffix}"));
+        }
+    }
+
     fn wins_a_hunt_by_clicks(&mut self) {
         self.open("raft-core-hunts", "");
         self.start("hunt-1");
@@ -174,7 +267,9 @@ impl Reader<'_> {
             "",
             "the mistake is a secret"
         );
+        self.assert_shows(".goal", "At most one leader is elected in a term (1.");
         self.click(&[
+            "hint",
             "hint",
             "node 1",
             "timeout 1 election",
@@ -185,12 +280,26 @@ impl Reader<'_> {
         assert_eq!(self.text(".finding"), "");
         self.click(&["deliver 2 3"]);
         self.assert_shows(".finding", "Broken guarantee");
+        let link = self
+            .browser
+            .eval("figure.querySelector('.hint a').getAttribute('href')");
+        let (page, anchor) = link.as_str().unwrap().split_once('#').unwrap();
+        let handout = std::fs::read_to_string(self.html.join(page)).unwrap();
+        assert!(
+            handout.contains(&format!("id=\"{anchor}\"")),
+            "{link} leads nowhere"
+        );
         self.browser.assert_accessible();
         self.browser.click("[...figure.querySelectorAll('.choice')].find(it => it.textContent.includes('one candidate in each term'))");
+        self.open("raft-core-hunts", "");
+        self.start(&format!("hunt-{number}"));
         assert_eq!(
             self.text(".verdict").trim(),
-            "✓ Right. Moves: 6, par: 4, hints: 1."
+            "✓ Right. Moves: 6, par: 3, hints: 2.",
+            "after a reload"
         );
+        self.click(&["forget"]);
+        assert_eq!(self.text(".verdict"), "");
     }
 
     fn takes_over_on_a_phone_and_shares_the_run(&mut self) {

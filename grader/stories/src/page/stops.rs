@@ -15,6 +15,8 @@ pub(super) struct Stop {
     scene: usize,
     /// How many steps of the story have been played to their end.
     step: usize,
+    /// Greater if steps follow that have no effect. They are played along with this stop.
+    last_step: usize,
     /// What has been played of the step after those.
     lines: Vec<String>,
     /// What has happened since the stop before.
@@ -46,6 +48,7 @@ pub(super) fn of_story(
         let whole = |sentence: &str, first_entry| Stop {
             scene: step.scene,
             step: index + 1,
+            last_step: index + 1,
             lines: Vec::new(),
             sentence: sentence.to_owned(),
             first_entry,
@@ -61,13 +64,14 @@ pub(super) fn of_story(
                 lines.extend(passage.lines);
                 stops.push(Stop {
                     step: index,
+                    last_step: index,
                     lines: lines.clone(),
                     ..whole(&passage.sentence, Some(passage.first_entry))
                 });
             }
             stops.push(whole(&last.sentence, Some(last.first_entry)));
         } else if let Some(last) = stops.last_mut().filter(|it| it.scene == step.scene) {
-            last.step = index + 1;
+            last.last_step = index + 1;
         } else if steps.get(index + 1).is_none_or(|it| it.scene != step.scene) {
             stops.push(whole(NOTHING, game.as_ref().map(|it| it.timeline.len())));
         }

@@ -32,15 +32,68 @@ fn column(list: &Value, field: &str) -> Value {
 
 #[test]
 fn a_step_of_a_story_is_one_move_with_its_checks() {
-    let story = "> One.\ngiven shop receipts = 0\nbuy tea\nexpect shop receipts = 1\nwait 2s; wait 500ms\n> Two.\nexpect bank charged = tea";
+    let story = "> One.\ngiven shop receipts = 0\nbuy tea\nexpect shop receipts = 1\nlinks: cut shop bank\nwait 2s; wait 500ms\n> Two.\nexpect bank charged = tea";
     let outline = ask::<Correct>(&json!({ "ask": "outline", "stories": [["tea", story]] }));
+    let steps = &outline["plots"][0]["steps"];
     let expected = json!([
-        { "scene": 0, "lines": ["given shop receipts = 0", "buy tea", "expect shop receipts = 1"] },
-        { "scene": 0, "lines": ["wait 2s; wait 500ms"] },
-        { "scene": 1, "lines": ["expect bank charged = tea"] },
+        [
+            "given shop receipts = 0",
+            "buy tea",
+            "expect shop receipts = 1"
+        ],
+        ["cut shop bank", "wait 2s; wait 500ms"],
+        ["expect bank charged = tea"],
     ]);
-    assert_eq!(outline["plots"][0]["steps"], expected);
+    assert_eq!(column(steps, "lines"), expected);
+    assert_eq!(column(steps, "scene"), json!([0, 0, 1]));
+    assert_eq!(steps[1]["plot_lines"], json!(["wait 2s; wait 500ms"]));
     assert_eq!(outline["waits"], json!(["wait 500ms", "wait 2s"]));
+}
+
+fn stops(story: &str) -> Value {
+    let outline = ask::<Correct>(&json!({ "ask": "outline", "stories": [["tea", story]] }));
+    let plot = &outline["plots"][0];
+    ask::<Correct>(&json!({ "ask": "stops", "start": plot["start"], "steps": plot["steps"] }))
+}
+
+#[test]
+fn a_loop_has_a_stop_with_a_sentence_for_each_move_that_has_an_effect() {
+    let stops = stops(
+        "do shop pay tea; drop\nuntil shop receipts = 1: deliver; timeout shop\nrestart shop",
+    );
+    let expected = json!([
+        "Node shop gets the input `pay tea`.",
+        "“Charge(\"tea\")” from node shop does not reach node bank.",
+        "The retry timer of node shop fires.",
+        "Node bank receives “Charge(\"tea\")” from node shop.",
+        "The retry timer of node shop fires.",
+        "Node shop receives “Paid” from node bank. Node bank receives “Charge(\"tea\")” from node shop.",
+    ]);
+    assert_eq!(column(&stops, "sentence"), expected);
+    assert_eq!(column(&stops, "step"), json!([0, 1, 1, 1, 1, 2]));
+    assert_eq!(column(&stops, "first_entry"), json!([0, 1, 2, 3, 4, 5]));
+    assert_eq!(stops[3]["lines"], json!(["timeout shop", "deliver"]));
+    assert_eq!(stops[5]["last_step"], 3, "the restart has no effect");
+}
+
+#[test]
+fn a_step_that_fails_and_each_after_it_is_one_stop() {
+    let stops = stops("until shop receipts = 1: crash bank\nbuy tea");
+    let expected = json!([
+        "Node bank crashes. This repeats until `receipts` of node shop is `1`.",
+        "Node shop gets the input `pay tea`. All messages arrive, and so do the responses.",
+    ]);
+    assert_eq!(column(&stops, "sentence"), expected);
+}
+
+#[test]
+fn a_loop_or_a_shorthand_counts_as_the_moves_that_it_plays() {
+    let moves = [
+        "buy tea",
+        "expect shop receipts = 1",
+        "until shop receipts = 3: timeout shop; settle",
+    ];
+    assert_eq!(view::<Correct>(&moves)["move_count"], 6);
 }
 
 #[test]
@@ -82,17 +135,22 @@ fn a_message_is_selected_by_its_number_only_if_its_link_and_kind_are_not_enough(
 }
 
 #[test]
-fn a_node_offers_the_moves_that_it_can_make_now() {
+fn a_node_keeps_its_buttons_and_enables_those_that_it_can_use_now() {
     let nodes = &view::<Correct>(&["do shop pay tea", "crash bank"])["nodes"];
-    let expected = json!([
-        [
-            ["Fire the retry timer", "timeout shop retry"],
-            ["`pay item2`", "do shop pay item2"],
-            ["Crash", "crash shop"]
-        ],
-        [["Restart", "restart bank"]],
-    ]);
-    assert_eq!(column(nodes, "moves"), expected);
+    let (shop, bank) = (&nodes[0]["buttons"], &nodes[1]["buttons"]);
+    let lines = [
+        "do shop pay item2",
+        "timeout shop retry",
+        "crash shop",
+        "restart shop",
+    ];
+    assert_eq!(column(shop, "line"), json!(lines));
+    assert_eq!(column(shop, "is_enabled"), json!([true, true, true, false]));
+    assert_eq!(column(bank, "label"), column(shop, "label"));
+    assert_eq!(
+        column(bank, "is_enabled"),
+        json!([false, false, false, true])
+    );
 }
 
 #[test]

@@ -1,4 +1,5 @@
 mod bank;
+mod figures;
 mod input;
 
 use std::fs;
@@ -387,7 +388,14 @@ fn a_hunt_is_won_by_a_broken_guarantee_and_the_right_rule() {
         exercise.expect::<Wrong>("hunt retry", script, code, parts)
     };
     let breach = "buy milk\nundo\nbuy tea; buy tea\n";
-    assert!(!hunt(breach, 1, &[TWICE, "in 2 moves"]).contains("forgets"));
+    assert!(
+        !hunt(
+            breach,
+            1,
+            &["- an item is charged once", TWICE, "in 4 moves"]
+        )
+        .contains("forgets")
+    );
     hunt(
         &format!("{breach}answer 1"),
         0,

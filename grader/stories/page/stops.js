@@ -1,0 +1,110 @@
+// Where a run stands in its story. A step is a line of the story, and a reader stops after each move of that line.
+
+/** @import { Engine, Plot, Run, Stop, View } from "./types.js" */
+import { reasonOf } from "./dom.js";
+
+/**
+ * Code that crashes or never returns has a stop after each step, and the view of that stop tells what is wrong.
+ * @type {(engine: Engine, plot: Plot, isWithoutRule: boolean) => Promise<Stop[]>}
+ */
+async function askForStops(engine, { start, steps }, isWithoutRule) {
+  if (steps.length === 0) return [];
+  return engine({ ask: "stops", start, steps }, isWithoutRule).catch(() =>
+    steps.map(({ scene, sentence }, index) => ({ scene, sentence, step: index + 1, last_step: index + 1, lines: [] })),
+  );
+}
+
+/**
+ * The last stop that the run has reached; -1 before the first.
+ * @type {(stops: Stop[], run: Run) => number}
+ */
+export const stopIndex = (stops, { step, part }) =>
+  stops.findLastIndex((it) => it.step < step || (it.step === step && it.lines.length <= part));
+
+/**
+ * The story up to a stop, or its start, without the reader's moves.
+ * @type {(run: Run, stop?: Stop) => Run}
+ */
+export const runAtStop = (run, stop) => ({
+  ...run,
+  step: stop?.last_step ?? 0,
+  part: stop?.lines.length ?? 0,
+  own: [],
+  skipsLinks: false,
+});
+
+/** @type {(run: Run, own: string[]) => Run} */
+export const runWithMoves = (run, own) => ({ ...run, own, skipsLinks: run.skipsLinks && own.length > 0 });
+
+/**
+ * All runs that lead to this one, the shortest first.
+ * @type {(stops: Stop[], run: Run) => Run[]}
+ */
+const earlierRuns = (stops, run) =>
+  [
+    runAtStop(run),
+    ...stops.slice(0, stopIndex(stops, run) + 1).map((stop) => runAtStop(run, stop)),
+    ...run.own.map((_, index) => runWithMoves(run, run.own.slice(0, index + 1))),
+  ].slice(0, -1);
+
+/** @type {(plot: Plot, stops: Stop[], run: Run) => string[]} */
+function linesOfRun({ steps }, stops, run) {
+  const stop = stops[stopIndex(stops, run)];
+  return [
+    ...steps.slice(0, run.step).flatMap((it) => (run.skipsLinks ? it.plot_lines : it.lines)),
+    ...(stop?.step === run.step ? stop.lines : []),
+    ...run.own,
+  ];
+}
+
+/** @typedef {{run: Run, view: View, stops: Stop[], problem?: string}} Scenery A run, and what the code makes of it. */
+
+/** Asks the engine about the runs of one figure. */
+export class RunPlayer {
+  /** @type {Map<boolean, Promise<Stop[]>>} */
+  #stops = new Map();
+  #engine;
+  #plot;
+
+  /**
+   * @param {Engine} engine
+   * @param {Plot} plot
+   */
+  constructor(engine, plot) {
+    this.#engine = engine;
+    this.#plot = plot;
+  }
+
+  /** @param {Run} run */
+  #stopsOf({ isWithoutRule }) {
+    const stops = this.#stops.get(isWithoutRule) ?? askForStops(this.#engine, this.#plot, isWithoutRule);
+    this.#stops.set(isWithoutRule, stops);
+    return stops;
+  }
+
+  /** @type {(run: Run) => Promise<Scenery>} */
+  async play(run) {
+    const stops = await this.#stopsOf(run);
+    const moves = linesOfRun(this.#plot, stops, run);
+    const view = await this.#engine({ ask: "view", start: this.#plot.start, moves }, run.isWithoutRule);
+    return { run, view, stops };
+  }
+
+  /**
+   * Plays as much of a run as the code allows. It searches from the start, so that it waits for an endless loop only once more.
+   * @type {(wanted: Run) => Promise<Scenery>}
+   */
+  async playPossiblePart(wanted) {
+    try {
+      return await this.play(wanted);
+    } catch (error) {
+      let reached = await this.play(runAtStop(wanted));
+      for (const run of earlierRuns(reached.stops, wanted).slice(1)) {
+        const further = await this.play(run).catch(() => undefined);
+        if (!further) break;
+        reached = further;
+      }
+      return { ...reached, problem: `${reasonOf(error)}\nThe run stops before that move.` };
+    }
+  }
+}
