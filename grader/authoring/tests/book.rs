@@ -7,7 +7,10 @@
 mod browser;
 #[path = "book/live.rs"]
 mod live;
+#[path = "book/playground.rs"]
+mod playground;
 
+use std::io::Write;
 use std::path::Path;
 use std::process::Command;
 
@@ -73,6 +76,12 @@ fn build(folder: &Path) {
     let built = Command::new("mdbook").arg("build").arg(folder).output();
     let built = built.expect("this test needs the program `mdbook`");
     assert!(built.status.success(), "{built:?}");
+}
+
+fn gzip(bytes: &[u8]) -> Vec<u8> {
+    let mut packed = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::default());
+    packed.write_all(bytes).unwrap();
+    packed.finish().unwrap()
 }
 
 fn visible(selector: &str) -> String {

@@ -81,6 +81,10 @@ export class FoundSteps {
       const outline = await ask({ ask: "outline", stories: [...(stories ?? []), [FOUND, text]] });
       const [plot, source] = [FOUND, story].map((name) => outline.plots.find((it) => it.narration.name === name));
       if (!plot) throw new Error("it has no steps");
+      // A step is a whole exchange here, as in the list, and its sentence needs no scene beside it.
+      plot.hasWholeSteps = true;
+      for (const step of plot.steps) step.sentence = plot.narration.scenes[step.scene].text;
+      plot.narration.scenes = [];
       if (source) Object.assign(plot.narration, { rule: source.narration.rule, mistake: source.narration.mistake });
       /** @type {Engine} */
       const engine = (request, isWithoutRule) => ask(request, isWithoutRule === false ? undefined : story);

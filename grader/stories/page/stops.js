@@ -4,14 +4,20 @@
 import { reasonOf } from "./dom.js";
 
 /**
- * Code that crashes or never returns has a stop after each step, and the view of that stop tells what is wrong.
+ * Code that crashes or never returns has a stop after each step, and the view of that stop tells what is wrong. A plot
+ * may ask for such stops too.
  * @type {(engine: Engine, plot: Plot, isWithoutRule: boolean) => Promise<Stop[]>}
  */
-async function askForStops(engine, { start, steps }, isWithoutRule) {
-  if (steps.length === 0) return [];
-  return engine({ ask: "stops", start, steps }, isWithoutRule).catch(() =>
-    steps.map(({ scene, sentence }, index) => ({ scene, sentence, step: index + 1, last_step: index + 1, lines: [] })),
-  );
+async function askForStops(engine, { start, steps, hasWholeSteps }, isWithoutRule) {
+  const whole = steps.map(({ scene, sentence }, index) => ({
+    scene,
+    sentence,
+    step: index + 1,
+    last_step: index + 1,
+    lines: [],
+  }));
+  if (steps.length === 0 || hasWholeSteps) return whole;
+  return engine({ ask: "stops", start, steps }, isWithoutRule).catch(() => whole);
 }
 
 /**

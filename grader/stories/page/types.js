@@ -4,7 +4,7 @@
  * @typedef {{text: string, question?: string, answer?: string}} Scene
  * @typedef {{name: string, title: string, sections: string[], mistake: string, rule: string, scenes: Scene[]}} Narration
  * @typedef {{scene: number, lines: string[], plot_lines: string[], sentence: string}} Step
- * @typedef {{narration: Narration, start: string, steps: Step[]}} Plot
+ * @typedef {{narration: Narration, start: string, steps: Step[], hasWholeSteps?: boolean}} Plot
  * @typedef {{scene: number, step: number, last_step: number, lines: string[], sentence: string, first_entry?: number | null}} Stop
  * @typedef {{legend: string, start: string, commands: [string, string][], notation: string, waits: string[], has_messages: boolean, no_restart: string | null, plots: Plot[]}} Outline
  * @typedef {{par: number, hints: string[], section_hint: number, rules: string[], shortest: string[], sentences: string[]}} HuntSheet

@@ -1,6 +1,5 @@
 //! The figures that run. These tests also need Rust's target wasm32-wasip1.
 
-use std::io::Write;
 use std::path::Path;
 
 use authoring::book::{self, Edition, Live};
@@ -10,6 +9,8 @@ use spacetime::story::{FOLDER, Frame, RECORDED, Recording, main_finding};
 use verdict::course::Course;
 
 use crate::browser::Browser;
+use crate::gzip;
+use crate::playground::Visitor;
 
 /// Of all that a figure loads, as a server compresses it.
 const MOST_BYTES: usize = 600 << 10;
@@ -27,6 +28,13 @@ fn stories_and_hunts_run_in_the_book() {
         browser: Browser::start(),
         html: &html,
     };
+    let mut exercises = course.written();
+    exercises.retain(|name| html.join(format!("live/{name}.js")).exists());
+    let mut visitor = Visitor {
+        browser: &mut reader.browser,
+        html: &html,
+    };
+    visitor.tries_everything(&exercises);
     reader.browser.look_like(1280, 900, "light");
     reader.wins_a_hunt_by_clicks();
     reader.picks_a_message_and_then_its_recipients();
@@ -433,10 +441,4 @@ fn packed_module(instructions: &[u8]) -> String {
     ]
     .concat();
     BASE64_STANDARD.encode(gzip(&module))
-}
-
-fn gzip(bytes: &[u8]) -> Vec<u8> {
-    let mut packed = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::default());
-    packed.write_all(bytes).unwrap();
-    packed.finish().unwrap()
 }

@@ -57,12 +57,13 @@
     },
     /** @param {string} selector */
     isOnFirstScreen: (selector) =>
-      find(selector).length > 1 && find(selector).every((it) => it.getBoundingClientRect().bottom + scrollY <= innerHeight),
+      find(selector).length > 1 &&
+      find(selector).every((it) => it.getBoundingClientRect().bottom + scrollY <= innerHeight),
 
     /** @type {(exercise: string, rule: {story?: string, nodes?: string}, seed: number, most: number) => Promise<object | null>} */
     async search(exercise, { story, nodes }, seed, most) {
       const ask = (/** @type {object} */ request) => askerFor(exercise)(request, story);
-      for (let tried = 0; tried < most; ) {
+      for (let tried = 0; tried < most;) {
         const first = { nodes, seed: seed + tried, actions: [] };
         const { runs, found } = await ask({ ask: "search", run: first, most_runs: most - tried });
         tried += runs;

@@ -5,7 +5,7 @@ use std::path::Path;
 use serde_json::{Value, json};
 
 use crate::browser::Browser;
-use crate::live::gzip;
+use crate::gzip;
 
 /// Of all that the front page loads, as a server compresses it.
 const MOST_BYTES: usize = 400 << 10;
@@ -24,6 +24,7 @@ impl Visitor<'_> {
         self.sees_a_leader_elected_and_replaced();
         self.causes_no_work_out_of_sight();
         self.breaks_a_guarantee_on_a_phone_and_shares_the_steps();
+        self.opens_a_link_that_was_shared_earlier();
         self.finds_each_mistake_and_none_with_all_rules();
         for exercise in exercises {
             self.watches_a_playground(exercise);
@@ -32,20 +33,27 @@ impl Visitor<'_> {
 
     fn open(&mut self, page: &str, motion: &str) {
         let features = json!([{ "name": "prefers-reduced-motion", "value": motion }]);
-        self.browser.call("Emulation.setEmulatedMedia", json!({ "features": features }));
+        self.browser.call(
+            "Emulation.setEmulatedMedia",
+            json!({ "features": features }),
+        );
         self.browser.visit("about:blank");
-        self.browser.visit(&format!("file://{}/{page}", self.html.display()));
+        self.browser
+            .visit(&format!("file://{}/{page}", self.html.display()));
         self.browser.eval(include_str!("playground.js"));
         self.wait("document.querySelector('.playground .ring')");
     }
 
     #[track_caller]
     fn wait(&mut self, condition: &str) {
-        self.browser.eval(&format!("probe.until(() => {condition})"));
+        self.browser
+            .eval(&format!("probe.until(() => {condition})"));
     }
 
     fn click(&mut self, key: &str) {
-        self.browser.click(&format!("document.querySelector('.playground [data-key=\"{key}\"]')"));
+        self.browser.click(&format!(
+            "document.querySelector('.playground [data-key=\"{key}\"]')"
+        ));
     }
 
     fn seconds(&mut self) -> f64 {
@@ -59,7 +67,11 @@ impl Visitor<'_> {
         self.wait(&format!("{LEADER} || probe.seconds() > 1"));
         let first = self.browser.eval(&format!("{LEADER}?.dataset.key"));
         let first = first.as_str().expect("a leader within a simulated second");
-        assert_eq!(self.browser.eval("probe.isOnFirstScreen('.ring, [data-key=weather]')"), true);
+        assert_eq!(
+            self.browser
+                .eval("probe.isOnFirstScreen('.ring, [data-key=weather]')"),
+            true
+        );
 
         self.click(first);
         self.wait("document.querySelector('.playground .node.down')");
@@ -67,7 +79,10 @@ impl Visitor<'_> {
         self.browser.eval("probe.slide('speed', 2)");
         self.wait(&format!("{LEADER} || probe.seconds() > {limit}"));
         let second = self.browser.eval(&format!("{LEADER}?.dataset.key"));
-        assert!(second.is_string() && second != first, "after {first}: {second}");
+        assert!(
+            second.is_string() && second != first,
+            "after {first}: {second}"
+        );
         self.click(first);
         self.wait("document.querySelectorAll('.playground .node.leader').length == 1 && !document.querySelector('.playground .node.down')");
 
@@ -77,9 +92,16 @@ impl Visitor<'_> {
 
         let requests = self.browser.requests().into_iter().skip(earlier);
         let files = requests.filter_map(|url| url.strip_prefix("file://"));
-        let bytes: usize = files.map(|file| gzip(&std::fs::read(file).unwrap()).len()).sum();
-        assert!((1..=MOST_BYTES).contains(&bytes), "the front page loads {bytes} bytes, expected at most {MOST_BYTES}");
-        let image = self.browser.eval("document.querySelector('[property=\"og:image\"]').content");
+        let bytes: usize = files
+            .map(|file| gzip(&std::fs::read(file).unwrap()).len())
+            .sum();
+        assert!(
+            (1..=MOST_BYTES).contains(&bytes),
+            "the front page loads {bytes} bytes, expected at most {MOST_BYTES}"
+        );
+        let image = self
+            .browser
+            .eval("document.querySelector('[property=\"og:image\"]').content");
         assert!(self.html.join(image.as_str().unwrap()).exists(), "{image}");
     }
 
@@ -98,31 +120,66 @@ impl Visitor<'_> {
         self.browser.look_like(390, 664, "dark");
         self.open("index.html", "reduce");
         self.browser.eval("probe.untilIdle()");
-        assert_eq!(self.browser.eval(LEADER), Value::Null, "nothing runs until it is asked to");
+        assert_eq!(
+            self.browser.eval(LEADER),
+            Value::Null,
+            "nothing runs until it is asked to"
+        );
         assert_eq!(self.browser.eval("probe.isOnFirstScreen('.node')"), true);
-        assert_eq!(self.browser.eval("document.documentElement.scrollWidth"), 390);
+        assert_eq!(
+            self.browser.eval("document.documentElement.scrollWidth"),
+            390
+        );
 
-        self.browser.eval("void (crypto.getRandomValues = () => [8])");
+        self.browser
+            .eval("void (crypto.getRandomValues = () => [8])");
         self.click("rule old-entry");
         self.click("weather");
         self.wait("document.querySelector('.offer')");
-        let broken = self.browser.eval("document.querySelector('.checked .broken').textContent");
-        assert_eq!(broken, "✗a committed entry is in the log of every later leader");
-        let steps = self.browser.eval("document.querySelectorAll('.found li').length");
+        let broken = self
+            .browser
+            .eval("document.querySelector('.checked .broken').textContent");
+        assert_eq!(
+            broken,
+            "✗a committed entry is in the log of every later leader"
+        );
+        let steps = self
+            .browser
+            .eval("document.querySelectorAll('.found li').length");
         let link = self.browser.eval("document.querySelector('.offer').hash");
         self.browser.assert_accessible();
 
         self.open(&format!("index.html{}", link.as_str().unwrap()), "reduce");
         self.wait("document.querySelector('.found .ring')");
         for _ in 0..steps.as_u64().unwrap() {
-            assert_eq!(self.browser.eval("document.querySelector('.found .finding.broken')"), Value::Null);
-            self.browser.click("document.querySelector('.found [data-key=next]')");
+            assert_eq!(
+                self.browser
+                    .eval("document.querySelector('.found .finding.broken')"),
+                Value::Null
+            );
+            self.browser
+                .click("document.querySelector('.found [data-key=next]')");
             self.wait("!document.querySelector('.found [aria-busy=true]')");
         }
         let finding = "document.querySelector('.found .finding.broken')?.textContent.includes('every later leader')";
         assert_eq!(self.browser.eval(finding), true, "after {steps} steps");
-        self.browser.click("document.querySelector('.found [data-key=switch]')");
+        self.browser
+            .click("document.querySelector('.found [data-key=switch]')");
         self.wait("!document.querySelector('.found .finding.broken')");
+    }
+
+    fn opens_a_link_that_was_shared_earlier(&mut self) {
+        let link = "#run=found%2Ftwo-of-four%2Fnodes+1+2+3+4%2Ftimeout+3+election%3B+deliver+3+1%3B+deliver+1+3%3B+drop\
+                    %2Ftimeout+4+election%3B+deliver+4+2%3B+deliver+2+4&step=2";
+        self.open(&format!("index.html{link}"), "reduce");
+        self.wait("document.querySelector('.found :is(.finding, .problem)')");
+        let text = self
+            .browser
+            .eval("document.querySelector('.found :is(.finding, .problem)').textContent");
+        assert!(
+            text.to_string().contains("members 3 and 4 both led term 1"),
+            "{text}"
+        );
     }
 
     fn finds_each_mistake_and_none_with_all_rules(&mut self) {
@@ -131,7 +188,9 @@ impl Visitor<'_> {
         assert_eq!(rules.as_array().unwrap().len(), 7);
         for rule in rules.as_array().unwrap() {
             for seed in (1..=10).map(|number| number * 10_000) {
-                let found = self.browser.eval(&format!("probe.search('raft-core', {rule}, {seed}, {MOST_RUNS})"));
+                let found = self.browser.eval(&format!(
+                    "probe.search('raft-core', {rule}, {seed}, {MOST_RUNS})"
+                ));
                 let context = format!("{rule}, seed {seed}: {found}");
                 assert!(found["guarantee"].is_string(), "{context}");
                 assert!(found["steps"].as_u64().unwrap() <= MOST_STEPS, "{context}");
@@ -139,16 +198,25 @@ impl Visitor<'_> {
             }
         }
         for (rule, runs) in [(json!({}), 2_000), (json!({ "nodes": "1 2 3 4" }), 200)] {
-            let found = self.browser.eval(&format!("probe.search('raft-core', {rule}, 1, {runs})"));
+            let found = self
+                .browser
+                .eval(&format!("probe.search('raft-core', {rule}, 1, {runs})"));
             assert_eq!(found, Value::Null, "{rule}");
         }
     }
 
     fn watches_a_playground(&mut self, exercise: &str) {
         self.open(&format!("{exercise}-playground.html"), "reduce");
-        let expected = json!({ "failure": null, "isOver": true, "hasChanged": true, "goesBackExactly": true });
-        assert_eq!(self.browser.eval(&format!("probe.watch('{exercise}')")), expected, "{exercise}");
-        let found = self.browser.eval(&format!("probe.search('{exercise}', {{}}, 1, 10)"));
+        let expected =
+            json!({ "failure": null, "isOver": true, "hasChanged": true, "goesBackExactly": true });
+        assert_eq!(
+            self.browser.eval(&format!("probe.watch('{exercise}')")),
+            expected,
+            "{exercise}"
+        );
+        let found = self
+            .browser
+            .eval(&format!("probe.search('{exercise}', {{}}, 1, 10)"));
         assert_eq!(found, Value::Null, "{exercise} in bad weather");
     }
 }

@@ -59,6 +59,21 @@ pub fn shows_two_leaders_until_the_code_is_corrected(root: &Path, correct: impl 
         json!(["✗ Broken guarantee", "Leader", "Follower", "Leader"])
     );
     browser.assert_accessible();
+    // These members elect two leaders in bad weather, if not before.
+    browser.visit("about:blank");
+    browser.visit(&address);
+    let appears = |selector| {
+        format!(
+            "new Promise(done => setInterval(() => document.querySelector('{selector}, pre') && done(), 50))"
+        )
+    };
+    browser.eval(&appears(".playground .ring"));
+    browser.click("document.querySelector('[data-key=weather]')");
+    browser.eval(&appears(".offer"));
+    assert_eq!(
+        browser.eval("document.querySelector('.checked .broken').textContent"),
+        "✗at most one leader is elected in a term"
+    );
     correct();
     let by_name = address.replace("127.0.0.1", "localhost");
     assert_eq!(
