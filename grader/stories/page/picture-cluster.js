@@ -135,7 +135,7 @@ function linkSketch({ nodes, cutLinks }, layout, low, high) {
 /** @type {(still: Still, layout: Layout, messages: NonNullable<Still["waiting"]>[0]) => Sketch} */
 function waitingSketch({ nodes, chosen }, layout, { from, to, count, isHeld }) {
   const route = routeOf(layout, from, to);
-  const { x, y, degrees } = alongRoute(route, Math.min(0.3, 30 / routeLength(route)));
+  const { x, y, degrees } = alongRoute(route, Math.min(0.36, 44 / routeLength(route)), 5);
   return shapeButton(
     `messages ${from} ${to}`,
     isHeld ? "message held" : "message",

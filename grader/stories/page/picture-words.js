@@ -9,7 +9,7 @@ const SPOKEN_ENTRIES = 8;
 /** @type {Record<Mark, string>} */
 const MARK_WORDS = {
   firm: "",
-  tentative: "not confirmed",
+  tentative: "tentative",
   good: "succeeded",
   refused: "refused",
   gone: "gone",
@@ -36,8 +36,7 @@ export function timeInWords(ms) {
 
 /** @type {(item: Item) => string} */
 function itemInWords({ text, note, mark }) {
-  const remarks = [note, MARK_WORDS[mark]].filter(Boolean).join(", ");
-  return remarks ? `${text} (${remarks})` : text;
+  return [text, note, MARK_WORDS[mark] && `(${MARK_WORDS[mark]})`].filter(Boolean).join(" ");
 }
 
 /** @type {(part: Content, names: string[]) => string[]} */

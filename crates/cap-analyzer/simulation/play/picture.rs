@@ -5,6 +5,16 @@ use stories::picture::{Item, Mark, Part, Picture, Shape};
 
 use super::shop::Action;
 
+/// The stories name their teas by colours, and a blue "green" would be hard to read.
+fn about(tea: &str, text: &str) -> Item {
+    const GREEN: u64 = 3;
+    match tea {
+        "green" => Item::new(text).colour(GREEN),
+        "black" => Item::new(text),
+        _ => Item::new(text).colour_of(tea),
+    }
+}
+
 /// An operation at `node` with its answer, if the action is one.
 pub(super) fn operation(
     node: u32,
@@ -13,7 +23,7 @@ pub(super) fn operation(
 ) -> Option<Item> {
     match action {
         Action::Write(client, value) | Action::HalfWrite(client, value) => {
-            let write = Item::new(format!("{client} writes {value}")).colour_of(value);
+            let write = about(value, &format!("{client} writes {value}"));
             let (mark, remark) = match answer {
                 Ok(_) => (Mark::Good, ""),
                 Err(CapError::QuorumNotMet { .. }) => (Mark::Refused, ", no quorum"),
@@ -28,7 +38,7 @@ pub(super) fn operation(
                 _ => "eventual",
             };
             let read = match answer {
-                Ok(value) => Item::new(format!("{client} reads {value}")).colour_of(value),
+                Ok(value) => about(value, &format!("{client} reads {value}")),
                 Err(_) => Item::new(format!("{client} cannot read")).mark(Mark::Refused),
             };
             Some(read.note(format!("at {node}, {level}")))
@@ -41,6 +51,6 @@ pub(super) fn of(value: Option<String>, operations: &[Item]) -> Picture {
     let empty = Item::new("empty").mark(Mark::Tentative);
     let title = "Operations in order (a quorum is 2 of 3)";
     Picture::new(Shape::Store, "replica")
-        .holds(value.map_or(empty, Item::value))
+        .holds(value.map_or(empty, |tea| about(&tea, &tea)))
         .with(Part::items(title, operations.iter().cloned()).common())
 }

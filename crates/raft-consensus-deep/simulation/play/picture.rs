@@ -9,12 +9,12 @@ use stories::picture::{Item, Part, Picture, Shape, Viewpoint};
 use super::server::{Power, Server};
 
 /// The format of an entry is the solution's choice, so this finds a client's number only if the entry ends with it.
-fn command(entry: &LogEntry) -> String {
+fn entry(entry: &LogEntry, is_committed: bool) -> Item {
     let bytes = entry.command.iter().rev();
     let digits = bytes.take_while(|byte| byte.is_ascii_digit()).count();
     match &entry.command[entry.command.len() - digits..] {
-        [] => "·".to_owned(),
-        number => number.escape_ascii().to_string(),
+        [] => Item::entry(format!("t{}", entry.term), entry.term, is_committed).note(""),
+        number => Item::entry(number.escape_ascii(), entry.term, is_committed),
     }
 }
 
@@ -31,7 +31,6 @@ pub(super) fn of(server: &Server, at: Viewpoint<'_>) -> Picture {
     let electorate = BTreeSet::from_iter(current.iter().chain(pending.into_iter().flatten()));
     let granted = server.votes.iter().filter(|(_, latest)| **latest == term);
     let voters = [at.id].into_iter().chain(granted.map(|(voter, _)| *voter));
-    let voters = voters.filter(|voter| electorate.contains(voter));
     // The members are worth a mention only if they are not simply all nodes.
     let members = match pending {
         Some(pending) => format!(" in {}+{}", set(current), set(pending)),
@@ -56,12 +55,9 @@ pub(super) fn of(server: &Server, at: Viewpoint<'_>) -> Picture {
     let committed = if has_power { member.commit_index() } else { 0 };
     let snapshot = disk.snapshot.as_ref();
     let snapshot = snapshot.map_or(0, |snapshot| snapshot.last_included_index);
-    let log = Part::log(
-        "Raft log on disk",
-        snapshot,
-        &disk.entries,
-        |index, entry| Item::entry(command(entry), entry.term, index <= committed),
-    );
+    let log = Part::log("Raft log on disk", snapshot, &disk.entries, |index, it| {
+        entry(it, index <= committed)
+    });
     picture
         .term("term", term)
         .with(log.complete_if(has_power && member.state() == RaftState::Leader))
