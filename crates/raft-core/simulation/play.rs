@@ -106,9 +106,9 @@ impl Playable for Node {
 
     fn playground() -> Playground {
         Playground::new("1 2 3 4 5")
-            .latency(ms(12))
-            .pace(ms(36))
-            .clients_every(ms(110))
+            .latency(ms(14))
+            .pace(ms(40))
+            .clients_every(ms(140))
             .turns(60)
     }
 

@@ -8,9 +8,10 @@ import { linkedFigure } from "./link.js";
 import { Player } from "./player.js";
 
 const FOUND = "found";
+const SHRUNK = "This is the run above, without the steps that the failure does not need. All other messages are lost.";
 
 /** @param {string | null} id */
-export const isFoundStory = (id) => id?.startsWith(`${FOUND}/`) ?? false;
+export const isFoundStory = (id) => id?.startsWith(`${FOUND}\n`) ?? false;
 
 export class FoundSteps {
   element = html("section", { class: "found", "aria-label": "The steps that break a guarantee" });
@@ -47,11 +48,11 @@ export class FoundSteps {
       const { sentences } = await this.#setting.ask({ ask: "narrate", start, moves }, story);
       if (subject !== this.#subject) return;
       const count = moves.length === 1 ? "one step" : `${moves.length} steps`;
-      const id = [FOUND, story ?? "", start, ...moves].join("/");
+      const id = [FOUND, story ?? "", start, ...moves].join("\n");
       const steps = html("ol", {}, ...sentences.map((sentence) => html("li", {}, ...prose(sentence))));
       // Code that fails as it starts needs no step.
-      fill(this.offer, moves.length > 0 && this.#link(id, `Step through the ${count} that did it`));
-      if (moves.length > 0) fill(this.element, html("h2", {}, `It takes only ${count}`), steps);
+      fill(this.offer, moves.length > 0 && this.#link(id, `See the ${count} that did it`));
+      if (moves.length > 0) fill(this.element, html("h2", {}, `It takes only ${count}`), paragraph("", "", SHRUNK), steps);
     } catch (error) {
       if (subject === this.#subject) fill(this.offer, ...prose(reasonOf(error)));
     }
@@ -69,7 +70,7 @@ export class FoundSteps {
   async openLinked() {
     const id = linkedFigure();
     if (!id || !isFoundStory(id)) return;
-    const [, without, start, ...moves] = id.split("/");
+    const [, without, start, ...moves] = id.split("\n");
     const story = without || undefined;
     const { ask, stories } = this.#setting;
     const heading = html("h2", { tabindex: -1 }, "The steps that break a guarantee");

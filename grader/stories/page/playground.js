@@ -62,7 +62,7 @@ export class Playground {
     });
     const rules = setting.rules?.length && ruleSwitches(setting.rules, (rule) => this.#switchOff(rule));
     fill(this.#caption, this.#status, " ", this.#found.offer);
-    fill(this.#stage, this.#caption, this.#transport.element);
+    fill(this.#stage, this.#transport.element, this.#caption);
     const weather = html("div", { class: "weather" }, this.#weather, this.#tally);
     const panel = html("div", { class: "panel" }, rules || null, weather, this.#guarantees.element);
     fill(this.element, html("div", { class: "board" }, this.#stage, panel), this.#facts.element);
@@ -282,7 +282,7 @@ export class Playground {
   /** @type {(runs: number, found: [run: TimedRun, failsAt: number] | null) => void} */
   #report(runs, found) {
     const count = runs.toLocaleString("en");
-    setText(this.#tally, found ? `Run ${count} has failed.` : `Runs so far: ${count}. Every guarantee has held.`);
+    setText(this.#tally, found ? `Found in run ${count}.` : `Runs so far: ${count}. Every guarantee has held.`);
     if (found) {
       this.#endSearch();
       this.#say(`Run ${count} fails. Here it is, in fast motion.`);

@@ -169,8 +169,8 @@ impl Visitor<'_> {
     }
 
     fn opens_a_link_that_was_shared_earlier(&mut self) {
-        let link = "#run=found%2Ftwo-of-four%2Fnodes+1+2+3+4%2Ftimeout+3+election%3B+deliver+3+1%3B+deliver+1+3%3B+drop\
-                    %2Ftimeout+4+election%3B+deliver+4+2%3B+deliver+2+4&step=2";
+        let link = "#run=found%0Atwo-of-four%0Anodes+1+2+3+4%0Atimeout+3+election%3B+deliver+3+1%3B+deliver+1+3%3B+drop\
+                    %0Atimeout+4+election%3B+deliver+4+2%3B+deliver+2+4&step=2";
         self.open(&format!("index.html{link}"), "reduce");
         self.wait("document.querySelector('.found :is(.finding, .problem)')");
         let text = self
