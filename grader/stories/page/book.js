@@ -81,4 +81,5 @@ function startFrontPage(frames) {
   drawGallery(frames);
 }
 
+// Tests and the recorder of the gallery ask a simulation directly.
 Object.assign(globalThis, { startFigure, startPlayground, startFrontPage, askerOf });

@@ -10,6 +10,7 @@ import { factSheet, guaranteeList, killNote, ruleSwitches, setText, transportBar
 /** Of one search. The rarest mistake on the front page needs about 40. */
 const MOST_RUNS = 2000;
 const WEATHER_SPEED = 4;
+const FORECAST = "Lost and late messages, partitions and crashes, in up to 2,000 runs.";
 const INVITATION = "Click a node to kill it, or a link to cut it.";
 
 const prefersStillness = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
@@ -33,7 +34,7 @@ export class Playground {
   #guarantees = guaranteeList();
   #facts = factSheet();
   #weather = button("weather", "Bad weather", () => this.#toggleWeather(), { "aria-pressed": "false" });
-  #tally = html("p", { class: "tally" });
+  #tally = html("p", { class: "tally" }, FORECAST);
   #status = html("span", { role: "status" });
   #caption = html("p", { class: "caption" });
   #stage = html("div", { class: "arena" });
@@ -76,7 +77,6 @@ export class Playground {
     document.addEventListener("visibilitychange", () => this.#wake());
     addEventListener("hashchange", () => this.element.isConnected && this.#found.openLinked());
     this.#say(this.#isPaused ? `Press Play to start the clock. ${INVITATION}` : INVITATION);
-    this.#tally.textContent = "Lost and late messages, partitions and crashes, in up to 2,000 runs.";
     this.#playback.begin({ seed: 1, actions: [] });
     void this.#found.openLinked();
   }
@@ -123,6 +123,8 @@ export class Playground {
       this.#endSearch();
       this.#say(`✗ ${frame.failure.text}`, true);
       void this.#found.explain(this.#playback.run, this.#missing?.story);
+    } else if (frame.is_over && frame.now === 0) {
+      this.#fail("Time does not pass: a timer of length 0 fires again and again.");
     } else if (frame.is_over) {
       if (!this.#search) this.#say(`The cluster has begun afresh, to keep its history short. ${INVITATION}`);
       this.#begin(frame.is_weather_bad);
@@ -175,6 +177,7 @@ export class Playground {
     this.#endSearch();
     this.#found.clear();
     this.#isPaused &&= prefersStillness();
+    setText(this.#tally, FORECAST);
     this.#say(notice);
     this.#begin(false);
   }
@@ -191,7 +194,8 @@ export class Playground {
 
   /** @type {(action: Action, notice: string) => void} */
   #act(action, notice) {
-    if (this.#playback.frame?.failure) return;
+    // Nothing follows a failure, so the action comes just before it.
+    if (this.#playback.frame?.failure) this.#playback.now = Math.max(0, this.#playback.now - 1);
     this.#found.clear();
     this.#say(notice);
     this.#playback.act(action);
@@ -258,7 +262,9 @@ export class Playground {
   }
 
   #endSearch() {
-    if (this.#search && this.#playback.speed === WEATHER_SPEED) this.#playback.speed = 1;
+    if (!this.#search) return;
+    if (this.#playback.speed === WEATHER_SPEED) this.#playback.speed = 1;
+    setText(this.#tally, FORECAST);
     this.#search = undefined;
   }
 
@@ -282,9 +288,9 @@ export class Playground {
   /** @type {(runs: number, found: [run: TimedRun, failsAt: number] | null) => void} */
   #report(runs, found) {
     const count = runs.toLocaleString("en");
+    if (found) this.#endSearch();
     setText(this.#tally, found ? `Found in run ${count}.` : `Runs so far: ${count}. Every guarantee has held.`);
     if (found) {
-      this.#endSearch();
       this.#say(`Run ${count} fails. Here it is, in fast motion.`);
       this.#playback.begin(...found);
       if (this.#isPaused) this.#playback.seek(found[1]);
