@@ -5,10 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use spacetime::story::{Event, Finding, Frame, Node};
 use testbed::Check;
 
+use crate::album::Album;
 use crate::command::{Command, Condition, Link, Move, Parser, Selection, link};
 use crate::guard::{catch_panic, forget_panics};
 use crate::links::Links;
-use crate::picture::{Album, Picture};
+use crate::picture::Picture;
 use crate::sentence::Wording;
 use crate::steered::{Message, Protocol, Steered};
 use crate::timeline::Entry;

@@ -3,7 +3,6 @@
 //! A [`Picture`] has the node's own look, and [`Part`]s that are drawn beside the cluster. Parts with the same title
 //! form one chart, with a row for each node, so that the reader can compare the nodes.
 
-mod album;
 mod item;
 mod part;
 #[cfg(test)]
@@ -14,7 +13,6 @@ use std::time::Duration;
 use serde::Serialize;
 use testbed::NodeId;
 
-pub(crate) use album::Album;
 pub use item::{Item, Mark};
 pub use part::{Ballot, Lane, Opinion, Part, Span};
 

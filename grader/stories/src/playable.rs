@@ -5,8 +5,8 @@ use std::fmt::Display;
 use testbed::{Check, Cluster, NodeId, Process, World};
 
 use crate::links::Links;
+use crate::pacing::Playground;
 use crate::picture::{Picture, Viewpoint};
-use crate::playground::Playground;
 use crate::words;
 
 /// A process that stories and the prompt can steer. A message is shown in its `Debug` form, so keep that short.

@@ -9,7 +9,6 @@ mod narration;
 mod run;
 mod script;
 mod search;
-mod settings;
 mod steps;
 #[cfg(test)]
 mod tests;
@@ -19,4 +18,3 @@ pub(crate) use frame::Runner;
 pub(crate) use narration::narrate;
 pub(crate) use run::Run;
 pub(crate) use search::{search, shrink};
-pub use settings::Playground;

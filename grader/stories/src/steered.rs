@@ -6,9 +6,9 @@ use std::time::Duration;
 use testbed::{Broken, Check, Envelope, Event, NodeId, Replay, World};
 
 use crate::links::Links;
+use crate::pacing::Playground;
 use crate::picture::{Picture, Viewpoint};
 use crate::playable::{Playable, Scenario};
-use crate::playground::Playground;
 use crate::words::{Vocabulary, first_word};
 
 /// Stories have no chance in them, so any fixed seed serves for what the nodes draw.

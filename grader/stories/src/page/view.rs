@@ -4,11 +4,12 @@ use serde::Serialize;
 use spacetime::story::{Finding, Node};
 
 use super::stops;
+use crate::album::Album;
 use crate::buttons::{self, Button};
 use crate::game::{Game, Played, Start, Stop};
 use crate::guard::{TIME_LIMIT, within};
 use crate::lines::MOST_LINES;
-use crate::picture::{Album, Picture};
+use crate::picture::Picture;
 use crate::sentence::capitalised;
 use crate::session::PASSES;
 use crate::steered::{Message, Protocol};

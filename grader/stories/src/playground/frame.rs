@@ -4,11 +4,12 @@ use serde::Serialize;
 
 use super::cluster::{Cluster, Flight};
 use super::run::{Failure, Run};
-use super::settings::millis;
 use super::steps::Log;
+use crate::album::Album;
 use crate::command::Link;
 use crate::guard::{TIME_LIMIT, unless_it_panics, within};
-use crate::picture::{Album, Picture};
+use crate::pacing::millis;
+use crate::picture::Picture;
 use crate::steered::Protocol;
 
 /// More could not be told apart in the picture.

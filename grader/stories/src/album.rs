@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::Picture;
 use crate::guard::unless_it_panics;
+use crate::picture::Picture;
 use crate::steered::Steered;
 
 /// A node keeps its last picture while it is down, and while the code that is played panics when it is drawn.

@@ -6,11 +6,11 @@ use std::time::Duration;
 #[derive(Debug, Clone, Copy)]
 #[must_use]
 pub struct Playground {
-    pub(super) nodes: &'static str,
-    pub(super) latency: u64,
-    pub(super) pace: u64,
-    pub(super) client_interval: u64,
-    pub(super) turns: usize,
+    pub(crate) nodes: &'static str,
+    pub(crate) latency: u64,
+    pub(crate) pace: u64,
+    pub(crate) client_interval: u64,
+    pub(crate) turns: usize,
 }
 
 impl Playground {
@@ -52,6 +52,6 @@ impl Playground {
 }
 
 /// Rounded up, so that no timer fires early.
-pub(super) fn millis(time: Duration) -> u64 {
+pub(crate) fn millis(time: Duration) -> u64 {
     u64::try_from(time.as_micros().div_ceil(1_000)).unwrap_or(u64::MAX)
 }
