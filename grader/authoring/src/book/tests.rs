@@ -314,3 +314,30 @@ fn figures_run_and_hunts_have_a_page_only_where_the_book_has_them() {
     let hunts = hunts.map(|(path, text)| (path.as_str(), text.matches("<figure").count()));
     assert_eq!(Vec::from_iter(hunts), [("src/raft-core-hunts.md", 2)]);
 }
+
+#[test]
+fn the_book_opens_on_a_cluster_only_if_that_cluster_runs() {
+    let book_with = |names: &[&str]| {
+        let live = super::Live {
+            files: Files::new(),
+            hunts: names.iter().map(|name| ((*name).to_owned(), 0)).collect(),
+        };
+        files(&course(), Edition::Students, &live).unwrap()
+    };
+    let without = book_with(&["paxos-engine"]);
+    assert!(without.contains_key("src/paxos-engine-playground.md"));
+    assert!(!without.contains_key("src/index.html"));
+
+    let front = &book_with(&["raft-core", "paxos-engine"])["src/index.html"];
+    let cards = Vec::from_iter(
+        front
+            .lines()
+            .filter(|line| line.contains("-playground.html")),
+    );
+    assert_eq!(cards.len(), 1, "{cards:?}");
+    assert!(
+        cards[0].contains("<h3>Paxos</h3>") && cards[0].contains("data-picture"),
+        "{cards:?}"
+    );
+    assert!(!front.contains("{{"), "a placeholder is left in {front}");
+}
