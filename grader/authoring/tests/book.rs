@@ -7,6 +7,8 @@
 mod browser;
 #[path = "book/live.rs"]
 mod live;
+#[path = "book/pictures.rs"]
+mod pictures;
 #[path = "book/playground.rs"]
 mod playground;
 

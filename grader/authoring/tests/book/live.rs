@@ -10,6 +10,7 @@ use verdict::course::Course;
 
 use crate::browser::Browser;
 use crate::gzip;
+use crate::pictures;
 use crate::playground::Visitor;
 
 /// Of all that a figure loads, as a server compresses it.
@@ -151,6 +152,7 @@ impl Reader<'_> {
                 serde_json::from_slice(&std::fs::read(entry.unwrap().path()).unwrap()).unwrap();
             let name = &story.narration.name;
             self.start(name);
+            let first_size = pictures::size(&mut self.browser);
             for (run, frames) in [("without", &story.without_rule), ("with", &story.with_rule)] {
                 let seen = self.browser.eval(&format!(
                     "({})(figure)",
@@ -160,6 +162,12 @@ impl Reader<'_> {
                     seen,
                     as_the_page_shows(frames),
                     "{exercise} {name} {run} the rule"
+                );
+                pictures::assert_ending(&mut self.browser, exercise, name, run == "with");
+                let size = pictures::size(&mut self.browser);
+                assert_eq!(
+                    size, first_size,
+                    "the picture of {exercise} {name} has grown"
                 );
                 self.browser.eval("['start', 'switch'].forEach(key => figure.querySelector(`[data-key=${key}]`).click())");
                 self.wait_until_idle();

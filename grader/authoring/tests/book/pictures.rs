@@ -1,0 +1,58 @@
+//! What the pictures show at the end of a story.
+
+use serde_json::json;
+
+use crate::browser::Browser;
+
+/// For a story of each protocol: what its picture shows without the rule and never with it, in the picture's own words.
+#[rustfmt::skip]
+const POINTS: [(&str, &str, &str); 15] = [
+    ("byzantine-fault-tolerance", "two-faced-primary", "The logs contradict each other at index 1."),
+    ("cap-analyzer", "alone", "Bob reads nothing at 3, strong (wrong)"),
+    ("consistent-hash", "new-server", "the key chai a → b (wrong) at 79%"),
+    ("crdt-registry", "bought-twice", "milk was removed (wrong)"),
+    ("distributed-fundamentals", "double-charge", "−€10, −€10 again (wrong)"),
+    ("distributed-lock", "late-release", "from 40 s to 70 s, bob token 3 (wrong) from 40 s to 70 s"),
+    ("distributed-transactions", "impatient-hotel", "committed (succeeded). hotel: participant, aborted"),
+    ("gossip-mesh", "bad-second", "m2 is dead @0"),
+    ("paxos-engine", "chosen-stays-chosen", "x is chosen in (1,1). y is chosen in (1,2)."),
+    ("raft-consensus-deep", "two-majorities", "leader in {1 4 5}, term 2, not the only leader"),
+    ("raft-core", "two-leaders", "3: leader, term 1, not the only leader, 2 of 3 votes."),
+    ("raft-node", "deposed-leader", "read [tea] strong, from 1 (wrong)"),
+    ("replication-strategies", "milk-returns", "hinted handoff, Ann gets milk at a (wrong)"),
+    ("time-and-clocks", "stale-bounds", "Lima's bounds ±0 ms (wrong) at 6 ms"),
+    ("vector-clock", "two-edits", "At Lima: coffee [0, 1], tea lost (missing)."),
+];
+
+/// The page's `figure` is at the end of this story.
+pub(crate) fn assert_ending(browser: &mut Browser, exercise: &str, story: &str, has_rule: bool) {
+    let words = browser.eval("figure.querySelector('.picture .in-words').textContent");
+    let words = words.as_str().unwrap();
+    if has_rule {
+        let faults =
+            "figure.querySelectorAll('.picture :is(.wrong, .missing, .rival, .conflict)').length";
+        let place = format!("{exercise} {story} with the rule");
+        assert_eq!(browser.eval(faults), json!(0), "{place}: {words}");
+    }
+    if let Some((.., point)) = POINTS.iter().find(|it| (it.0, it.1) == (exercise, story)) {
+        assert_eq!(
+            words.contains(point),
+            !has_rule,
+            "expected `{point}` only without the rule of {exercise} {story}: {words}"
+        );
+    }
+}
+
+/// The size of the picture in the page's `figure`.
+pub(crate) fn size(browser: &mut Browser) -> serde_json::Value {
+    browser.eval("figure.querySelector('.picture .ring').getAttribute('viewBox')")
+}
+
+#[test]
+fn each_point_is_about_a_recorded_story() {
+    let crates = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../crates");
+    for (exercise, story, _) in POINTS {
+        let recording = crates.join(format!("{exercise}/stories/recorded/{story}.json"));
+        assert!(recording.exists(), "{} is missing", recording.display());
+    }
+}
