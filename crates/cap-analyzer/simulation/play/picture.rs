@@ -38,6 +38,7 @@ pub(super) fn operation(
                 _ => "eventual",
             };
             let read = match answer {
+                Ok(value) if value == "nothing" => Item::new(format!("{client} reads “empty”")),
                 Ok(value) => about(value, &format!("{client} reads {value}")),
                 Err(_) => Item::new(format!("{client} cannot read")).mark(Mark::Refused),
             };

@@ -9,6 +9,13 @@ fn place(hash: u64) -> f64 {
     hash as f64 / u64::MAX as f64
 }
 
+/// The server in whose colour the ring is drawn at this hash.
+fn owner_of_arc(router: &Router, hash: u64) -> Option<String> {
+    let positions = router.ring.as_ref()?.ring_debug().into_iter();
+    let next = positions.min_by_key(|(at, _)| at.wrapping_sub(hash));
+    next.map(|(_, name)| name)
+}
+
 fn key(router: &Router, index: usize) -> (f64, Item) {
     let tea = TEAS[index];
     let mut item = Item::new(tea);
@@ -21,6 +28,13 @@ fn key(router: &Router, index: usize) -> (f64, Item) {
             item = item
                 .note(format!("{old} → {primary}"))
                 .mark_if(is_needless, Mark::Wrong);
+        }
+        if let Some(owner) = owner_of_arc(router, hash_key(tea))
+            && owner != *primary
+        {
+            item = item
+                .note(format!("on {primary}, not {owner}"))
+                .mark(Mark::Wrong);
         }
     }
     (place(hash_key(tea)), item)

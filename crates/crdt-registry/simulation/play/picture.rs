@@ -27,7 +27,7 @@ fn shopping_list(state: &State, in_force: &[&Operation]) -> Vec<Item> {
         } else if is_wanted {
             item.note(stories::list(tags))
         } else {
-            item.mark(Mark::Wrong).note("was removed")
+            item.mark(Mark::Wrong).note("removed, but still here")
         });
     }
     items

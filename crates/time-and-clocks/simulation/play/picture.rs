@@ -7,6 +7,8 @@ use super::machine::{ERROR_OF_C, shown, shown_ms};
 use super::reading::Reading;
 use super::server::Server;
 
+const TITLE: &str = "Distance from the true time (logarithmic)";
+
 fn span(from: i128, to: i128, item: Item) -> Span {
     let narrow = |ms: i128| ms.clamp(i64::MIN.into(), i64::MAX.into()) as i64;
     Span::new(narrow(from), narrow(to), item)
@@ -69,7 +71,7 @@ pub(super) fn of(server: &Server, at: Viewpoint<'_>) -> Picture {
     lanes.push(Lane::new(format!("{name}'s bounds"), bounds));
     // A server that is alone has no use for a hybrid clock.
     if at.names.len() == 1 {
-        let axis = Part::offsets("Distance from the true time", "true time", lanes);
+        let axis = Part::offsets(TITLE, "true time", lanes);
         return Picture::new(Shape::Clock, "").with(axis);
     }
     let address = server.address.as_ref();
@@ -77,11 +79,7 @@ pub(super) fn of(server: &Server, at: Viewpoint<'_>) -> Picture {
     lanes.push(Lane::new(format!("{name}'s stamp"), stamp));
     let writes = address.map(writes).unwrap_or_default();
     Picture::new(Shape::Clock, "")
-        .with(Part::offsets(
-            "Distance from the true time",
-            "true time",
-            lanes,
-        ))
+        .with(Part::offsets(TITLE, "true time", lanes))
         .with(Part::items(
             "The address, with its hybrid timestamp",
             writes,

@@ -8,9 +8,9 @@ use crate::browser::Browser;
 #[rustfmt::skip]
 const POINTS: [(&str, &str, &str); 15] = [
     ("byzantine-fault-tolerance", "two-faced-primary", "The logs contradict each other at index 1."),
-    ("cap-analyzer", "alone", "Bob reads nothing at 3, strong (wrong)"),
+    ("cap-analyzer", "alone", "Bob reads “empty” at 3, strong (wrong)"),
     ("consistent-hash", "new-server", "the key chai a → b (wrong) at 79%"),
-    ("crdt-registry", "bought-twice", "milk was removed (wrong)"),
+    ("crdt-registry", "bought-twice", "milk removed, but still here (wrong)"),
     ("distributed-fundamentals", "double-charge", "−€10, −€10 again (wrong)"),
     ("distributed-lock", "late-release", "from 40 s to 70 s, bob token 3 (wrong) from 40 s to 70 s"),
     ("distributed-transactions", "impatient-hotel", "committed (succeeded). hotel: participant, aborted"),
