@@ -52,7 +52,8 @@ export class FoundSteps {
       const steps = html("ol", {}, ...sentences.map((sentence) => html("li", {}, ...prose(sentence))));
       // Code that fails as it starts needs no step.
       fill(this.offer, moves.length > 0 && this.#link(id, `See the ${count} that did it`));
-      if (moves.length > 0) fill(this.element, html("h2", {}, `It takes only ${count}`), paragraph("", "", SHRUNK), steps);
+      if (moves.length > 0)
+        fill(this.element, html("h2", {}, `It takes only ${count}`), paragraph("", "", SHRUNK), steps);
     } catch (error) {
       if (subject === this.#subject) fill(this.offer, ...prose(reasonOf(error)));
     }
