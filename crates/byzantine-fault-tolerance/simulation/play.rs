@@ -3,11 +3,13 @@
 mod faulty;
 mod node;
 mod operation;
+mod picture;
 mod wire;
 
 use byzantine_fault_tolerance::PbftMessage;
-use stories::{Playable, list};
-use testbed::{Cluster, World};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground, list};
+use testbed::{Cluster, World, ms};
 
 use node::Input;
 pub(crate) use node::Node;
@@ -44,6 +46,33 @@ impl Playable for Node {
     ];
     const NO_RESTART: Option<&str> =
         Some("a replica has no disk and would forget its votes, so it must stay down");
+    const SENTENCES: &[(&str, &str)] = &[
+        ("do @1 request $2", "A client sends the request $2 to @1."),
+        (
+            "do @1 pre-prepare $2 $3 to @*",
+            "@1, the faulty primary, orders $3 in view $2 at @*.",
+        ),
+        (
+            "do @1 prepare $2 $3 to @*",
+            "@1 sends its prepare for $3 in view $2 to @*.",
+        ),
+        (
+            "do @1 commit $2 $3 to @*",
+            "@1 sends its commit for $3 in view $2 to @*.",
+        ),
+        (
+            "do @1 view-change $2 to @*",
+            "@1 asks @* for view $2, and reports that it has prepared nothing.",
+        ),
+        (
+            "do @1 claim $2 $3 to @*",
+            "@1 asks @* for view $2, and claims to have prepared $3.",
+        ),
+        (
+            "timeout @1 view",
+            "@1 times out, and asks for the next view.",
+        ),
+    ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
         let size = names.len() as u64;
@@ -94,7 +123,7 @@ impl Playable for Node {
 
     fn input(&self, words: &[&str], names: &[String]) -> Result<Input, String> {
         match (self, words) {
-            (Node::Faulty, _) => faulty::parse(words, names),
+            (Node::Faulty(_), _) => faulty::parse(words, names),
             (_, ["request", letter @ ..]) => Operation::parse(&letter.concat()).map(Input::Request),
             _ => Err(
                 "you speak only for replica 0; a correct replica takes `request LETTER`".to_owned(),
@@ -115,9 +144,59 @@ impl Playable for Node {
         inputs
     }
 
+    fn buttons(node: &str, names: &[String]) -> Vec<(&'static str, String)> {
+        if node != names[0] {
+            return vec![
+                ("Request x", "request x".into()),
+                ("Request y", "request y".into()),
+            ];
+        }
+        let to = format!("to [recipients={}]", names[1..].join("|"));
+        let (view, request) = ("{view=v0|v1}", "{request=1:x|1:y}");
+        vec![
+            ("Pre-prepare", format!("pre-prepare v0 {request} {to}")),
+            ("Prepare", format!("prepare {view} {request} {to}")),
+            ("Commit", format!("commit {view} {request} {to}")),
+            ("View change", format!("view-change v1 {to}")),
+            (
+                "View change with a false report",
+                format!("claim v1 {request} {to}"),
+            ),
+        ]
+    }
+
+    fn title(name: &str) -> String {
+        format!("replica {name}")
+    }
+
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+            .latency(ms(70))
+            .pace(ms(150))
+            .clients_every(ms(300))
+            .turns(22)
+    }
+
+    fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        match self {
+            // In view 0, it tells one replica something else than the others.
+            Node::Faulty(_) => match turn {
+                1 => vec!["pre-prepare v0 1:x to 1 2".to_owned()],
+                2 => vec!["pre-prepare v0 1:y to 3".to_owned()],
+                3 => vec!["commit v0 1:x to 1".to_owned()],
+                _ => Vec::new(),
+            },
+            Node::Correct(replica) if replica.pbft.is_primary() => {
+                let letters = ('a'..='w').cycle().skip(turn).take(1);
+                letters.map(|letter| format!("request {letter}")).collect()
+            }
+            Node::Correct(_) => Vec::new(),
+        }
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         let row = match self {
-            Node::Faulty => ["faulty", "?", "?", "?", "?"].map(String::from),
+            Node::Faulty(_) => ["faulty", "?", "?", "?", "?"].map(String::from),
             Node::Correct(replica) => [
                 replica.pbft.view().to_string(),
                 list((replica.asked > replica.pbft.view()).then_some(replica.asked)),
@@ -128,5 +207,9 @@ impl Playable for Node {
         };
         let columns = ["view", "asks", "voted", "prepared", "executed"];
         columns.into_iter().zip(row).collect()
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }

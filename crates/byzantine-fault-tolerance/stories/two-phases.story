@@ -3,6 +3,7 @@ sections: 1.4 1.5
 mistake: A replica executes a request as soon as it is prepared.
 rule: A replica executes a request only when a quorum has sent commits for it.
 nodes 0 1 2 3
+par: do 0 pre-prepare v0 1:x to 2 3; deliver; timeout 2 view; do 0 view-change v1 to 1; settle; do 1 request y; settle
 
 > The primary orders x at replicas 2 and 3. Only the prepare from 2 to 3 arrives, so only replica 3 has prepared x.
 do 0 pre-prepare v0 1:x to 2 3
@@ -14,6 +15,7 @@ expect 3 executed = -
 > Replica 3 is cut off. Replicas 0, 1 and 2 report what they have prepared, and replica 1 becomes the primary.
 ? A quorum has voted for x. Does the new primary hear of it?
 ! No. Replica 2 has voted for x, but only replica 3 has collected the votes. All three reports are empty.
+links: cut 3 *
 timeout 1; timeout 2
 do 0 view-change v1 to 1
 settle 0 1 2

@@ -1,9 +1,11 @@
 //! How stories and the prompt steer routers that find the servers of three teas.
 
+mod picture;
 mod router;
 
-use stories::Playable;
-use testbed::{Boot, Cluster, Effects, NodeId, Process, World};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground};
+use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
 
 pub(crate) use router::Router;
 use router::{Change, TEAS};
@@ -58,6 +60,17 @@ impl Playable for Router {
         ("join SERVER WEIGHT", "add a server, or change its weight"),
         ("leave SERVER", "remove a server"),
         ("store TEA", "write rooibos, assam or chai to its servers"),
+    ];
+    const SENTENCES: &[(&str, &str)] = &[
+        (
+            "do @1 join $2 $3",
+            "@1 puts server $2 on its ring, with weight $3.",
+        ),
+        ("do @1 leave $2", "@1 takes server $2 off its ring."),
+        (
+            "do @1 store $2",
+            "@1 writes $2 to its primary and its replicas.",
+        ),
     ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
@@ -121,8 +134,36 @@ impl Playable for Router {
         joins.into_iter().chain(others).collect()
     }
 
+    fn buttons(_: &str, _: &[String]) -> Vec<(&'static str, String)> {
+        let server = format!("{{server={}}}", SERVERS.join("|"));
+        vec![
+            ("Add a server", format!("join {server} {{weight=1|2|3|4}}")),
+            ("Remove a server", format!("leave {server}")),
+            ("Store a tea", format!("store {{tea={}}}", TEAS.join("|"))),
+        ]
+    }
+
+    fn playground() -> Playground {
+        Playground::new(Self::NODES).clients_every(ms(400))
+    }
+
+    fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        let joins = SERVERS.map(|server| format!("join {server} {}", 2 + turn % 3));
+        let mut inputs = joins.to_vec();
+        // The ring fills before the first server leaves.
+        if turn > 3 {
+            inputs.push(format!("leave {}", SERVERS[turn % SERVERS.len()]));
+            inputs.extend(TEAS.map(|tea| format!("store {tea}")));
+        }
+        inputs
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         self.row()
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        picture::of(self)
     }
 }
 

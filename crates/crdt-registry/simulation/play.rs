@@ -3,10 +3,12 @@
 mod guarantees;
 mod history;
 mod phone;
+mod picture;
 mod state;
 
-use stories::{Playable, node_named};
-use testbed::{Boot, Cluster, World};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground, node_named};
+use testbed::{Boot, Cluster, World, ms};
 
 use history::Operation;
 use phone::Input;
@@ -34,6 +36,15 @@ impl Playable for Phone {
         "FROM sends its state, and TO merges it",
         "do $1 send $2; deliver $1 $2",
     )];
+    const SENTENCES: &[(&str, &str)] = &[
+        ("do @1 like", "@1 counts a like."),
+        ("do @1 title $2", "@1 sets the title to $2."),
+        ("do @1 add $2", "@1 puts $2 on the list."),
+        ("do @1 remove $2", "@1 takes $2 off the list."),
+        ("do @1 clock $2", "The clock of @1 is set to $2."),
+        ("do @1 send @2", "@1 sends its state to @2."),
+        ("sync @1 @2", "@1 sends its state to @2, which merges it."),
+    ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
         let names = names.to_vec();
@@ -90,7 +101,44 @@ impl Playable for Phone {
         inputs
     }
 
+    fn buttons(node: &str, names: &[String]) -> Vec<(&'static str, String)> {
+        let mut others = names.to_vec();
+        others.retain(|name| name != node);
+        vec![
+            ("Like", "like".into()),
+            ("Set a new title", "title t#".into()),
+            ("Add an item", "add {item=milk|eggs}".into()),
+            ("Remove an item", "remove {item=milk|eggs}".into()),
+            ("Set the clock", "clock {time=50|100|200}".into()),
+            (
+                "Send the state",
+                format!("send {{recipient={}}}", others.join("|")),
+            ),
+        ]
+    }
+
+    fn title(name: &str) -> String {
+        format!("phone {name}")
+    }
+
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+            .clients_every(ms(200))
+            .turns(80)
+    }
+
+    fn client_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
+        // Every second turn is a synchronisation.
+        let mut inputs = Self::sample_inputs(turn / 2, names);
+        inputs.retain(|input| input.starts_with("send") == turn.is_multiple_of(2));
+        inputs
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         self.state.facts()
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(&self.state, at)
     }
 }

@@ -2,10 +2,12 @@
 
 mod bank;
 mod message;
+mod picture;
 mod shop;
 
 use distributed_fundamentals::CallError;
-use stories::Playable;
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground};
 use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
 
 use bank::Bank;
@@ -78,6 +80,22 @@ impl Playable for Node {
     ];
     const NO_RESTART: Option<&str> =
         Some("the shop and the bank keep their keys in memory, so neither can restart safely");
+    const SENTENCES: &[(&str, &str)] = &[
+        (
+            "do @1 send $2",
+            "@1 sends a request with the key $2, to charge 10 euros.",
+        ),
+        ("do @1 pay $2", "@1 starts a call to charge $2 euros."),
+        (
+            "do @1 disconnect",
+            "@1 loses its connection, so its further tries are refused.",
+        ),
+        ("do @1 connect", "@1 has its connection back."),
+        (
+            "timeout @1 try",
+            "@1 stops waiting for the response to this try.",
+        ),
+    ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
         if names != ["shop", "bank"] {
@@ -127,11 +145,44 @@ impl Playable for Node {
             .into()
     }
 
+    fn buttons(node: &str, _: &[String]) -> Vec<(&'static str, String)> {
+        if node != "shop" {
+            return Vec::new();
+        }
+        vec![
+            ("Pay 10 euros", "pay 10".into()),
+            ("Pay 90 euros", "pay 90".into()),
+            ("Send a request with key 7", "send 7".into()),
+            ("Disconnect", "disconnect".into()),
+            ("Connect", "connect".into()),
+        ]
+    }
+
+    fn title(name: &str) -> String {
+        format!("the {name}")
+    }
+
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+            .latency(ms(250))
+            .pace(ms(400))
+            .clients_every(ms(1_200))
+            .turns(8)
+    }
+
+    fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        vec![format!("pay {}", 10 * turn)]
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         match self {
             Self::Shop(shop) => shop.facts(),
             Self::Bank(bank) => bank.facts(),
         }
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        picture::of(self)
     }
 }
 

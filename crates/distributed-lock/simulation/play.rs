@@ -3,12 +3,14 @@
 mod client;
 mod message;
 mod node;
+mod picture;
 mod promises;
 mod service;
 mod store;
 
-use stories::Playable;
-use testbed::{Boot, Cluster, World};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground};
+use testbed::{Boot, Cluster, World, ms};
 
 use message::Message;
 pub(crate) use node::Node;
@@ -27,6 +29,15 @@ impl Playable for Node {
         ("renew", "a client asks to extend its lease"),
         ("release", "a client gives the lock back"),
         ("write WORD", "a client writes to the store, with its token"),
+    ];
+    const SENTENCES: &[(&str, &str)] = &[
+        ("do @1 acquire", "@1 asks for the lock."),
+        ("do @1 renew", "@1 asks to renew the lease."),
+        ("do @1 release", "@1 sends a request to release the lock."),
+        (
+            "do @1 write $2",
+            "@1 sends $2 to the store, with the lock's token.",
+        ),
     ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
@@ -83,11 +94,46 @@ impl Playable for Node {
         .into()
     }
 
+    fn buttons(node: &str, names: &[String]) -> Vec<(&'static str, String)> {
+        if ["service", "store"].contains(&node) {
+            return Vec::new();
+        }
+        let mut buttons = vec![
+            ("Acquire the lock", "acquire".into()),
+            ("Renew the lease", "renew".into()),
+            ("Release the lock", "release".into()),
+        ];
+        if names.iter().any(|name| name == "store") {
+            buttons.push(("Write to the store", "write v#".into()));
+        }
+        buttons
+    }
+
+    fn title(name: &str) -> String {
+        if ["service", "store"].contains(&name) {
+            return format!("the {name}");
+        }
+        let mut letters = name.chars();
+        let initial = letters.next().into_iter().flat_map(char::to_uppercase);
+        initial.chain(letters).collect()
+    }
+
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+            .latency(ms(1_200))
+            .pace(ms(2_500))
+            .clients_every(ms(4_000))
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         match self {
             Self::Service(service) => vec![("grants", service.grants.to_string())],
             Self::Store(store) => store.facts(),
             Self::Client(client) => client.facts(),
         }
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }

@@ -1,9 +1,11 @@
 //! How stories and the prompt steer the members of the simulated cluster.
 
 mod guarantees;
+mod picture;
 
-use stories::{Playable, Scenario, list};
-use testbed::{Cluster, World};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground, Scenario, list};
+use testbed::{Cluster, World, ms};
 
 use crate::simulation::names::id;
 use crate::simulation::node::{self, Node, Start, Wire};
@@ -30,6 +32,18 @@ impl Playable for Node {
         "timeout $1 tick; settle $* only ping; drop; timeout $1 probe; settle $* only ping; drop; \
          timeout $1 indirect",
     )];
+    const SENTENCES: &[(&str, &str)] = &[
+        ("timeout @1 tick", "@1 starts its next probe."),
+        (
+            "timeout @1 probe",
+            "The time is up in which @1 expects a direct answer to its ping.",
+        ),
+        (
+            "timeout @1 indirect",
+            "The time is up in which @1 expects an answer through other members.",
+        ),
+        ("timeout @1 suspicion", "A suspicion timer of @1 runs out."),
+    ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
         if !(1..).zip(names).all(|(number, name)| *name == id(number).0) {
@@ -71,12 +85,28 @@ impl Playable for Node {
         Vec::new()
     }
 
+    fn title(name: &str) -> String {
+        format!("member {name}")
+    }
+
+    fn playground() -> Playground {
+        Playground::new("m1 m2 m3 m4 m5")
+            .latency(ms(110))
+            .pace(ms(400))
+            .clients_every(ms(1_000))
+            .turns(100)
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         vec![
             ("alive", show_members(self, MemberState::Alive)),
             ("suspect", show_members(self, MemberState::Suspect)),
             ("dead", show_members(self, MemberState::Dead)),
         ]
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 
     fn scenarios() -> Vec<Scenario<Self>> {

@@ -1,14 +1,16 @@
 //! How stories and the prompt steer the servers.
 
 mod guarantees;
+mod picture;
 mod server;
 mod wire;
 
 use std::collections::{BTreeSet, HashSet};
 
-use raft_consensus_deep::{Disk, MembershipManager, Message};
-use stories::{Playable, list, node_named};
-use testbed::{Cluster, World};
+use raft_consensus_deep::{Disk, MembershipManager, Message, RaftState};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground, list, node_named};
+use testbed::{Cluster, World, ms};
 
 pub(crate) use server::Server;
 use server::{Input, Power};
@@ -52,6 +54,34 @@ impl Playable for Server {
             "start a node again from its disk",
             "crash $1; restart $1",
         ),
+    ];
+    const SENTENCES: &[(&str, &str)] = &[
+        (
+            "do @1 propose $2",
+            "A client proposes the command $2 to @1.",
+        ),
+        ("do @1 snapshot", "@1 takes a snapshot."),
+        (
+            "do @1 change $*",
+            "@1 is asked to change the members to $*.",
+        ),
+        (
+            "do @1 unplug",
+            "@1 is about to lose power: in its next step with a write, right after the first send.",
+        ),
+        (
+            "timeout @1 silence",
+            "@1 has not heard from its leader for so long that it may vote again.",
+        ),
+        (
+            "elect @1 @*",
+            "@1 asks @* for votes, and wins the election.",
+        ),
+        (
+            "sync @1 @*",
+            "@1 sends a heartbeat, and exchanges messages with @*.",
+        ),
+        ("reboot @1", "@1 crashes, and starts again from its disk."),
     ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
@@ -104,6 +134,43 @@ impl Playable for Server {
         ]
     }
 
+    fn buttons(_: &str, names: &[String]) -> Vec<(&'static str, String)> {
+        vec![
+            ("Propose a new command", "propose #".into()),
+            ("Take a snapshot", "snapshot".into()),
+            (
+                "Change the members",
+                format!("change [members={}]", names.join("|")),
+            ),
+            ("Lose power during the next write", "unplug".into()),
+        ]
+    }
+
+    fn title(name: &str) -> String {
+        format!("member {name}")
+    }
+
+    fn playground() -> Playground {
+        Playground::new("1 2 3 4 5")
+            .latency(ms(14))
+            .pace(ms(50))
+            .clients_every(ms(150))
+            .turns(60)
+    }
+
+    fn client_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
+        let is_leader = self.member.state() == RaftState::Leader;
+        match turn % 10 {
+            6 | 7 if !self.applied.is_empty() => vec!["snapshot".to_owned()],
+            9 if is_leader => {
+                let members = names.iter().cycle().skip(turn / 10 + 1).take(3);
+                vec![format!("change {}", list(members))]
+            }
+            _ if is_leader => vec![format!("propose {turn}")],
+            _ => Vec::new(),
+        }
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         let role = match self.power {
             Power::Off => "no power".to_owned(),
@@ -117,6 +184,10 @@ impl Playable for Server {
             ("members", show_members(self.member.members())),
             ("applied", list(&self.applied)),
         ]
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }
 

@@ -1,8 +1,12 @@
 //! How stories and the prompt steer the members of the simulated cluster.
 
-use stories::{Playable, Scenario, list};
-use testbed::{Cluster, World};
+mod picture;
 
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground, Scenario, list};
+use testbed::{Cluster, World, ms};
+
+use crate::RaftState;
 use crate::simulation::node::{self, Node, Wire};
 use crate::simulation::properties::{
     ELECTION_SAFETY, LEADER_COMPLETENESS, LOG_MATCHING, Property, STATE_MACHINE_SAFETY,
@@ -39,6 +43,20 @@ impl Playable for Node {
     ];
     const NO_RESTART: Option<&str> =
         Some("a member has no disk and would forget its vote, so it must stay down (1.3)");
+    const SENTENCES: &[(&str, &str)] = &[
+        (
+            "do @1 propose $2",
+            "A client proposes the command $2 to @1.",
+        ),
+        (
+            "elect @1 @*",
+            "@1 asks @* for votes, and wins the election.",
+        ),
+        (
+            "sync @1 @*",
+            "@1 sends a heartbeat, and exchanges messages with @*.",
+        ),
+    ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
         let size = names.len() as u64;
@@ -78,6 +96,30 @@ impl Playable for Node {
         vec![format!("propose {unique}")]
     }
 
+    fn buttons(_: &str, _: &[String]) -> Vec<(&'static str, String)> {
+        vec![("Propose a new command", "propose #".into())]
+    }
+
+    fn title(name: &str) -> String {
+        format!("member {name}")
+    }
+
+    fn playground() -> Playground {
+        Playground::new("1 2 3 4 5")
+            .latency(ms(14))
+            .pace(ms(40))
+            .clients_every(ms(140))
+            .turns(60)
+    }
+
+    fn client_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
+        if self.raft.state() == RaftState::Leader {
+            Self::sample_inputs(turn, names)
+        } else {
+            Vec::new()
+        }
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         let log = self
             .raft
@@ -93,6 +135,10 @@ impl Playable for Node {
                 list(self.applied.iter().map(|(_, command)| command)),
             ),
         ]
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 
     fn scenarios() -> Vec<Scenario<Self>> {

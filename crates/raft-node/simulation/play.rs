@@ -4,13 +4,15 @@ mod disk;
 mod history;
 mod message;
 mod node;
+mod picture;
 mod products;
 mod server;
 
 use std::rc::Rc;
 
-use stories::Playable;
-use testbed::{Cluster, World};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground};
+use testbed::{Cluster, World, ms};
 
 use history::GUARANTEES;
 use message::{Body, Message};
@@ -56,6 +58,25 @@ impl Playable for Node {
             "serve NODE OTHER…",
             "let these talk until NODE answers its client",
             "until $1 answer != waiting: settle $*; timeout $1",
+        ),
+    ];
+    const SENTENCES: &[(&str, &str)] = &[
+        ("do @1 create $2", "A client asks @1 to create $2."),
+        ("do @1 read", "A client asks @1 for a strong read."),
+        ("do @1 fill-disk", "The disk of @1 fills up."),
+        ("do @1 free-disk", "The disk of @1 has room again."),
+        (
+            "timeout @1 next",
+            "@1 runs until its next heartbeat, election or answer.",
+        ),
+        ("elect @1 @2", "@1 wins an election with the vote of @2."),
+        (
+            "sync @1 @*",
+            "@1 sends a heartbeat, and exchanges messages with @*.",
+        ),
+        (
+            "serve @1 @*",
+            "@1 exchanges messages with @* until it answers its client.",
         ),
     ];
 
@@ -110,7 +131,36 @@ impl Playable for Node {
         inputs.map(str::to_owned).to_vec()
     }
 
+    fn buttons(_: &str, _: &[String]) -> Vec<(&'static str, String)> {
+        vec![
+            (
+                "Create a product",
+                format!("create {{product={}}}", PRODUCTS.join("|")),
+            ),
+            ("Strong read", "read".into()),
+            ("Fill the disk", "fill-disk".into()),
+            ("Free the disk", "free-disk".into()),
+        ]
+    }
+
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+            .latency(ms(140))
+            .pace(ms(450))
+            .clients_every(ms(2_000))
+            .turns(16)
+    }
+
+    fn client_inputs(&self, _: usize, _: &[String]) -> Vec<String> {
+        let creations = PRODUCTS.map(|product| format!("create {product}"));
+        creations.into_iter().chain(["read".to_owned()]).collect()
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         self.facts.clone()
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        picture::of(self)
     }
 }

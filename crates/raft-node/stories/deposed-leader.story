@@ -3,6 +3,7 @@ sections: 1.5
 mistake: A leader answers a strong read from its own memory.
 rule: A leader answers a strong read only after a majority has replied to a later message.
 nodes 1 2 3
+par: timeout 1 next; settle; timeout 3 next; timeout 2 next; deliver 2 3; deliver 3 2 only response; do 2 create coffee; settle 2 3; do 1 read
 
 > Node 1 leads, and all nodes have tea.
 elect 1 2
@@ -14,6 +15,7 @@ until 3 lists = tea: sync 1 2 3
 until 2 lists = tea: sync 1 2 3
 
 > Node 1 is cut off. The others elect node 2, which creates coffee.
+links: cut 1 *
 drop
 elect 2 3
 sync 2 3
@@ -29,5 +31,6 @@ do 1 read
 expect 1 answer != [tea]
 
 > The partition heals, and node 1 hears from the new leader.
+links: heal 1 *
 sync 2 1 3
 serve 1 2 3

@@ -2,11 +2,13 @@
 
 mod address;
 mod machine;
+mod picture;
 mod reading;
 mod server;
 
-use stories::Playable;
-use testbed::{Boot, Cluster, World};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground};
+use testbed::{Boot, Cluster, World, ms};
 
 use address::Write;
 use machine::TIME_SERVERS;
@@ -36,6 +38,25 @@ impl Playable for Server {
             "ask the time servers; these reply, or all",
         ),
         ("read", "read the bounds of the time"),
+    ];
+    const SENTENCES: &[(&str, &str)] = &[
+        (
+            "do @1 write $2",
+            "A customer changes her address to $2 at @1.",
+        ),
+        (
+            "do @1 skew $2",
+            "The wall clock of @1 is set to the true time plus $2 ms.",
+        ),
+        (
+            "do @1 sync",
+            "@1 asks the time servers, and all of them reply.",
+        ),
+        (
+            "do @1 sync $*",
+            "@1 asks the time servers, and hears only from $*.",
+        ),
+        ("do @1 read", "@1 reads the bounds of the time."),
     ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
@@ -97,6 +118,35 @@ impl Playable for Server {
         [write].into_iter().chain(fixed).collect()
     }
 
+    fn buttons(_: &str, _: &[String]) -> Vec<(&'static str, String)> {
+        vec![
+            ("Write a new address", "write Elm#".into()),
+            (
+                "Set the clock ahead",
+                "skew {milliseconds=0|300|3600000}".into(),
+            ),
+            ("Ask all time servers", "sync".into()),
+            (
+                "Ask, and hear only some",
+                format!("sync [servers={}]", TIME_SERVERS.join("|")),
+            ),
+            ("Read the bounds", "read".into()),
+        ]
+    }
+
+    fn playground() -> Playground {
+        Playground::new(Self::NODES).clients_every(ms(300))
+    }
+
+    fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        let skew = format!("skew {}", ["-200", "300", "0"][turn % 3]);
+        let others = ["sync", "sync", "read"].map(str::to_owned);
+        [format!("write Elm{turn}"), skew]
+            .into_iter()
+            .chain(others)
+            .collect()
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         let mut facts = vec![("wall", self.machine.wall_ms().to_string())];
         facts.extend(self.reading.iter().flat_map(reading::Reading::facts));
@@ -109,6 +159,10 @@ impl Playable for Server {
             None => {}
         }
         facts
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }
 

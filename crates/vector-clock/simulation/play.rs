@@ -2,11 +2,13 @@
 
 mod history;
 mod note;
+mod picture;
 mod server;
 mod title;
 
-use stories::Playable;
-use testbed::{Boot, Cluster, World};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground};
+use testbed::{Boot, Cluster, World, ms};
 
 pub(crate) use server::Server;
 use server::{Input, Message, Wire};
@@ -25,6 +27,18 @@ impl Playable for Server {
         ("write WORD", "a user replaces the text of the note"),
         ("title WORD", "a user replaces the title"),
         ("wire whole|cut", "send clocks as bytes, whole or cut short"),
+    ];
+    const SENTENCES: &[(&str, &str)] = &[
+        ("do @1 write $2", "A user at @1 changes the note to $2."),
+        ("do @1 title $2", "A user at @1 changes the title to $2."),
+        (
+            "do @1 wire whole",
+            "From now on, @1 sends its vector clocks as bytes.",
+        ),
+        (
+            "do @1 wire cut",
+            "From now on, @1 sends its vector clocks as bytes, and the network loses the last byte.",
+        ),
     ];
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
@@ -86,10 +100,34 @@ impl Playable for Server {
         ]
     }
 
+    fn buttons(_: &str, _: &[String]) -> Vec<(&'static str, String)> {
+        vec![
+            ("Edit the note", "write n#".into()),
+            ("Edit the title", "title t#".into()),
+            ("Send clocks as bytes", "wire whole".into()),
+            ("Send clocks cut short", "wire cut".into()),
+        ]
+    }
+
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+            .latency(ms(200))
+            .pace(ms(250))
+            .clients_every(ms(220))
+    }
+
+    fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        vec![format!("write n{turn}"), format!("title t{turn}")]
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         let note = self.note.iter().flat_map(note::Note::facts);
         note.chain(self.title.iter().flat_map(title::Title::facts))
             .collect()
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }
 

@@ -1,9 +1,13 @@
 //! A world behind an interface without type parameters. Only this file is compiled anew with the student's code.
 
+use std::ops::Range;
 use std::time::Duration;
 
 use testbed::{Broken, Check, Envelope, Event, NodeId, Replay, World};
 
+use crate::links::Links;
+use crate::pacing::Playground;
+use crate::picture::{Picture, Viewpoint};
 use crate::playable::{Playable, Scenario};
 use crate::words::{Vocabulary, first_word};
 
@@ -23,24 +27,53 @@ pub(crate) struct Message {
     pub(crate) sent_in: Option<usize>,
 }
 
+/// A message without its text, which takes longer to write than the message to deliver.
+#[derive(Clone, Copy)]
+pub(crate) struct Sent {
+    pub(crate) number: usize,
+    pub(crate) from: usize,
+    pub(crate) to: usize,
+}
+
 pub(crate) trait Steered {
     fn boot(&mut self) -> Check;
     /// The messages that were sent since the last call.
-    fn take_messages(&mut self) -> Vec<Message>;
+    fn take_sent(&mut self) -> Vec<Sent>;
+    fn message(&self, number: usize) -> Message;
+    /// As [`Steered::take_sent`], with their kinds and texts.
+    fn take_messages(&mut self) -> Vec<Message> {
+        let sent = self.take_sent();
+        sent.iter().map(|sent| self.message(sent.number)).collect()
+    }
     fn deliver(&mut self, number: usize) -> Check;
     /// The names of the pending timers, the earliest first.
     fn timers(&self, node: usize) -> Vec<String>;
+    /// The name of each pending timer, and the time from when it was set until it is due.
+    fn timer_spans(&self, node: usize) -> Vec<(String, Range<Duration>)>;
+    /// When the node's earliest timer is due.
+    fn next_deadline(&self, node: usize) -> Option<Duration>;
+    fn postpone_timers(&mut self, node: usize, time: Duration);
     /// `index` is a place in [`Steered::timers`].
     fn fire_timer(&mut self, node: usize, index: usize) -> Check;
     /// The outer error is a refused input.
     fn input(&mut self, node: usize, text: &str, names: &[String]) -> Result<Check, String>;
     fn accepts(&self, node: usize, text: &str, names: &[String]) -> bool;
+    /// Those of [`Playable::client_inputs`] that the node accepts.
+    fn client_inputs(&self, node: usize, turn: usize, names: &[String]) -> Vec<String>;
     fn crash(&mut self, node: usize);
     fn restart(&mut self, node: usize) -> Check;
     fn wait(&mut self, time: Duration);
     /// None while the node is down.
     fn facts(&self, node: usize) -> Option<Vec<(&'static str, String)>>;
+    /// None while the node is down.
+    fn picture(&self, node: usize, names: &[String]) -> Option<Picture>;
     fn continue_unchecked(&mut self);
+    /// Their names. None are left after [`Steered::continue_unchecked`].
+    fn guarantees(&self) -> Vec<String>;
+    /// Tells nodes that share their state. The caller loses the messages on a cut link.
+    fn set_link(&mut self, one: usize, other: usize, is_cut: bool);
+    /// Those of nodes that share their state, where an input may cut a link too.
+    fn links(&self) -> Option<&Links>;
 }
 
 /// A graded simulation, one step before it fails.
@@ -58,12 +91,17 @@ type Opened = Result<Box<dyn Steered>, String>;
 pub(crate) struct Protocol {
     pub(crate) vocabulary: Vocabulary,
     pub(crate) legend: &'static str,
+    pub(crate) playground: fn() -> Playground,
     pub(crate) open: fn(&[String]) -> Opened,
     pub(crate) open_failure: fn(u64) -> Option<Interrupted>,
     /// None if the exercise has no graded simulations.
     pub(crate) replay: fn() -> Option<Replay>,
     pub(crate) sample_inputs: fn(usize, &[String]) -> Vec<String>,
+    pub(crate) buttons: fn(&str, &[String]) -> Vec<Button>,
 }
+
+/// A label and an input.
+pub(crate) type Button = (&'static str, String);
 
 impl Protocol {
     pub(crate) fn new<P: Playable>() -> Self {
@@ -76,15 +114,15 @@ impl Protocol {
                 inputs: P::INPUTS,
                 shorthands: P::SHORTHANDS,
                 no_restart: P::NO_RESTART,
+                sentences: P::SENTENCES,
+                title: P::title,
             },
             legend: P::LEGEND,
+            playground: P::playground,
             open: |names| {
                 let mut world = P::cluster(names)?.steer(SEED);
                 P::guarantees(&mut world, names);
-                Ok(Box::new(Typed {
-                    world,
-                    sent: Vec::new(),
-                }))
+                Ok(Box::new(Typed::new(world)))
             },
             open_failure: |seed| {
                 let failure = scenarios::<P>()
@@ -98,10 +136,7 @@ impl Protocol {
                         .ids()
                         .map(|id| format!("{prefix}{id}"))
                         .collect(),
-                    world: Box::new(Typed {
-                        world: failure.world,
-                        sent: Vec::new(),
-                    }),
+                    world: Box::new(Typed::new(failure.world)),
                     next: failure.next,
                     broken: failure.broken,
                 })
@@ -116,6 +151,7 @@ impl Protocol {
                 replay
             },
             sample_inputs: P::sample_inputs,
+            buttons: P::buttons,
         }
     }
 }
@@ -132,6 +168,18 @@ fn scenarios<P: Playable>() -> Vec<Scenario<P>> {
 struct Typed<P: Playable> {
     world: World<P>,
     sent: Vec<Envelope<P::Message>>,
+    links: Option<Links>,
+}
+
+impl<P: Playable> Typed<P> {
+    fn new(world: World<P>) -> Self {
+        let links = world.nodes().find_map(|(_, node)| node.links());
+        Self {
+            world,
+            sent: Vec::new(),
+            links,
+        }
+    }
 }
 
 fn id(node: usize) -> NodeId {
@@ -143,21 +191,31 @@ impl<P: Playable> Steered for Typed<P> {
         self.world.boot()
     }
 
-    fn take_messages(&mut self) -> Vec<Message> {
-        let mut messages = Vec::new();
+    fn take_sent(&mut self) -> Vec<Sent> {
+        let mut sent = Vec::new();
         for envelope in self.world.take_messages() {
             let (from, to) = envelope.link();
-            messages.push(Message {
-                number: self.sent.len() + 1,
+            self.sent.push(envelope);
+            sent.push(Sent {
+                number: self.sent.len(),
                 from: from as usize - 1,
                 to: to as usize - 1,
-                kind: P::kind(&envelope.message),
-                text: format!("{:?}", envelope.message),
-                sent_in: None,
             });
-            self.sent.push(envelope);
         }
-        messages
+        sent
+    }
+
+    fn message(&self, number: usize) -> Message {
+        let envelope = &self.sent[number - 1];
+        let (from, to) = envelope.link();
+        Message {
+            number,
+            from: from as usize - 1,
+            to: to as usize - 1,
+            kind: P::kind(&envelope.message),
+            text: format!("{:?}", envelope.message),
+            sent_in: None,
+        }
     }
 
     fn deliver(&mut self, number: usize) -> Check {
@@ -170,6 +228,22 @@ impl<P: Playable> Steered for Typed<P> {
             .iter()
             .map(P::timer_name)
             .collect()
+    }
+
+    fn timer_spans(&self, node: usize) -> Vec<(String, Range<Duration>)> {
+        let spans = self.world.timer_spans(id(node));
+        spans
+            .map(|(timer, span)| (P::timer_name(timer), span))
+            .collect()
+    }
+
+    fn next_deadline(&self, node: usize) -> Option<Duration> {
+        let spans = self.world.timer_spans(id(node));
+        spans.map(|(_, span)| span.end).min()
+    }
+
+    fn postpone_timers(&mut self, node: usize, time: Duration) {
+        self.world.postpone_timers(id(node), time);
     }
 
     fn fire_timer(&mut self, node: usize, index: usize) -> Check {
@@ -192,6 +266,13 @@ impl<P: Playable> Steered for Typed<P> {
         process.is_some_and(|it| it.input(&words, names).is_ok())
     }
 
+    fn client_inputs(&self, node: usize, turn: usize, names: &[String]) -> Vec<String> {
+        let process = self.world.get(id(node));
+        let mut inputs = process.map_or(Vec::new(), |process| process.client_inputs(turn, names));
+        inputs.retain(|input| self.accepts(node, input, names));
+        inputs
+    }
+
     fn crash(&mut self, node: usize) {
         self.world.crash(id(node));
     }
@@ -208,7 +289,30 @@ impl<P: Playable> Steered for Typed<P> {
         self.world.get(id(node)).map(P::facts)
     }
 
+    fn picture(&self, node: usize, names: &[String]) -> Option<Picture> {
+        let at = Viewpoint {
+            id: id(node),
+            names,
+            now: self.world.now(),
+        };
+        Some(self.world.get(at.id)?.picture(at))
+    }
+
     fn continue_unchecked(&mut self) {
         self.world.continue_unchecked();
+    }
+
+    fn guarantees(&self) -> Vec<String> {
+        self.world.invariant_names().map(str::to_owned).collect()
+    }
+
+    fn set_link(&mut self, one: usize, other: usize, is_cut: bool) {
+        if let Some(links) = &self.links {
+            links.set_cut(id(one), id(other), is_cut);
+        }
+    }
+
+    fn links(&self) -> Option<&Links> {
+        self.links.as_ref()
     }
 }
