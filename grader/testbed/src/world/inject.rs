@@ -120,7 +120,7 @@ impl<P: Process> World<P> {
         else {
             return sent;
         };
-        if from == to {
+        if from == to && self.router.is_none() {
             return sent;
         }
         let Some(mut injection) = injector.at_key(

@@ -6,6 +6,7 @@ mod host;
 mod inject;
 mod look;
 mod manual;
+mod route;
 mod rules;
 mod script;
 mod steer;
@@ -27,6 +28,8 @@ pub use answer::Answer;
 use host::{Host, Pending};
 pub use inject::FaultLimits;
 pub use manual::Envelope;
+pub use route::Delivery;
+use route::Router;
 use rules::{Filter, Rules};
 
 /// What makes a process, at the first boot and after each crash.
@@ -46,6 +49,7 @@ pub struct World<P: Process> {
     slab: Slab<Pending<P>>,
     rules: Rules<P>,
     filters: Vec<Filter<P>>,
+    router: Option<Router<P>>,
     buffer: Vec<Effect<P>>,
     broken: Option<Broken>,
     /// The steps that a rule has marked.
@@ -71,6 +75,7 @@ impl<P: Process> World<P> {
             slab: Slab::new(),
             rules: Rules::default(),
             filters: Vec::new(),
+            router: None,
             buffer: Vec::new(),
             broken: None,
             marks: RefCell::default(),
@@ -275,7 +280,10 @@ impl<P: Process> World<P> {
             Sent::Underway { .. } if self.is_filtered(from, to, &message) => {
                 self.engine.lose(from, Cause::Filter)
             }
-            sent => self.inject_into_message((from, to), &message, sent),
+            sent => {
+                let sent = self.apply_route((from, to), &message, sent);
+                self.inject_into_message((from, to), &message, sent)
+            }
         };
         match sent {
             Sent::Lost(cause) => self.tell_lost(from, to, &message, (self.engine.now, cause)),

@@ -114,8 +114,9 @@ impl<P: Process> World<P> {
         self.filters.push(Box::new(takes));
     }
 
-    /// Takes back every [`World::lose_if`].
+    /// Takes back every [`World::lose_if`], and [`World::route`].
     pub fn lose_nothing(&mut self) {
+        self.router = None;
         self.filters.clear();
     }
 

@@ -1,0 +1,109 @@
+//! For a scenario that keeps its faults as data: it decides over each message, and acts between any two steps.
+
+use std::time::Duration;
+
+use super::World;
+use crate::cause::Cause;
+use crate::engine::Sent;
+use crate::failure::Check;
+use crate::process::{NodeId, Process};
+
+/// What becomes of one message. Times count from the moment at which it is sent.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Delivery {
+    /// It arrives once.
+    After(Duration),
+    /// It arrives after the first time, and again after the second.
+    Twice(Duration, Duration),
+    /// It never arrives.
+    Lost,
+}
+
+pub(super) type Router<P> =
+    Box<dyn FnMut(Duration, (NodeId, NodeId), &<P as Process>::Message) -> Delivery>;
+
+impl<P: Process> World<P> {
+    /// Until [`World::lose_nothing`], `router` decides over every message that the network has not lost. It gets the time,
+    /// the sender and the receiver. Messages of a node to itself are no longer reliable, in a campaign either.
+    pub fn route(
+        &mut self,
+        router: impl FnMut(Duration, (NodeId, NodeId), &P::Message) -> Delivery + 'static,
+    ) {
+        self.router = Some(Box::new(router));
+    }
+
+    /// Makes the next step if it is due by `deadline`, a time since the start. Otherwise the clock moves there, and the
+    /// result is `false`.
+    pub fn step_until(&mut self, deadline: Duration) -> Check<bool> {
+        self.begin()?;
+        let left = deadline.saturating_sub(self.now());
+        match self.next_ticket(Some(self.after(left))) {
+            Some(ticket) => self.happen(ticket).map(|()| true),
+            None => self.run_for(left).map(|()| false),
+        }
+    }
+
+    pub(super) fn apply_route(
+        &mut self,
+        link: (NodeId, NodeId),
+        message: &P::Message,
+        sent: Sent,
+    ) -> Sent {
+        let now = self.now();
+        let (Some(router), &Sent::Underway { tag, .. }) = (&mut self.router, &sent) else {
+            return sent;
+        };
+        let (delay, copy) = match router(now, link, message) {
+            Delivery::After(delay) => (delay, None),
+            Delivery::Twice(delay, copy) => (delay, Some(copy)),
+            Delivery::Lost => return self.engine.lose(link.0, Cause::Network),
+        };
+        Sent::Underway {
+            tag,
+            at: self.after(delay),
+            copy_at: copy.map(|copy| self.after(copy)),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use crate::{Boot, Cluster, Delivery, Effects, NodeId, Process, ms};
+
+    /// Sends its inputs to itself, and notes when they arrive.
+    struct Echo(Vec<(u32, Duration)>);
+
+    impl Process for Echo {
+        type Message = u32;
+        type Timer = ();
+        type Input = u32;
+        type Durable = ();
+
+        fn on_input(&mut self, number: u32, fx: &mut Effects<Self>) {
+            fx.send(fx.id(), number);
+        }
+
+        fn on_message(&mut self, _: NodeId, number: u32, fx: &mut Effects<Self>) {
+            self.0.push((number, fx.now() - ms(1_000_000)));
+        }
+    }
+
+    #[test]
+    fn a_router_loses_delays_and_repeats_messages_of_a_node_to_itself() {
+        let mut world = Cluster::new(1, |_: Boot<()>| Echo(Vec::new())).steer(0);
+        world.route(|_, _, number| match number {
+            1 => Delivery::Lost,
+            2 => Delivery::After(ms(30)),
+            _ => Delivery::Twice(ms(10), ms(50)),
+        });
+        (1..=3).for_each(|number| world.input(1, number).unwrap());
+        while world.step_until(ms(40)).unwrap() {}
+        assert_eq!(world.now(), ms(40));
+        assert_eq!(world.node(1).0, [(3, ms(10)), (2, ms(30))]);
+        world.run_for(ms(100)).unwrap();
+        assert_eq!(world.node(1).0[2..], [(3, ms(50))]);
+    }
+}
