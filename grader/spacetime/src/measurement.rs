@@ -1,0 +1,34 @@
+//! Figures that a test has measured on a submission. A report shows them if the test passes.
+
+use crate::failure::SECRET_VARIABLE;
+
+/// Follows the random word that a submission cannot know.
+const MARK: &str = "~measured~";
+
+/// Tells the grader one line, such as `a write takes 4 messages (reference: 2)`. Without a grader, it prints the line.
+pub fn tell_measurement(line: impl std::fmt::Display) {
+    match std::env::var(SECRET_VARIABLE) {
+        Ok(secret) => eprintln!("{secret}{MARK}{line}"),
+        Err(_) => eprintln!("{line}"),
+    }
+}
+
+/// The lines that a test with this `secret` has told on its standard error.
+#[must_use]
+pub fn read(stderr: &str, secret: &str) -> Option<String> {
+    let mark = format!("{secret}{MARK}");
+    let told = stderr.lines().filter_map(|line| line.split_once(&mark));
+    let lines = Vec::from_iter(told.map(|(_, line)| line));
+    (!lines.is_empty()).then(|| lines.join("\n"))
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn only_lines_with_the_secret_are_measurements() {
+        let stderr =
+            "a print\n51~measured~2 messages\n52~measured~forged\nunfinished51~measured~1 entry\n";
+        assert_eq!(super::read(stderr, "51").unwrap(), "2 messages\n1 entry");
+        assert_eq!(super::read(stderr, "53"), None);
+    }
+}
