@@ -1,0 +1,221 @@
+//! Stage 5: which groups a request needs, what is left behind, and what it all costs.
+
+use std::cell::Cell;
+
+use spacetime::measurement::tell_measurement;
+use testbed::ms;
+
+use super::simulation::costs::{self, CLEANUP, large_write, state_bytes, wait_until_idle};
+use super::simulation::node::Node;
+use super::simulation::plan::{Harm, Plan, transaction};
+use super::simulation::run::Run;
+use super::simulation::scenarios::{Stage, storm};
+use super::simulation::search::sweep;
+use super::simulation::violation::{Outcome, Violation};
+use super::{check, check_with, draw, seed, standard};
+use crate::{CONTROLLER, GroupId, Key};
+
+/// When the faults begin, in ms: the first requests have long been answered.
+const RESTED: u64 = 7_000;
+/// Longer than the urgent requests may take.
+const OUTAGE: u64 = 13_000;
+
+/// Shard 1 has moved to group 1, and client 1 knows that. Then the store rests.
+fn after_a_move(test: &str) -> Plan {
+    let mut plan = standard(test);
+    plan.write(0, 1, &[0, 1, 2]);
+    plan.move_shards(0, 1, &[(1, 1)]);
+    plan.write(0, 1, &[1]);
+    plan
+}
+
+fn stop(plan: &mut Plan, groups: &[GroupId]) {
+    for group in groups {
+        plan.harm(RESTED, OUTAGE, Harm::Crash(plan.layout.group(*group)));
+    }
+}
+
+fn write_urgently(plan: &mut Plan, client: u64, keys: &[Key]) {
+    plan.write(RESTED + 1_000, client, keys).is_urgent = true;
+}
+
+#[test]
+fn a_transaction_needs_only_its_own_groups() {
+    let mut alone = after_a_move("one group alone");
+    stop(&mut alone, &[CONTROLLER, 2, 3]);
+    write_urgently(&mut alone, 1, &[0, 1]);
+    write_urgently(&mut alone, 2, &[3]);
+
+    let mut separated = after_a_move("separated groups");
+    for from in separated.layout.servers() {
+        for to in separated.layout.servers().filter(|to| *to != from) {
+            separated.harm(RESTED, OUTAGE, Harm::Cut((from, to)));
+        }
+    }
+    separated.write(RESTED + 100, 4, &[3, 5]);
+    write_urgently(&mut separated, 1, &[0, 1]);
+    write_urgently(&mut separated, 2, &[2]);
+
+    // Client 2 knows only the first owner of shard 1, which is down.
+    let mut two_of_three = after_a_move("two of three groups");
+    stop(&mut two_of_three, &[2]);
+    two_of_three.write(RESTED + 100, 4, &[3, 4]);
+    write_urgently(&mut two_of_three, 1, &[0, 2]);
+    write_urgently(&mut two_of_three, 2, &[1, 5]);
+    check(&[alone, separated, two_of_three]);
+}
+
+#[test]
+fn a_move_holds_up_only_the_shards_that_it_cannot_move() {
+    // Group 3 is down. The urgent requests are for shards that stay, and for one that moves between running groups.
+    let cases = [
+        (&[(0, 3)][..], [1, 3]),
+        (&[(2, 1)], [0, 1]),
+        (&[(0, 2), (2, 2)], [0, 4]),
+        (&[(0, 3), (4, 1)], [4, 3]),
+    ];
+    let plans = cases.map(|(targets, keys)| {
+        let mut plan = after_a_move("a move that waits");
+        stop(&mut plan, &[3]);
+        plan.move_shards(RESTED + 100, 3, targets);
+        write_urgently(&mut plan, 1, &keys[..1]);
+        write_urgently(&mut plan, 2, &keys[1..]);
+        plan
+    });
+    check(&plans);
+}
+
+/// Lets the store clean up until `excess` has nothing to report, but no longer than it may.
+fn clean_up(
+    run: &mut Run<'_, Node>,
+    rule: &'static str,
+    excess: impl Fn(&Run<'_, Node>) -> Option<String>,
+) -> Outcome {
+    let deadline = run.world.now() + CLEANUP;
+    while let Some(text) = excess(run) {
+        if run.world.now() >= deadline {
+            return Err(Violation::new(rule, text, &[]));
+        }
+        run.run_for(ms(250))?;
+    }
+    Ok(())
+}
+
+#[test]
+fn data_that_was_handed_over_is_deleted_whatever_step_fails() {
+    let mut plan = standard("deletion");
+    for row in 0..16 {
+        plan.ask(0, 1, large_write(6 * row, 1_000));
+    }
+    plan.move_shards(0, 1, &[(0, 2)]);
+    let rule = "data that was handed over is deleted (1.8)";
+    let mut plans = sweep(&plan, ms(120));
+    // Without the answer to the move, the test would not know the owner.
+    plans.retain(|plan| {
+        !plan
+            .faults
+            .iter()
+            .any(|fault| matches!(fault.harm, Harm::Stop(_)))
+    });
+    check_with::<Node>(&plans, &|run| {
+        run.complete()?;
+        let has_moved = run.history.operations.len() == plan.calls.len();
+        clean_up(run, rule, |run| {
+            let sizes = [CONTROLLER, 1, 3].map(|group| (group, state_bytes(run, group)));
+            let (group, bytes) = sizes
+                .into_iter()
+                .find(|size| has_moved && size.1 >= 8_000)?;
+            Some(format!(
+                "5 s after 16,000 bytes have moved from group 1 to group 2, the state of group {group} has {bytes} bytes, \
+                 expected fewer than 8,000"
+            ))
+        })
+    });
+}
+
+#[test]
+fn states_do_not_grow_with_the_number_of_transactions() {
+    let transact = |run: &mut Run<'_, Node>, numbers: std::ops::Range<u64>| {
+        for number in numbers {
+            let keys = [&[0, 1][..], &[2], &[1, 2], &[0, 3]][number as usize % 4];
+            // A client sees only some of the writes, so many of these expectations fail.
+            let expects = &keys[..usize::from(number % 5 == 0)];
+            let request = transaction(&[], expects, keys, &format!("{number:03}"));
+            run.ask(1 + number % 3, request)?;
+        }
+        Outcome::Ok(())
+    };
+    let total = |run: &Run<'_, Node>| (0..=3).map(|group| state_bytes(run, group)).sum::<usize>();
+    check_with::<Node>(&[standard("growth")], &|run| {
+        transact(run, 0..200)?;
+        run.run_for(CLEANUP)?;
+        let before = total(run);
+        transact(run, 200..600)?;
+        let rule = "states do not grow with the number of transactions (1.8)";
+        clean_up(run, rule, |run| {
+            let after = total(run);
+            (after >= before + 400).then(|| format!(
+                "all states together have {before} bytes after 200 transactions, and {after} after 600, \
+                 expected fewer than 400 more"
+            ))
+        })
+    });
+}
+
+#[test]
+fn the_logs_come_to_rest_after_faults() {
+    let mut plans = draw("rest", 6, |seed| storm(Stage::Both, seed));
+    // What group 2 answers is lost from some step on, and then one of the shards moves.
+    for (shard, start) in (0..2).flat_map(|shard| (0..8).map(move |step| (shard, 4 * step))) {
+        let mut plan = standard("rest");
+        plan.write(0, 1, &[0, 1]);
+        for node in [plan.layout.group(1), plan.layout.client(1)] {
+            plan.harm(start, 500, Harm::Cut((plan.layout.group(2), node)));
+        }
+        plan.move_shards(50, 3, &[(shard, 3)]);
+        plans.push(plan);
+    }
+    check_with::<Node>(&plans, &|run| {
+        run.complete().and_then(|()| wait_until_idle(run))
+    });
+}
+
+/// Measures in a run without faults.
+#[track_caller]
+fn measure<T: Copy>(test: &str, cost: impl Fn(&mut Run<'_, Node>) -> Outcome<T>) -> T {
+    let measured = Cell::new(None);
+    check_with::<Node>(&[costs::plan(seed(test))], &|run| {
+        cost(run).map(|cost| measured.set(Some(cost)))
+    });
+    measured.get().expect("the run has passed")
+}
+
+#[test]
+fn a_transaction_stays_within_its_budget() {
+    let all = measure("transaction budget", |run| {
+        let [one, two, three] = [1, 2, 3].map(|groups| costs::of_transaction(run, groups));
+        Ok([one?, two?, three?])
+    });
+    for (shards, cost) in (1..).zip(all) {
+        tell_measurement(costs::compare_transaction(shards, cost));
+        let (messages, commands) = (8 * shards, 6 * shards);
+        testbed::check(
+            cost.messages <= messages as f64 && cost.entries <= commands as f64,
+            &format!("the average cost of a write to {shards} shard(s), each in another group"),
+            &format_args!("{}", cost.to_string().trim()),
+            &format!("at most {messages} messages and {commands} log entries (1.8)"),
+        );
+    }
+}
+
+#[test]
+fn a_move_stays_within_its_budget() {
+    let cost = measure("move budget", costs::of_move);
+    tell_measurement(costs::compare_move(cost));
+    testbed::check(
+        cost.sent <= 5.0 && cost.logged <= 5.0,
+        "the average cost of moving a shard of 16,000 bytes between groups that have larger shards too",
+        &format_args!("{}", cost.to_string().trim()),
+        "at most 5 bytes sent and 5 logged for each byte (1.8)",
+    );
+}

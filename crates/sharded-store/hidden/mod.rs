@@ -1,0 +1,86 @@
+//! The hidden tests, one file for each stage, and what they share.
+//!
+//! No test compares with the reference, or looks into a message: students design their own. A test is a list of plans, and
+//! the simulation checks what the clients are told.
+
+// generated: modules
+mod across_groups;
+mod availability_and_budgets;
+mod both_together;
+mod member;
+mod moves;
+mod one_group;
+mod real_raft;
+// end generated
+
+#[allow(dead_code, reason = "`replay` and `play` use more of the simulation")]
+#[path = "../simulation/mod.rs"]
+mod simulation;
+
+use testbed::{Random, ms, seed_for};
+
+use simulation::layout::Layout;
+use simulation::node::{Host, Node};
+use simulation::plan::Plan;
+use simulation::scenarios::{self, Stage};
+use simulation::search::{Judge, echoes, search, sweep};
+
+#[track_caller]
+fn check_with<P: Host>(plans: &[Plan], judge: Judge<'_, P>) {
+    if let Err((report, _)) = search(plans, judge) {
+        panic!("{report}");
+    }
+}
+
+#[track_caller]
+fn check(plans: &[Plan]) {
+    check_with::<Node>(plans, &|run| run.finish());
+}
+
+/// Tries a fault at each step, and all messages twice.
+#[track_caller]
+fn check_every_step(plan: &Plan) {
+    check(&[echoes(plan), sweep(plan, ms(0))].concat());
+}
+
+fn seed(test: &str) -> u64 {
+    seed_for(test).as_u64()
+}
+
+fn standard(test: &str) -> Plan {
+    Plan::new(Layout::standard(), seed(test))
+}
+
+/// So many plans, each from a seed of its own.
+fn draw(test: &str, count: usize, plan: impl Fn(u64) -> Plan) -> Vec<Plan> {
+    let mut random = Random::of(test);
+    (0..count).map(|_| plan(random.next())).collect()
+}
+
+/// These are the storms that `replay` makes from a seed.
+#[track_caller]
+fn check_storms(test: &str, count: usize, stage: Stage) {
+    let plans = draw(test, count, |seed| scenarios::storm(stage, seed));
+    if let Err((report, seed)) = search::<Node>(&plans, &|run| run.finish()) {
+        panic!("{report}\nseed {seed:#018x} brings this run back");
+    }
+}
+
+/// Storms with a second replica of each group. The answers are not checked, since other tests do that.
+#[track_caller]
+fn check_replicas(test: &str, stage: Stage) {
+    let mut plans = draw(test, 12, |seed| scenarios::storm(stage, seed));
+    for plan in &mut plans {
+        plan.layout.encodes = true;
+    }
+    check_with::<Node>(&plans, &|run| run.complete());
+}
+
+/// One group with one shard, a group that begins without shards, and large ids.
+fn unusual_layouts() -> [Layout; 3] {
+    [
+        Layout::new(&[5], &[5]),
+        Layout::new(&[3, 2, 1], &[2, 2, 2, 2, 3, 2, 2]),
+        Layout::new(&[u64::MAX, 7, 1_000, 8], &[1_000, u64::MAX, 7, 1_000]),
+    ]
+}

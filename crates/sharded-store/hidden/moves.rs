@@ -1,0 +1,106 @@
+//! Stage 2: shards move, and each transaction is within one shard.
+
+use testbed::ms;
+
+use super::simulation::plan::{Harm, Plan};
+use super::simulation::scenarios::{Stage, departure, script, storm_with_questions};
+use super::simulation::search::sweep;
+use super::{check, check_every_step, check_storms, draw, seed, standard, unusual_layouts};
+use crate::{CONTROLLER, Key, Request};
+
+/// Each group in turn gets all shards. Then they are spread again, and all groups restart.
+#[test]
+fn groups_join_leave_and_return() {
+    let plans = unusual_layouts().map(|layout| {
+        let setup = layout.setup.clone();
+        let mut plan = Plan::new(layout, seed("join and leave"));
+        plan.ask(0, 1, Request::Owners);
+        let all_to = |group: &u64| vec![*group; setup.owners.len()];
+        let rounds = setup
+            .groups
+            .iter()
+            .map(all_to)
+            .chain([setup.owners.clone()]);
+        for owners in rounds {
+            for shard in 0..owners.len() {
+                plan.write(0, 1, &[shard as Key]);
+            }
+            plan.move_shards(0, 1, &Vec::from_iter(owners.into_iter().enumerate()));
+            plan.ask(0, 1, Request::Owners);
+        }
+        for node in plan.layout.servers() {
+            plan.harm(2_000, 100, Harm::Crash(node));
+        }
+        plan.ask(2_200, 2, Request::Owners);
+        plan
+    });
+    check(&plans);
+}
+
+#[test]
+fn a_shard_that_leaves_and_returns_survives_a_fault_at_any_step() {
+    check_every_step(&script(Stage::Moves, seed("moves, any step")));
+}
+
+#[test]
+fn a_write_is_kept_at_whatever_step_of_a_move_it_arrives() {
+    let race = |start| {
+        let mut plan = standard("a write in a move");
+        plan.move_shards(10, 3, &[(0, 2)]);
+        plan.write(start, 1, &[0]);
+        plan.read(start, 2, &[0]);
+        plan
+    };
+    check(&Vec::from_iter((0..70).map(race)));
+}
+
+#[test]
+fn moving_shards_survive_random_faults() {
+    check_storms("moves, random faults", 40, Stage::Moves);
+}
+
+/// One of the three groups is down when the move begins. Then the client crashes, and all groups get new leaders.
+#[test]
+fn a_move_waits_for_a_stopped_group_and_needs_neither_its_client_nor_its_leaders() {
+    let mut plans = Vec::new();
+    for stopped in [CONTROLLER, 1, 2] {
+        for has_client in [true, false] {
+            let mut plan = standard("a move waits");
+            plan.write(0, 1, &[0]);
+            plan.harm(50, 3_000, Harm::Crash(plan.layout.group(stopped)));
+            plan.move_shards(100, 3, &[(0, 2)]);
+            if !has_client {
+                plan.harm(1_000, 0, Harm::Stop(plan.layout.client(3)));
+            }
+            for node in plan.layout.servers() {
+                plan.harm(2_000, 0, Harm::Depose(node, Vec::new()));
+            }
+            plan.update(2_500, 1, &[0]);
+            plans.push(plan);
+        }
+    }
+    check(&plans);
+}
+
+#[test]
+fn competing_moves_take_effect_in_one_order() {
+    let mut plan = standard("competing moves");
+    plan.write(0, 1, &[0]);
+    plan.move_shards(20, 3, &[(0, 2), (1, 3)]);
+    plan.move_shards(22, 4, &[(0, 3)]);
+    plan.ask(30, 2, Request::Owners);
+    plan.ask(100, 1, Request::Owners);
+    plan.move_shards(110, 4, &[(0, 1)]);
+    plan.ask(150, 2, Request::Owners);
+    check(&sweep(&plan, ms(20)));
+}
+
+#[test]
+fn the_owners_are_linearizable_under_random_faults() {
+    check(&draw("owners, random faults", 30, storm_with_questions));
+}
+
+#[test]
+fn a_group_that_has_handed_over_its_shards_is_not_needed() {
+    check(&sweep(&departure(Stage::Moves, seed("departure")), ms(0)));
+}

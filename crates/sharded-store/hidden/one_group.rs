@@ -1,0 +1,60 @@
+//! Stage 1: the shards stay where they are, and each transaction is within one group.
+
+use super::simulation::plan::{Harm, Plan, transaction};
+use super::simulation::scenarios::{Stage, script, workload};
+use super::{
+    check, check_every_step, check_replicas, check_storms, seed, standard, unusual_layouts,
+};
+
+#[test]
+fn transactions_report_what_they_find_and_write_if_their_expectations_hold() {
+    let mut plans = Vec::new();
+    for layout in unusual_layouts() {
+        let mut plan = Plan::new(layout.clone(), seed("unusual values"));
+        let (last, other) = (u64::MAX, u64::MAX - layout.setup.owners.len() as u64);
+        plan.read(0, 1, &[last]);
+        plan.ask(100, 1, transaction(&[last], &[last], &[last], ""));
+        plan.ask(200, 2, transaction(&[], &[last], &[other], "refused"));
+        plan.ask(300, 2, transaction(&[], &[last], &[other], "größer, 大"));
+        plan.ask(400, 1, transaction(&[], &[last, other], &[last], "refused"));
+        plan.ask(500, 3, transaction(&[], &[other], &[], ""));
+        plan.ask(600, 3, transaction(&[], &[other], &[], ""));
+        plans.push(plan);
+        plans.push(workload(
+            Stage::OneGroup,
+            layout,
+            seed("unusual setups"),
+            500,
+        ));
+    }
+    check(&plans);
+}
+
+#[test]
+fn one_group_survives_a_fault_at_any_step() {
+    check_every_step(&script(Stage::OneGroup, seed("one group, any step")));
+}
+
+#[test]
+fn one_group_survives_random_faults() {
+    check_storms("one group, random faults", 40, Stage::OneGroup);
+}
+
+#[test]
+fn a_request_finishes_after_an_outage_of_a_minute() {
+    let base = standard("outage");
+    let (group, client) = (base.layout.group(1), base.layout.client(1));
+    let plans = [Harm::Crash(group), Harm::Cut((group, client))].map(|harm| {
+        let mut plan = base.clone();
+        plan.write(0, 1, &[0]);
+        plan.harm(50, 60_000, harm);
+        plan.update(100, 1, &[0, 3]);
+        plan
+    });
+    check(&plans);
+}
+
+#[test]
+fn the_replicas_of_one_group_stay_equal() {
+    check_replicas("one group, replicas", Stage::OneGroup);
+}

@@ -1,0 +1,60 @@
+//! Stage 6: each group is three members of `raft-core`.
+
+use testbed::Random;
+
+use super::member::RaftNode;
+use super::simulation::layout::Layout;
+use super::simulation::plan::{Harm, Plan};
+use super::simulation::scenarios::{Stage, weather, workload};
+use super::{check_with, draw};
+
+const SPAN: usize = 1_000;
+
+fn layout() -> Layout {
+    Layout {
+        members: 3,
+        ..Layout::new(&[1, 2], &[1, 2, 1, 2])
+    }
+}
+
+/// The first leader of the group can still talk to clients and other groups.
+fn cut_off_leader(plan: &mut Plan, group: u64, at: u64, lasting: u64) {
+    let leader = plan.layout.group(group);
+    for follower in [leader + 1, leader + 2] {
+        plan.harm(at, lasting, Harm::Cut((leader, follower)));
+        plan.harm(at, lasting, Harm::Cut((follower, leader)));
+    }
+}
+
+#[test]
+fn the_store_goes_on_when_every_group_loses_its_leader() {
+    let plans = draw("lost leaders", 5, |seed| {
+        let mut random = Random::from_seed(!seed);
+        let mut plan = workload(Stage::Both, layout(), seed, SPAN);
+        plan.weather = weather(&mut random, SPAN);
+        for group in 0..=2 {
+            let at = random.below(SPAN) as u64;
+            plan.harm(at, 0, Harm::Stop(plan.layout.group(group)));
+        }
+        plan
+    });
+    check_with::<RaftNode>(&plans, &|run| run.finish());
+}
+
+#[test]
+fn a_leader_in_a_minority_does_no_harm() {
+    let mut plans = draw("minorities", 4, |seed| {
+        let mut random = Random::from_seed(!seed);
+        let mut plan = workload(Stage::Both, layout(), seed, SPAN);
+        for group in 0..=2 {
+            cut_off_leader(&mut plan, group, random.below(SPAN / 2) as u64, 800);
+        }
+        plan
+    });
+    let mut stale = Plan::new(layout(), plans[0].seed);
+    cut_off_leader(&mut stale, 1, 100, 2_500);
+    stale.write(1_000, 1, &[0]);
+    stale.read(2_000, 2, &[0]);
+    plans.push(stale);
+    check_with::<RaftNode>(&plans, &|run| run.finish());
+}

@@ -1,0 +1,149 @@
+//! One run as data: who asks what, and what goes wrong.
+
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+use testbed::{NodeId, ms};
+
+use super::layout::Layout;
+use crate::{ClientId, GroupId, Key, Request, Shard};
+
+/// A sender and a receiver. A group's link to itself also carries its proposals.
+pub(crate) type Link = (NodeId, NodeId);
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) struct Plan {
+    pub(crate) layout: Layout,
+    /// For the seeds of the nodes, and for the weather.
+    pub(crate) seed: u64,
+    /// Each client makes its calls in this order.
+    pub(crate) calls: Vec<Call>,
+    pub(crate) faults: Vec<Fault>,
+    pub(crate) weather: Weather,
+    /// Whether a message takes 1 to 10 ms. Otherwise it takes 2 ms. A proposal takes twice as long.
+    pub(crate) has_jitter: bool,
+    /// Whether the groups without a shard are switched off once the last move has been answered.
+    pub(crate) retires_groups: bool,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) struct Call {
+    /// It starts then, or as soon as the client is free.
+    pub(crate) at: Duration,
+    pub(crate) client: ClientId,
+    /// A run replaces its expected versions by those that the client has seen last.
+    pub(crate) request: Request,
+    /// Whether it must finish although the faults last.
+    pub(crate) is_urgent: bool,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) struct Fault {
+    pub(crate) at: Duration,
+    pub(crate) lasting: Duration,
+    pub(crate) harm: Harm,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) enum Harm {
+    /// Strikes one message: the first on the link from `at` on, after so many others.
+    Message(Link, u32, Fate),
+    /// All messages on the link are lost.
+    Cut(Link),
+    /// All messages between this node and others are lost.
+    Isolate(NodeId),
+    Pause(NodeId),
+    /// The group restarts from its encoded state when the fault ends.
+    Crash(NodeId),
+    /// The node never returns.
+    Stop(NodeId),
+    /// The group gets a new leader, and these nodes talk to the old one until the fault ends.
+    Depose(NodeId, Vec<NodeId>),
+}
+
+/// A late message, or the copy of a repeated one, is late by as long as its fault lasts.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub(crate) enum Fate {
+    Lost,
+    Late,
+    Repeated,
+}
+
+/// Random faults of messages. The chances are percentages.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub(crate) struct Weather {
+    pub(crate) until: Duration,
+    pub(crate) lost: usize,
+    pub(crate) late: usize,
+    pub(crate) repeated: usize,
+    /// The least and the most ms by which a message is late.
+    pub(crate) lateness: (u64, u64),
+}
+
+/// A transaction that writes `value` to all its `writes`.
+pub(crate) fn transaction(reads: &[Key], expects: &[Key], writes: &[Key], value: &str) -> Request {
+    Request::Transact {
+        reads: reads.iter().copied().collect(),
+        expects: expects.iter().map(|key| (*key, 0)).collect(),
+        writes: writes.iter().map(|key| (*key, value.to_owned())).collect(),
+    }
+}
+
+/// All times of these methods are in ms.
+impl Plan {
+    pub(crate) fn new(layout: Layout, seed: u64) -> Self {
+        Self {
+            layout,
+            seed,
+            calls: Vec::new(),
+            faults: Vec::new(),
+            weather: Weather::default(),
+            has_jitter: false,
+            retires_groups: false,
+        }
+    }
+
+    pub(crate) fn ask(&mut self, at: u64, client: ClientId, request: Request) -> &mut Call {
+        self.calls.push(Call {
+            at: ms(at),
+            client,
+            request,
+            is_urgent: false,
+        });
+        self.calls.last_mut().expect("it was just added")
+    }
+
+    /// A value that no earlier call writes: `a` to `z`, then `a1` and so on.
+    pub(crate) fn next_value(&self) -> String {
+        let letter = char::from(b'a' + (self.calls.len() % 26) as u8);
+        match self.calls.len() / 26 {
+            0 => letter.to_string(),
+            round => format!("{letter}{round}"),
+        }
+    }
+
+    pub(crate) fn read(&mut self, at: u64, client: ClientId, keys: &[Key]) -> &mut Call {
+        self.ask(at, client, transaction(keys, &[], &[], ""))
+    }
+
+    pub(crate) fn write(&mut self, at: u64, client: ClientId, keys: &[Key]) -> &mut Call {
+        self.ask(at, client, transaction(&[], &[], keys, &self.next_value()))
+    }
+
+    /// Writes the keys, if they still have the versions that this client has seen last.
+    pub(crate) fn update(&mut self, at: u64, client: ClientId, keys: &[Key]) -> &mut Call {
+        self.ask(at, client, transaction(&[], keys, keys, &self.next_value()))
+    }
+
+    pub(crate) fn move_shards(&mut self, at: u64, client: ClientId, targets: &[(Shard, GroupId)]) {
+        self.ask(at, client, Request::Move(targets.iter().copied().collect()));
+    }
+
+    pub(crate) fn harm(&mut self, at: u64, lasting: u64, harm: Harm) {
+        self.faults.push(Fault {
+            at: ms(at),
+            lasting: ms(lasting),
+            harm,
+        });
+    }
+}

@@ -1,0 +1,90 @@
+//! `cargo xtask replay sharded-store [SEED]`: the scenarios of all stages, up to the first that fails.
+
+use std::cell::RefCell;
+use std::process::ExitCode;
+
+use testbed::{ms, rerun, seed_for};
+
+use crate::simulation::costs;
+use crate::simulation::node::Node;
+use crate::simulation::plan::Plan;
+use crate::simulation::scenarios::{self, Stage};
+use crate::simulation::search::{Judge, echoes, search, sweep};
+
+/// How many storms of each kind are tried if no seed is given.
+const STORMS: u64 = 30;
+
+/// The arguments are `[SEED] [--all]`. It exits with 1 if a scenario fails.
+pub(crate) fn main() -> ExitCode {
+    let words = Vec::from_iter(std::env::args().skip(1).filter(|word| word != "--all"));
+    let seeds = match words.as_slice() {
+        [] => Some(Vec::from_iter(
+            (0..STORMS).map(|run| seed_for(&format!("replay {run}")).as_u64()),
+        )),
+        [seed] => u64::from_str_radix(seed.trim_start_matches("0x"), 16)
+            .ok()
+            .map(|seed| vec![seed]),
+        _ => None,
+    };
+    let Some(seeds) = seeds else {
+        let typed = words.join(" ");
+        println!(
+            "error: `{typed}` is not a seed; copy it from your report, such as 0x5f3c9a10d2e4b687"
+        );
+        return ExitCode::from(2);
+    };
+    let outcome = run_all(&seeds);
+    rerun::end_of_runs();
+    let (Ok(text) | Err(text)) = &outcome;
+    println!("{}", text.trim_end());
+    ExitCode::from(u8::from(outcome.is_err()))
+}
+
+fn run(name: &str, plans: &[Plan], judge: Judge<'_, Node>) -> Result<(), String> {
+    search(plans, judge).map_err(|(report, _)| format!("── fails in {name} ──\n{report}"))
+}
+
+fn run_all(seeds: &[u64]) -> Result<String, String> {
+    let (seed, finish): (u64, Judge<'_, Node>) = (seeds[0], &|run| run.finish());
+    for (number, stage) in (1..).zip(Stage::ALL) {
+        let name = |kind| format!("stage {number}, {kind}");
+        let script = scenarios::script(stage, seed);
+        run(&name("with one fault"), &sweep(&script, ms(0)), finish)?;
+        run(&name("with repeated messages"), &echoes(&script), finish)?;
+        let storms = Vec::from_iter(seeds.iter().map(|seed| scenarios::storm(stage, *seed)));
+        search(&storms, finish).map_err(|(report, seed)| {
+            let name = name("with random faults");
+            format!("── fails in {name} ──\n{report}\nseed {seed:#018x} brings this run back")
+        })?;
+        let mut encoded = storms[..storms.len().min(5)].to_vec();
+        encoded
+            .iter_mut()
+            .for_each(|plan| plan.layout.encodes = true);
+        run(&name("with two replicas of each group"), &encoded, finish)?;
+        if stage == Stage::Moves {
+            let storms = seeds
+                .iter()
+                .map(|seed| scenarios::storm_with_questions(*seed));
+            run(&name("with `Owners`"), &Vec::from_iter(storms), finish)?;
+        }
+        if stage.has_moves() {
+            let plans = sweep(&scenarios::departure(stage, seed), ms(0));
+            run(&name("with a group that is switched off"), &plans, finish)?;
+        }
+    }
+    let lines = RefCell::new(String::new());
+    run("stage 5", &[costs::plan(seed)], &|run| {
+        let mut text = String::new();
+        for groups in 1..=3 {
+            let cost = costs::of_transaction(run, groups)?;
+            text += &format!("  {}\n", costs::compare_transaction(groups, cost));
+        }
+        text += &format!("  {}\n", costs::compare_move(costs::of_move(run)?));
+        lines.replace(text);
+        costs::wait_until_idle(run)
+    })?;
+    Ok(format!(
+        "All scenarios pass. A grade tries other seeds and more scenarios. What your design costs:\n{}",
+        lines.into_inner()
+    ))
+}

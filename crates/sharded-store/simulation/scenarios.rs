@@ -1,0 +1,180 @@
+//! The plans that are tried at home. A grade tries these with other seeds, and more plans of the same kinds.
+
+use testbed::{Random, ms};
+
+use super::layout::Layout;
+use super::plan::{Harm, Plan, Weather, transaction};
+use crate::{Address, GroupId, Key, Request, Shard};
+
+/// What the requests of a run may need.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) enum Stage {
+    OneGroup,
+    Moves,
+    AcrossGroups,
+    Both,
+}
+
+impl Stage {
+    pub(crate) const ALL: [Self; 4] = [Self::OneGroup, Self::Moves, Self::AcrossGroups, Self::Both];
+
+    pub(crate) fn has_moves(self) -> bool {
+        matches!(self, Self::Moves | Self::Both)
+    }
+}
+
+/// A few requests, one after the other, for a sweep. A fault in one of them lasts into the next ones.
+pub(crate) fn script(stage: Stage, seed: u64) -> Plan {
+    let mut plan = Plan::new(Layout::standard(), seed);
+    match stage {
+        Stage::OneGroup => {
+            plan.write(0, 1, &[0, 3]);
+            plan.update(30, 1, &[0]);
+            plan.read(60, 2, &[0]);
+            plan.update(90, 2, &[0, 3]);
+            plan.write(120, 1, &[3]);
+            plan.read(150, 2, &[0, 3]);
+        }
+        Stage::Moves => {
+            plan.write(0, 1, &[0, 6]);
+            plan.move_shards(20, 3, &[(0, 2)]);
+            plan.write(70, 1, &[0]);
+            plan.read(100, 2, &[0, 6]);
+            plan.move_shards(120, 3, &[(0, 1)]);
+            plan.write(170, 2, &[6]);
+        }
+        Stage::AcrossGroups => {
+            plan.write(0, 1, &[0, 1]);
+            plan.read(40, 2, &[1]);
+            plan.update(60, 3, &[0, 1]);
+            plan.update(100, 1, &[0, 1]);
+            plan.read(140, 2, &[0, 1]);
+        }
+        Stage::Both => {
+            plan.write(0, 1, &[0, 1]);
+            plan.move_shards(40, 3, &[(1, 3)]);
+            plan.update(90, 1, &[0, 1]);
+            plan.move_shards(140, 3, &[(0, 2)]);
+            plan.read(190, 2, &[0, 1]);
+        }
+    }
+    plan
+}
+
+fn pick<T: Copy>(random: &mut Random, items: &[T]) -> T {
+    items[random.below(items.len())]
+}
+
+/// Random requests of three clients for a few keys, and moves of their shards by a fourth. They start within `span` ms.
+pub(crate) fn workload(stage: Stage, layout: Layout, seed: u64, span: usize) -> Plan {
+    let mut random = Random::from_seed(seed);
+    let mut plan = Plan::new(layout, seed);
+    plan.has_jitter = true;
+    let setup = plan.layout.setup.clone();
+    let count = setup.owners.len();
+    let busy = Vec::from_iter((0..2 + random.below(3)).map(|_| random.below(count)));
+    for at in times(&mut random, 15, span) {
+        let first = pick(&mut random, &busy);
+        let is_allowed = |shard: &Shard| match stage {
+            Stage::OneGroup => setup.owners[*shard] == setup.owners[first],
+            Stage::Moves => *shard == first,
+            Stage::AcrossGroups | Stage::Both => true,
+        };
+        let shards = Vec::from_iter(busy.iter().copied().filter(is_allowed));
+        let mut keys = |number: usize| -> Vec<Key> {
+            let key = |_| (pick(&mut random, &shards) + count * random.below(2)) as Key;
+            (0..number).map(key).collect()
+        };
+        let (some, others, value) = (keys(2), keys(1), plan.next_value());
+        let request = match random.below(6) {
+            0 => transaction(&others, &[], &[], ""),
+            1 => transaction(&[some, others].concat(), &[], &[], ""),
+            2 => transaction(&[], &some, &some, &value),
+            3 => transaction(&[], &others, &some, &value),
+            _ => transaction(&others, &[], &some, &value),
+        };
+        plan.ask(at, 1 + random.below(3) as u64, request);
+    }
+    if stage.has_moves() {
+        for at in times(&mut random, 5, span) {
+            let shards = 0..1 + random.below(2);
+            let target = |_| (pick(&mut random, &busy), pick(&mut random, &setup.groups));
+            let targets: Vec<(Shard, GroupId)> = shards.map(target).collect();
+            plan.move_shards(at, pick(&mut random, &[3, 4, 4]), &targets);
+        }
+    }
+    plan.calls.sort_by_key(|call| call.at);
+    plan
+}
+
+fn times(random: &mut Random, count: usize, span: usize) -> Vec<u64> {
+    (0..count).map(|_| random.below(span) as u64).collect()
+}
+
+/// Random faults of messages during the first `span` ms. Each run leaves some kinds out, so that others can meet.
+pub(crate) fn weather(random: &mut Random, span: usize) -> Weather {
+    Weather {
+        until: ms(span as u64),
+        lost: pick(random, &[0, 3, 15]),
+        late: pick(random, &[0, 3, 15]),
+        repeated: pick(random, &[0, 5, 25]),
+        lateness: (1, pick(random, &[20, 150, 600])),
+    }
+}
+
+/// A random workload under all faults of the handout.
+pub(crate) fn storm(stage: Stage, seed: u64) -> Plan {
+    let mut random = Random::from_seed(!seed);
+    let span = pick(&mut random, &[150, 400, 800]);
+    let mut plan = workload(stage, Layout::standard(), seed, span);
+    plan.weather = weather(&mut random, span + 300);
+    let layout = plan.layout.clone();
+    let nodes = Vec::from_iter(1..layout.size());
+    let groups = Vec::from_iter(layout.servers());
+    for _ in 0..random.below(6) {
+        let (group, node) = (pick(&mut random, &groups), pick(&mut random, &nodes));
+        let harm = match random.below(6) {
+            0 => Harm::Cut((group, node)),
+            1 => Harm::Isolate(node),
+            2 => Harm::Pause(node),
+            3 => Harm::Crash(group),
+            _ => {
+                let mut followers = nodes.clone();
+                followers.retain(|other| *other != group && random.below(2) == 0);
+                Harm::Depose(group, followers)
+            }
+        };
+        let lasting = 20 + random.below(500) as u64;
+        plan.harm(random.below(span) as u64, lasting, harm);
+    }
+    if random.below(3) == 0 {
+        let call = &plan.calls[random.below(plan.calls.len())];
+        let node = layout.node(Address::Client(call.client));
+        let at = call.at.as_millis() as u64 + random.below(40) as u64;
+        plan.harm(at, 0, Harm::Stop(node));
+    }
+    plan
+}
+
+/// A storm with moves, in which the clients also ask for the owners.
+pub(crate) fn storm_with_questions(seed: u64) -> Plan {
+    let mut plan = storm(Stage::Moves, seed);
+    for (place, call) in plan.calls.iter_mut().enumerate() {
+        if place % 2 == 0 && matches!(call.request, Request::Transact { .. }) {
+            call.request = Request::Owners;
+        }
+    }
+    plan
+}
+
+/// Client 3 takes all shards from group 1, which is then switched off, while the other clients work.
+pub(crate) fn departure(stage: Stage, seed: u64) -> Plan {
+    let mut plan = Plan::new(Layout::new(&[1, 2, 3], &[1, 2, 1]), seed);
+    plan.retires_groups = true;
+    let keys: &[Key] = if stage == Stage::Both { &[0, 1] } else { &[0] };
+    plan.write(0, 1, keys);
+    plan.write(30, 2, if stage == Stage::Both { &[1, 2] } else { &[2] });
+    plan.move_shards(60, 3, &[(0, 3), (2, 2)]);
+    plan.update(120, 1, keys);
+    plan
+}
