@@ -3,11 +3,13 @@
 mod faulty;
 mod node;
 mod operation;
+mod picture;
 mod wire;
 
 use byzantine_fault_tolerance::PbftMessage;
-use stories::{Playable, list};
-use testbed::{Cluster, World};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground, list};
+use testbed::{Cluster, World, ms};
 
 use node::Input;
 pub(crate) use node::Node;
@@ -94,7 +96,7 @@ impl Playable for Node {
 
     fn input(&self, words: &[&str], names: &[String]) -> Result<Input, String> {
         match (self, words) {
-            (Node::Faulty, _) => faulty::parse(words, names),
+            (Node::Faulty(_), _) => faulty::parse(words, names),
             (_, ["request", letter @ ..]) => Operation::parse(&letter.concat()).map(Input::Request),
             _ => Err(
                 "you speak only for replica 0; a correct replica takes `request LETTER`".to_owned(),
@@ -115,9 +117,34 @@ impl Playable for Node {
         inputs
     }
 
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+            .latency(ms(70))
+            .pace(ms(150))
+            .clients_every(ms(300))
+            .turns(22)
+    }
+
+    fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        match self {
+            // In view 0, it tells one replica something else than the others.
+            Node::Faulty(_) => match turn {
+                1 => vec!["pre-prepare v0 1:x to 1 2".to_owned()],
+                2 => vec!["pre-prepare v0 1:y to 3".to_owned()],
+                3 => vec!["commit v0 1:x to 1".to_owned()],
+                _ => Vec::new(),
+            },
+            Node::Correct(replica) if replica.pbft.is_primary() => {
+                let letters = ('a'..='w').cycle().skip(turn).take(1);
+                letters.map(|letter| format!("request {letter}")).collect()
+            }
+            Node::Correct(_) => Vec::new(),
+        }
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         let row = match self {
-            Node::Faulty => ["faulty", "?", "?", "?", "?"].map(String::from),
+            Node::Faulty(_) => ["faulty", "?", "?", "?", "?"].map(String::from),
             Node::Correct(replica) => [
                 replica.pbft.view().to_string(),
                 list((replica.asked > replica.pbft.view()).then_some(replica.asked)),
@@ -128,5 +155,9 @@ impl Playable for Node {
         };
         let columns = ["view", "asks", "voted", "prepared", "executed"];
         columns.into_iter().zip(row).collect()
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }

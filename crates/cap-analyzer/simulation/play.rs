@@ -1,5 +1,6 @@
 //! How stories and the prompt steer the shop.
 
+mod picture;
 mod shop;
 
 use std::cell::RefCell;
@@ -7,8 +8,9 @@ use std::convert::Infallible;
 use std::rc::Rc;
 
 use cap_analyzer::ConsistencyLevel;
-use stories::Playable;
-use testbed::{Boot, Cluster, Effects, NodeId, Process, World};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground};
+use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
 
 use shop::{Action, GUARANTEES, Shop};
 
@@ -123,7 +125,27 @@ impl Playable for Node {
         inputs
     }
 
+    fn playground() -> Playground {
+        Playground::new(Self::NODES).clients_every(ms(300))
+    }
+
+    fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        let mut inputs = Vec::new();
+        for client in ["Ann", "Bob"] {
+            inputs.extend(vec![format!("write {client} t{turn}"); 2]);
+            inputs.extend(
+                ["strong", "session", "eventual"].map(|level| format!("read {client} {level}")),
+            );
+        }
+        inputs
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         self.shop.borrow_mut().facts(self.id)
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        let mut shop = self.shop.borrow_mut();
+        picture::of(shop.value(self.id), &shop.operations)
     }
 }

@@ -1,9 +1,11 @@
 //! How stories and the prompt steer routers that find the servers of three teas.
 
+mod picture;
 mod router;
 
-use stories::Playable;
-use testbed::{Boot, Cluster, Effects, NodeId, Process, World};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground};
+use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
 
 pub(crate) use router::Router;
 use router::{Change, TEAS};
@@ -121,8 +123,27 @@ impl Playable for Router {
         joins.into_iter().chain(others).collect()
     }
 
+    fn playground() -> Playground {
+        Playground::new(Self::NODES).clients_every(ms(400))
+    }
+
+    fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        let joins = SERVERS.map(|server| format!("join {server} {}", 2 + turn % 3));
+        let mut inputs = joins.to_vec();
+        // The ring fills before the first server leaves.
+        if turn > 3 {
+            inputs.push(format!("leave {}", SERVERS[turn % SERVERS.len()]));
+            inputs.extend(TEAS.map(|tea| format!("store {tea}")));
+        }
+        inputs
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         self.row()
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        picture::of(self)
     }
 }
 

@@ -3,10 +3,12 @@
 mod guarantees;
 mod history;
 mod phone;
+mod picture;
 mod state;
 
-use stories::{Playable, node_named};
-use testbed::{Boot, Cluster, World};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground, node_named};
+use testbed::{Boot, Cluster, World, ms};
 
 use history::Operation;
 use phone::Input;
@@ -90,7 +92,24 @@ impl Playable for Phone {
         inputs
     }
 
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+            .clients_every(ms(200))
+            .turns(80)
+    }
+
+    fn client_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
+        // Every second turn is a synchronisation.
+        let mut inputs = Self::sample_inputs(turn / 2, names);
+        inputs.retain(|input| input.starts_with("send") == turn.is_multiple_of(2));
+        inputs
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         self.state.facts()
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(&self.state, at)
     }
 }

@@ -2,10 +2,12 @@
 
 mod bank;
 mod message;
+mod picture;
 mod shop;
 
 use distributed_fundamentals::CallError;
-use stories::Playable;
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground};
 use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
 
 use bank::Bank;
@@ -127,11 +129,27 @@ impl Playable for Node {
             .into()
     }
 
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+            .latency(ms(250))
+            .pace(ms(400))
+            .clients_every(ms(1_200))
+            .turns(8)
+    }
+
+    fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        vec![format!("pay {}", 10 * turn)]
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         match self {
             Self::Shop(shop) => shop.facts(),
             Self::Bank(bank) => bank.facts(),
         }
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        picture::of(self)
     }
 }
 

@@ -3,12 +3,14 @@
 mod client;
 mod message;
 mod node;
+mod picture;
 mod promises;
 mod service;
 mod store;
 
-use stories::Playable;
-use testbed::{Boot, Cluster, World};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground};
+use testbed::{Boot, Cluster, World, ms};
 
 use message::Message;
 pub(crate) use node::Node;
@@ -83,11 +85,22 @@ impl Playable for Node {
         .into()
     }
 
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+            .latency(ms(1_200))
+            .pace(ms(2_500))
+            .clients_every(ms(4_000))
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         match self {
             Self::Service(service) => vec![("grants", service.grants.to_string())],
             Self::Store(store) => store.facts(),
             Self::Client(client) => client.facts(),
         }
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }

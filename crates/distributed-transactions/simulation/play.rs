@@ -5,9 +5,11 @@ mod company;
 mod guarantees;
 mod message;
 mod node;
+mod picture;
 
-use stories::Playable;
-use testbed::{Cluster, World};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground};
+use testbed::{Cluster, World, ms};
 
 use message::{Body, Message};
 use node::Input;
@@ -75,10 +77,36 @@ impl Playable for Node {
         inputs
     }
 
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+            .latency(ms(300))
+            .pace(ms(400))
+            .clients_every(ms(1_000))
+            .turns(3)
+    }
+
+    fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        let inputs = match self {
+            Self::Agency(agency) if !agency.record.has_started => vec!["execute"; 9],
+            Self::Agency(agency) => {
+                let is_done =
+                    agency.record.result == Some(Ok(())) || agency.all_confirmed == Some(true);
+                if is_done { Vec::new() } else { vec!["resume"] }
+            }
+            Self::Company(_) if turn == 1 => vec!["sell-out"],
+            Self::Company(_) => Vec::new(),
+        };
+        inputs.into_iter().map(str::to_owned).collect()
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         match self {
             Self::Agency(agency) => agency.facts(),
             Self::Company(company) => company.facts(),
         }
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        picture::of(self)
     }
 }

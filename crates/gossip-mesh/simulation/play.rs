@@ -1,9 +1,11 @@
 //! How stories and the prompt steer the members of the simulated cluster.
 
 mod guarantees;
+mod picture;
 
-use stories::{Playable, Scenario, list};
-use testbed::{Cluster, World};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground, Scenario, list};
+use testbed::{Cluster, World, ms};
 
 use crate::simulation::names::id;
 use crate::simulation::node::{self, Node, Start, Wire};
@@ -71,12 +73,24 @@ impl Playable for Node {
         Vec::new()
     }
 
+    fn playground() -> Playground {
+        Playground::new("m1 m2 m3 m4 m5")
+            .latency(ms(110))
+            .pace(ms(400))
+            .clients_every(ms(1_000))
+            .turns(100)
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         vec![
             ("alive", show_members(self, MemberState::Alive)),
             ("suspect", show_members(self, MemberState::Suspect)),
             ("dead", show_members(self, MemberState::Dead)),
         ]
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 
     fn scenarios() -> Vec<Scenario<Self>> {

@@ -2,11 +2,13 @@
 
 mod guarantees;
 mod node;
+mod picture;
 mod wire;
 
 use paxos_engine::Value;
-use stories::{Playable, list};
-use testbed::{Cluster, World};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground, list};
+use testbed::{Cluster, World, ms};
 
 pub(crate) use node::Node;
 use wire::{Wire, number_text, proposal_text, value_text};
@@ -60,7 +62,7 @@ impl Playable for Node {
 
     fn input(&self, words: &[&str], _: &[String]) -> Result<Value, String> {
         match (self, words) {
-            (Node::Acceptor(_), _) => {
+            (Node::Acceptor(..), _) => {
                 Err("an acceptor does not propose; try `do p propose x`".to_owned())
             }
             (_, [_, value]) if value.chars().all(char::is_alphanumeric) => {
@@ -76,13 +78,17 @@ impl Playable for Node {
         vec![format!("propose v{unique}")]
     }
 
+    fn playground() -> Playground {
+        Playground::new(Self::NODES).clients_every(ms(350)).turns(6)
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         match self {
             Node::Proposer(node) => vec![
                 ("sends", list(node.sent.iter().map(|it| value_text(&it.1)))),
                 ("learned", list(node.learned().iter().map(value_text))),
             ],
-            Node::Acceptor(acceptor) => vec![
+            Node::Acceptor(acceptor, _) => vec![
                 ("promised", list(acceptor.promised().map(number_text))),
                 (
                     "accepted",
@@ -94,5 +100,9 @@ impl Playable for Node {
                 ),
             ],
         }
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }

@@ -1,8 +1,12 @@
 //! How stories and the prompt steer the members of the simulated cluster.
 
-use stories::{Playable, Scenario, list};
-use testbed::{Cluster, World};
+mod picture;
 
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground, Scenario, list};
+use testbed::{Cluster, World, ms};
+
+use crate::RaftState;
 use crate::simulation::node::{self, Node, Wire};
 use crate::simulation::properties::{
     ELECTION_SAFETY, LEADER_COMPLETENESS, LOG_MATCHING, Property, STATE_MACHINE_SAFETY,
@@ -78,6 +82,22 @@ impl Playable for Node {
         vec![format!("propose {unique}")]
     }
 
+    fn playground() -> Playground {
+        Playground::new("1 2 3 4 5")
+            .latency(ms(12))
+            .pace(ms(36))
+            .clients_every(ms(110))
+            .turns(60)
+    }
+
+    fn client_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
+        if self.raft.state() == RaftState::Leader {
+            Self::sample_inputs(turn, names)
+        } else {
+            Vec::new()
+        }
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         let log = self
             .raft
@@ -93,6 +113,10 @@ impl Playable for Node {
                 list(self.applied.iter().map(|(_, command)| command)),
             ),
         ]
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 
     fn scenarios() -> Vec<Scenario<Self>> {

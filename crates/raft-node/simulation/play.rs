@@ -4,13 +4,15 @@ mod disk;
 mod history;
 mod message;
 mod node;
+mod picture;
 mod products;
 mod server;
 
 use std::rc::Rc;
 
-use stories::Playable;
-use testbed::{Cluster, World};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground};
+use testbed::{Cluster, World, ms};
 
 use history::GUARANTEES;
 use message::{Body, Message};
@@ -110,7 +112,24 @@ impl Playable for Node {
         inputs.map(str::to_owned).to_vec()
     }
 
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+            .latency(ms(140))
+            .pace(ms(450))
+            .clients_every(ms(2_000))
+            .turns(16)
+    }
+
+    fn client_inputs(&self, _: usize, _: &[String]) -> Vec<String> {
+        let creations = PRODUCTS.map(|product| format!("create {product}"));
+        creations.into_iter().chain(["read".to_owned()]).collect()
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         self.facts.clone()
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        picture::of(self)
     }
 }

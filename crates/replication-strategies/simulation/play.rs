@@ -1,13 +1,15 @@
 //! How stories and the prompt steer the shop.
 
+mod picture;
 mod shop;
 
 use std::cell::RefCell;
 use std::convert::Infallible;
 use std::rc::Rc;
 
-use stories::Playable;
-use testbed::{Boot, Cluster, Effects, NodeId, Process, World};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground};
+use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
 
 use shop::{Action, GUARANTEES, IDS, Shop};
 
@@ -118,7 +120,15 @@ impl Playable for Node {
         inputs
     }
 
+    fn playground() -> Playground {
+        Playground::new(Self::NODES).clients_every(ms(300))
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         self.shop.borrow().facts(self.id)
+    }
+
+    fn picture(&self, _: Viewpoint<'_>) -> Picture {
+        picture::of(&self.shop.borrow(), self.id)
     }
 }

@@ -2,11 +2,13 @@
 
 mod address;
 mod machine;
+mod picture;
 mod reading;
 mod server;
 
-use stories::Playable;
-use testbed::{Boot, Cluster, World};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground};
+use testbed::{Boot, Cluster, World, ms};
 
 use address::Write;
 use machine::TIME_SERVERS;
@@ -97,6 +99,19 @@ impl Playable for Server {
         [write].into_iter().chain(fixed).collect()
     }
 
+    fn playground() -> Playground {
+        Playground::new(Self::NODES).clients_every(ms(300))
+    }
+
+    fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        let skew = format!("skew {}", ["-200", "300", "0"][turn % 3]);
+        let others = ["sync", "sync", "read"].map(str::to_owned);
+        [format!("write Elm{turn}"), skew]
+            .into_iter()
+            .chain(others)
+            .collect()
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         let mut facts = vec![("wall", self.machine.wall_ms().to_string())];
         facts.extend(self.reading.iter().flat_map(reading::Reading::facts));
@@ -109,6 +124,10 @@ impl Playable for Server {
             None => {}
         }
         facts
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }
 

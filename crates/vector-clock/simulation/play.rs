@@ -2,11 +2,13 @@
 
 mod history;
 mod note;
+mod picture;
 mod server;
 mod title;
 
-use stories::Playable;
-use testbed::{Boot, Cluster, World};
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground};
+use testbed::{Boot, Cluster, World, ms};
 
 pub(crate) use server::Server;
 use server::{Input, Message, Wire};
@@ -86,10 +88,25 @@ impl Playable for Server {
         ]
     }
 
+    fn playground() -> Playground {
+        Playground::new(Self::NODES)
+            .latency(ms(200))
+            .pace(ms(250))
+            .clients_every(ms(220))
+    }
+
+    fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
+        vec![format!("write n{turn}"), format!("title t{turn}")]
+    }
+
     fn facts(&self) -> Vec<(&'static str, String)> {
         let note = self.note.iter().flat_map(note::Note::facts);
         note.chain(self.title.iter().flat_map(title::Title::facts))
             .collect()
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }
 

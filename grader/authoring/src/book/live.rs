@@ -18,15 +18,29 @@ use rules::source::Files;
 use verdict::course::{Course, Exercise};
 
 /// The modules in the folder `page` of the package `stories`, each behind those that it imports.
-const MODULES: [&str; 11] = [
+const MODULES: &[&str] = &[
     "dom",
     "link",
-    "ring",
+    "picture-sketch",
+    "picture-meaning",
+    "picture-words",
+    "picture-layout",
+    "picture-cluster",
+    "picture-tables",
+    "picture-scales",
+    "picture",
+    "picture-board",
+    "states",
     "moves",
     "timeline",
     "narration",
     "player",
     "hunt",
+    "playback",
+    "playground-parts",
+    "found",
+    "playground",
+    "gallery",
     "worker",
     "wasm",
     "book",
@@ -162,11 +176,12 @@ fn page(folder: &Path) -> Result<Files, Box<dyn Error>> {
             script = script + line.strip_prefix("export ").unwrap_or(line) + "\n";
         }
     }
+    let mut style = String::new();
+    for sheet in ["page.css", "picture.css", "playground.css"] {
+        style += &super::read(&folder.join(sheet))?;
+    }
     Ok(Files::from([
         ("live/page.js".to_owned(), script + "})();\n"),
-        (
-            "live/page.css".to_owned(),
-            super::read(&folder.join("page.css"))?,
-        ),
+        ("live/page.css".to_owned(), style),
     ]))
 }
