@@ -25,6 +25,7 @@ mod permitted;
 mod plain_types;
 mod reach;
 mod rule;
+mod shared_memory;
 mod signatures;
 mod tokens;
 
@@ -39,6 +40,9 @@ use tokens::Leaves;
 
 /// What refuses crates that the exercise does not list.
 pub const FOREIGN_CRATE: &Rule = rule::FOREIGN_CRATE;
+
+/// The tag of an exercise that refuses `static`.
+const SHARED_NOTHING: &str = "shared-nothing";
 
 /// One thing that a submission may not do, and where it does it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -81,6 +85,12 @@ impl std::fmt::Display for Refusal {
 /// order of files and places, at most one refusal a place and rule.
 #[must_use]
 pub fn inspect(tree: &SourceTree, rules: &Rules) -> Vec<Refusal> {
+    inspect_with_tags(tree, rules, &[])
+}
+
+/// Like [`inspect`], with the further rules that these tags of a spec turn on.
+#[must_use]
+pub fn inspect_with_tags(tree: &SourceTree, rules: &Rules, tags: &[String]) -> Vec<Refusal> {
     let read: Vec<(Leaves, Vec<Path>)> = tree
         .files()
         .map(|file| {
@@ -110,6 +120,9 @@ pub fn inspect(tree: &SourceTree, rules: &Rules) -> Vec<Refusal> {
         findings.extend(attributes::inspect(leaves, &imports, rules));
         findings.extend(names::inspect(file, leaves, paths, rules));
         findings.extend(modules::inspect(file, tree));
+        if tags.iter().any(|tag| tag == SHARED_NOTHING) {
+            findings.extend(shared_memory::inspect(leaves));
+        }
         refusals.extend(findings.into_iter().map(|finding| Refusal {
             path: file.path.clone(),
             line: finding.place.line,

@@ -99,6 +99,9 @@ rules! {
         => "move it to `examples/`, or rename it";
     FOREIGN_CRATE = "foreign-crate": "the exercise does not list this crate among its dependencies"
         => "use the standard library and the crates that the handout lists";
+    SHARED_MEMORY = "shared-memory": "in an exercise whose handout says so, nodes share nothing but \
+        messages, although the tests run them all in one process"
+        => "keep what changes in the node's own fields, and use `const` for the rest";
     ALLOCATOR = "allocator": "memory is managed by the standard library"
         => "use `Box`, `Vec` and `Arc`";
     ASSEMBLY = "assembly": "a submission is portable Rust"

@@ -1,6 +1,6 @@
 use std::collections::BTreeSet;
 
-use super::{Refusal, Rules, inspect, neutralise};
+use super::{Refusal, Rules, inspect, inspect_with_tags, neutralise};
 use crate::source::{ROOT_FILE, tree};
 use crate::spec::Permission;
 
@@ -94,6 +94,23 @@ fn refusals_come_in_the_order_of_files_and_places_one_a_place_and_rule() {
         ("src/b.rs".to_owned(), 1, "unsafe"),
     ];
     assert_eq!(places, expect);
+}
+
+#[test]
+fn statics_are_refused_only_where_nodes_share_nothing() {
+    let lines = |text: &str, tag: &str| -> Vec<usize> {
+        let tree = tree(&[(ROOT_FILE, text)]).without_tests();
+        let refusals = inspect_with_tags(&tree, &rules(), &[tag.to_owned()]);
+        refusals.iter().map(|refusal| refusal.line).collect()
+    };
+    let text = "static A: std::sync::Mutex<u8> = std::sync::Mutex::new(0);
+        thread_local!(static B: u8 = 0);
+        macro_rules! make { ($word:tt) => { $word C: u8 = 0; }; }
+        make!(static);
+        const D: &'static str = \"static\";
+        #[cfg(test)] mod tests { static E: u8 = 0; }";
+    assert_eq!(lines(text, "shared-nothing"), [1, 2, 4]);
+    assert_eq!(lines(text, "sharding"), [0; 0]);
 }
 
 #[test]

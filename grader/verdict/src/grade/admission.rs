@@ -8,10 +8,10 @@ use rules::policy::{self, Rules};
 use rules::source::{Files, SourceTree};
 
 /// The sources that may be compiled, or what keeps them from it.
-pub(super) fn sources(rules: &Rules, contract: &Contract, files: &Files) -> Result<Files, Stopped> {
+pub(super) fn sources(rules: &Rules, tags: &[String], contract: &Contract, files: &Files) -> Result<Files, Stopped> {
     let tree = SourceTree::parse(files).map_err(|errors| wording::unparsed(&errors, files))?;
     let tree = tree.without_tests();
-    let refusals = policy::inspect(&tree, rules);
+    let refusals = policy::inspect_with_tags(&tree, rules, tags);
     if !refusals.is_empty() {
         return Err(Stopped::new(
             Outcome::Refused,

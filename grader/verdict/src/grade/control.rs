@@ -65,7 +65,8 @@ fn at_fault(prepared: &Prepared, fault: &str) -> Stopped {
 pub(super) fn reference(prepared: &Prepared) -> Result<Files, String> {
     let exercise = &prepared.kit.exercise;
     let tree = exercise.reference().map_err(|fault| fault.to_string())?;
-    sources(&prepared.rules, &prepared.contract, &tree.texts()).map_err(|found| {
+    let tags = &prepared.spec().tags;
+    sources(&prepared.rules, tags, &prepared.contract, &tree.texts()).map_err(|found| {
         let first = found.findings.first();
         let said = first.map_or(String::new(), |finding| {
             let place = finding.place.as_ref();

@@ -130,7 +130,7 @@ impl<'a> Solution<'a> {
 
     fn refusals(&self, tree: &SourceTree, linked: &[String]) -> Option<Outcome> {
         let rules = Rules::new(&self.exercise.spec, linked.iter().map(String::as_str));
-        let refusals = policy::inspect(tree, &rules);
+        let refusals = policy::inspect_with_tags(tree, &rules, &self.exercise.spec.tags);
         let located = refusals
             .iter()
             .map(|it| format!("crates/{}/{it}", self.package));
