@@ -7,8 +7,8 @@ fn every_exercise_of_the_course_has_its_generated_mutants_tried() {
     let course = Course::find(crate::root()).expect("this is the course");
     let exercises = course.written();
     assert!(
-        exercises.len() >= 34,
-        "the course has 34 exercises: {exercises:?}"
+        exercises.len() >= 35,
+        "the course has 35 exercises: {exercises:?}"
     );
     let untried: Vec<_> = exercises
         .into_iter()

@@ -8,7 +8,12 @@ use rules::policy::{self, Rules};
 use rules::source::{Files, SourceTree};
 
 /// The sources that may be compiled, or what keeps them from it.
-pub(super) fn sources(rules: &Rules, tags: &[String], contract: &Contract, files: &Files) -> Result<Files, Stopped> {
+pub(super) fn sources(
+    rules: &Rules,
+    tags: &[String],
+    contract: &Contract,
+    files: &Files,
+) -> Result<Files, Stopped> {
     let tree = SourceTree::parse(files).map_err(|errors| wording::unparsed(&errors, files))?;
     let tree = tree.without_tests();
     let refusals = policy::inspect_with_tags(&tree, rules, tags);

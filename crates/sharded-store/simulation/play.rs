@@ -1,0 +1,271 @@
+//! How stories and the prompt steer the store. They see only what clients are told, so they fit any design.
+
+mod cargo;
+mod picture;
+pub(crate) mod replay;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+use stories::picture::{Picture, Viewpoint};
+use stories::{Playable, Playground, list, node_named};
+use testbed::{Boot, Cluster, World, ms};
+
+use crate::simulation::history::History;
+use crate::simulation::layout::Layout;
+use crate::simulation::node::{Caller, Input, Node, Role, Wire};
+use crate::simulation::violation::Violation;
+use crate::simulation::{checker, owners};
+use crate::{ClientId, GroupId, Key, Reply, Request, Shard};
+
+const CLIENTS: [&str; 3] = ["ana", "ben", "ops"];
+/// The client that moves shards. With only one, the order of the moves is never in doubt.
+const OPERATOR: ClientId = 3;
+const GROUPS: [GroupId; 3] = [1, 2, 3];
+const SHARDS: Shard = 6;
+
+fn layout() -> Layout {
+    let mut layout = Layout::standard();
+    layout.clients = CLIENTS.len() as u64;
+    layout
+}
+
+impl Playable for Node {
+    const NODES: &str = "ctl g1 g2 g3 ana ben ops";
+    const INTRODUCTION: &str = "ctl is the controller, and g1 to g3 are groups. A message of a group to itself is a proposal on \
+        its way into the log. There are six shards, with the keys 0 to 5, and g1 begins with 0 and 3. Ana and Ben run \
+        transactions, and ops moves shards. Ana's first write stores the value ana1, and 0:ana1@1 is that value as version 1 \
+        of key 0. Try `do ana write 0 1`, and then `finish ana`.";
+    const KINDS: &[&str] = &["message", "log"];
+    const TIMERS: &[&str] = &["tick"];
+    const INPUTS: &[(&str, &str)] = &[
+        ("write KEY…", "Ana or Ben writes a new value to these keys"),
+        ("read KEY…", "Ana or Ben reads these keys"),
+        ("move SHARD GROUP", "ops moves a shard"),
+        (
+            "depose NODE",
+            "a group gets a new leader, but this node goes on talking to the old one",
+        ),
+        ("dismiss", "the group's old leader steps down"),
+    ];
+    const SHORTHANDS: &[(&str, &str, &str)] = &[
+        (
+            "tick",
+            "give every node a tick",
+            "timeout ctl; timeout g1; timeout g2; timeout g3; timeout ana; timeout ben; timeout ops",
+        ),
+        // Unlike `settle`, this also ends for a design that asks again as soon as it is refused.
+        (
+            "talk",
+            "deliver six rounds of messages and proposals",
+            "deliver; deliver; deliver; deliver; deliver; deliver",
+        ),
+        (
+            "finish CLIENT",
+            "let the nodes talk and tick until this client has its answer, for 100 ticks at most",
+            "until $1 state = idle: talk; talk; tick; talk; tick; talk; tick; talk; tick; talk; tick",
+        ),
+    ];
+    const SENTENCES: &[(&str, &str)] = &[
+        ("do @1 write $2", "@1 writes to key $2."),
+        (
+            "do @1 write $*",
+            "@1 writes to the keys $* in one transaction.",
+        ),
+        ("do @1 read $2", "@1 reads key $2."),
+        ("do @1 read $*", "@1 reads the keys $* in one transaction."),
+        ("do @1 move $2 @3", "@1 asks to move shard $2 to @3."),
+        (
+            "do @1 depose @2",
+            "@1 gets a new leader, but @2 goes on talking to the old one.",
+        ),
+        ("do @1 dismiss", "The old leader of @1 steps down."),
+        ("tick", "Every node gets a tick."),
+        (
+            "talk",
+            "The nodes exchange messages, and log their proposals.",
+        ),
+    ];
+
+    fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
+        if names.join(" ") != Self::NODES {
+            return Err(format!("expected the nodes `{}`", Self::NODES));
+        }
+        let layout = Rc::new(layout());
+        let stocked = cargo::stocked_states(&layout);
+        let boot = move |mut boot: Boot<Option<Vec<u8>>>| {
+            if boot.restarts == 0 {
+                boot.durable = stocked.get(&boot.id).cloned();
+            }
+            Node::boot(&layout, &boot)
+        };
+        Ok(Cluster::new(names.len() as u64, boot))
+    }
+
+    fn guarantees(world: &mut World<Self>, _: &[String]) {
+        let mut history = History::default();
+        let first_owners = layout().setup.owners;
+        let mut check = move |world: &World<Self>| -> Result<(), Violation> {
+            if history.observe(world)? {
+                checker::check(&history.operations)?;
+                owners::check(&history.operations, &first_owners)?;
+            }
+            Ok(())
+        };
+        world.invariant(
+            "transactions are strictly serializable, and each takes effect once",
+            move |world| check(world).map_err(|violation| in_one_line(&violation.text)),
+        );
+    }
+
+    fn kind(message: &Wire) -> &'static str {
+        match message {
+            Wire::Message(_) => "message",
+            Wire::Proposal(_) => "log",
+        }
+    }
+
+    fn input(&self, words: &[&str], names: &[String]) -> Result<Input, String> {
+        match (&self.role, words) {
+            (Role::Group(_), ["depose", name]) => Ok(Input::Depose(vec![node_named(name, names)?])),
+            (Role::Group(group), ["dismiss"]) if group.deposed.is_some() => Ok(Input::Dismiss),
+            (Role::Group(_), ["dismiss"]) => Err("this group has no old leader".to_owned()),
+            (Role::Group(_), _) => Err("a group takes `depose NODE` and `dismiss`".to_owned()),
+            (Role::Gone, _) => Err("a client never returns from a crash (1.1)".to_owned()),
+            (Role::Client(caller), _) if caller.is_busy() => {
+                Err("this client is waiting for an answer".to_owned())
+            }
+            (Role::Client(caller), _) => request(caller, words).map(Input::Start),
+        }
+    }
+
+    fn sample_inputs(unique: usize, _: &[String]) -> Vec<String> {
+        let key = unique * 5 % SHARDS;
+        let other = (key + 1) % SHARDS;
+        vec![
+            format!("write {key}"),
+            format!("write {key} {other}"),
+            format!("read {key} {other}"),
+            format!("move {key} g{}", GROUPS[unique / 2 % GROUPS.len()]),
+            "depose ben".to_owned(),
+            "dismiss".to_owned(),
+        ]
+    }
+
+    fn playground() -> Playground {
+        let playground = Playground::new(Self::NODES).latency(ms(8)).pace(ms(24));
+        playground.clients_every(ms(45)).turns(80)
+    }
+
+    fn client_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
+        let mut inputs = Self::sample_inputs(turn, names);
+        inputs.retain(|input| !input.starts_with("depose"));
+        inputs
+    }
+
+    fn buttons(node: &str, _: &[String]) -> Vec<(&'static str, String)> {
+        let buttons: &[(&str, &str)] = match node {
+            "ana" | "ben" => &[
+                ("Write", "write [keys=0|1|2|3|4|5]"),
+                ("Read", "read [keys=0|1|2|3|4|5]"),
+            ],
+            "ops" => &[("Move", "move {shard=0|1|2|3|4|5} {to=g1|g2|g3}")],
+            _ => &[
+                ("Replace the leader", "depose {unnoticed by=ana|ben|ops}"),
+                ("Let the old leader step down", "dismiss"),
+            ],
+        };
+        let buttons = buttons.iter();
+        buttons
+            .map(|(label, input)| (*label, (*input).to_owned()))
+            .collect()
+    }
+
+    fn title(name: &str) -> String {
+        match name {
+            "ctl" => "the controller".to_owned(),
+            "ana" => "Ana".to_owned(),
+            "ben" => "Ben".to_owned(),
+            "ops" => "the operator".to_owned(),
+            group => group.replace('g', "group "),
+        }
+    }
+
+    fn facts(&self) -> Vec<(&'static str, String)> {
+        match &self.role {
+            Role::Group(group) => {
+                let shards = cargo::shards_in(&group.state);
+                let leaders = if group.deposed.is_some() { 2 } else { 1 };
+                vec![("shards", list(shards)), ("leaders", leaders.to_string())]
+            }
+            Role::Client(caller) => {
+                let state = if caller.is_busy() { "waiting" } else { "idle" };
+                vec![("state", state.to_owned()), ("found", list(found(caller)))]
+            }
+            Role::Gone => vec![("state", "gone".to_owned()), ("found", "-".to_owned())],
+        }
+    }
+
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of_node(self, at.id)
+    }
+}
+
+fn request(caller: &Caller, words: &[&str]) -> Result<Request, String> {
+    let is_operator = caller.id == OPERATOR;
+    match words {
+        ["move", shard, group] if is_operator => {
+            let mut groups = GROUPS.into_iter();
+            let group = groups.find(|id| format!("g{id}") == *group);
+            let group = group.ok_or("the groups are g1, g2 and g3")?;
+            Ok(Request::Move([(number(shard)?, group)].into()))
+        }
+        _ if is_operator => Err("ops only moves shards, as in `do ops move 0 g2`".to_owned()),
+        [verb @ ("read" | "write"), keys @ ..] if !keys.is_empty() => {
+            let keys = keys.iter().map(|word| number(word).map(|key| key as Key));
+            let reads: BTreeSet<Key> = keys.collect::<Result<_, _>>()?;
+            let mut writes = BTreeMap::new();
+            if *verb == "write" {
+                // The checker needs values that are unique.
+                let name = CLIENTS[caller.id as usize - 1];
+                let value = format!("{name}{}", caller.requests.len() + 1);
+                writes.extend(reads.iter().map(|key| (*key, value.clone())));
+            }
+            Ok(Request::Transact {
+                reads,
+                expects: BTreeMap::new(),
+                writes,
+            })
+        }
+        _ => Err("Ana and Ben read and write keys, as in `do ana write 0 1`".to_owned()),
+    }
+}
+
+fn number(word: &str) -> Result<Shard, String> {
+    let number = word.parse().ok().filter(|number| *number < SHARDS);
+    number.ok_or_else(|| format!("keys and shards go from 0 to 5, found `{word}`"))
+}
+
+/// What the client's latest transaction has found, once it is answered.
+fn found(caller: &Caller) -> Vec<String> {
+    match caller.replies.last() {
+        Some(Reply::Done { before, .. }) if !caller.is_busy() => before
+            .iter()
+            .map(|(key, (version, value))| format!("{key}:{value}@{version}"))
+            .collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// A report draws a cycle on several lines, and a finding is one sentence.
+fn in_one_line(text: &str) -> String {
+    let mut parts = Vec::new();
+    for line in text.lines() {
+        match line.strip_prefix("┌─▶ ").or(line.strip_prefix("│   ")) {
+            Some(edge) => parts.push(edge.split_once(' ').map_or(edge, |it| it.1).trim()),
+            None if line.starts_with('└') => {}
+            None => parts.push(line.split(": each of these").next().unwrap_or(line)),
+        }
+    }
+    parts.join("; ")
+}

@@ -1,0 +1,75 @@
+//! Where a shard's data is, in a `State` of any design.
+//!
+//! Before a game begins, each shard gets a value under a key that no client uses. A group has a copy of the shard exactly
+//! if its encoded state contains that value.
+
+use std::collections::BTreeMap;
+
+use testbed::{NodeId, World};
+
+use super::SHARDS;
+use crate::simulation::layout::Layout;
+use crate::simulation::node::{Host, Input, Node, Tick, encode};
+use crate::{Key, Request, Shard, State};
+
+/// For one write. A design that needs more gets a picture without shards.
+const MOST_TICKS: usize = 100;
+const TICKS_TO_CLEAN_UP: usize = 10;
+const DELIVERIES_PER_TICK: usize = 10;
+
+fn cargo(shard: Shard) -> String {
+    format!("cargo of {shard}")
+}
+
+pub(super) fn shards_in(state: &State) -> Vec<Shard> {
+    let bytes = encode(state);
+    let text = String::from_utf8_lossy(&bytes);
+    (0..SHARDS)
+        .filter(|shard| text.contains(&cargo(*shard)))
+        .collect()
+}
+
+/// The encoded state of each group after a further client has written the cargo.
+pub(super) fn stocked_states(layout: &Layout) -> BTreeMap<NodeId, Vec<u8>> {
+    let mut layout = layout.clone();
+    layout.clients += 1;
+    let client = layout.client(layout.clients);
+    let mut world = Node::cluster(&layout).steer(1);
+    let is_busy = |world: &World<Node>| world.node(client).caller().is_some_and(|it| it.is_busy());
+    // This world has no guarantees, so its steps cannot fail.
+    let _ = world.boot();
+    for shard in 0..SHARDS {
+        let request = Request::Transact {
+            reads: [].into(),
+            expects: [].into(),
+            writes: [((SHARDS + shard) as Key, cargo(shard))].into(),
+        };
+        let _ = world.input(client, Input::Start(request));
+        for _ in 0..MOST_TICKS {
+            if is_busy(&world) {
+                talk_and_tick(&mut world);
+            }
+        }
+        if is_busy(&world) {
+            return BTreeMap::new();
+        }
+    }
+    for _ in 0..TICKS_TO_CLEAN_UP {
+        talk_and_tick(&mut world);
+    }
+    let states = world.nodes();
+    states
+        .filter_map(|(id, node)| Some((id, encode(node.state()?))))
+        .collect()
+}
+
+fn talk_and_tick(world: &mut World<Node>) {
+    for _ in 0..DELIVERIES_PER_TICK {
+        for envelope in world.take_messages() {
+            let _ = world.deliver(&envelope);
+        }
+    }
+    for id in world.ids() {
+        let _ = world.fire_timer(id, &Tick);
+    }
+}

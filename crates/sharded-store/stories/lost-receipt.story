@@ -1,0 +1,23 @@
+title: The lost receipt
+sections: 1.4 1.5
+mistake: A shard's values move, and the record of the requests that it has executed stays behind.
+rule: Whatever recognises a repeated request moves with the shard.
+nodes ctl g1 g2 g3 ana ben ops
+exam: no
+
+> Ana asks for a write to key 0, which is in group 1. She is cut off before she gets an answer.
+do ana write 0
+deliver
+cut ana g1; cut ana g2; cut ana g3; cut ana ctl
+talk
+
+> Shard 0 moves to group 2.
+do ops move 0 g2
+finish ops
+
+> Ana is back. She has heard nothing, so she asks again, and finds the new owner.
+? Group 1 has executed Ana's write. What does group 2 do with her second try?
+! It takes the request for a new one. Ana's one write raises the version twice.
+heal ana g1; heal ana g2; heal ana g3; heal ana ctl
+finish ana
+expect ana found = 0:@0

@@ -1,0 +1,27 @@
+title: Moving day
+sections: 1.7 1.4
+mistake: A shard moves without the locks of a transaction that it has voted for.
+rule: A vote is a promise, and whichever group has the shard must keep it.
+nodes ctl g1 g2 g3 ana ben ops
+exam: no
+
+> Ana writes to key 0 in group 1 and to key 1 in group 2, in one transaction. In the middle of the commit, the link between the groups breaks.
+do ana write 0 1
+deliver; deliver; deliver; deliver; deliver
+cut g1 g2
+talk
+
+> Shard 1 is to move from group 2 to group 3. Later the link heals.
+do ops move 1 g3
+talk
+talk
+heal g1 g2
+finish ops
+finish ana
+
+> Ben reads both keys.
+? Group 2 has voted for Ana's transaction, and group 3 gets the decision. What does Ben find?
+! He finds half of the transaction. Group 3 knows of no promise, so it has nothing to commit.
+do ben read 0 1
+finish ben
+expect ben found = 0:ana1@1 1:ana1@1

@@ -1,0 +1,31 @@
+title: There and back
+sections: 1.5 1.4
+mistake: A group deletes a shard whenever it hears that the shard has arrived elsewhere.
+rule: A message about a move counts only for that move.
+nodes ctl g1 g2 g3 ana ben ops
+exam: no
+
+> Ana writes to key 0, which is in group 1.
+do ana write 0
+finish ana
+talk
+
+> Shard 0 moves to group 2. The confirmation from group 2 is delayed, and a repeat of it ends the move.
+do ops move 0 g2
+talk
+keep g2 g1 as late
+finish ops
+
+> Shard 0 moves back to group 1.
+do ops move 0 g1
+finish ops
+talk
+
+> The old confirmation arrives at last. Then Ben reads key 0.
+? The message says that group 2 has shard 0, and that was true once. What does Ben find?
+! Nothing. Group 1 has deleted the only copy of Ana's write.
+release late
+talk
+do ben read 0
+finish ben
+expect ben found = 0:ana1@1
