@@ -88,11 +88,25 @@ fn competing_moves_take_effect_in_one_order() {
     plan.write(0, 1, &[0]);
     plan.move_shards(20, 3, &[(0, 2), (1, 3)]);
     plan.move_shards(22, 4, &[(0, 3)]);
-    plan.ask(30, 2, Request::Owners);
-    plan.ask(100, 1, Request::Owners);
+    plan.write(100, 2, &[0]);
     plan.move_shards(110, 4, &[(0, 1)]);
-    plan.ask(150, 2, Request::Owners);
     check(&sweep(&plan, ms(20)));
+}
+
+/// One of the two shards is held up, since its owner stands still. A second move takes the other one further.
+#[test]
+fn the_owners_never_show_half_of_a_move() {
+    let plans = [1, 2].map(|slow| {
+        let mut plan = standard("half a move");
+        plan.harm(0, 700, Harm::Pause(plan.layout.group(slow)));
+        plan.move_shards(10, 3, &[(0, 3), (1, 3)]);
+        plan.move_shards(300, 4, &[(2 - slow as usize, 3 - slow)]);
+        for at in [0, 14, 30, 200, 310, 500, 1_500] {
+            plan.ask(at, 1, Request::Owners);
+        }
+        plan
+    });
+    check(&plans);
 }
 
 #[test]
