@@ -2,10 +2,12 @@
 
 use crate::failure::SECRET_VARIABLE;
 
+/// What a report writes above the lines.
+pub const HEADING: &str = "Your figures, with those of the reference in brackets:";
 /// Follows the random word that a submission cannot know.
 const MARK: &str = "~measured~";
 
-/// Tells the grader one line, such as `a write takes 4 messages (reference: 2)`. Without a grader, it prints the line.
+/// Tells the grader one line, such as `a write: 4 (2) messages`. Without a grader, it prints the line.
 pub fn tell_measurement(line: impl std::fmt::Display) {
     match std::env::var(SECRET_VARIABLE) {
         Ok(secret) => eprintln!("{secret}{MARK}{line}"),

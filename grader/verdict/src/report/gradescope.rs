@@ -207,6 +207,7 @@ fn output(verdict: &Verdict, presentation: Presentation) -> String {
     }
     let mut paragraphs = vec![format!("{}\n{result}", sanitize::line(&title))];
     paragraphs.push(reasons::of_verdict(verdict));
+    paragraphs.extend(words::measurements(verdict));
     paragraphs.extend(ignored(verdict));
     paragraphs.retain(|paragraph| !paragraph.is_empty());
     paragraphs.join("\n\n")

@@ -100,6 +100,7 @@ fn in_full(blocks: &mut Vec<String>, verdict: &Verdict) {
     if !rows.is_empty() {
         blocks.push(criteria(&rows));
     }
+    blocks.extend(words::measurements(verdict).map(|measured| fenced(&measured, "")));
     let mut told = Told::after_findings(verdict);
     for row in rows.into_iter().filter(|row| Mark::of(row) != Mark::Full) {
         lost(blocks, row, &mut told);

@@ -31,6 +31,10 @@ pub(super) fn render(verdicts: &[Verdict], style: &Style, is_brief: bool) -> Str
         } else {
             all_failures(&mut page, verdict);
         }
+        if let Some(measured) = words::measurements(verdict) {
+            page.paragraph("  ", "  ", Tone::Plain, &measured);
+            page.blank();
+        }
         conclusion(&mut page, verdict);
         if !alone {
             page.blank();

@@ -34,6 +34,24 @@ fn check(report: &str, texts: &[&str]) {
 }
 
 #[test]
+fn what_a_passed_test_has_measured_is_shown() {
+    let mut verdict = samples::passed();
+    assert!(!shown(&verdict).contains("Your figures"));
+    verdict.criteria[0].tests[0].message = Some("a write: 4 (2) messages".to_owned());
+    for format in [
+        Format::Terminal,
+        Format::Markdown,
+        Format::Html,
+        Format::Gradescope,
+    ] {
+        check(
+            &shown_as(format, &verdict),
+            &["Your figures", "a write: 4 (2) messages"],
+        );
+    }
+}
+
+#[test]
 fn a_full_score_is_a_line_a_criterion() {
     let report = shown(&samples::passed());
     check(

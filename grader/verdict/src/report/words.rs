@@ -18,6 +18,17 @@ pub fn failed(test: &TestResult) -> String {
     format!("{} (failed)", sentence(&test.name))
 }
 
+/// What the tests that passed have measured, under a heading.
+pub(super) fn measurements(verdict: &Verdict) -> Option<String> {
+    let tests = verdict.criteria.iter().flat_map(|row| &row.tests);
+    let messages = tests.filter(|test| test.passed());
+    let lines = messages.flat_map(|test| test.message.as_deref().unwrap_or_default().lines());
+    let text: String = lines
+        .map(|line| format!("\n  {}", sanitize::line(line)))
+        .collect();
+    (!text.is_empty()).then(|| format!("{}{text}", spacetime::measurement::HEADING))
+}
+
 /// How a test ended, as a remark after its sentence, if no message says it.
 #[must_use]
 pub fn remark(test: &TestResult) -> Option<&'static str> {

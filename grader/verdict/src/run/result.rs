@@ -21,7 +21,7 @@ pub struct TestResult {
     pub name: String,
     /// What happened.
     pub status: Status,
-    /// What a student can act on; none for a pass.
+    /// What a student can act on. A test that has passed has none, unless it has measured something.
     pub message: Option<String>,
     /// Where in the submission it happened, if it did there.
     pub place: Option<Place>,
@@ -91,6 +91,7 @@ impl TestResult {
             ..Self::not_run(name)
         };
         if status == Status::Passed {
+            result.message = spacetime::measurement::read(&seen.stderr.text, secret);
             return result;
         }
         let panic_mark = Kind::Panic.mark_with(Some(secret));

@@ -39,6 +39,9 @@ pub fn fragment(verdict: &Verdict, heading: u8) -> String {
     if !rows.is_empty() {
         criteria(&mut html, &rows);
     }
+    if let Some(measured) = words::measurements(verdict) {
+        add!(html, "<p class=\"lines\">{}</p>", escaped(&measured));
+    }
     let mut told = Told::after_findings(verdict);
     for row in rows.into_iter().filter(|row| Mark::of(row) != Mark::Full) {
         lost(&mut html, row, heading.clamp(2, 6), &mut told);
