@@ -202,7 +202,10 @@ fn a_transaction_stays_within_its_budget() {
         testbed::check(
             cost.messages <= messages as f64 && cost.entries <= commands as f64,
             &format!("the average cost of a write to {shards} shard(s), each in another group"),
-            &format_args!("{}", cost.to_string().trim()),
+            &format_args!(
+                "{:.1} messages and {:.1} log entries",
+                cost.messages, cost.entries
+            ),
             &format!("at most {messages} messages and {commands} log entries (1.8)"),
         );
     }
@@ -215,7 +218,7 @@ fn a_move_stays_within_its_budget() {
     testbed::check(
         cost.sent <= 5.0 && cost.logged <= 5.0,
         "the average cost of moving a shard of 16,000 bytes between groups that have larger shards too",
-        &format_args!("{}", cost.to_string().trim()),
+        &format_args!("{:.1} bytes sent and {:.1} logged", cost.sent, cost.logged),
         "at most 5 bytes sent and 5 logged for each byte (1.8)",
     );
 }

@@ -1,6 +1,5 @@
 //! What a design costs without faults or conflicts.
 
-use std::fmt;
 use std::time::Duration;
 
 use testbed::ms;
@@ -52,39 +51,28 @@ pub(crate) const REFERENCE_MOVE: MoveCost = MoveCost {
     logged: 1.0,
 };
 
-impl fmt::Display for TransactionCost {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            f,
-            "{:4.1} messages, {:4.1} log entries, {:4.1} round trips",
-            self.messages, self.entries, self.round_trips
-        )
-    }
+/// A figure to one decimal place, and then the reference's.
+fn compare(own: f64, reference: f64) -> String {
+    format!("{} ({reference})", (own * 10.0).round() / 10.0)
 }
 
-impl fmt::Display for MoveCost {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { sent, logged } = self;
-        write!(
-            f,
-            "{sent:4.1} bytes sent and {logged:.1} logged for each byte"
-        )
-    }
-}
-
-/// A line that compares the cost of a transaction on so many groups with the reference's.
 pub(crate) fn compare_transaction(groups: usize, own: TransactionCost) -> String {
     let reference = REFERENCE_TRANSACTIONS[groups - 1];
-    let name = ["1 group: ", "2 groups:", "3 groups:"][groups - 1];
     format!(
-        "a transaction on {name} {own} (reference: {}, {}, {})",
-        reference.messages, reference.entries, reference.round_trips
+        "a write in {}: {} messages, {} log entries, {} round trips",
+        ["1 group", "2 groups", "3 groups"][groups - 1],
+        compare(own.messages, reference.messages),
+        compare(own.entries, reference.entries),
+        compare(own.round_trips, reference.round_trips)
     )
 }
 
 pub(crate) fn compare_move(own: MoveCost) -> String {
-    let MoveCost { sent, logged } = REFERENCE_MOVE;
-    format!("a move of a shard:         {own} (reference: {sent}, {logged})")
+    format!(
+        "a move: {} bytes sent and {} logged for each byte of the shard",
+        compare(own.sent, REFERENCE_MOVE.sent),
+        compare(own.logged, REFERENCE_MOVE.logged)
+    )
 }
 
 /// The plan of a run in which costs are measured.

@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::process::ExitCode;
 
+use spacetime::measurement::HEADING;
 use testbed::{ms, rerun, seed_for};
 
 use crate::simulation::costs;
@@ -84,7 +85,7 @@ fn run_all(seeds: &[u64]) -> Result<String, String> {
         costs::wait_until_idle(run)
     })?;
     Ok(format!(
-        "All scenarios pass. A grade tries other seeds and more scenarios. What your design costs:\n{}",
+        "All scenarios pass. A grade tries other seeds and more scenarios.\n{HEADING}\n{}",
         lines.into_inner()
     ))
 }

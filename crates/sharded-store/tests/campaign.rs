@@ -1,0 +1,102 @@
+//! The reference under the faults of the handout, and the costs that a grade shows for it.
+
+#[allow(dead_code, reason = "the hidden tests use more of the simulation")]
+#[path = "../simulation/mod.rs"]
+mod simulation;
+
+use sharded_store::*;
+use testbed::campaign::{Campaign, Fault, FaultLimits, Injector};
+use testbed::{Random, ms};
+
+use simulation::costs;
+use simulation::layout::Layout;
+use simulation::node::{Host, Input, Node};
+use simulation::plan::Plan;
+use simulation::run::Run;
+use simulation::scenarios::{Stage, storm, storm_with_questions, workload};
+use simulation::search::search;
+use simulation::violation::Outcome;
+
+/// The environment variable with the number of storms, if not 100.
+const STORMS_VARIABLE: &str = "SPLITBRAIN_STORMS";
+
+/// One to four groups, and one to six shards.
+fn draw_plan(seed: u64) -> Plan {
+    let mut random = Random::from_seed(!seed);
+    let groups = Vec::from_iter(1..=1 + random.below(4) as u64);
+    let shards = 0..1 + random.below(6);
+    let owners = Vec::from_iter(shards.map(|_| groups[random.below(groups.len())]));
+    let mut plan = workload(Stage::Both, Layout::new(&groups, &owners), seed, 300);
+    plan.layout.encodes = random.below(4) == 0;
+    for call in plan.calls.iter_mut().filter(|_| random.below(10) == 0) {
+        call.request = Request::Owners;
+    }
+    plan
+}
+
+/// The world injects all faults but deposed leaders, which it does not know of.
+fn work(run: &mut Run<'_, Node>, faults: &Injector) -> Outcome {
+    let reader = run.layout.size();
+    let limits = FaultLimits::lasting_up_to(ms(1_000)).only_if(move |_, node, _| node != reader);
+    run.world.inject(faults, limits);
+    for _ in 0..20 {
+        run.run_for(ms(25))?;
+        for node in run.layout.servers() {
+            let step = format!("{} gets a new leader", run.layout.name(node));
+            if let Some(mut injection) = faults.at(step, &[Fault::Partition]) {
+                let others = run.world.ids().filter(|other| *other != node);
+                let followers = others.filter(|_| injection.below(2) == 0).collect();
+                run.world.input(node, Input::Depose(followers))?;
+            }
+        }
+    }
+    run.world.calm()?;
+    for node in run.layout.servers() {
+        run.world.input(node, Input::Dismiss)?;
+    }
+    run.finish()?;
+    costs::wait_until_idle(run)
+}
+
+fn requests(faults: &Injector) -> Result<(), String> {
+    let plan = draw_plan(faults.seed());
+    Node::cluster(&plan.layout).run_with_faults(faults, |world| {
+        let outcome = work(&mut Run::new(world, &plan), faults);
+        outcome.map_err(|broken| format!("{}: {}", broken.rule, broken.text).into())
+    })
+}
+
+#[test]
+fn the_guarantees_hold_under_the_faults_of_the_handout() {
+    Campaign::new(include_str!("../README.md"))
+        .scenario("requests", 80, requests)
+        .run();
+}
+
+#[test]
+fn the_reference_survives_the_storms_of_the_hidden_tests() {
+    let count = std::env::var(STORMS_VARIABLE).map_or(100, |count| count.parse().unwrap());
+    let mut random = Random::of("storms");
+    for number in 0..count {
+        let seed = random.next();
+        let plan = match Stage::ALL.get(number % 8) {
+            Some(stage) => storm(*stage, seed),
+            None if number % 8 == 4 => storm_with_questions(seed),
+            None => storm(Stage::Both, seed),
+        };
+        if let Err((report, _)) = search::<Node>(&[plan], &|run| run.finish()) {
+            panic!("storm {number}, of seed {seed:#018x}:\n{report}");
+        }
+    }
+}
+
+#[test]
+fn the_figures_that_a_grade_shows_are_those_of_the_reference() {
+    let plan = costs::plan(0);
+    let mut world = Node::cluster(&plan.layout).steer(0);
+    let mut run = Run::new(&mut world, &plan);
+    let measured = [1, 2, 3].map(|groups| costs::of_transaction(&mut run, groups).unwrap());
+    assert_eq!(measured, costs::REFERENCE_TRANSACTIONS);
+    let shown = costs::compare_move(costs::of_move(&mut run).unwrap());
+    assert_eq!(shown, costs::compare_move(costs::REFERENCE_MOVE));
+}
