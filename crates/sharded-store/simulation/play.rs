@@ -116,6 +116,7 @@ impl Playable for Node {
             "transactions are strictly serializable, and each takes effect once",
             move |world| check(world).map_err(|violation| in_one_line(&violation.text)),
         );
+        world.invariant("no shard is lost", cargo::none_is_lost());
     }
 
     fn kind(message: &Wire) -> &'static str {

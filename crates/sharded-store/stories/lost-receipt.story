@@ -8,7 +8,7 @@ exam: no
 > Ana asks for a write to key 0, which is in group 1. She is cut off before she gets an answer.
 do ana write 0
 deliver
-cut ana g1; cut ana g2; cut ana g3; cut ana ctl
+cut ana *
 talk
 
 > Shard 0 moves to group 2.
@@ -18,6 +18,6 @@ finish ops
 > Ana is back. She has heard nothing, so she asks again, and finds the new owner.
 ? Group 1 has executed Ana's write. What does group 2 do with her second try?
 ! It takes the request for a new one. Ana's one write raises the version twice.
-heal ana g1; heal ana g2; heal ana g3; heal ana ctl
+heal ana *
 finish ana
 expect ana found = 0:@0

@@ -21,11 +21,8 @@ do ops move 0 g1
 finish ops
 talk
 
-> The old confirmation arrives at last. Then Ben reads key 0.
-? The message says that group 2 has shard 0, and that was true once. What does Ben find?
-! Nothing. Group 1 has deleted the only copy of Ana's write.
+> The old confirmation arrives at last.
+? The message says that group 2 has shard 0, and that was true once. Which group has the shard afterwards?
+! None. Group 1 has deleted the only copy, and Ana's write with it.
 release late
 talk
-do ben read 0
-finish ben
-expect ben found = 0:ana1@1

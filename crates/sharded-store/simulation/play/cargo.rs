@@ -29,6 +29,25 @@ pub(super) fn shards_in(state: &State) -> Vec<Shard> {
         .collect()
 }
 
+/// Any message can be lost, so a shard that was once in some state must always be in one.
+pub(super) fn none_is_lost() -> impl FnMut(&World<Node>) -> Result<(), String> {
+    let mut copies: BTreeMap<NodeId, Vec<Shard>> = BTreeMap::new();
+    move |world| {
+        let before = Vec::from_iter(copies.values().flatten().copied());
+        for (id, node) in world.nodes() {
+            let may_have_changed = world.last_stepped() == Some(id) || !copies.contains_key(&id);
+            if let Some(state) = node.state().filter(|_| may_have_changed) {
+                copies.insert(id, shards_in(state));
+            }
+        }
+        let is_lost = |shard: &Shard| copies.values().all(|held| !held.contains(shard));
+        match before.into_iter().find(is_lost) {
+            Some(shard) => Err(format!("no group has the data of shard {shard} any more")),
+            None => Ok(()),
+        }
+    }
+}
+
 /// The encoded state of each group after a further client has written the cargo.
 pub(super) fn stocked_states(layout: &Layout) -> BTreeMap<NodeId, Vec<u8>> {
     let mut layout = layout.clone();
