@@ -7,6 +7,7 @@
 mod outline;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) mod server;
+mod stops;
 #[cfg(test)]
 mod tests;
 mod view;
@@ -33,6 +34,11 @@ enum Request {
     Outline { stories: Texts },
     /// The failing run of a seed, as a story.
     Failure { seed: String },
+    /// Where a reader stops in these steps of a story.
+    Stops {
+        start: String,
+        steps: Vec<outline::Step>,
+    },
     /// The state after these moves. `start` is the first line of a saved game.
     View { start: String, moves: Vec<String> },
     /// Par, hints and solution. The code must have the mistake of this story.
@@ -133,6 +139,7 @@ impl Service {
         Ok(match request {
             Request::Outline { stories } => json!(outline::of_exercise(protocol, &read(stories)?)),
             Request::Failure { seed } => json!(outline::of_failure(protocol, &seed)?),
+            Request::Stops { start, steps } => json!(stops::of_story(protocol, &start, &steps)?),
             Request::View { start, moves } => json!(view::after(protocol, &start, &moves)?),
             Request::Hunt { story, stories } => {
                 let stories = read(stories)?;
