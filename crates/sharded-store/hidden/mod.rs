@@ -8,7 +8,7 @@ mod across_groups;
 mod availability_and_budgets;
 mod both_together;
 mod member;
-mod moves;
+mod moving_shards;
 mod one_group;
 mod real_raft;
 // end generated

@@ -171,10 +171,13 @@ pub(crate) fn storm_with_questions(seed: u64) -> Plan {
 pub(crate) fn departure(stage: Stage, seed: u64) -> Plan {
     let mut plan = Plan::new(Layout::new(&[1, 2, 3], &[1, 2, 1]), seed);
     plan.retires_groups = true;
-    let keys: &[Key] = if stage == Stage::Both { &[0, 1] } else { &[0] };
-    plan.write(0, 1, keys);
-    plan.write(30, 2, if stage == Stage::Both { &[1, 2] } else { &[2] });
-    plan.move_shards(60, 3, &[(0, 3), (2, 2)]);
-    plan.update(120, 1, keys);
+    let (first, second): (&[Key], &[Key]) = match stage {
+        Stage::Both => (&[0, 1], &[1, 2]),
+        _ => (&[0], &[2]),
+    };
+    plan.write(0, 1, first);
+    plan.write(30, 2, second);
+    plan.move_shards(60, 3, &[(0, 3), (2, 3)]);
+    plan.update(120, 2, second);
     plan
 }
