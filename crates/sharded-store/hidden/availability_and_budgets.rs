@@ -94,7 +94,7 @@ fn clean_up(
     let deadline = run.world.now() + CLEANUP;
     while let Some(text) = excess(run) {
         if run.world.now() >= deadline {
-            return Err(Violation::new(rule, text, &[]));
+            return Err(Violation::excess(rule, text));
         }
         run.run_for(ms(250))?;
     }

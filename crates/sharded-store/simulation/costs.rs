@@ -113,7 +113,7 @@ pub(crate) fn wait_until_idle(run: &mut Run<'_, Node>) -> Outcome {
                 let text = format!(
                     "5 s after the last answer and the last fault, the groups still make {count} proposals a second"
                 );
-                return Err(Violation::new(IDLE, text, &[]));
+                return Err(Violation::excess(IDLE, text));
             }
         }
     }

@@ -85,10 +85,7 @@ impl Layout {
         match self.address(node) {
             Address::Client(id) => format!("client {id}"),
             Address::Group(group) if self.members > 1 => {
-                format!(
-                    "member {group}{}",
-                    char::from(b'a' + ((node - 1) % self.members) as u8)
-                )
+                format!("member {group}.{}", (node - 1) % self.members + 1)
             }
             Address::Group(CONTROLLER) => "controller".to_owned(),
             Address::Group(group) => format!("group {group}"),

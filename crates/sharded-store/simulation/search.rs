@@ -41,6 +41,14 @@ fn attempt<P: Host>(world: &mut World<P>, plan: &Plan, judge: Judge<'_, P>) -> O
     listed
         .faults
         .retain(|fault| !matches!(fault.harm, Harm::Message(..)));
+    // With the times at which they really began, calls stay in place when earlier ones are taken away.
+    let mut started = Vec::from_iter(&run.history.operations);
+    for call in &mut listed.calls {
+        let node = plan.layout.client(call.client);
+        if let Some(place) = started.iter().position(|operation| operation.node == node) {
+            call.at = started.remove(place).time;
+        }
+    }
     let network = run.network.borrow();
     listed
         .faults
@@ -158,6 +166,8 @@ fn explain<P: Host>((plan, first): &(Plan, Record), judge: Judge<'_, P>) -> Stri
         outcome
     });
     match (failure, last.into_inner()) {
+        // No step is to blame for a state that is too large, or for logs that never rest.
+        (_, Some(failed)) if failed.violation.kind == Kind::WrongValue => failed.record.to_string(),
         (Err(failure), Some(failed)) => {
             let (operations, violation) = (&failed.operations, &failed.violation);
             let picture = report::picture(&plan.layout, &failure.schedule, operations, violation);

@@ -8,7 +8,8 @@ pub(crate) const ONCE: &str = "a transaction takes effect once (1.4)";
 pub(crate) const PROGRESS: &str = "a request finishes within 10 s after the last fault (1.4)";
 pub(crate) const DETERMINISM: &str = "equal logs give equal states (1.4)";
 pub(crate) const OWNERS: &str = "`Move` and `Owners` are linearizable (1.5)";
-pub(crate) const AVAILABLE: &str = "a transaction needs only the groups that 1.8 names";
+pub(crate) const AVAILABLE: &str =
+    "a transaction finishes while groups that it does not need are out of reach (1.8)";
 pub(crate) const IDLE: &str = "an idle store proposes nothing (1.8)";
 
 pub(crate) type Outcome<T = ()> = Result<T, Violation>;
@@ -30,6 +31,14 @@ impl Violation {
             rule,
             text,
             operations: operations.to_vec(),
+        }
+    }
+
+    /// A figure is beyond its limit.
+    pub(crate) fn excess(rule: &'static str, text: String) -> Self {
+        Self {
+            kind: Kind::WrongValue,
+            ..Self::new(rule, text, &[])
         }
     }
 

@@ -1,6 +1,7 @@
 //! A transaction, and what its shards say to each other.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
@@ -9,10 +10,17 @@ use crate::request::{ClientId, Key, Reply, Shard, Version};
 pub(crate) type Values = BTreeMap<Key, (Version, String)>;
 
 /// A retry has the id of the first try. A client uses a higher `sequence` only after it has the answer to this one.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct RequestId {
     pub(crate) client: ClientId,
     pub(crate) sequence: u64,
+}
+
+/// Short, since the picture of a failed run shows many messages.
+impl fmt::Debug for RequestId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "request {}.{}", self.client, self.sequence)
+    }
 }
 
 /// What a transaction does in one shard.
@@ -73,12 +81,26 @@ pub(crate) enum Phase {
 }
 
 /// A message from one shard to another.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Envelope {
     pub(crate) phase: Phase,
     pub(crate) id: RequestId,
     pub(crate) from: Shard,
     pub(crate) to: Shard,
+}
+
+impl fmt::Debug for Envelope {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let id = self.id;
+        match &self.phase {
+            Phase::Prepare(keys) => write!(f, "Prepare {id:?}, {keys:?}"),
+            Phase::Vote(values) => write!(f, "Vote for {id:?}, {values:?}"),
+            Phase::Commit(writes) => write!(f, "Commit {id:?}, {writes:?}"),
+            Phase::Abort => write!(f, "Abort {id:?}"),
+            Phase::Released => write!(f, "Released {id:?}"),
+        }?;
+        write!(f, ", shard {} to {}", self.from, self.to)
+    }
 }
 
 impl Envelope {
