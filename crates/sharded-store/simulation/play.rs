@@ -172,7 +172,10 @@ impl Playable for Node {
             ],
             "ops" => &[("Move", "move {shard=0|1|2|3|4|5} {to=g1|g2|g3}")],
             _ => &[
-                ("Replace the leader", "depose {unnoticed by=ana|ben|ops}"),
+                (
+                    "Elect a leader, and keep the old one",
+                    "depose {for=ana|ben|ops}",
+                ),
                 ("Let the old leader step down", "dismiss"),
             ],
         };
@@ -252,7 +255,7 @@ fn found(caller: &Caller) -> Vec<String> {
     match caller.replies.last() {
         Some(Reply::Done { before, .. }) if !caller.is_busy() => before
             .iter()
-            .map(|(key, (version, value))| format!("{key}:{value}@{version}"))
+            .map(|(key, (version, value))| format!("{key}:{}@{version}", picture::or_empty(value)))
             .collect(),
         _ => Vec::new(),
     }

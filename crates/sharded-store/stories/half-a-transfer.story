@@ -2,6 +2,7 @@ title: Half a transfer
 sections: 1.6 1.4
 mistake: A transaction that only reads does not wait for locks.
 rule: A read waits until the outcome of an earlier transaction on its key is known.
+par: do ana write 0 1; settle ana g1; deliver g1 g2; deliver g2 g2; deliver g2 g1; deliver g1 g1; deliver g1 ana; do ben read 1; settle ben g2
 nodes ctl g1 g2 g3 ana ben ops
 exam: no
 

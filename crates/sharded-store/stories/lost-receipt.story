@@ -2,6 +2,7 @@ title: The lost receipt
 sections: 1.4 1.5
 mistake: A shard's values move, and the record of the requests that it has executed stays behind.
 rule: Whatever recognises a repeated request moves with the shard.
+par: do ana write 0; deliver ana g1; cut g1 ana; do ops move 0 g2; settle; timeout ana tick; timeout ana tick; settle
 nodes ctl g1 g2 g3 ana ben ops
 exam: no
 
@@ -20,4 +21,4 @@ finish ops
 ! It takes the request for a new one. Ana's one write raises the version twice.
 heal ana *
 finish ana
-expect ana found = 0:@0
+expect ana found = 0:empty@0

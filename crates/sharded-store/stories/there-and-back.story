@@ -2,6 +2,7 @@ title: There and back
 sections: 1.5 1.4
 mistake: A group deletes a shard whenever it hears that the shard has arrived elsewhere.
 rule: A message about a move counts only for that move.
+par: do ana write 0; settle; do ops move 0 g2; settle ops ctl; settle ctl g1; deliver g1 g2; deliver g2 g2; timeout ctl tick; timeout ctl tick; deliver; deliver #13; deliver; settle g1 ctl; deliver ctl ops; do ops move 0 g1; settle ops ctl; settle ctl g2; deliver #24; settle
 nodes ctl g1 g2 g3 ana ben ops
 exam: no
 

@@ -2,6 +2,7 @@ title: Yesterday's leader
 sections: 1.4 1.3
 mistake: A leader answers a read from its own state.
 rule: A read goes through the log, like a write.
+par: do g1 depose ben; do ana write 0; settle; do ben read 0; settle
 nodes ctl g1 g2 g3 ana ben ops
 exam: no
 

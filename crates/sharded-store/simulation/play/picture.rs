@@ -58,10 +58,13 @@ fn answer(caller: &Caller) -> Part {
     let mut items = Vec::new();
     if let Some(Reply::Done { before, .. }) = caller.replies.last() {
         for (key, (version, value)) in before {
-            let value = if value.is_empty() { "empty" } else { value };
-            let item = Item::new(format!("{key}: {value}")).colour(key + 1);
+            let item = Item::new(format!("{key}: {}", or_empty(value))).colour(key + 1);
             items.push(item.note(format!("v{version}")));
         }
     }
     Part::items("last transaction found", items)
+}
+
+pub(super) fn or_empty(value: &str) -> &str {
+    if value.is_empty() { "empty" } else { value }
 }
