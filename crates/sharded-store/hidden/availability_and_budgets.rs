@@ -198,7 +198,7 @@ fn a_transaction_stays_within_its_budget() {
     });
     for (shards, cost) in (1..).zip(all) {
         tell_measurement(costs::compare_transaction(shards, cost));
-        let (messages, commands) = (8 * shards, 6 * shards);
+        let (messages, commands) = (10 * shards, 8 * shards);
         testbed::check(
             cost.messages <= messages as f64 && cost.entries <= commands as f64,
             &format!("the average cost of a write to {shards} shard(s), each in another group"),

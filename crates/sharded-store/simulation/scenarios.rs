@@ -45,10 +45,12 @@ pub(crate) fn script(stage: Stage, seed: u64) -> Plan {
         }
         Stage::AcrossGroups => {
             plan.write(0, 1, &[0, 1]);
-            plan.read(40, 2, &[1]);
-            plan.update(60, 3, &[0, 1]);
-            plan.update(100, 1, &[0, 1]);
-            plan.read(140, 2, &[0, 1]);
+            for key in [0, 1, 0] {
+                plan.read(40, 2, &[key]);
+            }
+            plan.update(80, 3, &[0, 1]);
+            plan.update(120, 1, &[0, 1]);
+            plan.read(160, 2, &[0, 1]);
         }
         Stage::Both => {
             plan.write(0, 1, &[0, 1]);
