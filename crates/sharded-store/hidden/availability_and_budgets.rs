@@ -7,7 +7,7 @@ use testbed::ms;
 
 use super::simulation::costs::{self, CLEANUP, large_write, state_bytes, wait_until_idle};
 use super::simulation::node::Node;
-use super::simulation::plan::{Harm, Plan, transaction};
+use super::simulation::plan::{Fate, Harm, Plan, transaction};
 use super::simulation::run::Run;
 use super::simulation::scenarios::{Stage, storm};
 use super::simulation::search::sweep;
@@ -39,6 +39,28 @@ fn write_urgently(plan: &mut Plan, client: u64, keys: &[Key]) {
     plan.write(RESTED + 1_000, client, keys).is_urgent = true;
 }
 
+/// One message of a transaction across groups arrives twice. It must leave nothing behind that only another group can clear.
+fn alone_after_a_late_copy() -> Vec<Plan> {
+    let mut first = standard("a late copy");
+    first.write(0, 1, &[0, 1]);
+    let is_copy = |harm: &Harm| matches!(harm, Harm::Message(.., Fate::Repeated));
+    let mut plans = Vec::new();
+    for copied in sweep(&first, ms(0)) {
+        if !copied.faults.iter().any(|fault| is_copy(&fault.harm)) {
+            continue;
+        }
+        for (key, other) in [(0, 2), (1, 1)] {
+            let mut plan = copied.clone();
+            for group in [CONTROLLER, other, 3] {
+                plan.harm(RESTED, 0, Harm::Stop(plan.layout.group(group)));
+            }
+            write_urgently(&mut plan, 2, &[key]);
+            plans.push(plan);
+        }
+    }
+    plans
+}
+
 #[test]
 fn a_transaction_needs_only_its_own_groups() {
     let mut alone = after_a_move("one group alone");
@@ -63,6 +85,7 @@ fn a_transaction_needs_only_its_own_groups() {
     write_urgently(&mut two_of_three, 1, &[0, 2]);
     write_urgently(&mut two_of_three, 2, &[1, 5]);
     check(&[alone, separated, two_of_three]);
+    check_with::<Node>(&alone_after_a_late_copy(), &|run| run.complete());
 }
 
 #[test]

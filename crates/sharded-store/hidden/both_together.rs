@@ -59,7 +59,21 @@ fn no_transaction_needs_a_group_that_has_left() {
     ));
 }
 
+/// An order can differ only where several things wait. So group 2 is cut off, and requests pile up behind a transaction.
 #[test]
 fn replicas_stay_equal_through_transactions_and_moves() {
-    check_replicas("both, replicas", Stage::Both);
+    let mut plans = Vec::new();
+    for keys in [&[0][..], &[0, 1], &[0, 2]] {
+        for start in (0..24).step_by(4) {
+            let mut plan = standard("requests pile up");
+            plan.write(0, 1, &[0, 1]);
+            plan.harm(start, 500, Harm::Isolate(plan.layout.group(2)));
+            for client in 2..=4 {
+                plan.write(40, client, keys);
+                plan.move_shards(0, client, &[(client as usize - 2, client % 3 + 1)]);
+            }
+            plans.push(plan);
+        }
+    }
+    check_replicas("both, replicas", Stage::Both, plans);
 }

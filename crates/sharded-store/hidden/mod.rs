@@ -40,7 +40,8 @@ fn check(plans: &[Plan]) {
 /// Tries a fault at each step, and all messages twice.
 #[track_caller]
 fn check_every_step(plan: &Plan) {
-    check(&[echoes(plan), sweep(plan, ms(0))].concat());
+    check(&sweep(plan, ms(0)));
+    check(&echoes(plan));
 }
 
 fn seed(test: &str) -> u64 {
@@ -66,10 +67,10 @@ fn check_storms(test: &str, count: usize, stage: Stage) {
     }
 }
 
-/// Storms with a second replica of each group. The answers are not checked, since other tests do that.
+/// These plans and some storms, with a second replica of each group. Other tests check the answers.
 #[track_caller]
-fn check_replicas(test: &str, stage: Stage) {
-    let mut plans = draw(test, 12, |seed| scenarios::storm(stage, seed));
+fn check_replicas(test: &str, stage: Stage, mut plans: Vec<Plan>) {
+    plans.extend(draw(test, 12, |seed| scenarios::storm(stage, seed)));
     for plan in &mut plans {
         plan.layout.encodes = true;
     }

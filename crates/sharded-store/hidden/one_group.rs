@@ -56,5 +56,5 @@ fn a_request_finishes_after_an_outage_of_a_minute() {
 
 #[test]
 fn the_replicas_of_one_group_stay_equal() {
-    check_replicas("one group, replicas", Stage::OneGroup);
+    check_replicas("one group, replicas", Stage::OneGroup, Vec::new());
 }
