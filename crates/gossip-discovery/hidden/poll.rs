@@ -5,8 +5,11 @@ use std::task::{Context, Poll, Waker};
 
 /// The result of a future. Nothing else runs, so it has nothing to wait for.
 pub(super) fn now<T>(future: impl Future<Output = T>) -> T {
-    let result = try_to_finish(&mut pin!(future));
-    result.expect("the last call has not returned, although no other call is running")
+    let Some(result) = try_to_finish(&mut pin!(future)) else {
+        let message = "the last call has not returned, although no other call is running";
+        panic!("{}", testbed::not_returned(message));
+    };
+    result
 }
 
 /// The result of a future, if it has one before it has to wait for something else.

@@ -1,6 +1,6 @@
 //! The phrases by which the message of a failed test told its kind before there was a [record](crate::failure).
 //!
-//! The grader still reads them in stored reports, and in hidden tests that spell them out. So they never change.
+//! The grader still reads them in results that were stored without one. So they never change.
 
 /// Begins the message of a simulated cluster whose invariant was violated.
 pub const BROKEN: &str = "broken: ";

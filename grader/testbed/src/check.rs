@@ -24,11 +24,20 @@ pub fn check_eq<T: Debug + PartialEq>(action: &str, actual: T, expected: T, rule
 /// At the caller's line.
 #[track_caller]
 pub fn check_text(action: &str, actual: impl Display, expected: impl Display, rule: &str) {
-    let actual = format!("[{actual}]");
-    let expected = format!("[{expected}]");
-    if actual != expected {
-        fail(action, actual, expected, rule);
+    let texts = [actual.to_string(), expected.to_string()];
+    if texts[0] == texts[1] {
+        return;
     }
+    // Without brackets, an empty text or a space at its end would not show.
+    let needs_brackets = texts
+        .iter()
+        .any(|text| text.is_empty() || text.trim() != text);
+    let [actual, expected] = if needs_brackets {
+        texts.map(|text| format!("[{text}]"))
+    } else {
+        texts
+    };
+    fail(action, actual, expected, rule);
 }
 
 /// Fails unless `holds`, for results that need not equal one value: `expected` says which do, and why.
@@ -65,6 +74,12 @@ pub fn no_progress_if(does_too_little: bool, text: impl Display) -> String {
     }
 }
 
+/// Marks a failure's message as a hang: a call has not returned. A report does not call the test's rule broken then.
+#[must_use]
+pub fn not_returned(text: impl Display) -> String {
+    Kind::Hang.mark(text)
+}
+
 /// Marks a failure's message as that of a step which only prepares the test, such as the election before
 /// a test of commitment. A report does not call the test's rule broken then.
 #[must_use]
@@ -88,6 +103,12 @@ mod tests {
     fn values_of_different_types_are_compared_as_text() {
         check_text("the count", 2, "2", "one for each node (1.2)");
         check_text("the owner", "", 'a', "the first node (1.3)");
+    }
+
+    #[test]
+    #[should_panic(expected = "the values\n  got:      {1}\n  expected: {}\n")]
+    fn texts_that_show_by_themselves_get_no_brackets() {
+        check_text("the values", "{1}", "{}", "a removal lasts (1.9)");
     }
 
     #[test]

@@ -8,8 +8,7 @@ use super::options::Options;
 use crate::compile::{self, Binary, CompileFault, Compiled, Diagnostic, Recipe};
 use crate::run::{self, Case, NegativeControls, TestDeadlines};
 use crate::score::TestResult;
-use crate::stage::{self, Names, Plan, StageFault, StagedTest, Suite};
-use rules::source::Files;
+use crate::stage::{self, StageFault, StagedTest};
 use rules::spec::Permission;
 use sandbox::{Limits, Profile, RunnerSpec, SandboxFault};
 
@@ -22,19 +21,7 @@ const SHRINK_VARIABLE: &str = "SPLITBRAIN_SHRINK";
 pub const HIDDEN: &str = "hidden";
 
 /// What is to be built.
-#[derive(Debug)]
-pub struct BuildRequest<'a> {
-    /// The sources.
-    pub files: &'a Files,
-    /// The suites, each under its name.
-    pub suites: &'a [(&'a str, &'a Suite)],
-    /// Items that prove the contract, if it is to be proven.
-    pub probes: Option<&'a str>,
-    /// The crate's own name, if a suite uses it.
-    pub own_name: Option<&'a str>,
-    /// The random names to use.
-    pub names: &'a Names,
-}
+pub use crate::stage::Plan as BuildRequest;
 
 /// What came of building.
 #[derive(Debug)]
@@ -89,15 +76,8 @@ pub(super) fn build_by(
     request: &BuildRequest<'_>,
     profile: Profile,
 ) -> Result<Built, BuildFault> {
-    let plan = Plan {
-        own_name: request.own_name,
-        files: request.files,
-        suites: request.suites,
-        probes: request.probes,
-        names: request.names,
-    };
     let folder = kit.workplace.folder();
-    let staged = stage::stage(&folder.join("stage"), &plan)?;
+    let staged = stage::stage(&folder.join("stage"), request)?;
     let compiled = compile::compile(recipe, &staged, profile, folder)?;
     Ok(match compiled {
         Compiled::Binary(binary) => Built::Ready(TestBinary {
@@ -152,18 +132,7 @@ pub(super) fn run_within(
         cases: cases.to_vec(),
         controls,
     };
-    let mut results = run::run(&plan, deadlines, None)?;
-    for result in &mut results {
-        result.heed_phrases(&|phrase| spells_out(&kit.hidden.files, phrase));
-    }
-    Ok(results)
-}
-
-/// Whether hidden tests write one of the [old phrases](spacetime::phrase) themselves.
-fn spells_out(tests: &Files, phrase: &str) -> bool {
-    let lines = tests.values().flat_map(|text| text.lines());
-    let mut code = lines.filter(|line| !line.trim_start().starts_with("//"));
-    code.any(|line| line.contains(phrase.trim_end()) || line.contains("spacetime::"))
+    run::run(&plan, deadlines, None)
 }
 
 /// The sandbox in which the exercise's hidden tests run, for another `binary`.

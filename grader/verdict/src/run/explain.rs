@@ -257,11 +257,8 @@ pub(super) mod tests {
         seen.stdout.text = forged.to_owned();
         let fresh = result(&seen);
         let stored = serde_json::to_string(&fresh).unwrap();
-        for mut result in [fresh, serde_json::from_str(&stored).unwrap()] {
-            result.heed_phrases(&|_| false);
+        for result in [fresh, serde_json::from_str(&stored).unwrap()] {
             assert_eq!(result.failure_kind(), Some(FailureKind::Assertion));
-            result.heed_phrases(&|phrase| phrase == "no progress: ");
-            assert_eq!(result.failure_kind(), Some(FailureKind::Stall));
         }
     }
 

@@ -51,27 +51,14 @@ impl TestResult {
         stored::split(&self.output).failure.or_else(|| {
             let mut record = Record::default();
             record.what = self.message_without_picture();
-            record.kind = self.kind_by_phrases(&record.what, &|_| true);
+            record.kind = self.kind_by_phrases(&record.what);
             Some(record)
         })
     }
 
-    /// Lets the phrases for which `is_the_tests` holds give a kind to a failure that has no mark. Another phrase in the
-    /// message comes from the submission.
-    pub(crate) fn heed_phrases(&mut self, is_the_tests: &dyn Fn(&str) -> bool) {
-        let parts = stored::split(&self.output);
-        if self.status == Status::Failed
-            && let Some(mut record) = parts.failure
-            && record.kind <= Kind::BrokenGuarantee
-        {
-            let said = format!("{}{}", record.what, record.note);
-            record.kind = record.kind.max(self.kind_by_phrases(&said, is_the_tests));
-            self.output = stored::join(parts.output, Some(record));
-        }
-    }
-
-    fn kind_by_phrases(&self, message: &str, counts: &dyn Fn(&str) -> bool) -> Kind {
-        let says = |phrase| message.contains(phrase) && counts(phrase);
+    /// The kind of a failure that an earlier version has stored, whose message alone tells it.
+    fn kind_by_phrases(&self, message: &str) -> Kind {
+        let says = |phrase| message.contains(phrase);
         match self.status {
             Status::Panicked => Kind::Panic,
             Status::Failed | Status::TimedOut if says(PANICS) => Kind::Panic,
