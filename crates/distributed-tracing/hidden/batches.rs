@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use testbed::{MANY, block_on};
 
 use super::fixture::{Fixture, Outcome, Probe, end_spans, limits, names, stats};
-use super::waiting::{GUARD, HOUR, eventually, let_threads_run};
+use super::waiting::{GUARD, HOUR, eventually_lists, let_threads_run};
 use super::{check, check_eq, check_text};
 use crate::{
     BatchConfig, ExportError, OpenTelemetryLayer, Span, SpanContext, SpanExporter, SpanId, TraceId,
@@ -194,7 +194,7 @@ fn wait_of_an_overdue_span(scheduled_delay: Duration) -> Duration {
     let released = Instant::now();
     probe.release();
     let rule = "a span leaves when it has waited for `scheduled_delay` (1.6)";
-    eventually("the exported spans", || probe.names(), names(0..5), rule);
+    eventually_lists("the exported spans", || probe.names(), names(0..5), rule);
     released.elapsed()
 }
 

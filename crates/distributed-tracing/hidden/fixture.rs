@@ -5,7 +5,7 @@ use std::panic::resume_unwind;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard};
 use std::time::Duration;
 
-use super::waiting::{Background, HOUR, eventually};
+use super::waiting::{Background, HOUR, eventually, eventually_lists};
 use crate::{BatchConfig, ExportError, ExportStats, Span, SpanExporter, TracerProvider};
 
 #[derive(Clone, Copy)]
@@ -91,7 +91,7 @@ impl Probe {
     #[track_caller]
     pub fn expect_batches(&self, sizes: &[usize], rule: &str) {
         let what = "the sizes of the batches that the exporter was called with";
-        eventually(what, || self.batch_sizes(), sizes.to_vec(), rule);
+        eventually_lists(what, || self.batch_sizes(), sizes.to_vec(), rule);
     }
 }
 

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use testbed::MANY;
 
 use super::fixture::{Fixture, Outcome, Probe, end_spans, limits, names, stats};
-use super::waiting::{HOUR, eventually, let_threads_run, wait_briefly};
+use super::waiting::{HOUR, eventually, eventually_lists, let_threads_run, wait_briefly};
 use super::{check, check_eq};
 use crate::{
     ExportStats, OpenTelemetryLayer, SpanContext, SpanStatus, TracerProvider, TracingSubscriber,
@@ -39,9 +39,14 @@ fn ending_a_span_never_waits_for_an_exporter() {
     let fixture = Fixture::new(limits(64, 8), 1);
     let probe = &fixture.probes[0];
     probe.hold_after(0);
+    let never_waits = "ending a span never waits for an exporter (1.7)";
+    let end = |count| {
+        let ending = fixture.in_background(move |provider| end_spans(provider, 0..count));
+        ending.must_return(&format!("ending {count} spans"), never_waits);
+    };
     // Spans keep ending until the exporter has been called, however the submission forms its batches.
     let exporter_is_busy = || {
-        fixture.end_spans(0..64);
+        end(64);
         let _ = fixture.in_background(|provider| provider.force_flush(Duration::ZERO));
         !probe.batch_sizes().is_empty()
     };
@@ -52,11 +57,11 @@ fn ending_a_span_never_waits_for_an_exporter() {
         true,
         rule,
     );
-    fixture.end_spans(0..5000);
+    end(5000);
     let ending = fixture.in_background(end_unusual_spans);
-    ending.result(
+    ending.must_return(
         "ending a failed span, a large one, one of `tracing` and one during a panic",
-        "ending a span never waits for an exporter (1.7)",
+        never_waits,
     );
 }
 
@@ -72,7 +77,7 @@ fn ending_a_span_does_not_wait_for_a_flush_or_a_shutdown() {
     let rule = "it never waits, not even while another thread waits for the exporter (1.7)";
     fixture
         .in_background(|provider| end_spans(provider, 2..4))
-        .result(
+        .must_return(
             "ending 2 spans during `force_flush`, with a stuck exporter",
             rule,
         );
@@ -80,7 +85,7 @@ fn ending_a_span_does_not_wait_for_a_flush_or_a_shutdown() {
     let_threads_run();
     fixture
         .in_background(|provider| end_spans(provider, 4..6))
-        .result(
+        .must_return(
             "ending 2 spans during `shutdown`, with a stuck exporter",
             rule,
         );
@@ -257,7 +262,7 @@ fn a_batch_that_fails_or_panics_is_counted_and_the_next_one_is_exported() {
         let probe = &fixture.probes[0];
         probe.script([outcome, Outcome::Confirm, outcome]);
         fixture.end_spans(0..40);
-        eventually(
+        eventually_lists(
             &format!(
                 "the spans that the exporter was called with, if its first and third call {how}"
             ),
@@ -267,7 +272,7 @@ fn a_batch_that_fails_or_panics_is_counted_and_the_next_one_is_exported() {
         );
         let sizes = probe.batch_sizes();
         let failed = sizes.iter().take(3).step_by(2).sum::<usize>() as u64;
-        eventually(
+        eventually_lists(
             &format!("the counts after the batches {sizes:?}, of which the first and third {how}"),
             || fixture.stats(),
             vec![stats(0, 40 - failed, failed, 0)],
@@ -290,6 +295,6 @@ fn a_stuck_exporter_costs_the_others_nothing() {
         let mut expected = vec![stats(0, 50, 0, 0); 2];
         expected[stuck] = stats(11, 0, 0, 39);
         let what = format!("the counts of two exporters, of which number {stuck} is stuck");
-        eventually(&what, || fixture.stats(), expected, rule);
+        eventually_lists(&what, || fixture.stats(), expected, rule);
     }
 }

@@ -72,10 +72,17 @@ fn shutdown_delivers_the_spans_that_have_ended() {
 
 #[test]
 fn shutdown_returns_although_the_exporter_never_does() {
+    let shut_down = |fixture: &Fixture, timeout| {
+        let shutdown = fixture.in_background(move |provider| provider.shutdown(timeout));
+        shutdown.must_return(
+            &format!("`shutdown({timeout:?})`"),
+            "it returns after its timeout (1.8)",
+        );
+    };
     let fixture = Fixture::new(limits(100, 10), 1);
     fixture.probes[0].hold_after(0);
     fixture.end_spans(0..5);
-    fixture.shutdown(Duration::from_millis(200));
+    shut_down(&fixture, Duration::from_millis(200));
     let was_called = || !fixture.probes[0].batch_sizes().is_empty();
     // On a busy machine the timeout may pass before the exporter's thread runs.
     let was_counted = || fixture.stats().iter().any(|count| count.dropped > 0);
@@ -86,7 +93,7 @@ fn shutdown_returns_although_the_exporter_never_does() {
         true,
         "spans do not vanish (1.8)",
     );
-    fixture.shutdown(SHORT);
+    shut_down(&fixture, SHORT);
 
     // Without any time, with a full queue, and while another thread waits in a flush.
     let config = BatchConfig {
@@ -99,14 +106,14 @@ fn shutdown_returns_although_the_exporter_never_does() {
     let _flush = fixture.in_background(|provider| provider.force_flush(HOUR));
     let_threads_run();
     fixture.end_spans(2..9);
-    fixture.shutdown(Duration::ZERO);
+    shut_down(&fixture, Duration::ZERO);
 
     let provider = build_provider(limits(4, 2), &fixture.probes);
     Background::start(move || {
         end_spans(&provider, 0..2);
         let_threads_run();
     })
-    .result(
+    .must_return(
         "a drop with a stuck exporter",
         "it is a shutdown with `drop_timeout`, here 0 (1.8)",
     );
@@ -158,7 +165,7 @@ fn shutdown_returns_although_slow_exporters_keep_answering() {
         let (started, before) = (Instant::now(), answers.load(Ordering::Relaxed));
         fixture
             .in_background(|provider| provider.shutdown(Duration::from_millis(250)))
-            .result(
+            .must_return(
                 "`shutdown(250 ms)` with 20 exporters that each need 10 s for their batches",
                 "the timeout counts from the call: no answer and no other exporter extends it (1.8)",
             );

@@ -7,24 +7,45 @@ use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
+use testbed::{no_progress_if, not_returned};
+
 /// How long a test waits for an effect that takes milliseconds.
 pub const GUARD: Duration = Duration::from_secs(4);
 /// A timeout or delay that no test reaches.
 pub const HOUR: Duration = Duration::from_secs(3600);
 
-/// Waits until `observe` returns `expected`.
+/// Waits until `observe` returns `expected`. A value that stays below it is a stall.
 #[track_caller]
-pub fn eventually<T: Debug + PartialEq>(
+pub fn eventually<T: Debug + PartialOrd>(
     what: &str,
-    mut observe: impl FnMut() -> T,
+    observe: impl FnMut() -> T,
     expected: T,
     rule: &str,
 ) {
+    let found = last_observed(observe, &expected);
+    let what = no_progress_if(found < expected, what);
+    super::check_eq(&what, found, expected, rule);
+}
+
+/// As [`eventually`], for a list. Only one that lacks items at its end is a stall.
+#[track_caller]
+pub fn eventually_lists<T: Debug + PartialEq>(
+    what: &str,
+    observe: impl FnMut() -> Vec<T>,
+    expected: Vec<T>,
+    rule: &str,
+) {
+    let found = last_observed(observe, &expected);
+    let what = no_progress_if(expected.starts_with(&found), what);
+    super::check_eq(&what, found, expected, rule);
+}
+
+fn last_observed<T: PartialEq>(mut observe: impl FnMut() -> T, expected: &T) -> T {
     let started = Instant::now();
-    while observe() != expected && started.elapsed() < GUARD {
+    while observe() != *expected && started.elapsed() < GUARD {
         thread::sleep(Duration::from_millis(2));
     }
-    super::check_eq(what, observe(), expected, rule);
+    observe()
 }
 
 /// Gives other threads the time to do what they must not do. It waits for new threads in turn, and so for longer
@@ -62,8 +83,15 @@ impl<T: Send + 'static> Background<T> {
         self.thread.is_finished()
     }
 
+    /// A call that does not return is a hang, which keeps the test from checking its essential rule.
     #[track_caller]
     pub fn result(self, what: &str, rule: &str) -> T {
+        self.must_return(&not_returned(what), rule)
+    }
+
+    /// As [`result`](Self::result), for a test whose essential rule is that this call returns.
+    #[track_caller]
+    pub fn must_return(self, what: &str, rule: &str) -> T {
         match self.result.recv_timeout(GUARD) {
             Ok(result) => result,
             Err(RecvTimeoutError::Disconnected) => resume_unwind(self.thread.join().unwrap_err()),
