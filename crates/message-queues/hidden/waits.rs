@@ -4,7 +4,7 @@ use std::fmt::Debug;
 use std::time::Duration;
 
 use mock_brokers::{MockBroker, Protocol};
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
 use super::brokers::{job, text};
 use super::report::in_context;
@@ -55,25 +55,32 @@ pub(super) async fn try_take(
     next
 }
 
-/// Calls `before` and `next` in turns, until `next` returns a message.
+/// Calls `before` and `next` in turns, until `next` returns a message. While `next` keeps saying that there is none, the
+/// message counts as lost. Calls that keep failing, or do not return, are a stall.
 async fn take_after(
     before: impl AsyncFn() -> Result<(), QueueError>,
     subscription: &mut Subscription,
     expected: &str,
 ) -> Message {
     let mut last = "it has not returned".to_owned();
+    let mut last_empty = None;
     let wait = async {
         loop {
             last = match (before().await, try_take(subscription).await) {
                 (_, Ok(Some(message))) => return message,
                 (Err(error), _) => format!("the last publish returned Err({error:?})"),
-                (_, next) => format!("its last result was {next:?}"),
+                (_, Err(error)) => format!("its last result was Err({error:?})"),
+                (_, Ok(None)) => {
+                    last_empty = Some(Instant::now());
+                    "its last result was Ok(None)".to_owned()
+                }
             };
         }
     };
     let message = timeout(LIMIT, wait).await;
     message.unwrap_or_else(|_| {
-        let action = in_context("`next`");
+        let is_stall = last_empty.is_none_or(|time| time.elapsed() > LIMIT / 2);
+        let action = testbed::no_progress_if(is_stall, in_context("`next`"));
         panic!("{action} returned no message for {LIMIT:?}, and {last}; expected {expected}")
     })
 }
