@@ -302,11 +302,9 @@ async fn half_a_copy_is_thrown_away() {
         "[0, 1, 2, 3, 4]: such a snapshot is incomplete, so the follower keeps its records",
     );
     is_whole.store(true, Ordering::Relaxed);
-    let came = nodes.until(
-        "only order 7 at the follower, from a complete snapshot",
-        async |nodes| nodes.orders(1, 0..10).await.into_keys().eq([7]),
-    );
-    came.await;
+    let snapshot = [(7, "tea".to_owned())].into();
+    let rule = "a complete snapshot replaces all records (1.4)";
+    nodes.until_has(1, 0..10, &snapshot, rule).await;
 }
 
 #[tokio::test(start_paused = true)]

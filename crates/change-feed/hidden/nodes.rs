@@ -207,7 +207,8 @@ impl Nodes {
         node.manager.get_state().await
     }
 
-    /// Waits until `done` holds, and says how long that took. Fails after 150 s.
+    /// Waits until `done` holds, and says how long that took. After 150 s that is a stall, so records are awaited with
+    /// [`until_has`](Self::until_has), which also sees wrong ones.
     pub(crate) async fn until(&self, what: &str, done: impl AsyncFn(&Self) -> bool) -> Duration {
         let start = Instant::now();
         while !done(self).await {
