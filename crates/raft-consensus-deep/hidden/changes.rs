@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use testbed::{check, check_eq};
 
 use super::crashes::at_every_effect;
-use super::rules::{Broken, Rule, marked};
+use super::rules::{Broken, Rule, story};
 use super::spread::Spread;
 use super::steering::Cluster;
 use super::storm::{Weather, all_keep};
@@ -79,14 +79,6 @@ fn a_crash_at_any_point_of_a_change_does_not_stop_the_cluster() {
         change(cluster, &[2])?;
         (0..12).try_for_each(|_| cluster.tick(&[1, 2]))
     });
-}
-
-#[track_caller]
-pub(super) fn story<T>(played: Result<T, Broken>) -> T {
-    match played {
-        Ok(result) => result,
-        Err(broken) => panic!("{}", marked(broken)),
-    }
 }
 
 /// Server 1 leads the servers 1 to 3, and all have its first entry. 4 and 5 wait.

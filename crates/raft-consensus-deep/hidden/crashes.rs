@@ -1,6 +1,6 @@
 //! One crash at every place of a fixed history: between any two effects of any member.
 
-use super::rules::{Broken, Rule, marked};
+use super::rules::{Broken, Rule, story};
 use super::steering::Cluster;
 
 /// Plays `script` again and again, each time with a crash before another effect. In the end all messages arrive, and the
@@ -12,13 +12,13 @@ pub(super) fn at_every_effect(
     script: impl Fn(&mut Cluster) -> Result<(), Broken>,
 ) {
     let mut whole = start();
-    let undisturbed = script(&mut whole).map_err(marked);
+    story(script(&mut whole));
     let effects = whole.shared.borrow().effects;
     testbed::check(
-        undisturbed.is_ok() && effects > 0,
-        "the history without a crash",
-        &undisturbed,
-        "members that elect a leader and do what it is asked",
+        effects > 0,
+        "the number of effects in the history without a crash",
+        &effects,
+        "some: the members elect a leader, and do what it is asked",
     );
     for effect in 0..effects {
         let mut cluster = start();

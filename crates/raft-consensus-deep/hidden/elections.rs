@@ -2,10 +2,11 @@
 
 use testbed::{check, check_eq};
 
-use super::changes::{led_by_1, story};
+use super::changes::led_by_1;
 use super::labels::label;
 use super::parts::votes;
 use super::reference;
+use super::rules::story;
 use crate::{
     AppendEntries, AppendEntriesResponse, Disk, Effect, InstallSnapshot, LogEntry,
     MembershipManager, Message, RaftElection, RaftMember, RaftState, RequestVote,

@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 
 use testbed::check_eq;
 
-use super::changes::{change, led_by_1, story};
+use super::changes::{change, led_by_1};
 use super::elections::{follower_of_term_5, from_leader, granted, vote_request};
 use super::labels::label;
+use super::rules::story;
 use super::steering::Cluster;
 
 #[test]

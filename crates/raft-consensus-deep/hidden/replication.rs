@@ -2,9 +2,9 @@
 
 use testbed::{MANY, check, check_eq, check_items};
 
-use super::changes::{led_by_1, story};
+use super::changes::led_by_1;
 use super::parts::{logs_differ, stores};
-use super::rules::{Broken, Rule};
+use super::rules::{Broken, Rule, story};
 use super::steering::Cluster;
 use crate::{
     AppendEntries, AppendEntriesResponse, Disk, Effect, LogEntry, Message, RaftMember, RaftState,

@@ -1,8 +1,8 @@
 //! Criterion "restart".
 
-use super::changes::{ALL, deposed_leader_catches_up, story};
+use super::changes::{ALL, deposed_leader_catches_up};
 use super::crashes::at_every_effect;
-use super::rules::{Broken, Rule};
+use super::rules::{Broken, Rule, story};
 use super::steering::Cluster;
 use super::storm::{Weather, all_keep};
 use crate::{Message, RequestVote};

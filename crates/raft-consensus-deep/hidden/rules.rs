@@ -21,12 +21,14 @@ pub(super) enum Rule {
 /// What went wrong, and the rule that it breaks.
 pub(super) type Broken = (Rule, String);
 
-/// The message for a test that has only run into this failure. Disks have a test of their own.
-pub(super) fn marked((rule, message): Broken) -> String {
-    match rule {
-        Rule::Progress => testbed::no_progress(message),
-        Rule::Disks => testbed::in_setup(message),
-        Rule::Leaders | Rule::Commands => message,
+/// The result of a fixed history that must not fail. Disks have a test of their own.
+#[track_caller]
+pub(super) fn story<T>(played: Result<T, Broken>) -> T {
+    match played {
+        Ok(result) => result,
+        Err((Rule::Progress, message)) => panic!("{}", testbed::no_progress(message)),
+        Err((Rule::Disks, message)) => panic!("{}", testbed::in_setup(message)),
+        Err((Rule::Leaders | Rule::Commands, message)) => panic!("{message}"),
     }
 }
 

@@ -2,10 +2,10 @@
 
 use testbed::check_eq;
 
-use super::changes::{led_by_1, story};
+use super::changes::led_by_1;
 use super::elections::granted;
 use super::parts::{logs_differ, stores};
-use super::rules::Broken;
+use super::rules::{Broken, story};
 use super::steering::Cluster;
 use crate::{Disk, Effect, Message, RaftLog, RaftMember, RequestVote, Snapshot, SnapshotManager};
 

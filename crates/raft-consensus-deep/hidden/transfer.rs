@@ -4,11 +4,10 @@ use std::collections::HashSet;
 
 use testbed::{check, check_eq};
 
-use super::changes::story;
 use super::disk::log_end;
 use super::elections::{follower_of_term_5, from_leader};
 use super::replication::replicate_long_log;
-use super::rules::{Broken, Rule};
+use super::rules::{Broken, Rule, story};
 use super::steering::Cluster;
 use super::storm::{Weather, all_keep};
 use crate::{
