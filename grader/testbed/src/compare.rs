@@ -64,15 +64,6 @@ impl View {
         self.seen.push((name, Seen::Holds(holds), rule));
     }
 
-    /// Only what is a bound.
-    fn bounds(&self) -> Self {
-        let is_bound = |seen: &Seen| matches!(seen, Seen::AtMost(_) | Seen::Holds(_));
-        let bounds = self.seen.iter().filter(|(_, seen, _)| is_bound(seen));
-        Self {
-            seen: bounds.cloned().collect(),
-        }
-    }
-
     /// The handout leaves the value open after these calls.
     pub fn open(&mut self, name: impl Into<String>) {
         self.seen.push((name.into(), Seen::Open, ""));
@@ -173,8 +164,10 @@ pub fn lockstep_bounds<C>(
 }
 
 fn keep_common_bounds(right: &mut View, found: &mut View) {
-    *right = right.bounds();
-    *found = found.bounds();
+    for view in [&mut *right, &mut *found] {
+        view.seen
+            .retain(|(_, seen, _)| matches!(seen, Seen::AtMost(_) | Seen::Holds(_)));
+    }
     // What a bound is about may be missing for another reason.
     let names = right.names();
     let others = found.names();
@@ -460,7 +453,8 @@ mod tests {
             ..Counter::new(u32::MAX)
         };
         let failure = compared(hangs).unwrap_err();
-        let expected = "  7\nthe last call has not returned";
+        let expected =
+            "  7\nthe last call, or a query that the test makes after it, has not returned";
         assert!(failure.contains(expected), "{failure}");
     }
 

@@ -128,7 +128,10 @@ fn watch(comparison: Comparison, sequences: u32, seed: Seed) -> Option<String> {
         }
         seen = count;
         stuck_for = if is_stuck { stuck_for + 1 } else { 0 };
-        let mut hang = Record::new(Kind::Hang, "the last call has not returned");
+        let mut hang = Record::new(
+            Kind::Hang,
+            "the last call, or a query that the test makes after it, has not returned",
+        );
         hang.calls = made;
         if stuck_for == 1 {
             // In case the test's own time limit comes first.

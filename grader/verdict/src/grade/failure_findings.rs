@@ -184,14 +184,19 @@ mod tests {
     }
 
     #[test]
-    fn the_fewest_calls_with_small_numbers_come_first() {
-        let failures: [(&str, Kind, &[&str]); 4] = [
+    fn the_fewest_calls_with_small_numbers_and_plain_texts_come_first() {
+        let failures: [(&str, Kind, &[&str]); 6] = [
+            ("escapes", Kind::Stall, &["set(\"\\n\", \"é\")"]),
+            ("long", Kind::Stall, &["a", "b(1, 2)"]),
             ("large", Kind::WrongValue, &["set(4096)"]),
             ("setup", Kind::Setup, &["a"]),
             ("three", Kind::WrongValue, &["a", "b", "c"]),
             ("two", Kind::Stall, &["a", "b"]),
         ];
-        assert_eq!(told(&failures), ["two", "three", "large", "setup"]);
+        assert_eq!(
+            told(&failures),
+            ["two", "long", "three", "large", "escapes", "setup"]
+        );
     }
 
     #[test]
@@ -202,8 +207,8 @@ mod tests {
     }
 
     #[test]
-    fn a_broken_essential_rule_is_shown_whole_and_a_simpler_failure_gets_a_line() {
-        let (verdict, full) = graded(vec![
+    fn a_broken_essential_rule_comes_first_with_the_simplest_wrong_value_if_there_is_room() {
+        let (mut verdict, full) = graded(vec![
             recorded(OTHER, Kind::WrongValue, &["half()"], "a half (1.2)"),
             recorded(
                 ESSENTIAL,
@@ -225,9 +230,49 @@ mod tests {
       why:      once (1.3)
 ";
         assert!(brief.contains(expected), "{brief}");
+        let related = "half\":\n    after these calls:\n      half()\n    the time\n";
+        assert!(
+            brief.contains("may have the same cause") && brief.contains(related),
+            "{brief}"
+        );
+        assert_eq!(
+            brief.matches("✗ A ").count(),
+            2,
+            "the rule and one finding: {brief}"
+        );
+
+        verdict.findings[1].message += &"\none more line".repeat(30);
+        let brief = render_brief(std::slice::from_ref(&verdict), &Style::default());
         let line = "\n  ✗ A wrong value. In the test \"a majority is more than half\"\n";
         assert!(brief.contains(line) && !brief.contains("half()"), "{brief}");
         assert!(full.contains(expected) && full.contains("half()"), "{full}");
+    }
+
+    #[test]
+    fn rewording_the_messages_changes_no_kind_group_or_broken_rule() {
+        let kinds = [
+            Kind::WrongValue,
+            Kind::BrokenGuarantee,
+            Kind::Setup,
+            Kind::Stall,
+            Kind::Unreached,
+            Kind::Hang,
+            Kind::Panic,
+        ];
+        let misleading = "broken: no progress: the submission panics: it has not returned";
+        for kind in kinds {
+            let told = |message: &str| {
+                let results = [ESSENTIAL, OTHER].map(|name| TestResult {
+                    message: Some(format!("{message} in {name}")),
+                    ..recorded(name, kind, &["vote(1)"], "once")
+                });
+                let (verdict, _) = graded(results.into());
+                (verdict.findings, verdict.broken_rules, verdict.points)
+            };
+            assert_eq!(told(misleading), told("quite other words"), "{kind:?}");
+            let is_broken = kind <= Kind::BrokenGuarantee;
+            assert_eq!(!told(misleading).1.is_empty(), is_broken, "{kind:?}");
+        }
     }
 
     #[test]

@@ -18,6 +18,8 @@ use rules::source::{Enclosing, Files};
 
 /// So many of the callers of a place are named.
 const MOST_CALLERS: usize = 3;
+/// A quoted loop shares so many lines of a brief report with the criteria that lost points. A longer one is not quoted.
+const LINES_FOR_A_LOOP: usize = 28;
 
 /// Adds to the verdict on the learner's own code at `path` how to run each of its first failures again. Where the tests
 /// could not tell the line of a panic or a hang, or the call that led there, a debug build is asked. If that fails, the
@@ -37,6 +39,11 @@ pub fn add_backtraces_and_commands(
         return;
     };
     let build = LazyCell::new(|| DebugBuild::of(course, exercise, path, options).ok());
+    let losses = verdict
+        .criteria
+        .iter()
+        .filter(|row| !row.points.reaches(row.max));
+    let room = LINES_FOR_A_LOOP.saturating_sub(losses.count());
     let mut places = BTreeMap::new();
     let mut details = BTreeMap::new();
     for group in verdict.failure_groups() {
@@ -49,7 +56,14 @@ pub fn add_backtraces_and_commands(
         let program = build.program(name);
         if let Ok(rerun) = program.run_shortest(&program.path.with_extension("run")) {
             let frames = frames(group.kind, &rerun, &files);
-            details.insert(name.clone(), details_of(&group, &rerun, &frames, &files));
+            let mut text = String::new();
+            if let Some(frame) = frames.first().filter(|_| group.kind == FindingKind::Hang) {
+                text.extend(quote_loop(text_of(&files, frame), frame, room));
+            }
+            details.insert(
+                name.clone(),
+                text + &details_of(&group, &rerun, &frames, &files),
+            );
             // The other tests of the group were not run again, and may fail at other lines.
             places.extend(frames.first().map(|place| (name.clone(), place.clone())));
         }
@@ -116,6 +130,7 @@ fn details_of(group: &FailureGroup<'_>, rerun: &Rerun, frames: &[Place], files: 
             _ => None,
         }));
     }
+
     for caller in frames.iter().skip(1).take(MOST_CALLERS) {
         let function = Enclosing::of(text_of(files, caller), caller).in_function();
         text += &format!(
@@ -126,6 +141,43 @@ fn details_of(group: &FailureGroup<'_>, rerun: &Rerun, frames: &[Place], files: 
     text
 }
 
+/// The lines of the loop that begins at `head`, up to the brace below its keyword, if they are at most so many.
+fn quote_loop(source: &str, head: &Place, most: usize) -> Option<String> {
+    Enclosing::of(source, head)
+        .in_loop
+        .filter(|found| found.line == head.line)?;
+    let lines: Vec<&str> = source.lines().skip(head.line as usize - 1).collect();
+    let indent = lines[0].strip_suffix(lines[0].trim_start())?;
+    let brace = format!("{indent}}}");
+    let last = lines
+        .iter()
+        .take(most)
+        .position(|line| line.starts_with(&brace))?;
+    let mut text = "\nIt was stopped in this loop:".to_owned();
+    for line in &lines[..=last] {
+        text += &format!("\n  {}", line.strip_prefix(indent).unwrap_or(line));
+    }
+    Some(text)
+}
+
 fn text_of<'a>(files: &'a Files, place: &Place) -> &'a str {
     files.get(&place.file).map_or("", String::as_str)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Place, quote_loop};
+
+    #[test]
+    fn a_short_loop_is_quoted_from_its_head_to_its_brace() {
+        let quoted = |rounds: usize, line| {
+            let body = "        if a {\n        }\n".repeat(rounds);
+            let source = format!("fn f() {{\n    while b {{\n{body}    }}\n    c();\n}}\n");
+            quote_loop(&source, &Place::new("src/lib.rs", line, 5), 5)
+        };
+        let expected = "\nIt was stopped in this loop:\n  while b {\n      if a {\n      }\n  }";
+        assert_eq!(quoted(1, 2).as_deref(), Some(expected));
+        assert_eq!(quoted(1, 3), None, "no loop begins there");
+        assert_eq!(quoted(2, 2), None, "it is too long");
+    }
 }

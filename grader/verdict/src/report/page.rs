@@ -112,9 +112,10 @@ pub(super) fn width(text: &str) -> usize {
     columns + rest.width()
 }
 
-/// `text` followed by spaces up to `columns`.
-pub(super) fn pad(text: &str, columns: usize) -> String {
-    format!("{text}{}", " ".repeat(columns.saturating_sub(width(text))))
+/// `raw` in a cell of a table: sanitized, and cut or followed by spaces so that it takes `columns`.
+pub(super) fn cell(raw: &str, columns: usize) -> String {
+    let text = fit(&sanitize::line(raw), columns);
+    format!("{text}{}", " ".repeat(columns.saturating_sub(width(&text))))
 }
 
 /// `text` after spaces up to `columns`.
@@ -127,12 +128,8 @@ pub(super) fn fit(text: &str, columns: usize) -> String {
     if text.width() <= columns {
         return text.to_owned();
     }
-    let mut kept = split_at_width(text, columns.saturating_sub(1))
-        .0
-        .trim_end()
-        .to_owned();
-    kept.push('…');
-    kept
+    let (kept, _) = split_at_width(text, columns.saturating_sub(1));
+    format!("{}…", kept.trim_end())
 }
 
 /// Breaks one line into lines of at most `room` columns, between words where it can. An indented line goes on further to
@@ -190,7 +187,7 @@ fn split_at_width(text: &str, columns: usize) -> (&str, &str) {
 
 #[cfg(test)]
 mod tests {
-    use super::{Page, Style, Tone, fit, pad, width, wrap};
+    use super::{Page, Style, Tone, fit, pad_left, width, wrap};
 
     #[track_caller]
     fn check(line: &str, room: usize, expect: &[&str]) {
@@ -236,7 +233,7 @@ mod tests {
         assert_eq!(width(&coloured.paint(Tone::Bad, "abc")), 3);
         assert_ne!(coloured.paint(Tone::Bad, "abc"), "abc");
         assert_eq!(plain.paint(Tone::Bad, "abc"), "abc");
-        assert_eq!(width(&pad(&coloured.paint(Tone::Bad, "abc"), 8)), 8);
+        assert_eq!(width(&pad_left(&coloured.paint(Tone::Bad, "abc"), 8)), 8);
     }
 
     #[test]

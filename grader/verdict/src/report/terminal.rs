@@ -16,29 +16,60 @@ pub(super) use findings::{MOST as MOST_FINDINGS, code_and_columns_before, listin
 /// The columns of the bar that shows the points.
 const BAR: usize = 50;
 
+/// A brief report adds a related failure only if it then has no more lines than this. A workspace prints up to nine more.
+const MOST_BRIEF_LINES: usize = 52;
+
+/// How much of a verdict's failures is shown whole.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Shown {
+    All,
+    Simplest,
+    SimplestAndRelated,
+}
+
 /// Each verdict; of several, those that lost points, and a line for each at the end.
 pub(super) fn render(verdicts: &[Verdict], style: &Style, is_brief: bool) -> String {
-    let mut page = Page::new(style);
     let alone = verdicts.len() == 1;
+    let mut text = String::new();
     for verdict in verdicts
         .iter()
-        .filter(|verdict| alone || !summary::is_full(verdict))
+        .filter(|verdict| alone || !verdict.is_full())
     {
-        heading(&mut page, verdict);
-        broken_rules(&mut page, verdict);
-        if is_brief && findings_tell_all_kinds(verdict) {
-            simplest_failure(&mut page, verdict);
+        text += &if is_brief && findings_tell_all_kinds(verdict) {
+            brief(verdict, style)
         } else {
-            all_failures(&mut page, verdict);
-        }
-        conclusion(&mut page, verdict);
+            of_verdict(verdict, style, Shown::All)
+        };
         if !alone {
-            page.blank();
+            text.push('\n');
         }
     }
     if !alone {
+        let mut page = Page::new(style);
         summary::table(&mut page, verdicts);
+        text += &page.finish();
     }
+    text
+}
+
+fn brief(verdict: &Verdict, style: &Style) -> String {
+    let with_related = of_verdict(verdict, style, Shown::SimplestAndRelated);
+    if with_related.lines().count() <= MOST_BRIEF_LINES {
+        return with_related;
+    }
+    of_verdict(verdict, style, Shown::Simplest)
+}
+
+fn of_verdict(verdict: &Verdict, style: &Style, shown: Shown) -> String {
+    let mut page = Page::new(style);
+    heading(&mut page, verdict);
+    broken_rules(&mut page, verdict);
+    if shown == Shown::All {
+        all_failures(&mut page, verdict);
+    } else {
+        simplest_failure(&mut page, verdict, shown);
+    }
+    conclusion(&mut page, verdict);
     page.finish()
 }
 
@@ -62,10 +93,11 @@ fn findings_tell_all_kinds(verdict: &Verdict) -> bool {
 }
 
 /// The first finding with its picture and its section of the handout, and a line for each other failure.
-fn simplest_failure(page: &mut Page, verdict: &Verdict) {
+fn simplest_failure(page: &mut Page, verdict: &Verdict, shown: Shown) {
     let mut others = verdict.shown_findings();
     let mut first = others.remove(0);
-    if let Some(group) = verdict.failure_groups().first() {
+    let groups = verdict.failure_groups();
+    if let Some((group, further)) = groups.split_first() {
         if let Some(run) = &group.example.picture {
             first.message += &format!("\n{}", run.text());
         }
@@ -74,6 +106,14 @@ fn simplest_failure(page: &mut Page, verdict: &Verdict) {
             && failures::concerns_its_passage(row)
         {
             first.message += &format!("\n{}", words::passage(row));
+        }
+        // The findings begin with one for each group.
+        let related = group
+            .related_among(further)
+            .filter(|index| *index < others.len());
+        if let Some(index) = related.filter(|_| shown == Shown::SimplestAndRelated) {
+            let related = others.remove(index).message;
+            first.message += &format!("\nA wrong value may have the same cause. {related}");
         }
     }
     findings::one(page, &first);
@@ -137,10 +177,10 @@ fn conclusion(page: &mut Page, verdict: &Verdict) {
 }
 
 fn tone_of(verdict: &Verdict) -> Tone {
-    match (verdict.passed, verdict.outcome.is_our_fault()) {
-        (_, true) => Tone::Half,
-        (true, false) => Tone::Good,
-        (false, false) => Tone::Bad,
+    match verdict.outcome {
+        Outcome::GraderFault => Tone::Half,
+        _ if verdict.passed => Tone::Good,
+        _ => Tone::Bad,
     }
 }
 

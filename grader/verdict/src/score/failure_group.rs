@@ -4,7 +4,7 @@
 use spacetime::failure::{Kind, Record};
 
 use super::finding_kind::FindingKind;
-use super::verdict::{Outcome, Verdict};
+use super::verdict::{Outcome, Row, Verdict};
 use crate::run::{ShortenedBecause, TestResult};
 
 /// Further groups of one kind are left to the table of criteria, unless they break an essential rule.
@@ -26,6 +26,8 @@ pub(crate) struct FailureGroup<'a> {
     /// How the example has failed.
     pub(crate) record: Record,
     pub(crate) count: usize,
+    /// The name of the example's criterion.
+    criterion: &'a str,
     /// The essential rule that the tests saw broken.
     essential_rule: Option<&'a str>,
 }
@@ -37,8 +39,14 @@ impl Verdict {
         if self.outcome != Outcome::Graded {
             return Vec::new();
         }
-        let tests = self.criteria.iter().flat_map(|row| &row.tests);
-        let mut failures: Vec<_> = tests.filter_map(|test| self.group_of_one(test)).collect();
+        let mut failures = Vec::new();
+        for row in &self.criteria {
+            failures.extend(
+                row.tests
+                    .iter()
+                    .filter_map(|test| self.group_of_one(row, test)),
+            );
+        }
         let says_more = |failure: &FailureGroup<'_>| failure.record.kind != Kind::Unreached;
         if failures.iter().any(says_more) {
             failures.retain(says_more);
@@ -57,7 +65,7 @@ impl Verdict {
         groups
     }
 
-    fn group_of_one<'a>(&'a self, test: &'a TestResult) -> Option<FailureGroup<'a>> {
+    fn group_of_one<'a>(&'a self, row: &'a Row, test: &'a TestResult) -> Option<FailureGroup<'a>> {
         if test.shortened == Some(ShortenedBecause::TimeIsUp) {
             return None;
         }
@@ -73,6 +81,7 @@ impl Verdict {
             example: test,
             record,
             count: 1,
+            criterion: &row.name,
             essential_rule: broken.map(|broken| broken.rule.as_str()),
         })
     }
@@ -121,7 +130,33 @@ impl FailureGroup<'_> {
         };
         let steps = self.example.picture.as_ref().map(|run| run.rows.len());
         let is_setup = record.kind == Kind::Setup;
-        (is_setup, says_little, has_large_number, calls, steps)
+        let has_odd_text = record
+            .calls
+            .iter()
+            .any(|call| !call.is_ascii() || call.contains('\\'));
+        let is_odd = has_large_number || has_odd_text;
+        let letters: usize = record.calls.iter().map(String::len).sum();
+        (is_setup, says_little, is_odd, calls, steps, letters)
+    }
+
+    /// Which of the `groups` says more about this failure. A broken guarantee or a stall often shows long after the mistake,
+    /// and a description in words cannot be typed into a test. The simplest wrong value with its calls is nearer to the
+    /// cause, above all one of the same criterion.
+    pub(crate) fn related_among(&self, groups: &[Self]) -> Option<usize> {
+        let needs_one = match self.kind {
+            FindingKind::BrokenGuarantee | FindingKind::Stall => true,
+            FindingKind::WrongValue => !self.has_calls_and_values(),
+            _ => false,
+        };
+        let helpful = groups.iter().enumerate().filter(|(_, other)| {
+            other.kind == FindingKind::WrongValue && other.has_calls_and_values()
+        });
+        let (index, _) = helpful.min_by_key(|(_, other)| other.criterion != self.criterion)?;
+        needs_one.then_some(index)
+    }
+
+    fn has_calls_and_values(&self) -> bool {
+        !self.record.calls.is_empty() && self.record.found.is_some()
     }
 
     /// What failures of one kind have in common if they have one reason.

@@ -1,7 +1,7 @@
 //! The table of points, with what cost them.
 
 use crate::report::failures::{self, Reason, Told};
-use crate::report::page::{Page, Tone, fit, pad, pad_left, width};
+use crate::report::page::{Page, Tone, cell, pad_left, width};
 use crate::report::sanitize::{self, Limit};
 use crate::report::words::{self, Mark};
 use crate::score::{Row, TestResult};
@@ -55,17 +55,12 @@ pub(super) fn losses(page: &mut Page, rows: &[Row]) {
 
 impl Columns {
     fn of(rows: &[&Row], page_width: usize) -> Self {
-        let widest = |texts: Vec<String>| texts.iter().map(|text| width(text)).max().unwrap_or(0);
-        let points = widest(rows.iter().map(|row| score(row)).collect());
-        let category = widest(
-            rows.iter()
-                .map(|row| sanitize::line(&row.category))
-                .collect(),
-        )
-        .min(CATEGORIES);
-        let name = widest(rows.iter().map(|row| sanitize::line(&row.name)).collect())
-            .min(NAMES)
-            .min(page_width.saturating_sub(category + points + 10));
+        let widest =
+            |text: fn(&Row) -> String| rows.iter().map(|row| width(&text(row))).max().unwrap_or(0);
+        let points = widest(score);
+        let category = widest(|row| sanitize::line(&row.category)).min(CATEGORIES);
+        let room = page_width.saturating_sub(category + points + 10);
+        let name = widest(|row| sanitize::line(&row.name)).min(NAMES).min(room);
         Self {
             name,
             category,
@@ -85,11 +80,8 @@ fn head(page: &mut Page, row: &Row, columns: &Columns) {
         Mark::Part => Tone::Half,
         Mark::None => Tone::Bad,
     };
-    let name = pad(&fit(&sanitize::line(&row.name), columns.name), columns.name);
-    let category = pad(
-        &fit(&sanitize::line(&row.category), columns.category),
-        columns.category,
-    );
+    let name = cell(&row.name, columns.name);
+    let category = cell(&row.category, columns.category);
     let line = format!(
         "  {} {}  {}  {}",
         page.paint(tone, mark.sign()),

@@ -95,27 +95,18 @@ fn excerpt(page: &mut Page, place: &Place, code: Option<&str>) {
 /// The line without its indentation, sanitized, and how many columns stand before `column`
 /// (counted in characters from 1), if it lies in the line's code.
 pub(crate) fn code_and_columns_before(code: &str, column: u32) -> (String, Option<usize>) {
-    let indent = code
-        .chars()
-        .take_while(|character| character.is_whitespace())
-        .count();
-    let trimmed: String = code.chars().skip(indent).collect();
-    let before = (column as usize)
-        .checked_sub(1 + indent)
-        .filter(|before| *before < trimmed.chars().count())
-        .map(|before| {
-            let start: String = trimmed.chars().take(before).collect();
-            width(&visible_start(&start))
-        });
-    (sanitize::line(&trimmed), before)
+    let trimmed = code.trim_start();
+    let indent = code.chars().count() - trimmed.chars().count();
+    let index = (column as usize).checked_sub(1 + indent);
+    let caret = index.and_then(|index| trimmed.char_indices().nth(index));
+    let before = caret.map(|(at, _)| width(&visible_start(&trimmed[..at])));
+    (sanitize::line(trimmed), before)
 }
 
 /// As [`sanitize::line`], but keeps white space at the end, where the caret is to stand.
 fn visible_start(start: &str) -> String {
     let shown = sanitize::line(&format!("{start}|"));
-    shown
-        .strip_suffix('|')
-        .map_or_else(|| shown.clone(), str::to_owned)
+    shown.strip_suffix('|').unwrap_or(&shown).to_owned()
 }
 
 #[cfg(test)]
