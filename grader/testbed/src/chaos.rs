@@ -1,5 +1,6 @@
 //! Random faults of nodes and links over a window of time.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::fault::{FaultKind, PlannedFault};
@@ -20,7 +21,7 @@ use crate::time::{Time, micros, ms};
 pub struct Chaos {
     window: Duration,
     lasting: (Duration, Duration),
-    counts: [(Purpose, u32); 6],
+    counts: BTreeMap<Purpose, u32>,
 }
 
 impl Chaos {
@@ -28,18 +29,10 @@ impl Chaos {
     /// to 1 s, if [`Chaos::lasting`] says nothing else, and may end after the window.
     #[must_use]
     pub fn new(window: Duration) -> Self {
-        let kinds = [
-            Purpose::Crash,
-            Purpose::Partition,
-            Purpose::Cut,
-            Purpose::Pause,
-            Purpose::Skew,
-            Purpose::Drift,
-        ];
         Self {
             window,
             lasting: (ms(50), ms(1_000)),
-            counts: kinds.map(|kind| (kind, 0)),
+            counts: BTreeMap::new(),
         }
     }
 
@@ -98,13 +91,12 @@ impl Chaos {
     /// How many faults there are in all.
     #[must_use]
     pub fn faults(&self) -> u32 {
-        self.counts.iter().map(|(_, count)| count).sum()
+        self.counts.values().sum()
     }
 
     fn with(mut self, kind: Purpose, count: u32) -> Self {
-        for entry in self.counts.iter_mut().filter(|entry| entry.0 == kind) {
-            entry.1 = count;
-        }
+        self.counts.insert(kind, count);
+        self.counts.retain(|_, count| *count > 0);
         self
     }
 
@@ -117,7 +109,7 @@ impl Chaos {
         (storm, first): (u64, u32),
     ) -> Vec<PlannedFault> {
         let mut plan = Vec::new();
-        for (purpose, count) in self.counts {
+        for (&purpose, &count) in &self.counts {
             for nth in 0..count {
                 let dice = Dice {
                     draws,

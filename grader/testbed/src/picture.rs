@@ -218,19 +218,15 @@ fn fault(event: &Event) -> Option<String> {
 
 /// The links that were already cut when the picture begins.
 fn last_cut(schedule: &[Event], first: u64) -> Vec<String> {
-    let before = schedule.iter().take_while(|event| event.step < first);
-    let links = before.filter(|event| {
-        matches!(
-            event.what,
-            What::Cut { .. } | What::Healed | What::CutEnded { .. }
-        )
-    });
-    let last = links
-        .last()
-        .filter(|event| matches!(event.what, What::Cut { .. }));
-    last.map(|event| event.what.to_string())
-        .into_iter()
-        .collect()
+    let mut last = Vec::new();
+    for event in schedule.iter().take_while(|event| event.step < first) {
+        match event.what {
+            What::Cut { .. } => last = vec![event.what.to_string()],
+            What::Healed | What::CutEnded { .. } => last.clear(),
+            _ => {}
+        }
+    }
+    last
 }
 
 fn brief(message: &str) -> String {

@@ -119,12 +119,8 @@ impl Recording {
             // A step without a new state belongs to the next one, as each vote does to the decision.
             let previous = self.previous[place]
                 .map(|place| (place, usize::from(self.rows[place].state.is_some())));
-            for (earlier, length) in row
-                .sent_in
-                .map(|place| (place, 0))
-                .into_iter()
-                .chain(previous)
-            {
+            let sender = row.sent_in.map(|place| (place, 0));
+            for (earlier, length) in sender.into_iter().chain(previous) {
                 let known = distances[earlier].unwrap_or(usize::MAX);
                 distances[earlier] = Some(known.min(distance + length));
             }

@@ -13,6 +13,18 @@ const SEEDS: u64 = 20;
 
 type Run = Box<dyn Fn(u64) -> Result<(), Box<Failure>>>;
 
+/// The seed that `words` name, or the usual ones if they are empty.
+fn seeds(words: &[String]) -> Option<Vec<u64>> {
+    let usual = |run| seed_for(&format!("replay {run}")).as_u64();
+    match words {
+        [] => Some((0..SEEDS).map(usual).collect()),
+        [seed] => Some(vec![
+            u64::from_str_radix(seed.trim_start_matches("0x"), 16).ok()?,
+        ]),
+        _ => None,
+    }
+}
+
 /// The scenarios of one exercise. A report names a seed but no scenario, so each is run from that seed.
 #[derive(Default)]
 pub struct Replay {
@@ -44,29 +56,12 @@ impl Replay {
     /// The exit code and the output.
     pub(crate) fn answer(&self, arguments: &[String]) -> (u8, String) {
         let all = arguments.iter().any(|argument| argument == "--all");
-        let words: Vec<&String> = arguments
-            .iter()
-            .filter(|argument| *argument != "--all")
-            .collect();
-        let seeds = match words.as_slice() {
-            [] => Some(
-                (0..SEEDS)
-                    .map(|run| seed_for(&format!("replay {run}")).as_u64())
-                    .collect(),
-            ),
-            [seed] => u64::from_str_radix(seed.trim_start_matches("0x"), 16)
-                .ok()
-                .map(|seed| vec![seed]),
-            _ => None,
-        };
-        let Some(seeds): Option<Vec<u64>> = seeds else {
+        let mut words = arguments.to_vec();
+        words.retain(|argument| argument != "--all");
+        let Some(seeds) = seeds(&words) else {
             let typed = arguments.join(" ");
-            return (
-                2,
-                format!(
-                    "error: `{typed}` is not a seed; copy it from your report, such as 0x5f3c9a10d2e4b687"
-                ),
-            );
+            let remedy = "copy it from your report, such as 0x5f3c9a10d2e4b687";
+            return (2, format!("error: `{typed}` is not a seed; {remedy}"));
         };
         for seed in &seeds {
             let text = self.failures(*seed, all);

@@ -5,7 +5,7 @@
 //! removed moves no other draw.
 
 /// What a draw decides. The discriminants are part of what a seed means: never renumber them.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Purpose {
     Delay = 1,
     Loss = 2,

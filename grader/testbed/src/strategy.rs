@@ -112,12 +112,8 @@ where
 
 /// Lists of so many values of `element`.
 pub fn vec<S: Strategy>(element: S, size: impl Into<SizeRange>) -> BoxedStrategy<Vec<S::Value>> {
-    typed(
-        element
-            .boxed()
-            .0
-            .list(size.into(), basic::list_of::<S::Value>),
-    )
+    let element = element.boxed().0;
+    typed(element.list(size.into(), basic::list_of::<S::Value>))
 }
 
 /// One of the `values`; the first is the simplest.

@@ -13,8 +13,9 @@ pub(crate) const FAULTS_MAX: usize = 200_000;
 /// What a run leaves behind.
 #[derive(Debug, Default)]
 pub(crate) struct Trace {
-    events: VecDeque<Event>,
-    forgotten: u64,
+    pub(crate) events: VecDeque<Event>,
+    /// How many events before these were not kept.
+    pub(crate) forgotten: u64,
     pub(crate) faults: Vec<Fault>,
     /// The steps that the broken rule is about.
     pub(crate) marks: Vec<u64>,
@@ -33,11 +34,6 @@ impl Trace {
         if self.faults.len() < FAULTS_MAX {
             self.faults.push(fault);
         }
-    }
-
-    /// The events and how many before them were forgotten.
-    pub(crate) fn into_events(self) -> (Vec<Event>, u64) {
-        (self.events.into(), self.forgotten)
     }
 }
 
@@ -60,7 +56,9 @@ mod tests {
                 caused_by: None,
             });
         }
-        let (events, forgotten) = trace.into_events();
+        let Trace {
+            events, forgotten, ..
+        } = trace;
         assert_eq!(
             (events.len(), events[0].step, forgotten),
             (EVENTS_MAX, 5, 5)

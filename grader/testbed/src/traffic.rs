@@ -142,14 +142,9 @@ impl Ledger {
         let Some(rounds) = &self.rounds else {
             return Traffic::default();
         };
-        let start = rounds.starts.get(round).map(|totals| totals[node as usize]);
-        let end = rounds
-            .starts
-            .get(round + 1)
-            .map(|totals| totals[node as usize]);
-        start.map_or(Traffic::default(), |start| {
-            end.unwrap_or(self.read(node)) - start
-        })
+        let at_start = |round: usize| rounds.starts.get(round).map(|totals| totals[node as usize]);
+        let end = at_start(round + 1).unwrap_or(self.read(node));
+        at_start(round).map_or(Traffic::default(), |start| end - start)
     }
 }
 

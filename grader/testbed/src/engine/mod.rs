@@ -42,6 +42,17 @@ pub(crate) struct Settings {
     pub(crate) recorded: bool,
 }
 
+impl Settings {
+    /// A run whose faults are drawn from its seed.
+    pub(crate) fn drawn(seed: u64, recorded: bool) -> Self {
+        Self {
+            seed,
+            fates: Fates::Drawn,
+            recorded,
+        }
+    }
+}
+
 /// Time, network, clocks, counts and record of one run.
 #[derive(Debug)]
 pub(crate) struct Engine {

@@ -8,7 +8,7 @@ mod subject;
 use crate::failure::{Broken, Check, Failure, Origin};
 use crate::process::Process;
 use crate::rerun::{self, Task};
-use crate::shrink::{Effort, minimise, unshrunk};
+use crate::shrink::{may_go_on, minimise, recorded_failure, unshrunk};
 use crate::world::World;
 
 pub use bounds::{Bounds, Coverage};
@@ -50,24 +50,14 @@ fn search_and_shrink<P: Process>(
     let schedule = search.schedule();
     let number = search.coverage().schedules + 1;
     let size_before = schedule.len();
-    let rule = broken.rule.clone();
-    let (few, reruns) = shrink(schedule, &rule, &mut subject);
+    let (few, reruns) = shrink(schedule, &broken.rule, &mut subject);
     let (broken_again, trace) = subject.record(&few);
-    let marks = trace.marks.clone();
-    let (schedule, forgotten) = trace.into_events();
-    let broken = broken_again.unwrap_or_else(|| broken.clone());
     Err(Box::new(Failure {
-        kind: broken.kind,
-        rule: broken.rule,
-        message: broken.message,
         origin: Origin::Schedule(number),
         faults: Vec::new(),
         size_before,
         reruns,
-        schedule,
-        marks,
-        forgotten,
-        repeatable: true,
+        ..recorded_failure(broken_again.unwrap_or(broken), 0, trace)
     }))
 }
 
@@ -76,9 +66,9 @@ fn search_and_shrink<P: Process>(
 fn shrink(schedule: Vec<Choice>, rule: &str, arena: &mut dyn Arena) -> (Vec<Choice>, usize) {
     let mut runs = 0;
     let mut steps = 0;
-    let effort = Effort::allowed();
+
     let few = minimise(schedule, &mut |kept: &[Choice]| {
-        if effort.is_spent(runs, steps) {
+        if !may_go_on(runs, steps) {
             return None;
         }
         runs += 1;

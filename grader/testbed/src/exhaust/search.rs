@@ -96,12 +96,9 @@ impl Search {
                 return Ok(());
             }
             let asleep = self.sleep_of_next();
-            let todo: Vec<Choice> = open
-                .iter()
-                .rev()
-                .filter(|choice| !asleep.contains(choice))
-                .copied()
-                .collect();
+            let mut todo = open.clone();
+            todo.retain(|choice| !asleep.contains(choice));
+            todo.reverse();
             if todo.is_empty() {
                 self.coverage.pruned += 1;
                 return Ok(());
@@ -127,17 +124,17 @@ impl Search {
 
     /// What sleeps after the last taken choice: all that slept or was tried before and commutes.
     fn sleep_of_next(&self) -> Vec<Choice> {
-        let Some(fork) = self.path.last() else {
+        let Some(Fork {
+            taken: Some(taken),
+            asleep,
+            ..
+        }) = self.path.last()
+        else {
             return Vec::new();
         };
-        let Some(taken) = fork.taken else {
-            return Vec::new();
-        };
-        fork.asleep
-            .iter()
-            .filter(|choice| choice.commutes_with(taken))
-            .copied()
-            .collect()
+        let mut asleep = asleep.clone();
+        asleep.retain(|choice| choice.commutes_with(*taken));
+        asleep
     }
 
     /// Back to the last fork at which something is still to be tried; `false` if there is none.

@@ -47,11 +47,7 @@ pub(crate) enum Effect<P: Process> {
 pub struct Effects<P: Process> {
     pub(crate) list: Vec<Effect<P>>,
     pub(crate) drawn: u64,
-    id: NodeId,
-    nodes: u64,
-    clock: Duration,
-    draws: Draws,
-    noting: bool,
+    setting: Setting,
 }
 
 /// What a step's effects start from; see [`Effects`].
@@ -66,22 +62,10 @@ pub(crate) struct Setting {
 
 impl<P: Process> Effects<P> {
     pub(crate) fn new(setting: Setting, buffer: Vec<Effect<P>>) -> Self {
-        let Setting {
-            id,
-            nodes,
-            clock,
-            draws,
-            drawn,
-            noting,
-        } = setting;
         Self {
             list: buffer,
-            drawn,
-            id,
-            nodes,
-            clock,
-            draws,
-            noting,
+            drawn: setting.drawn,
+            setting,
         }
     }
 
@@ -92,7 +76,7 @@ impl<P: Process> Effects<P> {
 
     /// Sends `message` to every node but this one, in ascending order.
     pub fn broadcast(&mut self, message: P::Message) {
-        for to in (1..=self.nodes).filter(|to| *to != self.id) {
+        for to in (1..=self.setting.nodes).filter(|to| *to != self.setting.id) {
             self.list.push(Effect::Send(to, message.clone()));
         }
     }
@@ -111,31 +95,33 @@ impl<P: Process> Effects<P> {
     /// This node's number.
     #[must_use]
     pub fn id(&self) -> NodeId {
-        self.id
+        self.setting.id
     }
 
     /// How many nodes the cluster has.
     #[must_use]
     pub fn nodes(&self) -> u64 {
-        self.nodes
+        self.setting.nodes
     }
 
     /// What this node's own clock reads. It starts at 1,000 s, and is wrong by the node's skew
     /// and drift.
     #[must_use]
     pub fn now(&self) -> Duration {
-        self.clock
+        self.setting.clock
     }
 
     /// 64 random bits, from this node's own stream.
     pub fn random(&mut self) -> u64 {
         self.drawn += 1;
-        self.draws.at(Purpose::Node, self.id, self.drawn)
+        self.setting
+            .draws
+            .at(Purpose::Node, self.setting.id, self.drawn)
     }
 
     /// Adds a line to the printed schedule. `text` is called only where a schedule is recorded.
     pub fn note(&mut self, text: impl FnOnce() -> String) {
-        if self.noting {
+        if self.setting.noting {
             self.list.push(Effect::Note(text()));
         }
     }

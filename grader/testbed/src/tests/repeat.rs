@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 
 use super::toys::{Diary, Do, diaries};
 use crate::engine::Settings;
-use crate::fates::Fates;
+
 use crate::{Boot, Chaos, Check, Cluster, Effects, Event, Network, NodeId, Process, World, ms};
 
 fn stormy(w: &mut World<Diary>) -> Check {
@@ -35,24 +35,14 @@ fn stormy(w: &mut World<Diary>) -> Check {
 
 /// Every event of a run, at once recorded.
 fn events(seed: u64, scenario: impl Fn(&mut World<Diary>) -> Check) -> Vec<Event> {
-    let settings = Settings {
-        seed,
-        fates: Fates::Drawn,
-        recorded: true,
-    };
+    let settings = Settings::drawn(seed, true);
     let factory = |boot: Boot<Vec<String>>| Diary {
         seed: boot.seed,
         ..Diary::default()
     };
     let mut world = World::new(5, std::rc::Rc::new(factory), settings);
     scenario(&mut world).unwrap();
-    world
-        .engine
-        .trace
-        .take()
-        .unwrap_or_default()
-        .into_events()
-        .0
+    world.engine.trace.take().unwrap_or_default().events.into()
 }
 
 #[test]
@@ -66,11 +56,7 @@ fn equal_seeds_give_equal_runs_and_others_do_not() {
 #[test]
 fn recording_changes_nothing() {
     let lines = |recorded| {
-        let settings = Settings {
-            seed: 9,
-            fates: Fates::Drawn,
-            recorded,
-        };
+        let settings = Settings::drawn(9, recorded);
         let mut world = World::new(5, std::rc::Rc::new(|_| Diary::default()), settings);
         stormy(&mut world).unwrap();
         let lines: Vec<_> = world.nodes().map(|(_, node)| node.lines.clone()).collect();
