@@ -42,21 +42,16 @@ pub(crate) fn total_with(rows: &[Row], student_tests: Option<StudentTests>) -> P
 /// The essential rules that were not shown to hold, with their tests that did not pass. Each caps the points.
 #[must_use]
 pub fn broken_rules(spec: &Spec, results: &BTreeMap<String, TestResult>) -> Vec<BrokenRule> {
-    let holds = |test: &&String| {
-        results
-            .get(*test)
-            .is_some_and(|result| result.status == Status::Passed)
-    };
-    let rules = spec.essential_rules.iter().map(|rule| BrokenRule {
-        rule: rule.rule.clone(),
-        tests: rule
-            .tests
-            .iter()
-            .filter(|test| !holds(test))
-            .cloned()
-            .collect(),
-    });
-    rules.filter(|rule| !rule.tests.is_empty()).collect()
+    let mut broken = Vec::new();
+    for essential in &spec.essential_rules {
+        let mut tests = essential.tests.clone();
+        tests.retain(|test| !results.get(test).is_some_and(TestResult::passed));
+        if !tests.is_empty() {
+            let rule = essential.rule.clone();
+            broken.push(BrokenRule { rule, tests });
+        }
+    }
+    broken
 }
 
 /// Those of the `rules` that a test saw broken. A test that met a panic, a hang or a stall has seen nothing of its rule.
@@ -94,20 +89,12 @@ pub(crate) fn capped(spec: &Spec, sum: Points, broken: &[BrokenRule]) -> Points 
 }
 
 fn row(criterion: &Criterion, results: &BTreeMap<String, TestResult>) -> Row {
-    let tests: Vec<TestResult> = criterion
-        .tests
-        .iter()
-        .map(|name| {
-            results
-                .get(name)
-                .cloned()
-                .unwrap_or_else(|| TestResult::not_run(name))
-        })
-        .collect();
-    let passed = tests
-        .iter()
-        .filter(|test| test.status == Status::Passed)
-        .count();
+    let result = |name: &String| match results.get(name) {
+        Some(result) => result.clone(),
+        None => TestResult::not_run(name),
+    };
+    let tests: Vec<TestResult> = criterion.tests.iter().map(result).collect();
+    let passed = tests.iter().filter(|test| test.passed()).count();
     Row {
         name: criterion.name.clone(),
         category: criterion.category.clone(),

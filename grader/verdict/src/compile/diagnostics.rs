@@ -139,6 +139,13 @@ struct Span {
     expansion: Option<Box<Expansion>>,
 }
 
+impl Span {
+    /// This span, followed by the calls of the macros that it came from.
+    fn with_calls(&self) -> impl Iterator<Item = &Self> {
+        std::iter::successors(Some(self), |span| Some(&span.expansion.as_ref()?.span))
+    }
+}
+
 #[derive(Deserialize)]
 struct Expansion {
     span: Span,
@@ -180,8 +187,7 @@ pub struct CrateError {
 /// All errors in what the compiler printed about the crate of these `files`.
 pub(super) fn of_crate(stderr: &str, files: &Files) -> Vec<CrateError> {
     let places = |span: &Span| -> Vec<Place> {
-        let calls = std::iter::successors(Some(span), |it| Some(&it.expansion.as_ref()?.span));
-        let places = calls.filter_map(|span| {
+        let places = span.with_calls().filter_map(|span| {
             let file = resolve_path("", &span.file_name).filter(|it| files.contains_key(it))?;
             Some(Place::new(&file, span.line_start, span.column_start))
         });
@@ -251,12 +257,8 @@ impl Reader<'_> {
             return found;
         }
         if let Some(span) = primary().find(|span| span.file_name == self.staged.probe_file) {
-            return (
-                Side::Probe {
-                    line: span.line_start,
-                },
-                None,
-            );
+            let line = span.line_start;
+            return (Side::Probe { line }, None);
         }
         if let Some(found) = others().find_map(|span| self.in_submission(span)) {
             return found;
@@ -275,29 +277,22 @@ impl Reader<'_> {
         if primary().any(|span| self.in_submission(span).is_some()) {
             return None;
         }
-        primary().find_map(|mut span| {
-            loop {
-                let inner = span.file_name.strip_prefix(&self.staged.hidden_prefix);
-                if let Some(inner) = inner.filter(|_| span.file_name != self.staged.probe_file) {
-                    // Behind the prefix comes the folder of the suite.
-                    let file = inner.trim_start_matches('/');
-                    let file = file.split_once('/').map_or(file, |(_, file)| file);
-                    return Some(Place::new(file, span.line_start, span.column_start));
-                }
-                span = &span.expansion.as_ref()?.span;
-            }
+        let mut spans = primary()
+            .flat_map(Span::with_calls)
+            .filter(|span| span.file_name != self.staged.probe_file);
+        spans.find_map(|span| {
+            let inner = span.file_name.strip_prefix(&self.staged.hidden_prefix)?;
+            // Behind the prefix comes the folder of the suite.
+            let file = inner.trim_start_matches('/');
+            let file = file.split_once('/').map_or(file, |(_, file)| file);
+            Some(Place::new(file, span.line_start, span.column_start))
         })
     }
 
     /// The place of a span in the submission, going out of macros until one is found there.
     fn in_submission(&self, span: &Span) -> Option<(Side, Option<String>)> {
-        let mut span = span;
-        loop {
-            if let Some(found) = self.at(span) {
-                return Some((found, span.label.clone()));
-            }
-            span = &span.expansion.as_ref()?.span;
-        }
+        span.with_calls()
+            .find_map(|span| Some((self.at(span)?, span.label.clone())))
     }
 
     fn at(&self, span: &Span) -> Option<Side> {
@@ -327,11 +322,9 @@ impl Reader<'_> {
 }
 
 fn without_insertion(line: &str, column: usize, width: usize) -> String {
-    let characters = line.chars();
-    characters
-        .enumerate()
-        .filter(|(index, _)| *index + 1 < column || *index + 1 >= column + width)
-        .map(|(_, character)| character)
+    let before = line.chars().take(column.saturating_sub(1));
+    before
+        .chain(line.chars().skip((column + width).saturating_sub(1)))
         .collect()
 }
 

@@ -47,14 +47,9 @@ fn package(text: &str) -> Package<'_> {
     let mut package = Package::default();
     for line in text.lines().map(str::trim).filter(|line| !line.is_empty()) {
         package.lines.push(line);
-        let quoted = |text: &'_ str| -> Option<(usize, usize)> {
-            let begin = text.find('"')? + 1;
-            Some((begin, text.rfind('"')?))
-        };
-        let Some((begin, end)) = quoted(line) else {
+        let Some(value) = line.split('"').nth(1) else {
             continue;
         };
-        let value = line.get(begin..end).unwrap_or_default();
         match line.split_once(" = ") {
             Some(("name", _)) => package.name = value,
             Some(("version", _)) => package.version = value,

@@ -109,13 +109,9 @@ impl Recipe {
     /// The names of the crates that a submission is compiled against, but for the reference: that one
     /// has another name in each grade.
     pub fn extern_names(&self) -> impl Iterator<Item = &str> {
-        let pairs = self.arguments.iter().zip(self.arguments.iter().skip(1));
-        pairs
-            .filter(|(flag, _)| *flag == "--extern")
-            .map(|(_, value)| {
-                let name = value
-                    .split_once('=')
-                    .map_or(value.as_str(), |(name, _)| name);
+        values_of("--extern", &self.arguments)
+            .map(|value| {
+                let name = value.split('=').next().unwrap_or(value);
                 name.rsplit(':').next().unwrap_or(name)
             })
             .filter(|name| *name != self.crate_name)
@@ -187,24 +183,17 @@ impl Recipe {
 /// output, the sources, the form of messages or lints is the grader's to choose.
 fn kept_arguments(recorded: &[String]) -> Vec<String> {
     let mut kept = Vec::new();
-    let mut rest = recorded.iter().peekable();
+    let mut rest = recorded.iter().cloned();
     while let Some(argument) = rest.next() {
-        let takes_value = matches!(
-            argument.as_str(),
-            "--extern" | "-L" | "--cfg" | "--check-cfg" | "--cap-lints"
-        );
-        if takes_value {
-            let value = rest.next().cloned().unwrap_or_default();
-            if argument != "--cap-lints" {
-                kept.extend([argument.clone(), value]);
+        match argument.as_str() {
+            "--extern" | "-L" | "--cfg" | "--check-cfg" | "-C" => {
+                let value = rest.next().unwrap_or_default();
+                if argument != "-C" || codegen_is_kept(&value) {
+                    kept.extend([argument, value]);
+                }
             }
-        } else if argument.starts_with("--edition=") {
-            kept.push(argument.clone());
-        } else if argument == "-C" {
-            let value = rest.next().cloned().unwrap_or_default();
-            if codegen_is_kept(&value) {
-                kept.extend(["-C".to_owned(), value]);
-            }
+            edition if edition.starts_with("--edition=") => kept.push(argument),
+            _ => {}
         }
     }
     kept
@@ -219,16 +208,14 @@ fn codegen_is_kept(value: &str) -> bool {
 }
 
 fn search_folders(arguments: &[String]) -> Vec<PathBuf> {
-    let pairs = arguments.iter().zip(arguments.iter().skip(1));
-    pairs
-        .filter(|(flag, _)| *flag == "-L")
-        .map(|(_, value)| {
-            value
-                .split_once('=')
-                .map_or(value.as_str(), |(_, path)| path)
-        })
-        .map(PathBuf::from)
-        .collect()
+    let without_kind = |value: &str| value.split_once('=').map_or(value, |(_, path)| path).into();
+    values_of("-L", arguments).map(without_kind).collect()
+}
+
+/// The argument behind each `flag`.
+fn values_of<'a>(flag: &'a str, arguments: &'a [String]) -> impl Iterator<Item = &'a str> {
+    let pairs = arguments.windows(2).filter(move |pair| pair[0] == flag);
+    pairs.map(|pair| pair[1].as_str())
 }
 
 #[cfg(test)]

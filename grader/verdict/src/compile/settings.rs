@@ -103,17 +103,9 @@ fn read_with_included(path: PathBuf, found: &mut Vec<(PathBuf, DocumentMut)>) {
         return;
     };
     let folder = path.parent().unwrap_or(Path::new("")).to_owned();
-    let included: Vec<PathBuf> = match settings.get("include") {
-        // Either a path, or a table with one.
-        Some(item) => match item.as_array() {
-            Some(items) => items.iter().filter_map(included_path).collect(),
-            None => item
-                .as_value()
-                .and_then(included_path)
-                .into_iter()
-                .collect(),
-        },
-        None => Vec::new(),
+    let included: Vec<PathBuf> = match settings.get("include").and_then(Item::as_value) {
+        Some(Value::Array(items)) => items.iter().filter_map(included_path).collect(),
+        one => one.and_then(included_path).into_iter().collect(),
     };
     found.push((path, settings));
     // Of included files the last counts most.
@@ -122,6 +114,7 @@ fn read_with_included(path: PathBuf, found: &mut Vec<(PathBuf, DocumentMut)>) {
     }
 }
 
+/// Either a path, or a table with one.
 fn included_path(value: &Value) -> Option<PathBuf> {
     let table = || value.as_inline_table()?.get("path")?.as_str();
     value.as_str().or_else(table).map(PathBuf::from)

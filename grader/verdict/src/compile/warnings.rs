@@ -20,18 +20,7 @@ pub fn warnings(
     allowed: &[&str],
     work_folder: &Path,
 ) -> Result<Vec<String>, CompileFault> {
-    let parent = work_folder.join("out");
-    std::fs::create_dir_all(&parent).map_err(|error| CompileFault::io(&parent, &error))?;
-    let folder = tempfile::Builder::new()
-        .prefix("w-")
-        .tempdir_in(&parent)
-        .map_err(|error| CompileFault::io(&parent, &error))?;
-    for (path, text) in files {
-        let path = folder.path().join(path);
-        std::fs::create_dir_all(path.parent().expect("a source lies in a folder"))
-            .and_then(|()| std::fs::write(&path, text))
-            .map_err(|error| CompileFault::io(&path, &error))?;
-    }
+    let folder = crate::stage::lay_out(&work_folder.join("stage"), files)?;
     let mut command = Command::new(&recipe.rustc)
         .args(["--crate-name", &recipe.crate_name, ROOT_FILE])
         .args([

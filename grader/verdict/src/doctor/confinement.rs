@@ -16,16 +16,12 @@ pub(super) fn judge(probed: Result<Capabilities, SandboxFault>) -> Finding {
         let said = format!("all profiles work (Landlock {})", able.landlock_abi);
         return Finding::good("sandbox", said);
     }
-    let lacks: Vec<String> = able
-        .missing
-        .iter()
-        .map(|lack| format!("{} ({})", lack.feature, lack.reason))
-        .collect();
-    let mut remedies: Vec<&str> = able
-        .missing
-        .iter()
-        .map(|lack| lack.remedy.as_str())
-        .collect();
+    let mut lacks = Vec::new();
+    let mut remedies = Vec::new();
+    for lack in &able.missing {
+        lacks.push(format!("{} ({})", lack.feature, lack.reason));
+        remedies.push(lack.remedy.as_str());
+    }
     remedies.dedup();
     let lacks = format!("this machine lacks {}", lacks.join(" and "));
     let (state, said) = match strictest {

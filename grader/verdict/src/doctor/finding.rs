@@ -26,12 +26,11 @@ pub enum State {
 
 impl Finding {
     pub(super) fn good(what: &str, said: impl Into<String>) -> Self {
-        let (said, remedy) = (said.into(), String::new());
         Self {
             what: what.to_owned(),
             state: State::Good,
-            said,
-            remedy,
+            said: said.into(),
+            remedy: String::new(),
         }
     }
 

@@ -16,25 +16,17 @@ pub fn render(findings: &[Finding]) -> String {
         .unwrap_or(0);
     let indent = " ".repeat("missing".len() + column + 4);
     let mut page = String::new();
-    for Finding {
-        what,
-        state,
-        said,
-        remedy,
-    } in findings
-    {
-        let word = match state {
+    for finding in findings {
+        let word = match finding.state {
             State::Good => "good",
             State::Weak => "weak",
             State::Missing => "MISSING",
         };
-        let said = wrap(&printable(said), &indent);
-        page.push_str(&format!("{word:<7}  {what:<column$}  {said}\n"));
-        if !remedy.is_empty() {
-            page.push_str(&format!(
-                "{indent}{}\n",
-                wrap(&format!("-> {remedy}"), &indent)
-            ));
+        let said = wrap(&printable(&finding.said), &indent);
+        page += &format!("{word:<7}  {:<column$}  {said}\n", finding.what);
+        if !finding.remedy.is_empty() {
+            let remedy = wrap(&format!("-> {}", finding.remedy), &indent);
+            page += &format!("{indent}{remedy}\n");
         }
     }
     page.push_str(conclusion(findings));
@@ -53,10 +45,7 @@ fn conclusion(findings: &[Finding]) -> &'static str {
 
 /// `text` without line breaks and control characters, which a tool may have printed.
 pub(super) fn printable(text: &str) -> String {
-    let spaced: String = text
-        .chars()
-        .map(|mark| if mark.is_control() { ' ' } else { mark })
-        .collect();
+    let spaced = text.replace(char::is_control, " ");
     spaced.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 

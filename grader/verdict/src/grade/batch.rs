@@ -104,12 +104,8 @@ fn read_and_grade(
                 }
             })
             .unwrap_or_else(|fault| {
-                stopped(
-                    &exercise.spec,
-                    &origin,
-                    options,
-                    Stopped::fault(&fault.to_string()),
-                )
+                let why = Stopped::fault(&fault.to_string());
+                stopped(&exercise.spec, &origin, options, why)
             }),
             // The rest of the run goes on, and the fault is in the report.
             Err(fault) => without_a_spec(&name, &origin, &fault.to_string(), options),
@@ -126,17 +122,15 @@ fn packages(
     names: &[String],
     hand_in: Option<&(&Path, Result<HandIn, SubmissionFault>)>,
 ) -> Result<Vec<String>, BatchFault> {
-    let written = course.written();
+    let written: Vec<String> = course.written().into_iter().map(str::to_owned).collect();
     match (names, hand_in) {
-        ([], None) => Ok(written.into_iter().map(str::to_owned).collect()),
+        ([], None) => Ok(written),
         // Nobody can say which exercise a broken archive was meant for.
         ([], Some((_, Err(fault)))) => Err(BatchFault::Submission(fault.clone())),
         ([], Some((path, Ok(hand_in)))) => {
             let found = hand_in.exercises(course.entries());
-            let in_order = written
-                .into_iter()
-                .filter(|name| found.iter().any(|f| f == name));
-            let packages: Vec<String> = in_order.map(str::to_owned).collect();
+            let mut packages = written;
+            packages.retain(|name| found.contains(name));
             if packages.is_empty() {
                 return Err(BatchFault::WhichExercise((*path).to_owned()));
             }

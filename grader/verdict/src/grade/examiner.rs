@@ -91,9 +91,7 @@ impl<'a> Examiner<'a> {
     /// A digest of the hidden tests alone: results of other tests are not comparable. None if the exercise
     /// cannot be graded at all.
     pub fn tests_fingerprint(&mut self, exercise: &Exercise) -> Option<String> {
-        self.prepare(exercise);
-        let prepared = self.prepared.get(&exercise.name)?.as_ref().ok()?;
-        Some(digest_of(&prepared.kit.hidden.files))
+        Some(digest_of(&self.prepare(exercise)?.kit.hidden.files))
     }
 
     /// Whether the reference fails a test that the exercise's overlay adds or limits. The first call may compile and run the
@@ -120,8 +118,7 @@ impl<'a> Examiner<'a> {
 
     /// None if the exercise has no overlay that needs a control.
     fn fingerprint_of_control(&mut self, exercise: &Exercise) -> Option<String> {
-        self.prepare(exercise);
-        let prepared = self.prepared[&exercise.name].as_ref().ok()?;
+        let prepared = self.prepare(exercise)?;
         if overlay_control::affected_tests(prepared).is_empty() {
             return None;
         }
@@ -206,12 +203,14 @@ impl<'a> Examiner<'a> {
         verdict
     }
 
-    fn prepare(&mut self, exercise: &Exercise) {
-        if self.prepared.contains_key(&exercise.name) {
-            return;
-        }
-        self.options.report_step(&exercise.name, "preparing");
-        let prepared = Prepared::of(self.course, exercise).map_err(|fault| fault.to_string());
-        self.prepared.insert(exercise.name.clone(), prepared);
+    fn prepare(&mut self, exercise: &Exercise) -> Option<&Prepared> {
+        let prepared = self
+            .prepared
+            .entry(exercise.name.clone())
+            .or_insert_with(|| {
+                self.options.report_step(&exercise.name, "preparing");
+                Prepared::of(self.course, exercise).map_err(|fault| fault.to_string())
+            });
+        prepared.as_ref().ok()
     }
 }

@@ -82,11 +82,8 @@ fn test_reference(prepared: &Prepared, options: &Options) -> Result<(), Stopped>
         Ok::<Vec<TestResult>, Stopped>(results)
     };
     let mut failed = failures(affected_tests(prepared))?;
-    if !failed.is_empty()
-        && failed
-            .iter()
-            .all(|result| result.status == Status::TimedOut)
-    {
+    let is_late = |result: &TestResult| result.status == Status::TimedOut;
+    if !failed.is_empty() && failed.iter().all(is_late) {
         // The machine may have been busy.
         failed = failures(failed.iter().map(|result| result.name.as_str()).collect())?;
     }

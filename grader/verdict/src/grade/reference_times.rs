@@ -10,7 +10,6 @@ use super::options::Options;
 use crate::cache::Cache;
 use crate::compile::digest::Digest;
 use crate::run::{Case, NegativeControls, ReferenceTimes, TestDeadlines};
-use crate::score::Status;
 use crate::stage::Names;
 use rules::deep_stack::on_a_deep_stack;
 use rules::source::Files;
@@ -70,28 +69,11 @@ fn measured(
     };
     let cases: Vec<Case> = ready.tests.iter().map(|test| kit.case(test, 0)).collect();
     // A reference that hangs itself shall not cost as much again.
-    let at_once = || {
-        kit.hidden
-            .names()
-            .map(|name| (name.to_owned(), Duration::ZERO))
-            .collect()
-    };
+    let no_time = |name: &str| (name.to_owned(), Duration::ZERO);
+    let at_once = || kit.hidden.names().map(no_time).collect();
     let deadlines = TestDeadlines::by_the_pace_of(&at_once);
-    let ran = run_within(
-        kit,
-        &ready,
-        &cases,
-        NegativeControls::None,
-        options,
-        &deadlines,
-    )
-    .ok()?;
-    let passed = ran
-        .into_iter()
-        .filter(|result| result.status == Status::Passed);
-    Some(
-        passed
-            .map(|result| (result.name, result.elapsed_ms))
-            .collect(),
-    )
+    let controls = NegativeControls::None;
+    let ran = run_within(kit, &ready, &cases, controls, options, &deadlines).ok()?;
+    let passed = ran.into_iter().filter(|result| result.passed());
+    Some(passed.map(|test| (test.name, test.elapsed_ms)).collect())
 }

@@ -12,13 +12,11 @@ use rules::source::{Files, SyntaxError};
 /// One sentence on what the outcome means for the submission.
 pub(super) fn summary(outcome: Outcome, points: Option<Points>, passing_score: u32) -> String {
     let text = match (outcome, points) {
+        (Outcome::Graded, Some(points)) if points.reaches(passing_score) => {
+            return format!("{points} of 100 points: passed (from {passing_score})");
+        }
         (Outcome::Graded, Some(points)) => {
-            let not = if points.reaches(passing_score) {
-                ""
-            } else {
-                "not "
-            };
-            return format!("{points} of 100 points: {not}passed (from {passing_score})");
+            return format!("{points} of 100 points: not passed (from {passing_score})");
         }
         (Outcome::Graded, None) => "graded without points",
         (Outcome::Unusable, _) => {
@@ -43,20 +41,16 @@ pub(super) fn summary(outcome: Outcome, points: Option<Points>, passing_score: u
 
 /// Files that the parser does not take. Those that are too deep may well compile, and are refused.
 pub(super) fn unparsed(errors: &[SyntaxError], files: &Files) -> Stopped {
-    let deep = errors.iter().any(|error| error.too_deep);
-    let findings = errors.iter().map(|error| {
+    let mut stopped = Stopped::new(Outcome::DoesNotCompile, Vec::new());
+    for error in errors {
         if error.too_deep {
-            nesting(error, files)
+            stopped.outcome = Outcome::Refused;
+            stopped.findings.push(nesting(error, files));
         } else {
-            syntax(error, files)
+            stopped.findings.push(syntax(error, files));
         }
-    });
-    let outcome = if deep {
-        Outcome::Refused
-    } else {
-        Outcome::DoesNotCompile
-    };
-    Stopped::new(outcome, findings.collect())
+    }
+    stopped
 }
 
 fn nesting(error: &SyntaxError, files: &Files) -> Finding {

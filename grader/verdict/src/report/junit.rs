@@ -4,8 +4,6 @@
 //! Only what Jenkins, GitLab and the readers on GitHub all understand is written: one level of
 //! suites, names everywhere, reasons as text of the element.
 
-use std::fmt::Write;
-
 use super::markup::escaped;
 use super::sanitize::{self, Limit};
 use super::{reasons, words};
@@ -58,7 +56,6 @@ struct Case {
 /// The suite of one verdict, called by the `key` of the student.
 #[must_use]
 pub fn suite(key: &str, verdict: &Verdict) -> String {
-    let mut xml = String::new();
     // Readers take what stands before the last dot for a package.
     let undotted = |name: &str| name.replace('.', "_");
     let class = format!("{}.{}", undotted(key), undotted(&verdict.exercise));
@@ -69,28 +66,22 @@ pub fn suite(key: &str, verdict: &Verdict) -> String {
         cases.extend(tests.map(|test| case(verdict, row, test, class.clone())));
     }
     let count = |is: fn(&End) -> bool| cases.iter().filter(|case| is(&case.end)).count();
-    writeln!(
-        xml,
+    let mut xml = format!(
         "  <testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"{}\" \
-         time=\"{:.3}\">",
+         time=\"{:.3}\">\n",
         attribute(&format!("{key} {}", verdict.exercise)),
         cases.len(),
         count(|end| matches!(end, End::Failed(..))),
         count(|end| matches!(end, End::Error(..))),
         count(|end| matches!(end, End::Skipped)),
         verdict.times.total_ms / 1_000.0
-    )
-    .expect("a string takes all");
+    );
     for case in &cases {
         case.write(&mut xml);
     }
     // A case that has passed has no text.
-    if verdict.passed
-        && verdict
-            .findings
-            .iter()
-            .any(|it| it.known_mistake().is_some())
-    {
+    let mut findings = verdict.findings.iter();
+    if verdict.passed && findings.any(|finding| finding.known_mistake().is_some()) {
         let reasons = escaped(&without_attachments(&reasons::of_verdict(verdict)));
         xml += &format!("    <system-out>{reasons}</system-out>\n");
     }
@@ -147,17 +138,14 @@ fn case(verdict: &Verdict, row: &Row, test: &TestResult, class: String) -> Case 
 
 impl Case {
     fn write(&self, xml: &mut String) {
-        write!(
-            xml,
+        *xml += &format!(
             "    <testcase classname=\"{}\" name=\"{}\" time=\"{:.3}\"",
             attribute(&self.class),
             attribute(&self.name),
             self.seconds
-        )
-        .expect("a string takes all");
+        );
         if let Some((file, line)) = &self.at {
-            write!(xml, " file=\"{}\" line=\"{line}\"", attribute(file))
-                .expect("a string takes all");
+            *xml += &format!(" file=\"{}\" line=\"{line}\"", attribute(file));
         }
         let (element, first, reasons) = match &self.end {
             End::Passed => return xml.push_str("/>\n"),
@@ -165,13 +153,11 @@ impl Case {
             End::Failed(first, reasons) => ("failure", first, reasons),
             End::Error(first, reasons) => ("error", first, reasons),
         };
-        writeln!(
-            xml,
-            ">\n      <{element} message=\"{}\">{}</{element}>\n    </testcase>",
+        *xml += &format!(
+            ">\n      <{element} message=\"{}\">{}</{element}>\n    </testcase>\n",
             attribute(first),
             escaped(&without_attachments(reasons.trim_end()))
-        )
-        .expect("a string takes all");
+        );
     }
 }
 

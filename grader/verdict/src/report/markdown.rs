@@ -156,15 +156,10 @@ fn failure(blocks: &mut Vec<String>, group: &[&TestResult], limit: Limit) {
         .iter()
         .map(|test| format!("- ✗ **{}** (failed)", prose(&words::sentence(&test.name))))
         .collect();
-    let place = first
-        .place
-        .as_ref()
-        .map(|place| format!("at {}", code(&place.to_string())));
-    let remarks: Vec<String> = words::remark(first)
-        .map(str::to_owned)
-        .into_iter()
-        .chain(place)
-        .collect();
+    let mut remarks = Vec::from_iter(words::remark(first).map(str::to_owned));
+    if let Some(place) = &first.place {
+        remarks.push(format!("at {}", code(&place.to_string())));
+    }
     if let Some(last) = items.last_mut().filter(|_| !remarks.is_empty()) {
         last.push_str(&format!(": {}", remarks.join(", ")));
     }
@@ -212,13 +207,11 @@ fn code(raw: &str) -> String {
 /// `text`, already sanitized, as a code block that no line of it can end.
 fn fenced(text: &str, indent: &str) -> String {
     let fence = "`".repeat(longest_run(text).max(2) + 1);
-    let mut lines = vec![format!("{indent}{fence}text")];
-    lines.extend(
-        text.lines()
-            .map(|line| format!("{indent}{line}").trim_end().to_owned()),
-    );
-    lines.push(format!("{indent}{fence}"));
-    lines.join("\n")
+    let mut block = format!("{indent}{fence}text\n");
+    for line in text.lines() {
+        block = block + format!("{indent}{line}").trim_end() + "\n";
+    }
+    block + indent + &fence
 }
 
 fn longest_run(text: &str) -> usize {

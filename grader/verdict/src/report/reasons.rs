@@ -11,14 +11,10 @@ pub(super) fn of_verdict(verdict: &Verdict) -> String {
     let mut paragraphs = Vec::new();
     let rules = words::broken_rules(verdict);
     if !rules.is_empty() {
-        let rules = rules
+        let lines = rules
             .iter()
-            .map(|rule| format!("✗ {}", sanitize::line(rule)));
-        let rules: Vec<String> = rules.collect();
-        paragraphs.push(format!(
-            "An essential rule is broken:\n{}",
-            rules.join("\n")
-        ));
+            .map(|rule| format!("\n✗ {}", sanitize::line(rule)));
+        paragraphs.push("An essential rule is broken:".to_owned() + &lines.collect::<String>());
     }
     paragraphs.extend(words::held_back(verdict));
     let summary = sanitize::line(&words::summary(verdict));

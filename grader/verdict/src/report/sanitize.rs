@@ -108,31 +108,22 @@ fn without_middle(raw: &str, limit: Limit) -> (&str, usize, &str) {
         chars: limit.chars - head.chars,
     };
     let by_lines = raw.match_indices('\n').nth(head.lines.saturating_sub(1));
-    let by_chars = raw.char_indices().nth(head.chars);
-    let end = by_lines
-        .into_iter()
-        .chain(by_chars.map(|(at, _)| (at, "")))
-        .map(|(at, _)| at)
-        .min();
-    let end = end.unwrap_or(raw.len());
-    let rest = &raw[end..];
-    let by_lines = match tail.lines {
-        0 => rest.len(),
-        lines => rest
-            .rmatch_indices('\n')
-            .nth(lines - 1)
-            .map_or(0, |(at, _)| at),
-    };
-    let by_chars = match tail.chars {
-        0 => rest.len(),
-        chars => rest
-            .char_indices()
-            .rev()
-            .nth(chars - 1)
-            .map_or(0, |(at, _)| at),
-    };
-    let start = by_lines.max(by_chars);
-    (&raw[..end], rest[..start].chars().count(), &rest[start..])
+    let by_lines = by_lines.map_or(raw.len(), |(at, _)| at);
+    let (beginning, _) = cut(&raw[..by_lines], head.chars);
+    let rest = &raw[beginning.len()..];
+    let (middle, end) = rest.split_at(start_of_tail(rest, tail));
+    (beginning, middle.chars().count(), end)
+}
+
+/// Where the end of `text` begins that is within `limit`: at a line feed, if lines are what limits it.
+fn start_of_tail(text: &str, limit: Limit) -> usize {
+    if limit.lines == 0 || limit.chars == 0 {
+        return text.len();
+    }
+    let by_lines = text.rmatch_indices('\n').nth(limit.lines - 1);
+    let by_chars = text.char_indices().nth_back(limit.chars - 1);
+    let by_lines = by_lines.map_or(0, |(at, _)| at);
+    by_lines.max(by_chars.map_or(0, |(at, _)| at))
 }
 
 /// `raw` unaltered, but for a note in place of what exceeds `chars` characters.

@@ -21,11 +21,8 @@ pub fn failed(test: &TestResult) -> String {
 /// How a test ended, as a remark after its sentence, if no message says it.
 #[must_use]
 pub fn remark(test: &TestResult) -> Option<&'static str> {
-    if test
-        .message
-        .as_deref()
-        .is_some_and(|message| !message.trim().is_empty())
-    {
+    let message = test.message.as_deref().unwrap_or_default();
+    if !message.trim().is_empty() {
         return None;
     }
     match test.status {

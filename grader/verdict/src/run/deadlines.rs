@@ -104,11 +104,8 @@ impl<'a> TestDeadlines<'a> {
         let Some(reference) = self.reference.filter(|_| hung) else {
             return own;
         };
-        let Some(time) = self
-            .reference_times
-            .get_or_init(reference)
-            .get(&case.test.name)
-        else {
+        let times = self.reference_times.get_or_init(reference);
+        let Some(time) = times.get(&case.test.name) else {
             return own;
         };
         let after = time.saturating_mul(TIMES_THE_REFERENCE).max(LEAST);
@@ -132,21 +129,19 @@ impl<'a> TestDeadlines<'a> {
 impl Deadline {
     /// Why it is a short one, if it is.
     pub(super) fn reason(&self) -> Option<String> {
-        let (own, haste) = self.in_place_of?;
-        if haste == ShortenedBecause::TimeIsUp {
-            return Some(format!(
-                "{:.1} s instead of {:.1} s, because the time for the whole submission was used up",
-                self.after.as_secs_f64(),
-                own.as_secs_f64(),
-            ));
-        }
-        Some(format!(
-            "{:.1} s instead of {:.1} s, because {HUNG_MAX} tests before it had hung: it was given \
-             {TIMES_THE_REFERENCE} times what the reference takes, and at least {:.0} s",
-            self.after.as_secs_f64(),
-            own.as_secs_f64(),
-            LEAST.as_secs_f64(),
-        ))
+        let (own, why) = self.in_place_of?;
+        let why = match why {
+            ShortenedBecause::TimeIsUp => {
+                "the time for the whole submission was used up".to_owned()
+            }
+            ShortenedBecause::OthersHung => format!(
+                "{HUNG_MAX} tests before it had hung: it was given {TIMES_THE_REFERENCE} times what the \
+                 reference takes, and at least {} s",
+                LEAST.as_secs()
+            ),
+        };
+        let [after, own] = [self.after, own].map(|time| time.as_secs_f64());
+        Some(format!("{after:.1} s instead of {own:.1} s, because {why}"))
     }
 }
 

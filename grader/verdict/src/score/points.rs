@@ -102,14 +102,7 @@ impl Sum for Points {
 
 impl fmt::Display for Points {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let whole = self.hundredths / 100;
-        let rest = self.hundredths % 100;
-        let text = match rest {
-            0 => whole.to_string(),
-            rest if rest % 10 == 0 => format!("{whole}.{}", rest / 10),
-            rest => format!("{whole}.{rest:02}"),
-        };
-        formatter.pad(&text)
+        formatter.pad(&f64::from(*self).to_string())
     }
 }
 

@@ -182,33 +182,27 @@ fn harness(suites: &[(&str, &Suite)], entries: &[String], names: &Names) -> Stri
         .replace("/* IN A TASK */", if has_tasks { IN_A_TASK } else { "" })
         .replace("HIDDEN_PREFIX", &names.folder)
         .replace("/* ENTRIES */", &entries.join(", "));
-    let runtimes = || {
-        let tests = suites.iter().flat_map(|(_, suite)| &suite.tests);
-        tests.map(|test| test.runtime)
-    };
-    // Only what is needed: tokio's features are the exercise's to choose.
-    let on_several = |runtime| {
-        matches!(
-            runtime,
-            Runtime::Tokio {
-                worker_threads: 1..,
-                ..
+    let mut needs_one_thread = false;
+    let mut needs_several = false;
+    let mut pausing = "";
+    for test in suites.iter().flat_map(|(_, suite)| &suite.tests) {
+        if let Runtime::Tokio {
+            start_paused,
+            worker_threads,
+        } = test.runtime
+        {
+            needs_one_thread |= worker_threads == 0;
+            needs_several |= worker_threads > 0;
+            if start_paused {
+                pausing = PAUSING;
             }
-        )
-    };
-    if runtimes().any(|runtime| runtime != Runtime::Plain && !on_several(runtime)) {
-        let paused = runtimes().any(|runtime| {
-            matches!(
-                runtime,
-                Runtime::Tokio {
-                    start_paused: true,
-                    ..
-                }
-            )
-        });
-        text.push_str(&ONE_THREAD.replace("/* PAUSING */", if paused { PAUSING } else { "" }));
+        }
     }
-    if runtimes().any(on_several) {
+    // Only what is needed: tokio's features are the exercise's to choose.
+    if needs_one_thread {
+        text.push_str(&ONE_THREAD.replace("/* PAUSING */", pausing));
+    }
+    if needs_several {
         text.push_str(SEVERAL_THREADS);
     }
     text

@@ -40,21 +40,15 @@ pub(super) fn mounted(plan: &Plan<'_>, hidden: &Path) -> (String, Insertion) {
     let inserted = declaration(plan, hidden);
     let before = &text[..position];
     let line = before.matches('\n').count() + 1;
-    let column = before
-        .chars()
-        .rev()
-        .take_while(|character| *character != '\n')
-        .count()
-        + 1;
+    let start_of_line = before.rsplit('\n').next().unwrap_or_default();
+    let column = start_of_line.chars().count() + 1;
     let insertion = Insertion {
         line,
         column,
         width: inserted.chars().count(),
     };
-    (
-        format!("{before}{inserted}{}", &text[position..]),
-        insertion,
-    )
+    let text = format!("{before}{inserted}{}", &text[position..]);
+    (text, insertion)
 }
 
 /// Where the first item starts: behind the inner attributes, ahead of everything else.

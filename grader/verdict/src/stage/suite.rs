@@ -253,16 +253,12 @@ impl Reader<'_> {
         let Some(runtime) = runtime else { return };
         let line = function.sig.ident.span().start().line;
         if self.module.is_empty() {
-            self.fault(
-                line,
-                "a test stands in mod.rs; move it to a file of its own subject".into(),
-            );
+            let fault = "a test stands in mod.rs; move it to a file of its own subject";
+            self.fault(line, fault);
         }
         if (function.sig.asyncness.is_some()) != matches!(runtime, Runtime::Tokio { .. }) {
-            self.fault(
-                line,
-                "an async test needs #[tokio::test], a plain one #[test]".into(),
-            );
+            let fault = "an async test needs #[tokio::test], a plain one #[test]";
+            self.fault(line, fault);
         }
         if matches!(function.vis, syn::Visibility::Inherited) {
             self.edits.push(visible(function));
@@ -283,18 +279,15 @@ impl Reader<'_> {
         };
         if module.content.iter().flat_map(|it| &it.1).any(is_a_test) {
             let line = module.span().start().line;
-            self.fault(
-                line,
-                "tests stand in an inline module; give them a file".to_owned(),
-            );
+            self.fault(line, "tests stand in an inline module; give them a file");
         }
     }
 
-    fn fault(&mut self, line: usize, fault: String) {
+    fn fault(&mut self, line: usize, fault: impl Into<String>) {
         self.faults.push(SuiteFault {
             file: self.file.clone(),
             line,
-            fault,
+            fault: fault.into(),
         });
     }
 }
@@ -326,10 +319,8 @@ impl<'ast> Visit<'ast> for Checker {
             self.faults.push((line, fault.to_owned()));
         }
         if attribute.path().is_ident("ignore") {
-            self.faults.push((
-                line,
-                "#[ignore]: a test that never runs earns nothing".to_owned(),
-            ));
+            let fault = "#[ignore]: a test that never runs earns nothing";
+            self.faults.push((line, fault.to_owned()));
         }
     }
 
@@ -366,14 +357,11 @@ fn returns(function: &syn::ItemFn) -> bool {
 
 /// Makes a function callable from the harness.
 fn visible(function: &syn::ItemFn) -> Edit {
-    let start = function
-        .sig
-        .asyncness
-        .as_ref()
-        .map_or_else(|| function.sig.fn_token.span(), Spanned::span)
-        .byte_range()
-        .start;
-    Edit::insert(start, "pub(crate) ")
+    let keyword = match &function.sig.asyncness {
+        Some(keyword) => keyword.span(),
+        None => function.sig.fn_token.span(),
+    };
+    Edit::insert(keyword.byte_range().start, "pub(crate) ")
 }
 
 /// Takes an attribute off, in place.

@@ -73,20 +73,15 @@ pub(super) fn identity(
     known: &[course::Entry],
 ) -> Identity {
     let package = package_name(listing, &candidate.folder);
-    if let Some(exercise) = package
-        .as_deref()
-        .and_then(|name| exercise_named(name, known))
-    {
-        return Identity::Exercise(exercise.to_owned());
-    }
     let around = candidate.folder.trim_end_matches('/').rsplit('/');
-    let named = around
+    let names = package.as_deref().into_iter().chain(around);
+    let named = names
         .chain([&*listing.name])
-        .find_map(|folder| exercise_named(folder, known));
-    match (named, package) {
-        (Some(exercise), _) => Identity::Exercise(exercise.to_owned()),
-        (None, Some(_)) => Identity::Named,
-        (None, None) => Identity::Nameless,
+        .find_map(|name| exercise_named(name, known));
+    match named {
+        Some(exercise) => Identity::Exercise(exercise.to_owned()),
+        None if package.is_some() => Identity::Named,
+        None => Identity::Nameless,
     }
 }
 

@@ -3,6 +3,8 @@
 //! The tool never guesses: a crate that is named after another exercise is left aside, and of what
 //! remains there must be one, or several with the same sources.
 
+use std::collections::BTreeSet;
+
 use super::candidate::{Candidate, Identity, all, identity};
 use super::fault::SubmissionFault;
 use super::library;
@@ -48,15 +50,11 @@ pub(super) fn choose(
         open.push(nothing::explain(listing, exercise, others.collect())?);
     }
     let first = open[0].clone();
-    if open.len() == 1 {
-        let files = library::read(listing, &first.sources, &first.root)?;
-        return Ok((first, files));
-    }
     if open.len() <= MOST_COMPARED {
         let read =
             |candidate: &Candidate| library::read(listing, &candidate.sources, &candidate.root);
         let mut versions = open.iter().map(read);
-        let first_version = versions.next().expect("there are several");
+        let first_version = versions.next().expect("there is at least one");
         let same = match &first_version {
             Ok(files) => versions.all(|other| other.as_ref() == Ok(files)),
             // Where none can be read, what is wrong says more than how many there are.
@@ -75,14 +73,11 @@ pub(super) fn choose(
 
 /// The exercises that crates of a listing are named after.
 pub(super) fn exercises_in(listing: &Listing, known: &[course::Entry]) -> Vec<String> {
-    let mut found: Vec<String> = all(listing)
-        .iter()
-        .filter_map(|candidate| match identity(listing, candidate, known) {
-            Identity::Exercise(name) => Some(name),
-            _ => None,
-        })
-        .collect();
-    found.sort();
-    found.dedup();
-    found
+    let mut found = BTreeSet::new();
+    for candidate in all(listing) {
+        if let Identity::Exercise(name) = identity(listing, &candidate, known) {
+            found.insert(name);
+        }
+    }
+    found.into_iter().collect()
 }

@@ -24,10 +24,7 @@ pub(super) fn exercise_named<'a>(name: &str, known: &'a [Entry]) -> Option<&'a s
 
 /// Only letters and digits, in lower case.
 fn squeeze(name: &str) -> String {
-    name.chars()
-        .filter(|character| character.is_alphanumeric())
-        .flat_map(char::to_lowercase)
-        .collect()
+    words(name).concat()
 }
 
 fn words(name: &str) -> Vec<String> {

@@ -52,11 +52,7 @@ fn rank(path: &str) -> u8 {
 /// Whether a file beside the sources is one that the student was given, so that nobody wonders why
 /// it plays no part.
 fn is_handed_out(path: &str) -> bool {
-    matches!(
-        path,
-        "Cargo.toml" | "Cargo.lock" | "README.md" | "LESSON.md"
-    ) || path.starts_with("public/")
-        || path.starts_with("examples/")
-        || path.starts_with("simulation/")
-        || path.starts_with("stories/")
+    let files = ["Cargo.toml", "Cargo.lock", "README.md", "LESSON.md"];
+    let folders = ["public/", "examples/", "simulation/", "stories/"];
+    files.contains(&path) || folders.iter().any(|folder| path.starts_with(folder))
 }

@@ -71,26 +71,23 @@ fn misspelt(
     sources: &str,
     module: &source::DeclaredModule,
 ) -> Result<(), Unusable> {
-    let wanted = module.files();
-    let places = wanted
-        .iter()
-        .map(|path| format!("{sources}{}", path.strip_prefix("src/").unwrap_or(path)));
-    let places: Vec<String> = places.collect();
-    if places
-        .iter()
-        .any(|place| listing.entries.contains_key(place))
-    {
+    let files = module.files();
+    let wanted = Vec::from_iter(
+        files
+            .iter()
+            .map(|path| path.strip_prefix("src/").unwrap_or(path)),
+    );
+    let exists = |file| listing.entries.contains_key(&format!("{sources}{file}"));
+    if wanted.iter().any(exists) {
         return Ok(());
     }
-    for (place, wanted) in places.iter().zip(&wanted) {
-        let found = listing
-            .entries
-            .keys()
-            .find(|path| path.to_lowercase() == place.to_lowercase());
-        if let Some(found) = found {
+    for file in &wanted {
+        let place = format!("{sources}{file}").to_lowercase();
+        let mut paths = listing.entries.keys();
+        if let Some(found) = paths.find(|path| path.to_lowercase() == place) {
             return Err(Unusable::Misspelt {
                 found: found[sources.len()..].to_owned(),
-                wanted: wanted.strip_prefix("src/").unwrap_or(wanted).to_owned(),
+                wanted: file.to_string(),
             });
         }
     }

@@ -45,17 +45,12 @@ impl Content {
             .into()),
             Self::Damaged(fault) => Err(fault.clone().into()),
             Self::Disk(path) => {
+                let unreadable = |error| SubmissionFault::unreadable(path, &error);
                 // The size is asked first: a file of many gigabytes is never read.
-                if std::fs::metadata(path)
-                    .map_err(|error| SubmissionFault::unreadable(path, &error))?
-                    .len()
-                    > LARGEST_FILE
-                {
+                if std::fs::metadata(path).map_err(unreadable)?.len() > LARGEST_FILE {
                     return Err(too_large().into());
                 }
-                std::fs::read(path)
-                    .map(Cow::Owned)
-                    .map_err(|error| SubmissionFault::unreadable(path, &error))
+                std::fs::read(path).map(Cow::Owned).map_err(unreadable)
             }
         }
     }

@@ -46,11 +46,8 @@ pub(super) fn explain(
     if let Some((_, fault)) = listing.closed.first() {
         return Err(fault.clone());
     }
-    let not_main: Vec<&str> = sources
-        .iter()
-        .copied()
-        .filter(|path| !is_called(path, "main.rs"))
-        .collect();
+    let mut not_main = sources.clone();
+    not_main.retain(|path| !is_called(path, "main.rs"));
     Err(match (&sources[..], &not_main[..]) {
         // One file is the library, whatever a platform renamed it to.
         (_, [only]) => {
