@@ -12,9 +12,9 @@ const ENDS: &str = "end generated";
 pub(crate) fn fill(text: &str, part: impl Fn(&str) -> Option<String>) -> String {
     let mut filled = String::new();
     let mut rest = text;
-    while let Some((line, after)) = split_line(rest) {
+    while let Some(line) = rest.split_inclusive('\n').next() {
         filled.push_str(line);
-        rest = after;
+        rest = &rest[line.len()..];
         let Some((kind, end, gap)) = begins(line) else {
             continue;
         };
@@ -34,11 +34,6 @@ pub(crate) fn fill(text: &str, part: impl Fn(&str) -> Option<String>) -> String 
 pub fn is_generated(text: &str, kind: &str) -> bool {
     let mut lines = text.lines().filter_map(begins);
     lines.any(|(found, ..)| found == kind)
-}
-
-fn split_line(text: &str) -> Option<(&str, &str)> {
-    let end = text.find('\n').map_or(text.len(), |at| at + 1);
-    (end > 0).then(|| text.split_at(end))
 }
 
 /// The kind of place that `line` begins, the line that ends it, and what keeps it apart.

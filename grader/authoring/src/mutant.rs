@@ -40,6 +40,7 @@ pub use folder::load_folder;
 pub(crate) use generated::{Candidate, Generation, PROBE, RuleSet, generate_by};
 pub use generated::{GeneratedMutant, generate};
 pub use header::{Cost, DiesBy};
+pub(crate) use letter::is_name;
 pub use misfit::Misfit;
 pub use read::Mutant;
 pub use reanchor::reanchor;

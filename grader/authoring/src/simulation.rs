@@ -7,7 +7,7 @@ use std::error::Error;
 use std::fs;
 use std::io::{Seek, Write};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
+use std::process::Command;
 
 use fs4::fs_std::FileExt;
 use spacetime::story::{FOLDER, Frame, Narration, Trace, Variations};
@@ -221,16 +221,10 @@ impl Version {
 
     /// What the program prints, if `command` fails.
     pub(crate) fn failure_of(&self, command: &str) -> Result<Option<String>, Box<dyn Error>> {
-        let Output {
-            status,
-            stdout,
-            stderr,
-        } = self.command(command).output()?;
-        Ok((!status.success()).then(|| {
-            String::from_utf8_lossy(&[stdout, stderr].concat())
-                .trim()
-                .to_owned()
-        }))
+        let output = self.command(command).output()?;
+        let printed = [output.stdout, output.stderr].concat();
+        let printed = String::from_utf8_lossy(&printed).trim().to_owned();
+        Ok((!output.status.success()).then_some(printed))
     }
 }
 

@@ -3,10 +3,7 @@
 /// `text` in one line, with single spaces, and without the characters that only mark type faces in
 /// Markdown: what is left of a sentence however it was set.
 pub(super) fn plain(text: &str) -> String {
-    let unmarked: String = text
-        .chars()
-        .filter(|mark| !matches!(mark, '`' | '*' | '\\'))
-        .collect();
+    let unmarked = text.replace(['`', '*', '\\'], "");
     unmarked.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 

@@ -65,7 +65,7 @@ fn inside_bodies(reference: &Outlined<'_>, path: &str, edits: &[Edit]) -> Option
             .filter(|slot| slot.file == path)
             .filter_map(|slot| slot.function.as_ref())
             .find(|function| lies_in(&first.range, &function.body))
-            .filter(|function| obstacle(function).is_none())?;
+            .filter(|function| function.obstacle.is_none())?;
         let range = function.body.clone();
         let (own, others) = waiting
             .into_iter()
@@ -93,19 +93,6 @@ fn inside_bodies(reference: &Outlined<'_>, path: &str, edits: &[Edit]) -> Option
 /// Whether an edit leaves both braces of a body alone.
 fn lies_in(edit: &Range<usize>, body: &Range<usize>) -> bool {
     body.start < edit.start && edit.end < body.end
-}
-
-/// Why a function's body cannot be chosen at run time.
-fn obstacle(function: &Function) -> Option<&'static str> {
-    if function.inner_attributes {
-        Some("has attributes inside its body")
-    } else if function.is_const {
-        Some("is a const fn")
-    } else if function.returns_impl {
-        Some("returns an `impl Trait`")
-    } else {
-        None
-    }
 }
 
 /// The bodies that differ between a file and its mutated version, with the items that the mutant
@@ -136,7 +123,7 @@ fn between_versions(
         if old.code(before) == new.code(after) {
             continue;
         }
-        if let Some(why) = obstacle(mine.1).or_else(|| obstacle(theirs.1)) {
+        if let Some(why) = mine.1.obstacle.or(theirs.1.obstacle) {
             return Err(format!("`{}` {why}", mine.0));
         }
         exchanged.push((&mine.0.module, before.clone(), after.clone()));

@@ -68,10 +68,7 @@ pub(crate) fn generate_by(set: RuleSet, reference: &SourceTree) -> Generation {
     let (mut candidates, mut probed, mut sites) = (Vec::new(), Vec::new(), 0);
     let mut wordings = BTreeMap::new();
     for slot in slots {
-        let function = slot.function.as_ref();
-        let Some(function) =
-            function.filter(|it| !it.is_const && !it.returns_impl && !it.inner_attributes)
-        else {
+        let Some(function) = slot.function.as_ref().filter(|it| it.obstacle.is_none()) else {
             continue;
         };
         let lexed = &outlined.lexed[&*slot.file];
@@ -109,11 +106,9 @@ pub(crate) fn generate_by(set: RuleSet, reference: &SourceTree) -> Generation {
 
 fn unique_name(wording: &str, counts: &mut BTreeMap<String, usize>) -> String {
     let name = wording.split_whitespace().collect::<Vec<_>>().join(" ");
-    match counts
-        .entry(name.clone())
-        .and_modify(|count| *count += 1)
-        .or_insert(1)
-    {
+    let count = counts.entry(name.clone()).or_default();
+    *count += 1;
+    match count {
         1 => name,
         count => format!("{name} ({count})"),
     }

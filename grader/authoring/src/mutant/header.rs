@@ -165,22 +165,15 @@ pub(super) fn above_diff(text: &str) -> String {
 
 /// The key that a line of a header begins with, and what stands behind it.
 pub(super) fn known_key(line: &str) -> Option<(&'static str, &str)> {
-    KEYS.into_iter().find_map(|key| {
-        Some((
-            key,
-            line.strip_prefix(key)?
-                .trim_start()
-                .strip_prefix(':')?
-                .trim(),
-        ))
-    })
+    let (name, value) = line.split_once(':')?;
+    let key = KEYS.into_iter().find(|key| *key == name.trim_end())?;
+    Some((key, value.trim()))
 }
 
 fn misspelt_key(line: &str) -> Option<&'static str> {
     let (key, _) = line.split_once(':')?;
-    let close = get_close_matches(key, &KEYS, 1, 0.75);
-    KEYS.into_iter()
-        .find(|known| close.first().is_some_and(|close| close == known))
+    let close = get_close_matches(key, &KEYS, 1, 0.75).pop()?;
+    KEYS.into_iter().find(|known| *known == close)
 }
 
 fn required<'a>(fields: &'a [Field], key: &'static str) -> Result<&'a Field, Fault> {
@@ -206,31 +199,17 @@ fn optional<'a>(fields: &'a [Field], key: &'static str) -> Result<Option<&'a Fie
 
 fn killed_by(field: &Field) -> Result<Vec<String>, Fault> {
     let mut tests: Vec<String> = Vec::new();
-    for test in field
-        .value
-        .trim_end_matches(['.', ','])
-        .split(',')
-        .map(str::trim)
-    {
-        let test = test.trim_matches('`');
-        let path: Vec<_> = test.split("::").collect();
-        if path.len() < 2
-            || !path
-                .iter()
-                .all(|part| syn::parse_str::<syn::Ident>(part).is_ok())
-        {
-            return Err(fault(
-                field.line,
-                format!("`{test}` is not the name of a test"),
-                "write `file::test`, separated by commas",
-            ));
+    for test in field.value.trim_end_matches(['.', ',']).split(',') {
+        let test = test.trim().trim_matches('`');
+        let is_name = |part| syn::parse_str::<syn::Ident>(part).is_ok();
+        if !test.contains("::") || !test.split("::").all(is_name) {
+            let message = format!("`{test}` is not the name of a test");
+            let remedy = "write `file::test`, separated by commas";
+            return Err(fault(field.line, message, remedy));
         }
         if tests.iter().any(|known| known == test) {
-            return Err(fault(
-                field.line,
-                format!("`{test}` is named twice"),
-                "name each test once",
-            ));
+            let message = format!("`{test}` is named twice");
+            return Err(fault(field.line, message, "name each test once"));
         }
         tests.push(test.to_owned());
     }

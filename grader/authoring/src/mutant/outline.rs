@@ -56,9 +56,8 @@ pub(super) struct Slot {
 #[derive(Debug, Clone)]
 pub(super) struct Function {
     pub(super) body: Range<usize>,
-    pub(super) is_const: bool,
-    pub(super) returns_impl: bool,
-    pub(super) inner_attributes: bool,
+    /// Why its body cannot be chosen at run time.
+    pub(super) obstacle: Option<&'static str>,
 }
 
 /// An `impl` or a trait.

@@ -80,14 +80,9 @@ fn parse(text: &str) -> Result<Vec<FilePatch<'_>>, String> {
 
 /// The text without the header, in which anything may stand.
 fn diff_of(text: &str) -> &str {
-    let mut at = 0;
-    for line in text.split_inclusive('\n') {
-        if starts_diff(line) {
-            return &text[at..];
-        }
-        at += line.len();
-    }
-    ""
+    let lines = text.split_inclusive('\n');
+    let header = lines.take_while(|line| !starts_diff(line));
+    &text[header.map(str::len).sum()..]
 }
 
 /// The path below the exercise's folder: also of a diff that was made at the checkout's root.
@@ -228,12 +223,10 @@ fn misplaced(patch: &Patch<'_, str>, text: &str) -> Vec<(usize, String)> {
             [] => found.push((index, lost(&before, &lines))),
             _ => {
                 let places: Vec<String> = places.iter().map(|at| (at + 1).to_string()).collect();
+                let places = places.join(" and ");
                 found.push((
                     index,
-                    format!(
-                        "its lines have moved, and fit lines {}",
-                        places.join(" and ")
-                    ),
+                    format!("its lines have moved, and fit lines {places}"),
                 ));
             }
         }
@@ -270,10 +263,8 @@ fn line_of_hunk(text: &str, file: &FilePatch<'_>, hunk: usize) -> usize {
 
 /// The edits that make `after` of `before`, line by line.
 fn edits<'t>(before: &'t str, after: &'t str) -> impl Iterator<Item = Edit> + 't {
-    let (old, new): (Vec<&str>, Vec<&str>) = (
-        before.split_inclusive('\n').collect(),
-        after.split_inclusive('\n').collect(),
-    );
+    let old: Vec<&str> = before.split_inclusive('\n').collect();
+    let new: Vec<&str> = after.split_inclusive('\n').collect();
     let starts: Vec<usize> = std::iter::once(0)
         .chain(old.iter().scan(0, |at, line| {
             *at += line.len();

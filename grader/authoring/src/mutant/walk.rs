@@ -49,7 +49,7 @@ impl Walk<'_, '_> {
         let free = |kind, name: &syn::Ident| key_of(module, &Scope::Free, kind, name);
         match item {
             Item::Fn(item) => {
-                let function = self.function(&item.sig, &item.block, &item.attrs);
+                let function = Some(function_of(&item.sig, &item.block, &item.attrs));
                 self.slot(item, &item.attrs, free(Kind::Value, &item.sig.ident))
                     .function = function;
             }
@@ -117,7 +117,7 @@ impl Walk<'_, '_> {
             let key = |kind, name: &syn::Ident| key_of(module, &scope, kind, name);
             match member {
                 syn::ImplItem::Fn(f) => {
-                    let function = self.function(&f.sig, &f.block, &f.attrs);
+                    let function = Some(function_of(&f.sig, &f.block, &f.attrs));
                     self.slot(f, &f.attrs, key(Kind::Value, &f.sig.ident))
                         .function = function;
                 }
@@ -140,10 +140,8 @@ impl Walk<'_, '_> {
             let key = |kind, name: &syn::Ident| key_of(module, &scope, kind, name);
             match member {
                 syn::TraitItem::Fn(f) => {
-                    let function = f
-                        .default
-                        .as_ref()
-                        .and_then(|body| self.function(&f.sig, body, &f.attrs));
+                    let body = f.default.as_ref();
+                    let function = body.map(|body| function_of(&f.sig, body, &f.attrs));
                     self.slot(f, &f.attrs, key(Kind::Value, &f.sig.ident))
                         .function = function;
                 }
@@ -212,23 +210,6 @@ impl Walk<'_, '_> {
             .expect("it was pushed just now")
     }
 
-    fn function(
-        &self,
-        signature: &syn::Signature,
-        body: &syn::Block,
-        attributes: &[syn::Attribute],
-    ) -> Option<Function> {
-        let body = body.brace_token.span.join().byte_range();
-        Some(Function {
-            body,
-            is_const: signature.constness.is_some(),
-            returns_impl: matches!(&signature.output, syn::ReturnType::Type(_, of) if mentions_impl(of)),
-            inner_attributes: attributes
-                .iter()
-                .any(|attribute| matches!(attribute.style, syn::AttrStyle::Inner(_))),
-        })
-    }
-
     /// Where an item starts below its attributes.
     fn code_start(&self, item: &impl ToTokens, attributes: &[syn::Attribute]) -> usize {
         let start = item.span().byte_range().start;
@@ -240,6 +221,22 @@ impl Walk<'_, '_> {
             .and_then(|end| self.lexed.next_token(end))
             .unwrap_or(start)
     }
+}
+
+fn function_of(
+    signature: &syn::Signature,
+    body: &syn::Block,
+    attributes: &[syn::Attribute],
+) -> Function {
+    let is_inner = |attribute: &syn::Attribute| matches!(attribute.style, syn::AttrStyle::Inner(_));
+    let obstacle = match &signature.output {
+        _ if attributes.iter().any(is_inner) => Some("has attributes inside its body"),
+        _ if signature.constness.is_some() => Some("is a const fn"),
+        syn::ReturnType::Type(_, of) if mentions_impl(of) => Some("returns an `impl Trait`"),
+        _ => None,
+    };
+    let body = body.brace_token.span.join().byte_range();
+    Function { body, obstacle }
 }
 
 fn key_of(module: &[String], scope: &Scope, kind: Kind, name: &syn::Ident) -> Key {

@@ -60,13 +60,7 @@ pub(super) fn check(course: &Course, name: &str) -> Result<(), NameFault> {
 }
 
 fn is_kebab_case(name: &str) -> bool {
-    name.starts_with(|first: char| first.is_ascii_lowercase())
-        && name.split('-').all(|word| {
-            !word.is_empty()
-                && word
-                    .chars()
-                    .all(|mark| mark.is_ascii_lowercase() || mark.is_ascii_digit())
-        })
+    name.starts_with(|first: char| first.is_ascii_lowercase()) && crate::mutant::is_name(name)
 }
 
 /// Whether the workspace lists a dependency of that name. A manifest that cannot be read is

@@ -2,54 +2,31 @@
 
 use verdict::course::Entry;
 
+/// A file's path inside the checkout, and the text of its template.
+macro_rules! templates {
+    ($($path:literal: $template:literal,)+) => {
+        [$(($path, include_str!(concat!("template/", $template)))),+]
+    };
+}
+
+const TEMPLATES: [(&str, &str); 10] = templates! {
+    "crates/{{name}}/Cargo.toml": "Cargo.toml.in",
+    "crates/{{name}}/README.md": "README.md.in",
+    "crates/{{name}}/src/lib.rs": "lib.rs.in",
+    "crates/{{name}}/public/mod.rs": "public_mod.rs.in",
+    "crates/{{name}}/public/first_steps.rs": "public_first_steps.rs.in",
+    "crates/{{name}}/hidden/mod.rs": "hidden_mod.rs.in",
+    "crates/{{name}}/hidden/majorities.rs": "hidden_majorities.rs.in",
+    "crates/{{name}}/mutants/half-is-a-majority.patch": "mutant.patch.in",
+    "spec/{{name}}/spec.json": "spec.json.in",
+    "spec/{{name}}/contract.rs": "contract.rs.in",
+};
+
 /// The files, by their path inside the checkout. `concepts` are the codes that the course's plan
 /// gives to the exercise.
 pub(super) fn files(entry: &Entry, concepts: &[String]) -> Vec<(String, String)> {
     let name = &entry.package;
-    let folder = format!("crates/{name}");
-    [
-        (
-            format!("{folder}/Cargo.toml"),
-            include_str!("template/Cargo.toml.in"),
-        ),
-        (
-            format!("{folder}/README.md"),
-            include_str!("template/README.md.in"),
-        ),
-        (
-            format!("{folder}/src/lib.rs"),
-            include_str!("template/lib.rs.in"),
-        ),
-        (
-            format!("{folder}/public/mod.rs"),
-            include_str!("template/public_mod.rs.in"),
-        ),
-        (
-            format!("{folder}/public/first_steps.rs"),
-            include_str!("template/public_first_steps.rs.in"),
-        ),
-        (
-            format!("{folder}/hidden/mod.rs"),
-            include_str!("template/hidden_mod.rs.in"),
-        ),
-        (
-            format!("{folder}/hidden/majorities.rs"),
-            include_str!("template/hidden_majorities.rs.in"),
-        ),
-        (
-            format!("{folder}/mutants/half-is-a-majority.patch"),
-            include_str!("template/mutant.patch.in"),
-        ),
-        (
-            format!("spec/{name}/spec.json"),
-            include_str!("template/spec.json.in"),
-        ),
-        (
-            format!("spec/{name}/contract.rs"),
-            include_str!("template/contract.rs.in"),
-        ),
-    ]
-    .map(|(path, text)| {
+    let files = TEMPLATES.map(|(path, text)| {
         let title = if path.ends_with(".json") {
             in_json(&entry.title)
         } else {
@@ -61,9 +38,9 @@ pub(super) fn files(entry: &Entry, concepts: &[String]) -> Vec<(String, String)>
             .replace("{{id}}", &entry.id)
             .replace("{{concepts}}", &list_in_json(concepts))
             .replace("{{title}}", &title);
-        (path, text)
-    })
-    .into()
+        (path.replace("{{name}}", name), text)
+    });
+    files.into()
 }
 
 /// The text as it stands between the quotation marks of JSON.

@@ -52,12 +52,10 @@ pub fn at_home(
             }
         }
         report.tell_from(course.root());
-        text.extend(
-            report
-                .breaches
-                .iter()
-                .map(|it| format!("law {}: {}: {}\n", it.law.number(), it.culprit, it.message)),
-        );
+        for breach in &report.breaches {
+            let law = breach.law.number();
+            text += &format!("law {law}: {}: {}\n", breach.culprit, breach.message);
+        }
         AtHome { text, report }
     };
     Ok(chosen(course, names)?.iter().map(of_exercise).collect())
@@ -123,10 +121,7 @@ fn failures(
 ) -> Result<Vec<TestResult>, Unbuilt> {
     let mut failed = Vec::new();
     for tests in [&binary.wholes, &binary.tests] {
-        let cases: Vec<_> = tests
-            .iter()
-            .map(|test| exercise.kit.case(test, number))
-            .collect();
+        let cases = exercise.cases(tests, number);
         failed = exercise
             .run(binary, &cases, &exercise.options.for_mutants())
             .map_err(Unbuilt::Fault)?;
@@ -146,11 +141,8 @@ fn render(exercise: &ExerciseUnderTest, found: &Found, report: &ExerciseReport) 
     let mut text = String::new();
     for mutant in &exercise.mutants {
         let by = found.get(&mutant.name).map_or("-", String::as_str);
-        text += &format!(
-            "  {:7} {}: {by}\n",
-            mutant.costs.unwrap_or_default().word(),
-            mutant.name
-        );
+        let costs = mutant.costs.unwrap_or_default().word();
+        text += &format!("  {costs:7} {}: {by}\n", mutant.name);
     }
     for rule in &exercise.kit.spec().essential_rules {
         text += &format!(

@@ -65,17 +65,15 @@ pub(super) fn is_dear_enough(spec: &Spec, costs: Cost, left: Points) -> bool {
 
 /// The points of a submission that fails `failed` and nothing else.
 pub(super) fn points_left(spec: &Spec, failed: &[String]) -> Points {
-    let result = |test: &str| TestResult {
-        status: if failed.iter().any(|name| name == test) {
-            Status::Failed
-        } else {
-            Status::Passed
-        },
-        ..TestResult::not_run(test)
-    };
-    let tests = spec.tests().into_iter();
-    let results: BTreeMap<String, TestResult> =
-        tests.map(|test| (test.to_owned(), result(test))).collect();
+    let mut results = BTreeMap::new();
+    // A test without a result earns nothing.
+    for test in spec.tests() {
+        if !failed.iter().any(|name| name == test) {
+            let mut passed = TestResult::not_run(test);
+            passed.status = Status::Passed;
+            results.insert(test.to_owned(), passed);
+        }
+    }
     score::points_of(spec, &results)
 }
 

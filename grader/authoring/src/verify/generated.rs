@@ -1,7 +1,6 @@
 //! Mutants made by rule, tried as the written ones are: what survives shows what no test looks at.
 
 mod explanations;
-mod last_run;
 mod reach;
 pub(super) mod record;
 mod trial;
@@ -15,9 +14,9 @@ use super::report::ExerciseReport;
 use super::under_test::ExerciseUnderTest;
 use crate::mutant::{self, GeneratedMutant};
 use explanations::{Explanations, Tally};
-use last_run::Fate;
 use record::Record;
 use rules::source::SourceTree;
+use trial::Fate;
 use verdict::course::{Course, CourseFault};
 
 /// What came of the generated mutants of one exercise.
@@ -170,22 +169,17 @@ fn try_mutants(
     generated.made = generation.candidates.len();
     let kept = match survivors {
         Survivors::Retry => Vec::new(),
-        Survivors::Keep => {
-            Record::read(exercise)
-                .map_err(|error| format!("there are no survivors to keep: {error}"))?
-                .survivors
-        }
+        Survivors::Keep => match Record::read(exercise) {
+            Ok(record) => record.survivors,
+            Err(error) => return Err(format!("there are no survivors to keep: {error}")),
+        },
     };
-    let last = last_run::read(exercise);
-    let fates = trial::try_all(exercise, &tree, &generation, &last, &kept)?;
-    last_run::write(exercise, &fates);
-    generated.viable = fates
-        .values()
-        .filter(|fate| **fate != Fate::DoesNotCompile)
-        .count();
+
+    let fates = trial::try_all(exercise, &tree, &generation, &kept)?;
+    generated.viable = fates.len();
     let mut names = Vec::new();
     for candidate in generation.candidates {
-        if fates[&candidate.name] == Fate::Survives {
+        if fates.get(&candidate.name) == Some(&Fate::Survives) {
             let reason = explanations.reason(&candidate.name).map(str::to_owned);
             generated.survivors.push((candidate.mutant, reason));
             names.push(candidate.name);

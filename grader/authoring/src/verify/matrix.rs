@@ -9,7 +9,7 @@ use super::rows::{Matrix, MatrixRow};
 use super::under_test::{ExerciseUnderTest, PUBLIC, PreparedMutant};
 use crate::mutant::DiesBy;
 use verdict::course::{Course, CourseFault};
-use verdict::grade::{Case, HIDDEN, Options as Grading, TestBinary};
+use verdict::grade::{HIDDEN, Options as Grading, TestBinary};
 use verdict::score::{self, Status, TestResult};
 use verdict::stage::{Names, StagedTest};
 
@@ -171,12 +171,8 @@ fn add_row(
     is_wanted: &dyn Fn(&StagedTest) -> bool,
     matrix: &mut Matrix,
 ) {
-    let cases: Vec<Case> = ready
-        .tests
-        .iter()
-        .filter(|test| is_wanted(test))
-        .map(|test| exercise.kit.case(test, mutant.number.unwrap_or(0)))
-        .collect();
+    let wanted = ready.tests.iter().filter(|test| is_wanted(test));
+    let cases = exercise.cases(wanted, mutant.number.unwrap_or(0));
     let options = Grading {
         shrink: false,
         ..exercise.options.grading.clone()

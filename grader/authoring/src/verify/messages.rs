@@ -66,12 +66,10 @@ fn write_all(exercise: &ExerciseUnderTest, text: &mut String) -> Result<(), Stri
         let mutant = mutants.min_by_key(|mutant| (mutant.number.is_none(), mutant.killed_by.len()));
         let shown = match mutant {
             Some(mutant) if mutant.number.is_some() => message(exercise, &shared, test, mutant)?,
-            Some(mutant) => message(
-                exercise,
-                &build(&mutant.files, &Names::fresh())?,
-                test,
-                mutant,
-            )?,
+            Some(mutant) => {
+                let own = build(&mutant.files, &Names::fresh())?;
+                message(exercise, &own, test, mutant)?
+            }
             None => None,
         };
         match shown {
@@ -79,13 +77,11 @@ fn write_all(exercise: &ExerciseUnderTest, text: &mut String) -> Result<(), Stri
             None => silent.push(format!("`{test}`")),
         }
     }
-    match silent.is_empty() {
-        true => Ok(()),
-        false => Err(format!(
-            "no mutant that was tried fails {}",
-            silent.join(", ")
-        )),
+    if silent.is_empty() {
+        return Ok(());
     }
+    let silent = silent.join(", ");
+    Err(format!("no mutant that was tried fails {silent}"))
 }
 
 fn message(
@@ -95,9 +91,7 @@ fn message(
     mutant: &PreparedMutant,
 ) -> Result<Option<String>, String> {
     let staged = ready.tests.iter().filter(|staged| staged.name == test);
-    let cases: Vec<_> = staged
-        .map(|staged| exercise.kit.case(staged, mutant.number.unwrap_or(0)))
-        .collect();
+    let cases = exercise.cases(staged, mutant.number.unwrap_or(0));
     let options = verdict::grade::Options {
         shrink: true,
         ..exercise.options.grading.clone()

@@ -8,7 +8,7 @@ use super::second_run::{passes_in_time, run_once, run_to_the_end};
 use super::under_test::{ExerciseUnderTest, HANDOUT, PUBLIC, PreparedMutant};
 use crate::mutant::DiesBy;
 use rules::source::{Files, Place};
-use verdict::grade::{BuildRequest, Built, Case, HIDDEN, TestBinary, build};
+use verdict::grade::{BuildRequest, Built, HIDDEN, TestBinary, build};
 use verdict::score::{Status, TestResult};
 use verdict::stage::{Names, Suite};
 
@@ -235,17 +235,14 @@ fn built_with(
 }
 
 fn does_not_compile(mutant: &PreparedMutant, said: &str) -> Breach {
-    Breach::new(
-        Law::Mutants,
-        mutant.file.clone(),
-        format!("does not compile: {said}"),
-    )
+    let message = format!("does not compile: {said}");
+    Breach::new(Law::Mutants, &mutant.file, message)
 }
 
 /// The public tests and the handout's example, on the reference.
 fn on_the_reference(exercise: &ExerciseUnderTest, ready: &TestBinary, outcome: &mut Outcome) {
     let tests = ready.tests.iter().filter(|test| test.suite != HIDDEN);
-    let cases: Vec<Case> = tests.map(|test| exercise.kit.case(test, 0)).collect();
+    let cases = exercise.cases(tests, 0);
     let results = run_to_the_end(exercise, ready, &cases, outcome);
     for (case, result) in cases.iter().zip(results) {
         if result.status == Status::Passed {
@@ -254,18 +251,12 @@ fn on_the_reference(exercise: &ExerciseUnderTest, ready: &TestBinary, outcome: &
         let said = result.message.unwrap_or_default();
         let breach = if case.test.suite == HANDOUT {
             let place = exercise.example.as_ref().map(|example| example.place(1));
-            Breach::new(
-                Law::Handout,
-                place.unwrap_or_default(),
-                format!("the usage example fails: {said}"),
-            )
+            let message = format!("the usage example fails: {said}");
+            Breach::new(Law::Handout, place.unwrap_or_default(), message)
         } else {
             let culprit = format!("{PUBLIC_TEST} {}", result.name);
-            Breach::new(
-                Law::Reference,
-                culprit,
-                format!("fails on the reference: {said}"),
-            )
+            let message = format!("fails on the reference: {said}");
+            Breach::new(Law::Reference, culprit, message)
         };
         outcome.breaches.push(breach);
     }
@@ -283,7 +274,7 @@ fn check(
         .tests
         .iter()
         .filter(|test| test.suite == HIDDEN && mutant.killed_by.contains(&test.name));
-    let cases: Vec<Case> = named.map(|test| exercise.kit.case(test, number)).collect();
+    let cases = exercise.cases(named, number);
     let mut results = match mutant.dies_by {
         DiesBy::Timeout => run_once(exercise, ready, &cases, outcome),
         DiesBy::Assertion | DiesBy::Panic => run_to_the_end(exercise, ready, &cases, outcome),
@@ -313,28 +304,22 @@ pub(super) fn dies(by: DiesBy, result: &TestResult) -> bool {
 }
 
 fn survival(mutant: &PreparedMutant, result: &TestResult) -> Breach {
+    let test = &result.name;
+    let said = result.message.as_deref().unwrap_or_default();
     let message = match result.status {
         Status::Passed => format!(
-            "survives: test `{}` passes on it; make the test detect the mistake, or name a test \
-             that does",
-            result.name
+            "survives: test `{test}` passes on it; make the test detect the mistake, or name a test \
+             that does"
         ),
         Status::Panicked => format!(
-            "test `{}` ends in a panic inside src/ ({}); assert the expected result, or write \
-             `Dies by: panic` if the panic is the bug",
-            result.name,
-            result.message.as_deref().unwrap_or_default()
+            "test `{test}` ends in a panic inside src/ ({said}); assert the expected result, or write \
+             `Dies by: panic` if the panic is the bug"
         ),
         Status::TimedOut => format!(
-            "test `{}` hangs on it; add a timeout to the test, or write `Dies by: timeout` if the \
-             hang is the bug",
-            result.name
+            "test `{test}` hangs on it; add a timeout to the test, or write `Dies by: timeout` if the \
+             hang is the bug"
         ),
-        _ => format!(
-            "test `{}` ends without a failed assertion: {}",
-            result.name,
-            result.message.as_deref().unwrap_or_default()
-        ),
+        _ => format!("test `{test}` ends without a failed assertion: {said}"),
     };
-    Breach::new(Law::Mutants, mutant.file.clone(), message)
+    Breach::new(Law::Mutants, &mutant.file, message)
 }

@@ -80,13 +80,8 @@ pub fn write_proposals(course: &Course, matrix: &Matrix) -> std::io::Result<Vec<
         };
         let file = course.root().join(&path);
         let text = rules::text::read(&file)?;
-        let Proposal {
-            killed_by,
-            dies_by,
-            costs,
-            ..
-        } = proposal;
-        std::fs::write(&file, with_fields(&text, &killed_by, dies_by, costs))?;
+        let text = with_fields(&text, &proposal.killed_by, proposal.dies_by, proposal.costs);
+        std::fs::write(&file, text)?;
         written.push(path);
     }
     Ok(written)
@@ -131,10 +126,8 @@ fn proposal(matrix: &Matrix, row: &MatrixRow, spec: &Spec) -> Option<Proposal> {
     let costs = if row.says_cost {
         row.costs
     } else {
-        let all = Cost::ALL.into_iter().rev();
-        all.into_iter()
-            .find(|cost| is_dear_enough(spec, *cost, row.points))
-            .unwrap_or_default()
+        let is_true = |cost: &Cost| is_dear_enough(spec, *cost, row.points);
+        Cost::ALL.into_iter().rfind(is_true).unwrap_or_default()
     };
     let mut killers: Vec<usize> = (0..row.ends.len())
         .filter(|column| row.ends[*column] == status)

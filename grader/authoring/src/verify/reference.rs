@@ -6,7 +6,7 @@ use super::report::{Breach, Law};
 use super::second_run::run_late;
 use super::under_test::ExerciseUnderTest;
 use super::words::{findings, lost};
-use verdict::grade::{Case, HIDDEN, TestBinary, grade_ours};
+use verdict::grade::{HIDDEN, TestBinary, grade_ours};
 use verdict::score::{self, Status, Verdict};
 use verdict::stage::StagedTest;
 
@@ -58,7 +58,7 @@ fn has_only_late_tests(
         test.suite == HIDDEN && failed.iter().any(|late| late.name == test.name)
     };
     let late = ready.tests.iter().filter(is_late);
-    let cases: Vec<Case> = late.map(|test| exercise.kit.case(test, 0)).collect();
+    let cases = exercise.cases(late, 0);
     let results = run_late(exercise, ready, &cases, outcome);
     results.len() == cases.len() && results.iter().all(|result| result.status == Status::Passed)
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::outcome::Outcome;
 use super::report::{Breach, Law};
 use super::under_test::ExerciseUnderTest;
-use verdict::grade::{self, Case, HIDDEN, TestBinary};
+use verdict::grade::{self, HIDDEN, TestBinary};
 use verdict::score::Status;
 
 /// The failures of one test.
@@ -19,7 +19,7 @@ struct Failures {
 /// Runs every hidden test on the reference as often as is asked for; it has run once.
 pub(super) fn check(exercise: &ExerciseUnderTest, ready: &TestBinary, outcome: &mut Outcome) {
     let hidden = ready.tests.iter().filter(|test| test.suite == HIDDEN);
-    let cases: Vec<Case> = hidden.map(|test| exercise.kit.case(test, 0)).collect();
+    let cases = exercise.cases(hidden, 0);
     let mut failures: BTreeMap<String, Failures> = BTreeMap::new();
     for _ in 1..exercise.options.repeat {
         let seed = uuid::Uuid::new_v4().to_string();

@@ -8,7 +8,7 @@ use super::stub_values::called_by;
 use super::under_test::ExerciseUnderTest;
 use super::words::findings;
 use rules::source::Files;
-use verdict::grade::{self, BuildRequest, Built, Case, HIDDEN, TestBinary, build, grade_ours};
+use verdict::grade::{self, BuildRequest, Built, HIDDEN, TestBinary, build, grade_ours};
 use verdict::score::{self, Status};
 
 /// How many tests run at once: where nothing is ever done, many wait for it until their deadline,
@@ -124,11 +124,7 @@ fn together(exercise: &ExerciseUnderTest, ready: &TestBinary) -> Result<Found, S
         ..exercise.options.for_mutants()
     };
     for (place, (name, _)) in exercise.derived.each.iter().enumerate() {
-        let cases: Vec<Case> = ready
-            .tests
-            .iter()
-            .map(|test| exercise.kit.case(test, place as u32))
-            .collect();
+        let cases = exercise.cases(&ready.tests, place as u32);
         for result in exercise.run(ready, &cases, &options)? {
             if result.status == Status::Passed {
                 found.passes(name, &result.name);

@@ -15,7 +15,7 @@ use verdict::grade::{
     self, BuildContext, Case, HIDDEN, NegativeControls, Prepared, Stopped, TestBinary, admit,
 };
 use verdict::score::TestResult;
-use verdict::stage::{Names, Suite};
+use verdict::stage::{Names, StagedTest, Suite};
 
 /// The name of the suite of public tests.
 pub(super) const PUBLIC: &str = "public";
@@ -108,6 +108,16 @@ fn file_of(mutant: &Mutant) -> String {
 }
 
 impl ExerciseUnderTest {
+    /// A run of each of the `tests` on the mutant with this `number`; 0 is the reference.
+    pub(super) fn cases<'a>(
+        &self,
+        tests: impl IntoIterator<Item = &'a StagedTest>,
+        number: u32,
+    ) -> Vec<Case> {
+        let case = |test| self.kit.case(test, number);
+        tests.into_iter().map(case).collect()
+    }
+
     /// Runs cases without negative controls: the code is the course's own. The error is the sandbox's.
     pub(super) fn run(
         &self,

@@ -119,7 +119,7 @@ fn superfluous_markers(reference: &[&CodeToken], mutant: &[Element]) -> Vec<Diff
         let in_run = |other: Option<usize>| {
             other
                 .and_then(|other| mutant.get(other))
-                .is_some_and(|other| matches!(other, Element::Marker(_) | Element::Code(_, true)))
+                .is_some_and(is_marker_or_marked)
         };
         let (before, after) = (in_run(index.checked_sub(1)), in_run(Some(index + 1)));
         let without = match element {

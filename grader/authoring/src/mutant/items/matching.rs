@@ -173,15 +173,11 @@ impl<'a> Matching<'a> {
 
     fn replace(&mut self, slot: &Slot, theirs: &'a Slot) {
         let with_attributes = slot.attributes || slot.attributes_count;
-        let range = |slot: &Slot| {
-            if with_attributes {
-                &slot.attributed
-            } else {
-                &slot.code
-            }
-            .clone()
+        let (own, old) = if with_attributes {
+            (slot.attributed.clone(), theirs.attributed.clone())
+        } else {
+            (slot.code.clone(), theirs.code.clone())
         };
-        let (own, old) = (range(slot), range(theirs));
         let lexed = &self.reference.lexed[theirs.file.as_str()];
         let elements = self.elements(&own, &slot.whole);
         let place = format!("{}:{}", theirs.file, lexed.line(old.start));
@@ -202,10 +198,8 @@ impl<'a> Matching<'a> {
                 && a.edit.range.start < b.edit.range.end
                 && b.edit.range.start < a.edit.range.end
         };
-        let changes = self.changes.iter().enumerate();
-        changes
-            .into_iter()
-            .any(|(i, a)| self.changes[..i].iter().any(|b| overlap(a, b)))
+        let mut changes = self.changes.iter().enumerate();
+        changes.any(|(i, a)| self.changes[..i].iter().any(|b| overlap(a, b)))
     }
 }
 

@@ -49,21 +49,21 @@ fn impls(header: &str, reference: &Outline) -> Result<Places, (String, String)> 
         )
     })?;
     let scope = scope_of(&item);
-    let like = |exact: bool| -> Places {
-        let blocks = reference.blocks.iter();
+    let like = |is_alike: fn(&Scope, &Scope) -> bool| -> Places {
+        let blocks = reference
+            .blocks
+            .iter()
+            .filter(|block| is_alike(&block.scope, &scope));
         blocks
-            .filter(|block| {
-                if exact {
-                    block.scope == scope
-                } else {
-                    is_bare(&block.scope, &scope)
-                }
-            })
             .map(|block| (block.file.clone(), block.whole.clone()))
             .collect()
     };
-    let exact = like(true);
-    Ok(if exact.is_empty() { like(false) } else { exact })
+    let exact = like(Scope::eq);
+    Ok(if exact.is_empty() {
+        like(is_bare)
+    } else {
+        exact
+    })
 }
 
 /// Whether `named` is `scope` with the type's parameters left out.

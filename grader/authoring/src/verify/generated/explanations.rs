@@ -95,11 +95,9 @@ impl Explanations {
             faults.push(format!("survivors without a line in {FILE}: {missed}, such as {first}; add a test or a line for each"));
         }
         let count = |kind| kinds.iter().filter(|it| **it == kind).count();
-        let (equivalent, unspecified, gaps) = (
-            count(Kind::Equivalent),
-            count(Kind::Unspecified),
-            count(Kind::Gap),
-        );
+        let equivalent = count(Kind::Equivalent);
+        let unspecified = count(Kind::Unspecified);
+        let gaps = count(Kind::Gap);
         if rejected * 100 < (rejected + gaps) * GOAL {
             faults.push(format!(
                 "the tests reject {rejected} of the {} mutants that break the handout, expected {GOAL}%; add tests for the gaps",
@@ -142,10 +140,8 @@ fn check_line(line: &str, handout: &str, open: &mut BTreeSet<&str>) -> Result<Ki
 
 /// `text` on one line, without the marks for emphasis and code.
 fn plain(text: &str) -> String {
-    text.replace(['*', '`'], "")
-        .split_whitespace()
-        .collect::<Vec<_>>()
-        .join(" ")
+    let unmarked = text.replace(['*', '`'], "");
+    unmarked.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 #[cfg(test)]

@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::last_run::{Fate, Fates};
 use super::reach::{self, PROBED, Reach};
 use crate::mutant::{self, Candidate, Fit, Generation};
 use crate::verify::test_order::TestOrder;
@@ -17,30 +16,36 @@ const IN_ONE_BINARY: usize = 600;
 
 type Numbered<'a> = BTreeMap<u32, &'a Candidate>;
 
-/// The fate of every candidate. Those of the `last` run only save time, and the `kept` ones survive untried.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Fate {
+    Rejected,
+    Survives,
+}
+
+/// By the name of the mutant.
+type Fates = BTreeMap<String, Fate>;
+
+/// The fate of every candidate that compiles. The `kept` ones survive untried.
 pub(super) fn try_all(
     exercise: &ExerciseUnderTest,
     tree: &SourceTree,
     generation: &Generation,
-    last: &Fates,
+
     kept: &[String],
 ) -> Result<Fates, String> {
-    let all = generation.candidates.iter();
-    let untried = |it: &Candidate| match kept.contains(&it.name) {
-        true => Fate::Survives,
-        false => Fate::DoesNotCompile,
-    };
-    let mut fates: Fates = all
-        .clone()
-        .map(|it| (it.name.clone(), untried(it)))
-        .collect();
-    let open: Vec<&Candidate> = all
-        .filter(|it| !kept.contains(&it.name) && last.get(&it.name) != Some(&Fate::DoesNotCompile))
-        .collect();
+    let mut fates = Fates::new();
+    let mut open = Vec::new();
+    for candidate in &generation.candidates {
+        if kept.contains(&candidate.name) {
+            fates.insert(candidate.name.clone(), Fate::Survives);
+        } else {
+            open.push(candidate);
+        }
+    }
     for some in open.chunks(IN_ONE_BINARY) {
         let mut viable: Numbered<'_> = (1..).zip(some.iter().copied()).collect();
         let ready = compile(exercise, tree, generation, &mut viable)?;
-        fates.extend(run_tests(exercise, &ready, viable, last)?);
+        fates.extend(run_tests(exercise, &ready, viable)?);
     }
     Ok(fates)
 }
@@ -93,18 +98,11 @@ fn number_at(files: &Files, error: &Diagnostic) -> Option<u32> {
     let Side::Student { place, .. } = &error.side else {
         return None;
     };
-    let lines: Vec<&str> = files
-        .get(&place.file)?
-        .lines()
-        .take(place.line as usize)
-        .collect();
+    let lines = files.get(&place.file)?.lines().take(place.line as usize);
     // Each body stands behind its number, at the start of a line; the reference's behind `_`.
-    let names = lines
-        .iter()
-        .rev()
-        .filter_map(|line| line.split(" => ").next());
-    let mut arms = names.filter(|name| *name == "_" || name.parse::<u32>().is_ok());
-    arms.next()?.parse().ok()
+    let names = lines.filter_map(|line| line.split(" => ").next());
+    let arms = names.filter(|name| *name == "_" || name.parse::<u32>().is_ok());
+    arms.last()?.parse().ok()
 }
 
 /// Each mutant meets the tests that reach it, in the order in which they promise to reject it.
@@ -112,7 +110,6 @@ fn run_tests(
     exercise: &ExerciseUnderTest,
     ready: &TestBinary,
     mut open: Numbered<'_>,
-    last: &Fates,
 ) -> Result<Fates, String> {
     let options = verdict::grade::Options {
         shrink: false,
@@ -140,14 +137,11 @@ fn run_tests(
         .iter()
         .map(|(number, it)| (*number, reach.tests_at(it.site)))
         .collect();
-    let rejected_by = |place: usize| Fate::RejectedBy(ready.tests[place].name.clone());
+
     let mut fates = Fates::new();
     while let Some((&number, &candidate)) = open.first_key_value() {
         let places = untried[&number].iter().copied();
-        let place = places
-            .clone()
-            .find(|place| last.get(&candidate.name) == Some(&rejected_by(*place)))
-            .or_else(|| order.most_promising(&candidate.mutant.fit, places, tests.times()));
+        let place = order.most_promising(&candidate.mutant.fit, places, tests.times());
         let Some(place) = place else {
             fates.insert(candidate.name.clone(), Fate::Survives);
             open.remove(&number);
@@ -165,7 +159,7 @@ fn run_tests(
             order.record(&candidate.mutant.fit, place, is_rejected);
             untried.entry(tried).or_default().remove(&place);
             if is_rejected {
-                fates.insert(candidate.name.clone(), rejected_by(place));
+                fates.insert(candidate.name.clone(), Fate::Rejected);
                 open.remove(&tried);
             }
         }
