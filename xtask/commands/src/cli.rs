@@ -114,39 +114,52 @@ pub fn parse_invocation(name: &'static str, version: Option<&'static str>) -> In
             "export" => verb.arg(&plan),
             _ => verb,
         });
-    let command = BookArgs::add_to(command);
+    let command = add_flags::<BookArgs>(command, "book", None);
     let command = LearnerVerb::add_to(command);
-    let command = OtherWorkArgs::add_to(command);
-    let command = OverwriteArgs::add_to(command);
+    let command = add_flags::<OtherWorkArgs>(command, "similar", None);
+    let command = add_flags::<OverwriteArgs>(command, "grade", Some("A whole class"));
     let command = marks::add_to(command);
     parse_with(command, name, version, |matches| {
+        let is_set = |verb, flag| {
+            matches
+                .subcommand_matches(verb)
+                .is_some_and(|verb| verb.get_flag(flag))
+        };
         Ok(Invocation {
             verb: Cli::from_arg_matches(matches)?.verb,
             gradescope: GradescopeArgs::read(matches)?,
-            book: BookArgs::read(matches)?,
-            other_work: OtherWorkArgs::read(matches)?,
-            overwrite: OverwriteArgs::read(matches)?,
+            book: read_flags(matches, "book")?,
+            other_work: read_flags(matches, "similar")?,
+            overwrite: read_flags(matches, "grade")?,
             final_marks: marks::read(matches),
-            messages: matches
-                .subcommand_matches("mutants")
-                .is_some_and(|matches| matches.get_flag("messages")),
-            keep_survivors: matches
-                .subcommand_matches("mutants")
-                .is_some_and(|matches| matches.get_flag("keep-survivors")),
-            no_diagnosis: matches
-                .subcommand_matches("grade")
-                .is_some_and(|matches| matches.get_flag("no-diagnosis")),
-            verbose: matches
-                .subcommand_matches("grade")
-                .is_some_and(|matches| matches.get_flag("verbose")),
+            messages: is_set("mutants", "messages"),
+            keep_survivors: is_set("mutants", "keep-survivors"),
+            no_diagnosis: is_set("grade", "no-diagnosis"),
+            verbose: is_set("grade", "verbose"),
             plan: matches
                 .subcommand_matches("export")
                 .and_then(|matches| matches.get_one("plan").cloned()),
-            public: matches
-                .subcommand_matches("mutants")
-                .is_some_and(|matches| matches.get_flag("public")),
+            public: is_set("mutants", "public"),
         })
     })
+}
+
+/// `command` with the flags of `A` on one `verb`. `augment_args` would replace the verb's description too.
+fn add_flags<A: Args>(command: Command, verb: &str, heading: Option<&'static str>) -> Command {
+    let flags = A::augment_args(Command::new("flags").next_help_heading(heading));
+    command.mut_subcommands(|other| {
+        if other.get_name() == verb {
+            other.args(flags.get_arguments())
+        } else {
+            other
+        }
+    })
+}
+
+/// Reads the flags of [`add_flags`] from the `matches` of the whole command line.
+fn read_flags<A: Args + Default>(matches: &ArgMatches, verb: &str) -> Result<A, clap::Error> {
+    let verb = matches.subcommand_matches(verb);
+    verb.map_or_else(|| Ok(A::default()), A::from_arg_matches)
 }
 
 fn parse_with<T>(

@@ -34,6 +34,15 @@ impl Failure {
         }
     }
 
+    /// One of [`usage`](Self::usage) and [`setup`](Self::setup), for a fault that may be either.
+    pub(crate) fn usage_if(is_usage: bool, message: impl ToString) -> Self {
+        if is_usage {
+            Self::usage(message)
+        } else {
+            Self::setup(message)
+        }
+    }
+
     /// The course or the machine is at fault.
     pub fn setup(message: impl ToString) -> Self {
         Self {

@@ -194,13 +194,7 @@ fn verdicts(
     };
     session
         .with_progress(jobs, work)
-        .map_err(|fault: BatchFault| {
-            if fault.is_usage() {
-                Failure::usage(fault)
-            } else {
-                Failure::setup(fault)
-            }
-        })
+        .map_err(|fault: BatchFault| Failure::usage_if(fault.is_usage(), fault))
 }
 
 /// Whether the spec of one of these exercises, or of any if none is named, has the student's own tests graded.

@@ -2,7 +2,7 @@
 
 use authoring::verify::Matrix;
 use authoring::{mutant, verify};
-use verdict::course::{Course, Exercise};
+use verdict::course::{Course, CourseFault, Exercise};
 
 use crate::cli::MutantsArgs;
 use crate::exit::{FINDINGS, Failure, SUCCESS};
@@ -24,14 +24,13 @@ pub fn run(arguments: &MutantsArgs, program: &dyn Program) -> Result<u8, Failure
     if arguments.write {
         return write(&session, arguments);
     }
-    let work = |grading| verify::matrix(session.course(), &arguments.exercises, &options(grading));
-    let matrices = session
-        .with_progress(arguments.jobs, work)
-        .map_err(Failure::usage)?;
+    let matrices = with_options(&session, arguments, |options| {
+        verify::matrix(session.course(), &arguments.exercises, options)
+    })?;
     for matrix in &matrices {
         output::print(&format!("{}\n", verify::render_matrix(matrix)))?;
     }
-    Ok(exit_code(&matrices))
+    Ok(exit_code(matrices.iter().all(Matrix::is_sound)))
 }
 
 /// `mutants --messages`.
@@ -40,18 +39,13 @@ pub(crate) fn print_messages(
     program: &dyn Program,
 ) -> Result<u8, Failure> {
     let session = Session::open(program)?;
-    let work =
-        |grading| verify::messages(session.course(), &arguments.exercises, &options(grading));
-    let all = session
-        .with_progress(arguments.jobs, work)
-        .map_err(Failure::usage)?;
+    let all = with_options(&session, arguments, |options| {
+        verify::messages(session.course(), &arguments.exercises, options)
+    })?;
     for messages in &all {
         output::print(&format!("{}\n", messages.text))?;
     }
-    Ok(match all.iter().all(|messages| messages.is_complete) {
-        true => SUCCESS,
-        false => FINDINGS,
-    })
+    Ok(exit_code(all.iter().all(|messages| messages.is_complete)))
 }
 
 /// `mutants --public`.
@@ -65,17 +59,9 @@ pub(crate) fn print_seen_at_home(
     } else {
         session.course()
     };
-    let work = |grading| {
-        verify::at_home(
-            course,
-            &arguments.exercises,
-            &options(grading),
-            arguments.write,
-        )
-    };
-    let all = session
-        .with_progress(arguments.jobs, work)
-        .map_err(Failure::usage)?;
+    let all = with_options(&session, arguments, |options| {
+        verify::at_home(course, &arguments.exercises, options, arguments.write)
+    })?;
     for exercise in &all {
         output::print(&format!("{}\n", exercise.text))?;
     }
@@ -86,30 +72,29 @@ pub(crate) fn print_seen_at_home(
     }
 }
 
-fn options(grading: verdict::grade::Options) -> verify::Options {
-    verify::Options {
-        grading,
-        repeat: 1,
-        variants: usize::MAX,
-    }
+/// Does `work` with the progress shown. It fails only for a name that the course does not know.
+fn with_options<T>(
+    session: &Session,
+    arguments: &MutantsArgs,
+    work: impl FnOnce(&verify::Options) -> Result<T, CourseFault>,
+) -> Result<T, Failure> {
+    let work = |grading| work(&verify::Options::once(grading));
+    session
+        .with_progress(arguments.jobs, work)
+        .map_err(Failure::usage)
 }
 
-fn exit_code(matrices: &[Matrix]) -> u8 {
-    match matrices.iter().all(Matrix::is_sound) {
-        true => SUCCESS,
-        false => FINDINGS,
-    }
+fn exit_code(is_sound: bool) -> u8 {
+    if is_sound { SUCCESS } else { FINDINGS }
 }
 
 /// Updates headers and patches, and says what is left for the author.
 fn write(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
     // A copy of the course cannot be written, and the tests take a while.
     let course = session.checkout()?;
-    let work =
-        |grading| verify::matrix_for_headers(course, &arguments.exercises, &options(grading));
-    let matrices = session
-        .with_progress(arguments.jobs, work)
-        .map_err(Failure::usage)?;
+    let matrices = with_options(session, arguments, |options| {
+        verify::matrix_for_headers(course, &arguments.exercises, options)
+    })?;
     for matrix in &matrices {
         for trouble in &matrix.troubles {
             output::print(&format!("{trouble}\n"))?;
@@ -127,7 +112,7 @@ fn write(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
         anchor(session, &matrix.exercise)?;
         write_headers(course, matrix)?;
     }
-    Ok(exit_code(&matrices))
+    Ok(exit_code(matrices.iter().all(Matrix::is_sound)))
 }
 
 /// `mutants --generated --keep-survivors`.
@@ -147,10 +132,9 @@ fn generated(
         true => verify::try_generated_keeping_survivors,
         false => verify::try_generated,
     };
-    let work = |grading| try_all(session.course(), &arguments.exercises, &options(grading));
-    let results = session
-        .with_progress(arguments.jobs, work)
-        .map_err(Failure::usage)?;
+    let results = with_options(session, arguments, |options| {
+        try_all(session.course(), &arguments.exercises, options)
+    })?;
     for result in &results {
         output::print(&result.render())?;
         let written = verify::write_record(session.course(), result)
@@ -160,10 +144,7 @@ fn generated(
             output::print(&format!("wrote {}\n", shown.display()))?;
         }
     }
-    Ok(match results.iter().all(verify::Generated::is_enough) {
-        true => SUCCESS,
-        false => FINDINGS,
-    })
+    Ok(exit_code(results.iter().all(verify::Generated::is_enough)))
 }
 
 /// Brings the patches up to date with the lines of the reference.
@@ -209,10 +190,9 @@ fn record(session: &Session, arguments: &MutantsArgs, name: &str) -> Result<u8, 
     output::print(&format!(
         "wrote {shown}; the reference is as it was committed\n"
     ))?;
-    let work = |grading| verify::matrix_of(course, &exercise.name, name, &options(grading));
-    let matrix = session
-        .with_progress(arguments.jobs, work)
-        .map_err(Failure::usage)?;
+    let matrix = with_options(session, arguments, |options| {
+        verify::matrix_of(course, &exercise.name, name, options)
+    })?;
     let Some(row) = matrix.rows.first() else {
         for trouble in &matrix.troubles {
             output::print(&format!("{trouble}\n"))?;

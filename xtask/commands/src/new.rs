@@ -10,13 +10,8 @@ use crate::session::Session;
 
 pub fn run(arguments: &NewArgs, program: &dyn Program) -> Result<u8, Failure> {
     let session = Session::open(program)?;
-    let created = scaffold::new(session.checkout()?, &arguments.name).map_err(|fault| {
-        if fault.is_usage() {
-            Failure::usage(fault)
-        } else {
-            Failure::setup(fault)
-        }
-    })?;
+    let created = scaffold::new(session.checkout()?, &arguments.name)
+        .map_err(|fault| Failure::usage_if(fault.is_usage(), fault))?;
     for path in &created.files {
         output::print(&format!("wrote {}\n", path.display()))?;
     }

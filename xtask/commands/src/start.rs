@@ -27,9 +27,5 @@ pub fn write_solution(exercise: &str, to: &Path, program: &dyn Program) -> Resul
 }
 
 pub fn failure(fault: ExportFault) -> Failure {
-    if fault.is_usage() {
-        Failure::usage(fault)
-    } else {
-        Failure::setup(fault)
-    }
+    Failure::usage_if(fault.is_usage(), fault)
 }

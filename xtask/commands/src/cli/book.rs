@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use clap::{ArgMatches, Args, Command, FromArgMatches};
+use clap::Args;
 
 /// Which book is written, and where.
 #[derive(Debug, Clone, Default, Args)]
@@ -20,21 +20,4 @@ pub struct BookArgs {
     /// Leave out the hunts, in which a reader finds the mistake in a running cluster
     #[arg(long)]
     pub no_hunts: bool,
-}
-
-impl BookArgs {
-    /// `command` with these flags on its subcommand `book`.
-    pub(super) fn add_to(command: Command) -> Command {
-        let flags = Self::augment_args(Command::new("flags"));
-        command.mut_subcommands(|verb| match verb.get_name() {
-            "book" => verb.args(flags.get_arguments()),
-            _ => verb,
-        })
-    }
-
-    /// Reads the flags of [`add_to`](Self::add_to) from the `matches` of the whole command line.
-    pub(super) fn read(matches: &ArgMatches) -> Result<Self, clap::Error> {
-        let book = matches.subcommand_matches("book");
-        book.map_or_else(|| Ok(Self::default()), Self::from_arg_matches)
-    }
 }
