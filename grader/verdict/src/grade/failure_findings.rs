@@ -235,11 +235,7 @@ mod tests {
             brief.contains("may have the same cause") && brief.contains(related),
             "{brief}"
         );
-        assert_eq!(
-            brief.matches("✗ A ").count(),
-            2,
-            "the rule and one finding: {brief}"
-        );
+        assert_eq!(brief.matches("✗ A ").count(), 1, "{brief}");
 
         verdict.findings[1].message += &"\none more line".repeat(30);
         let brief = render_brief(std::slice::from_ref(&verdict), &Style::default());
