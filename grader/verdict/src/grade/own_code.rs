@@ -130,7 +130,6 @@ fn details_of(group: &FailureGroup<'_>, rerun: &Rerun, frames: &[Place], files: 
             _ => None,
         }));
     }
-
     for caller in frames.iter().skip(1).take(MOST_CALLERS) {
         let function = Enclosing::of(text_of(files, caller), caller).in_function();
         text += &format!(
