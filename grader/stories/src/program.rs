@@ -145,6 +145,7 @@ impl Program {
                 Ok(u8::from(finding.is_some()))
             }
             ["hunt", story] => self.hunt(story, console),
+            ["cuts"] | ["buttons", _] if !self.is_made_for_clicks()? => Ok(0),
             ["cuts"] => report(partition::check(&self.protocol), console.out),
             ["buttons", name] => {
                 let stories = self.stories()?;
@@ -177,6 +178,14 @@ impl Program {
 
     fn stories(&self) -> Result<Vec<Story>, String> {
         story::read_all(&self.stories, &self.protocol.vocabulary)
+    }
+
+    /// An exercise with neither buttons nor a `par:` may be older than both, so `verify` asks nothing new of it.
+    fn is_made_for_clicks(&self) -> Result<bool, String> {
+        let names = words::split(self.protocol.vocabulary.nodes);
+        let has_button = |name: &String| !(self.protocol.buttons)(name, &names).is_empty();
+        let has_par = |story: &Story| !story.par.is_empty();
+        Ok(names.iter().any(has_button) || self.stories()?.iter().any(has_par))
     }
 
     fn test(&self) -> Result<(bool, String), String> {
