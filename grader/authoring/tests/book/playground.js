@@ -88,7 +88,7 @@
       return {
         failure: last.failure,
         isOver: last.is_over,
-        hasChanged: JSON.stringify(first.pictures) !== JSON.stringify(last.pictures),
+        hasChanged: JSON.stringify(first.nodes) !== JSON.stringify(last.nodes),
         goesBackExactly: JSON.stringify(await frameAt(middle.now)) === JSON.stringify(middle),
       };
     },
