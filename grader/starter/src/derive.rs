@@ -116,20 +116,14 @@ fn derive(
         let written = opened.written(&file.path);
         let cut = cut::cut(file, lexed, &written, &plan, &book, filling);
         let dangling = dangling::check(file, lexed, &cut.edits, &plan);
-        faults.extend(
-            cut.faults
-                .into_iter()
-                .chain(dangling)
-                .map(|(at, message, remedy)| {
-                    let line = opened.line_in_reference(reference, &file.path, at);
-                    DeriveFault {
-                        path: file.path.clone(),
-                        line,
-                        message,
-                        remedy,
-                    }
-                }),
-        );
+        for (at, message, remedy) in cut.faults.into_iter().chain(dangling) {
+            faults.push(DeriveFault {
+                path: file.path.clone(),
+                line: opened.line_in_reference(reference, &file.path, at),
+                message,
+                remedy,
+            });
+        }
         let before = reference
             .file(&file.path)
             .map_or("", |file| file.text.as_str());

@@ -1,7 +1,7 @@
 //! What stands in the body of an emptied function.
 
 use super::book::Book;
-use super::empty::Emptiness;
+use super::empty::{Emptiness, argument};
 use super::owner::Owner;
 use crate::syntax::mentions_impl;
 
@@ -16,32 +16,14 @@ pub(super) enum Filling<'a> {
     Either(&'a str),
 }
 
-/// A derived body.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Body {
-    /// `{}`.
-    Nothing,
-    /// One expression.
-    Value(String),
-}
-
-impl Body {
-    /// What stands between the braces.
-    fn code(&self) -> &str {
-        match self {
-            Self::Nothing => "",
-            Self::Value(value) => value,
-        }
-    }
-}
-
-/// The body for a function with this signature; `None` if there is none that compiles.
+/// What stands between the braces of a function with this signature: one expression, or nothing.
+/// `None` if there is no body that compiles.
 pub(super) fn fill(
     signature: &syn::Signature,
     owner: &Owner,
     book: &Book,
     filling: Filling<'_>,
-) -> Option<Body> {
+) -> Option<String> {
     let Filling::Either(selector) = filling else {
         return alone(signature, owner, book, filling);
     };
@@ -53,11 +35,9 @@ pub(super) fn fill(
     if todo == empty {
         return Some(empty);
     }
-    Some(Body::Value(format!(
-        "if {selector} == 0 {{ {} }} else {{ {} }}",
-        todo.code(),
-        empty.code()
-    )))
+    Some(format!(
+        "if {selector} == 0 {{ {todo} }} else {{ {empty} }}"
+    ))
 }
 
 /// Whether a body can choose at run time: a constant's cannot, and an opaque type is one type.
@@ -75,15 +55,15 @@ fn alone(
     owner: &Owner,
     book: &Book,
     filling: Filling<'_>,
-) -> Option<Body> {
-    let todo = || Some(Body::Value("todo!()".to_owned()));
+) -> Option<String> {
+    let todo = || Some("todo!()".to_owned());
     // Called for every value that goes out of scope: it must not panic.
     if owner.of_trait.as_deref() == Some("Drop") && signature.ident == "drop" {
-        return Some(Body::Nothing);
+        return Some(String::new());
     }
     let syn::ReturnType::Type(_, of) = &signature.output else {
         return if filling == Filling::Empty {
-            Some(Body::Nothing)
+            Some(String::new())
         } else {
             todo()
         };
@@ -94,15 +74,12 @@ fn alone(
             Filling::Empty => empty.value(of),
             _ => None,
         };
-        return opaque(of, filling, inner).map(Body::Value);
+        return opaque(of, filling, inner);
     }
     if filling == Filling::Empty
         && let Some(value) = empty.returned(of)
     {
-        return Some(match value.as_str() {
-            "()" => Body::Nothing,
-            _ => Body::Value(value),
-        });
+        return Some(if value == "()" { String::new() } else { value });
     }
     if mentions_impl(of) { None } else { todo() }
 }
@@ -164,15 +141,4 @@ fn opaque(
         }
     }
     None
-}
-
-/// The type given for `name` in `Trait<name = Type>`.
-fn argument<'a>(segment: &'a syn::PathSegment, name: &str) -> Option<&'a syn::Type> {
-    let syn::PathArguments::AngleBracketed(arguments) = &segment.arguments else {
-        return None;
-    };
-    arguments.args.iter().find_map(|argument| match argument {
-        syn::GenericArgument::AssocType(of) if of.ident == name => Some(&of.ty),
-        _ => None,
-    })
 }

@@ -9,7 +9,7 @@ use crate::lexed::Lexed;
 use crate::syntax::child;
 use rules::source::{Edit, SourceFile, attributes_of};
 
-use super::bodies::{Body, Filling, fill};
+use super::bodies::{Filling, fill};
 use super::book::Book;
 use super::comments::{empty_sections, with_its_lines};
 use super::marks::given_comment;
@@ -18,6 +18,7 @@ use super::parameters;
 use super::retention::{Retention, RetentionPlan};
 
 /// What a file becomes.
+#[derive(Default)]
 pub(super) struct Cut {
     pub(super) edits: Vec<Edit>,
     /// Whether code of the author's stays in bodies.
@@ -34,11 +35,6 @@ pub(super) fn cut(
     book: &Book,
     filling: Filling<'_>,
 ) -> Cut {
-    let cut = Cut {
-        edits: Vec::new(),
-        keeps_bodies: false,
-        faults: Vec::new(),
-    };
     let mut cutter = Cutter {
         file,
         lexed,
@@ -46,7 +42,7 @@ pub(super) fn cut(
         plan,
         book,
         filling,
-        cut,
+        cut: Cut::default(),
     };
     cutter.items(&file.ast.items, &file.module);
     let mut cut = cutter.cut;
@@ -171,12 +167,12 @@ impl Cutter<'_> {
         let parameters = parameters::without_mut(&self.file.text, signature);
         self.cut.edits.extend(parameters);
         match fill(signature, owner, self.book, self.filling) {
-            Some(Body::Nothing) if lines.is_empty() => {
+            Some(body) if body.is_empty() && lines.is_empty() => {
                 self.cut.edits.push(Edit::replace(range, "{}"));
             }
             Some(body) => {
-                if let Body::Value(value) = body {
-                    lines.push(value);
+                if !body.is_empty() {
+                    lines.push(body);
                 }
                 let inner: String = lines
                     .iter()

@@ -148,16 +148,8 @@ impl<'a> Emptiness<'a> {
                     .segments
                     .last()
                     .filter(|last| last.ident == "Future")?;
-                let syn::PathArguments::AngleBracketed(arguments) = &last.arguments else {
-                    return None;
-                };
-                arguments.args.iter().find_map(|argument| match argument {
-                    syn::GenericArgument::AssocType(output) => Some(
-                        self.value(&output.ty)
-                            .unwrap_or_else(|| "todo!()".to_owned()),
-                    ),
-                    _ => None,
-                })
+                let output = self.value(argument(last, "Output")?);
+                Some(output.unwrap_or_else(|| "todo!()".to_owned()))
             }),
             _ => None,
         }
@@ -334,4 +326,15 @@ fn types_of(segment: &syn::PathSegment) -> Vec<&syn::Type> {
         _ => None,
     });
     types.collect()
+}
+
+/// The type given for `name` in `Trait<name = Type>`.
+pub(super) fn argument<'a>(segment: &'a syn::PathSegment, name: &str) -> Option<&'a syn::Type> {
+    let syn::PathArguments::AngleBracketed(arguments) = &segment.arguments else {
+        return None;
+    };
+    arguments.args.iter().find_map(|argument| match argument {
+        syn::GenericArgument::AssocType(of) if of.ident == name => Some(&of.ty),
+        _ => None,
+    })
 }

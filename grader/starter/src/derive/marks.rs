@@ -23,21 +23,11 @@ pub(super) fn trait_name(block: &syn::ItemImpl) -> Option<String> {
 }
 
 pub(super) fn mentions(syntax: &impl ToTokens, names: &BTreeSet<String>) -> bool {
-    words(syntax.to_token_stream())
-        .iter()
-        .any(|word| names.contains(word))
-}
-
-fn words(stream: proc_macro2::TokenStream) -> Vec<String> {
-    let mut found = Vec::new();
-    for tree in stream {
-        match tree {
-            proc_macro2::TokenTree::Ident(word) => found.push(word.to_string()),
-            proc_macro2::TokenTree::Group(group) => found.extend(words(group.stream())),
-            _ => {}
-        }
-    }
-    found
+    syntax.to_token_stream().into_iter().any(|tree| match tree {
+        proc_macro2::TokenTree::Ident(word) => names.contains(&word.to_string()),
+        proc_macro2::TokenTree::Group(group) => mentions(&group.stream(), names),
+        _ => false,
+    })
 }
 
 /// The `// given` comment above an item, if there is one.
@@ -64,12 +54,4 @@ pub(super) fn given_comment(
         .filter(|comment| comment.start >= from && comment.end <= to)
         .find(|comment| lexed.comment_text(comment) == Some("given"))
         .cloned()
-}
-
-pub(super) fn is_marked_given(
-    item: &impl ToTokens,
-    attributes: &[syn::Attribute],
-    lexed: &Lexed<'_>,
-) -> bool {
-    given_comment(item, attributes, lexed).is_some()
 }

@@ -79,10 +79,8 @@ fn foreign(import: &syn::ItemUse, modules: &BTreeSet<String>) -> Vec<(String, St
     });
     brought
         .filter_map(|import| {
-            let (name, path) = (
-                import.name.as_ref()?.to_string(),
-                import.segments().join("::"),
-            );
+            let name = import.name.as_ref()?.to_string();
+            let path = import.segments().join("::");
             let line = match import.path.last() {
                 Some(last) if *last != name => format!("use {path} as {name};"),
                 _ => format!("use {path};"),

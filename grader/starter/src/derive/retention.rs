@@ -10,7 +10,7 @@ use crate::syntax::{child, is_public, last_name, name_of};
 use rules::source::{SourceFile, SourceTree, attributes_of, is_for_tests};
 
 use super::kept::{Kept, PublicTests};
-use super::marks::{is_marked_given, mentions, self_name};
+use super::marks::{given_comment, mentions, self_name};
 use super::reach::{Named, exported};
 
 /// What becomes of an item.
@@ -146,7 +146,7 @@ impl<'a> Decider<'a> {
 
     /// `// given` above an item.
     fn given(&mut self, item: &syn::Item, module: &[String], place: Place<'_>) {
-        if is_marked_given(item, attributes_of(item), place.lexed) {
+        if given_comment(item, attributes_of(item), place.lexed).is_some() {
             self.set(item, place, Retention::Given);
             if let syn::Item::Mod(item) = item {
                 self.given_modules.insert(child(module, &item.ident));
@@ -168,30 +168,21 @@ impl<'a> Decider<'a> {
             self.content.insert(module.to_vec());
         }
         let index = usize::from(retention == Retention::Goes);
-        if let Some((name, _)) = name_of(item)
-            && retention == Retention::Goes
-        {
-            self.lose(place, name);
+        let name = match item {
+            syn::Item::Macro(item) => item.ident.as_ref().map(ToString::to_string),
+            other => name_of(other).map(|(name, _)| name),
+        };
+        let Some(name) = name else { return };
+        if retention == Retention::Goes {
+            self.lose(place, name.clone());
         }
-        match item {
-            syn::Item::Fn(item) => {
-                if retention == Retention::Given {
-                    self.plan.given_functions.insert(item.sig.ident.to_string());
-                }
-                self.names.functions[index].insert(item.sig.ident.to_string());
+        if let syn::Item::Fn(_) = item {
+            if retention == Retention::Given {
+                self.plan.given_functions.insert(name.clone());
             }
-            syn::Item::Macro(syn::ItemMacro {
-                ident: Some(name), ..
-            }) => {
-                if retention == Retention::Goes {
-                    self.lose(place, name.to_string());
-                }
-                self.names.items[index].insert(name.to_string());
-            }
-            other => {
-                let name = name_of(other).map(|(name, _)| name);
-                self.names.items[index].extend(name);
-            }
+            self.names.functions[index].insert(name);
+        } else {
+            self.names.items[index].insert(name);
         }
     }
 
@@ -293,7 +284,7 @@ impl<'a> Decider<'a> {
             let name = name.to_string();
             let retention = if is_for_tests(attributes) {
                 Retention::Goes
-            } else if is_marked_given(member, attributes, place.lexed) {
+            } else if given_comment(member, attributes, place.lexed).is_some() {
                 Retention::Given
             } else {
                 Retention::stays_if(is_public(vis) || self.kept.has_member(of, &name))

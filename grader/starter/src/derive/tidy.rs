@@ -1,28 +1,18 @@
 //! White space after cuts.
 
-use crate::lexed::{Lexed, TokenKind};
+use crate::lexed::Lexed;
 
 /// The text with at most one blank line in a row, none behind an opening or before a closing
 /// bracket, none at either end. Tokens and comments are left alone.
 pub(super) fn tidy(text: &str) -> String {
     let lexed = Lexed::new(text);
-    let mut solid: Vec<_> = lexed
-        .tokens()
-        .iter()
-        .map(|token| (token.range.clone(), token.kind))
-        .collect();
-    // Comments count as docs here: as something that is neither a bracket nor white space.
-    solid.extend(
-        lexed
-            .comments()
-            .iter()
-            .map(|comment| (comment.clone(), TokenKind::Doc)),
-    );
-    solid.sort_by_key(|(range, _)| range.start);
+    let tokens = lexed.tokens().iter().map(|token| &token.range);
+    let mut solid: Vec<_> = tokens.chain(lexed.comments()).collect();
+    solid.sort_by_key(|range| range.start);
     let mut out = String::with_capacity(text.len());
     let mut end = 0;
     let mut before = "";
-    for (range, _) in solid {
+    for range in solid {
         let slice = &text[range.clone()];
         out.push_str(&gap(&text[end..range.start], before, slice));
         out.push_str(slice.trim_end());

@@ -16,15 +16,12 @@ const EXCUSE: &str = "#[allow(dead_code)] // Until your code reads its fields.";
 const READERS: [&str; 5] = ["Hash", "Ord", "PartialEq", "PartialOrd", "Serialize"];
 
 /// The files with an excuse above every struct that has private fields which nothing reads.
-pub(super) fn excuse(files: Files) -> Files {
+pub(super) fn excuse(mut files: Files) -> Files {
     let read: BTreeSet<String> = files.values().flat_map(|text| fields_read(text)).collect();
+    for text in files.values_mut() {
+        *text = excused(text, &read);
+    }
     files
-        .into_iter()
-        .map(|(path, text)| {
-            let excused = excused(&text, &read);
-            (path, excused)
-        })
-        .collect()
 }
 
 /// The names (or numbers) that stand behind a dot.

@@ -122,3 +122,10 @@ pub(super) fn read(path: &Path) -> Result<String, ExportFault> {
         error,
     })
 }
+
+/// The same files, with their paths below `folder`.
+pub(super) fn below(folder: &str, files: Files) -> impl Iterator<Item = (String, String)> {
+    files
+        .into_iter()
+        .map(move |(path, text)| (format!("{folder}/{path}"), text))
+}

@@ -232,15 +232,14 @@ pub(super) fn tool(
     exported: &Used,
 ) -> Result<Member, ManifestFault> {
     let (path, mut manifest) = read_in(folder)?;
-    let listed = dependencies(manifest.as_table());
+    let mut optional = dependencies(manifest.as_table());
+    optional.retain(|(_, item)| item.get("optional").is_some());
     if let Some(table) = manifest
         .get_mut("dependencies")
         .and_then(Item::as_table_like_mut)
     {
         retain(table, |name| {
-            !listed
-                .iter()
-                .any(|(other, item)| other == name && item.get("optional").is_some())
+            optional.iter().all(|(other, _)| other != name)
         });
     }
     // The sources still ask for the features by name.
@@ -342,11 +341,7 @@ pub(super) fn dependency_names(manifest: &DocumentMut) -> Vec<String> {
 
 /// Those dependencies that take their version from the workspace.
 fn used_by(table: &dyn TableLike) -> Used {
-    let inherited = |item: &Item| {
-        item.get("workspace")
-            .and_then(Item::as_bool)
-            .unwrap_or(false)
-    };
+    let inherited = |item: &Item| item.get("workspace").and_then(Item::as_bool) == Some(true);
     dependencies(table)
         .into_iter()
         .filter(|(_, item)| inherited(item))

@@ -142,12 +142,8 @@ files to your commits, with `git add --all`, to have it on other computers: it m
 fn rule_row(rule: &Rule) -> String {
     let capital = |text: &str| {
         let mut letters = text.chars();
-        let first: String = letters
-            .next()
-            .into_iter()
-            .flat_map(char::to_uppercase)
-            .collect();
-        first + letters.as_str()
+        let first = letters.next().into_iter().flat_map(char::to_uppercase);
+        String::from_iter(first.chain(letters))
     };
     format!(
         "| `{}` | {} | {} |\n",

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use toml_edit::DocumentMut;
 
-use super::exercise::{read, simulation_package};
+use super::exercise::{below, read, simulation_package};
 use super::fault::ExportFault;
 use super::manifest::{self, ManifestFault, Used};
 use super::parallel;
@@ -112,19 +112,15 @@ pub(super) fn of(
         let mut files = sources(&folder)?;
         // `play --web` has these files built in.
         if folder.join(PAGE).is_dir() {
-            let page = super::support::files_below(&folder.join(PAGE))?.into_iter();
-            files.extend(page.map(|(path, text)| (format!("{PAGE}/{path}"), text)));
+            let page = super::support::files_below(&folder.join(PAGE))?;
+            files.extend(below(PAGE, page));
         }
         Ok::<_, ExportFault>((name, member, files))
     })?;
-    for (name, member, sources) in members {
+    for (name, member, mut files) in members {
         tools.used.extend(member.used);
-        let files = sources
-            .into_iter()
-            .chain([("Cargo.toml".to_owned(), member.text)]);
-        tools
-            .files
-            .extend(files.map(|(path, text)| (format!("tools/{name}/{path}"), text)));
+        files.insert("Cargo.toml".to_owned(), member.text);
+        tools.files.extend(below(&format!("tools/{name}"), files));
     }
     Ok(tools)
 }

@@ -74,6 +74,11 @@ pub struct Link {
 }
 
 impl Passage {
+    /// Whether it has a heading of which `holds` is true.
+    pub fn has_heading(&self, holds: impl FnOnce(&Heading) -> bool) -> bool {
+        self.heading.as_ref().is_some_and(holds)
+    }
+
     /// Whether there is nothing under the heading.
     #[must_use]
     pub fn is_empty(&self) -> bool {

@@ -98,7 +98,7 @@ impl Handout {
     pub fn section(&self, number: u8) -> &[Passage] {
         let number = self.number_here(number);
         let begins = |passage: &Passage| {
-            passage.heading.as_ref().is_some_and(|heading| {
+            passage.has_heading(|heading| {
                 heading.level == 2 && section_number(&heading.text) == Some(number)
             })
         };
@@ -106,12 +106,7 @@ impl Handout {
             return &[];
         };
         let rest = &self.passages[start..];
-        let ends = |passage: &Passage| {
-            passage
-                .heading
-                .as_ref()
-                .is_some_and(|heading| heading.level <= 2)
-        };
+        let ends = |passage: &Passage| passage.has_heading(|heading| heading.level <= 2);
         let length = rest
             .iter()
             .skip(1)

@@ -14,6 +14,7 @@ pub(super) fn passages(text: &str) -> Vec<Passage> {
     reader.finish()
 }
 
+#[derive(Default)]
 struct Reader {
     /// The byte at which each line begins.
     line_starts: Vec<usize>,
@@ -32,12 +33,7 @@ impl Reader {
             line_starts: std::iter::once(0)
                 .chain(breaks.map(|(at, _)| at + 1))
                 .collect(),
-            done: Vec::new(),
-            current: Passage::default(),
-            heading: None,
-            block: None,
-            bold: None,
-            cell: None,
+            ..Self::default()
         }
     }
 
@@ -119,13 +115,11 @@ impl Reader {
                 let cell = self.cell.take().unwrap_or_default();
                 self.current.prose.push_str(&cell);
                 self.current.prose.push('\n');
-                let row = self
-                    .current
-                    .tables
-                    .last_mut()
-                    .and_then(|table| table.rows.last_mut());
-                row.into_iter()
-                    .for_each(|row| row.push(cell.trim().to_owned()));
+                if let Some(table) = self.current.tables.last_mut()
+                    && let Some(row) = table.rows.last_mut()
+                {
+                    row.push(cell.trim().to_owned());
+                }
             }
             TagEnd::Strong => self.current.bold.extend(self.bold.take()),
             TagEnd::Paragraph | TagEnd::Item | TagEnd::HtmlBlock => self.text("\n"),
