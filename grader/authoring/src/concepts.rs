@@ -1,7 +1,6 @@
 //! The concept codes of the course, and which criteria bind them: `spec/concepts.json`.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
 use rules::spec::Spec;
@@ -200,7 +199,7 @@ fn exercise(page: &mut String, spec: &Spec, planned: &[String]) {
     let own = spec.criteria.iter().flat_map(|row| &row.concepts);
     let own: BTreeSet<&String> = own.filter(|code| !planned.contains(code)).collect();
     let codes: Vec<&String> = planned.iter().chain(own).collect();
-    writeln!(page, "{}  {}", spec.id, spec.package).expect("a String takes all");
+    *page += &format!("{}  {}\n", spec.id, spec.package);
     let column = codes
         .iter()
         .map(|code| code.chars().count())
@@ -215,12 +214,8 @@ fn exercise(page: &mut String, spec: &Spec, planned: &[String]) {
         };
         let indent = " ".repeat(column + 4);
         let lines = fill(said.split(' '), WIDTH - indent.len());
-        writeln!(
-            page,
-            "  {code:<column$}  {}",
-            lines.join(&format!("\n{indent}"))
-        )
-        .expect("a String takes all");
+        let text = lines.join(&format!("\n{indent}"));
+        *page += &format!("  {code:<column$}  {text}\n");
     }
     page.push('\n');
 }
@@ -246,10 +241,9 @@ fn counts(concepts: &Concepts, specs: &[Spec]) -> String {
         all.len()
     );
     if unbound > 0 {
-        write!(line, ", {unbound} NOT BOUND").expect("a String takes all");
+        line += &format!(", {unbound} NOT BOUND");
     }
-    line.push('\n');
-    line
+    line + "\n"
 }
 
 #[cfg(test)]

@@ -85,9 +85,7 @@ impl Errata {
     #[must_use]
     pub fn schema_text() -> String {
         let schema = schemars::schema_for!(Self);
-        let mut text = serde_json::to_string_pretty(&schema).expect("a schema is JSON");
-        text.push('\n');
-        text
+        serde_json::to_string_pretty(&schema).expect("a schema is JSON") + "\n"
     }
 
     fn first_fault(&self) -> Option<String> {

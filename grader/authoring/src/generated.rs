@@ -1,7 +1,7 @@
 //! What is generated and checked in: the schemas, the overviews of the course, the modules made
 //! from `.proto` files, and what of a handout or of a suite's `mod.rs` follows from something else.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use crate::derive::contract_text;
 use crate::errata::Errata;
@@ -170,8 +170,7 @@ fn of_exercise(course: &Course, exercise: &Exercise) -> Vec<Generated> {
 
 /// A `mod` line for each file of a suite, but for those that others include.
 fn modules(folder: &Path) -> String {
-    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
-    let files: Vec<_> = entries.map(|entry| entry.path()).collect();
+    let files = paths_in(folder);
     let texts: Vec<String> = files
         .iter()
         .flat_map(|path| rules::text::read(path))
@@ -198,4 +197,10 @@ fn modules(folder: &Path) -> String {
 
 fn holds(course: &Course, (path, text): &Generated) -> bool {
     rules::text::read(&course.root().join(path)).is_ok_and(|found| found == *text)
+}
+
+/// What lies in a folder; nothing if it cannot be read.
+fn paths_in(folder: &Path) -> Vec<PathBuf> {
+    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
+    entries.map(|entry| entry.path()).collect()
 }

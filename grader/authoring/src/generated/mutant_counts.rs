@@ -43,13 +43,8 @@ pub(super) fn table(course: &Course) -> String {
 }
 
 fn count_written(exercise: &Exercise) -> usize {
-    let entries = std::fs::read_dir(exercise.folder.join("mutants"));
-    let paths = entries
-        .into_iter()
-        .flatten()
-        .flatten()
-        .map(|entry| entry.path());
-    paths
+    super::paths_in(&exercise.folder.join("mutants"))
+        .iter()
         .filter(|path| path.extension().is_some_and(|ending| ending == "patch"))
         .count()
 }

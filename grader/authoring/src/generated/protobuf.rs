@@ -44,13 +44,7 @@ pub(super) fn write(course: &Course, exercise: &Exercise) -> io::Result<()> {
 fn digest(folder: &Path) -> String {
     let mut files = Files::new();
     for (inner, end) in [("proto", "proto"), ("src/proto", "rs")] {
-        let entries = std::fs::read_dir(folder.join(inner));
-        for path in entries
-            .into_iter()
-            .flatten()
-            .flatten()
-            .map(|entry| entry.path())
-        {
+        for path in super::paths_in(&folder.join(inner)) {
             let name = path.file_name().unwrap_or_default().to_string_lossy();
             if path.extension().is_some_and(|found| found == end) {
                 let text = rules::text::read(&path).unwrap_or_default();

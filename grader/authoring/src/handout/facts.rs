@@ -38,12 +38,7 @@ pub(super) fn check(handout: &Handout, spec: &Spec) -> Vec<HandoutBreach> {
 
 /// The first table ahead of the first section.
 fn table(handout: &Handout) -> Option<&Table> {
-    let starts_section = |passage: &&Passage| {
-        passage
-            .heading
-            .as_ref()
-            .is_some_and(|heading| heading.level >= 2)
-    };
+    let starts_section = |passage: &&Passage| passage.has_heading(|heading| heading.level >= 2);
     handout
         .passages
         .iter()
@@ -90,9 +85,6 @@ fn check_row(table: &Table, name: &str, figure: Option<u32>) -> Option<HandoutBr
 }
 
 fn first_number(text: &str) -> Option<u32> {
-    let digits = text.trim_start_matches(|mark: char| !mark.is_ascii_digit());
-    let end = digits
-        .find(|mark: char| !mark.is_ascii_digit())
-        .unwrap_or(digits.len());
-    digits[..end].parse().ok()
+    let mut parts = text.split(|mark: char| !mark.is_ascii_digit());
+    parts.find(|digits| !digits.is_empty())?.parse().ok()
 }

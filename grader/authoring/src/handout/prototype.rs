@@ -8,12 +8,9 @@ pub(super) fn check(handout: &Handout, contract_text: &str) -> Option<HandoutBre
     if section.is_empty() {
         return None; // Said already: there is no section 1.
     }
-    let under_prototype = section.iter().filter(|passage| {
-        passage
-            .heading
-            .as_ref()
-            .is_some_and(|heading| heading.text.contains("Prototype"))
-    });
+    let under_prototype = section
+        .iter()
+        .filter(|passage| passage.has_heading(|heading| heading.text.contains("Prototype")));
     let Some(block) = under_prototype
         .flat_map(|passage| &passage.blocks)
         .find(|it| it.is_rust())

@@ -98,10 +98,7 @@ pub(super) fn check_passages(handout: &Handout, spec: &Spec) -> Vec<HandoutBreac
         .iter()
         .filter_map(|row| {
             let named = |passage: &&Passage| {
-                passage
-                    .heading
-                    .as_ref()
-                    .is_some_and(|heading| plain(&heading.text) == plain(&row.passage))
+                passage.has_heading(|heading| plain(&heading.text) == plain(&row.passage))
             };
             match section.iter().find(named) {
                 None => Some(HandoutBreach::missing(

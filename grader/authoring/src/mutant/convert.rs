@@ -136,18 +136,8 @@ fn header(text: &str) -> String {
 fn tidied(old: &str, new: &str, folder: &Path) -> Result<String, String> {
     let formatted = rustfmt(&without_markers(new), folder)?;
     let merged = rustfmt(&with_comments_of(old, &formatted), folder)?;
-    let code = |text: &str| -> Vec<Vec<String>> {
-        let lexed = Lexed::new(text);
-        let lines = code_lines(&lexed, &(0..text.len()));
-        let code = lines.iter().map(CodeLine::code);
-        code.map(|line| line.into_iter().map(str::to_owned).collect())
-            .collect()
-    };
-    Ok(if code(&merged) == code(&formatted) {
-        merged
-    } else {
-        formatted
-    })
+    let has_same_code = Text::new(&merged).code() == Text::new(&formatted).code();
+    Ok(if has_same_code { merged } else { formatted })
 }
 
 fn without_markers(text: &str) -> String {

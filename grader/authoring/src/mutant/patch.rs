@@ -165,10 +165,8 @@ fn without_lost_context(file: &FilePatch<'_>, reference: &SourceTree) -> Option<
             |skipped: fn(&Line<'_, str>) -> bool| kept.iter().filter(|line| !skipped(line)).count();
         let old = count(|line| matches!(line, Line::Insert(_)));
         let new = count(|line| matches!(line, Line::Delete(_)));
-        let (start, moved) = (
-            hunk.old_range().start() + from,
-            hunk.new_range().start() + from,
-        );
+        let start = hunk.old_range().start() + from;
+        let moved = hunk.new_range().start() + from;
         patch.push_str(&format!("@@ -{start},{old} +{moved},{new} @@\n"));
         for line in kept {
             let (mark, line) = match line {
