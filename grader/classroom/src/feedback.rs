@@ -158,22 +158,12 @@ pub(crate) fn write<E: From<FeedbackFault>>(
             });
         }
     }
-    if !without_folder.is_empty() {
-        notes.push(Note {
-            text: "Corrections without a hand-in: Moodle gives files to whole teams only, so left out; the grading \
-                   worksheet has their comments"
-                .to_owned(),
-            people: without_folder,
-        });
-    }
-    if !differing.is_empty() {
-        notes.push(Note {
-            text: "Grades that differ within a group whose members all get the same files, so these leave \
-                   them out; the grading worksheet has them"
-                .to_owned(),
-            people: differing,
-        });
-    }
+    let text = "Corrections without a hand-in: Moodle gives files to whole teams only, so left out; the grading \
+                worksheet has their comments";
+    notes.extend(note_on(without_folder, text));
+    let text = "Grades that differ within a group whose members all get the same files, so these leave \
+                them out; the grading worksheet has them";
+    notes.extend(note_on(differing, text));
     if layout == Layout::Moodle {
         let worksheets = lists
             .iter()
@@ -407,4 +397,10 @@ fn page(parts: &[Part<'_>], reader: Reader) -> Markup {
             }
         }
     }
+}
+
+/// A note about `people`, if there are any.
+fn note_on(people: Vec<String>, text: &str) -> Option<Note> {
+    let text = text.to_owned();
+    (!people.is_empty()).then_some(Note { text, people })
 }

@@ -73,14 +73,8 @@ pub fn correction(correction: &Correction) -> String {
 /// A sentence of its own: with a capital letter in front.
 fn begun(text: &str) -> String {
     let mut letters = text.chars();
-    let first = letters.next().map(char::to_uppercase);
-    sentence(
-        &first
-            .into_iter()
-            .flatten()
-            .chain(letters)
-            .collect::<String>(),
-    )
+    let first = letters.next().into_iter().flat_map(char::to_uppercase);
+    sentence(&String::from_iter(first.chain(letters)))
 }
 
 fn sentence(text: &str) -> String {

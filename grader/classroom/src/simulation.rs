@@ -147,10 +147,13 @@ pub fn write(course: &Course, plan: &Plan, to: &Path) -> Result<Summary, Simulat
     let packages = packages(course, &plan.exercises)?;
     make_empty(to)?;
     let students = student::class(plan.seed, plan.students);
-    let written = each_on_its_own(&packages, |package| {
+    let threads = std::thread::available_parallelism().map_or(1, usize::from);
+    let threads = threads.min(packages.len());
+    let written = parallel::map(threads, &packages, |package| {
         download::write(course, plan, &students, package, to)
-    })?;
-    let (downloads, exercises) = written.into_iter().unzip();
+    });
+    // The first fault, in the order of `packages`, is returned.
+    let (downloads, exercises) = written.into_iter().collect::<Result<_, _>>()?;
     let expectations = Expectations {
         schema_version: SCHEMA_VERSION,
         seed: plan.seed,
@@ -193,16 +196,4 @@ fn make_empty(folder: &Path) -> Result<(), SimulationFault> {
         Some(_) => Err(SimulationFault::NotEmpty(folder.to_owned())),
         None => Ok(()),
     }
-}
-
-/// `work` done for each package, on as many threads as there are processors. The first fault, in
-/// the order of `packages`, is returned.
-fn each_on_its_own<T: Send>(
-    packages: &[String],
-    work: impl Fn(&str) -> Result<T, SimulationFault> + Sync,
-) -> Result<Vec<T>, SimulationFault> {
-    let threads = std::thread::available_parallelism().map_or(1, usize::from);
-    let threads = threads.min(packages.len());
-    let results = parallel::run(threads, packages, || (), |(), package, _| work(package));
-    results.into_iter().collect()
 }

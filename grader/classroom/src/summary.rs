@@ -1,7 +1,6 @@
 //! What a run comes to, for whoever started it: a few figures, then what needs a look.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::Write;
 use std::time::Duration;
 
 use gradebook::standing::Lateness;
@@ -24,27 +23,21 @@ const MOST_LISTED: usize = 20;
 /// exercise of the gradebook, as new rules hold for `all`.
 #[must_use]
 pub fn summary(run: &Run, standings: &[Standings], all: &[Standings], took: Duration) -> String {
-    let mut text = String::new();
     let known = match run.known {
         0 => String::new(),
         known => format!(", {known} of them from earlier runs"),
     };
-    line(
-        &mut text,
-        &format!(
-            "{} hand-ins ({}): {} verdicts in {}{known}",
-            run.hand_ins.len(),
-            run.platform,
-            run.verdicts,
-            time(took)
-        ),
+    let mut text = format!(
+        "{} hand-ins ({}): {} verdicts in {}{known}\n\n",
+        run.hand_ins.len(),
+        run.platform,
+        run.verdicts,
+        time(took)
     );
-    line(&mut text, "");
     for one in standings {
-        exercise(&mut text, one);
+        text += &exercise(one);
     }
-    line(&mut text, "");
-    text + &attention(needs_a_look(run, standings, all))
+    text + "\n" + &attention(needs_a_look(run, standings, all))
 }
 
 /// The lines that name the students who have left, if there are any.
@@ -55,32 +48,25 @@ pub fn summary(run: &Run, standings: &[Standings], all: &[Standings], took: Dura
 pub fn note_on_leavers(gradebook: &Gradebook) -> Result<String, GradebookFault> {
     let (left, mut students) = (gradebook.leavers()?, gradebook.students()?);
     students.retain(|student| left.contains(&student.key));
-    let mut text = String::new();
-    if !students.is_empty() {
-        let group = Group {
-            what: "not on the last roster, so in no figure of the class; their records stay",
-            lines: students.iter().map(|it| called(&it.person)).collect(),
-        };
-        line(&mut text, "");
-        group.write(&mut text);
+    if students.is_empty() {
+        return Ok(String::new());
     }
-    Ok(text)
+    let group = Group {
+        what: "not on the last roster, so in no figure of the class; their records stay",
+        lines: students.iter().map(|it| called(&it.person)).collect(),
+    };
+    Ok(format!("\n{}", group.text()))
 }
 
 pub(crate) fn attention(look: Vec<Group>) -> String {
-    let mut text = String::new();
     if look.is_empty() {
-        line(&mut text, "Nothing needs your attention.");
-    } else {
-        line(&mut text, "Needs your attention");
-        for group in look {
-            group.write(&mut text);
-        }
+        return "Nothing needs your attention.\n".to_owned();
     }
-    text
+    let groups: String = look.iter().map(Group::text).collect();
+    format!("Needs your attention\n{groups}")
 }
 
-fn exercise(text: &mut String, standings: &Standings) {
+fn exercise(standings: &Standings) -> String {
     let entries = &standings.entries;
     let passed = entries.iter().filter(|entry| entry.standing.passed).count();
     let is_late = |entry: &&Entry| reasons::lateness(entry).is_some();
@@ -90,16 +76,13 @@ fn exercise(text: &mut String, standings: &Standings) {
     };
     let median = median(entries.iter().map(|entry| entry.grade).collect());
     let median = (median.unwrap_or_default() * 1000.0).round() / 1000.0;
-    line(
-        text,
-        &format!(
-            "  {:<28} {:>4} students  {:>4} passed  median {median} of {}{late}",
-            standings.exercise.name,
-            entries.len(),
-            passed,
-            standings.scale.maximum
-        ),
-    );
+    format!(
+        "  {:<28} {:>4} students  {:>4} passed  median {median} of {}{late}\n",
+        standings.exercise.name,
+        entries.len(),
+        passed,
+        standings.scale.maximum
+    )
 }
 
 /// Things of one kind that somebody must look at.
@@ -109,15 +92,16 @@ pub(crate) struct Group {
 }
 
 impl Group {
-    fn write(&self, text: &mut String) {
-        line(text, &format!("  {} ({})", self.what, self.lines.len()));
+    fn text(&self) -> String {
+        let mut text = format!("  {} ({})\n", self.what, self.lines.len());
         for one in self.lines.iter().take(MOST_LISTED) {
-            line(text, &format!("    {}", sanitize::line(one)));
+            text += &format!("    {}\n", sanitize::line(one));
         }
         let more = self.lines.len().saturating_sub(MOST_LISTED);
         if more > 0 {
-            line(text, &format!("    … and {more} more"));
+            text += &format!("    … and {more} more\n");
         }
+        text
     }
 }
 
@@ -310,10 +294,6 @@ fn changes(standings: &[Standings]) -> Vec<String> {
         }
     }
     lines
-}
-
-fn line(text: &mut String, line: &str) {
-    writeln!(text, "{line}").expect("a string takes all");
 }
 
 /// A time span in two units at most.

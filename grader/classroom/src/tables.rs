@@ -323,15 +323,11 @@ fn csv_with(
         .chain(has_tests.then_some("own tests of 100"))
         .chain(has_leavers.then_some("on the roster"))
         .collect();
-    let rows = standings
-        .iter()
-        .flat_map(|one| one.entries.iter().map(move |entry| (one, entry)));
-    let rows = rows.map(|(one, entry)| {
-        (
-            row(one, entry, &time),
-            entry.standing.attempt.verdict.student_tests,
-            entry.student.key,
-        )
+    let rows = standings.iter().flat_map(|one| {
+        one.entries.iter().map(move |entry| {
+            let tests = entry.standing.attempt.verdict.student_tests;
+            (row(one, entry, &time), tests, entry.student.key)
+        })
     });
     let absent = standings.iter().zip(ungraded).flat_map(|(one, ungraded)| {
         one.absent.iter().map(move |absent| {

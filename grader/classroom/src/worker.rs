@@ -309,16 +309,11 @@ fn is_cut_short(verdict: &Verdict) -> bool {
 
 /// Names places as the instructor sees them in the download, not where they were unpacked.
 fn relabel(verdict: &mut Verdict, path: &Path, label: &str) {
+    let relabelled = |text: &str| told(text, path, label);
     verdict.submission = label.to_owned();
     for finding in &mut verdict.findings {
-        finding.message = told(&finding.message, path, label);
-        finding.remedy = finding
-            .remedy
-            .as_deref()
-            .map(|remedy| told(remedy, path, label));
+        finding.message = relabelled(&finding.message);
+        finding.remedy = finding.remedy.as_deref().map(relabelled);
     }
-    verdict.folder = verdict
-        .folder
-        .as_deref()
-        .map(|folder| told(folder, path, label));
+    verdict.folder = verdict.folder.as_deref().map(relabelled);
 }

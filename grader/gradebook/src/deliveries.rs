@@ -106,7 +106,11 @@ fn enter(
         if entered.unclear.is_empty() {
             step.execute("UPDATE student SET is_listed = 0", [])?;
         }
-        list(step, enrolled.iter().flatten())?;
+        // Notes whom the list of the class has now.
+        for student in enrolled.iter().flatten() {
+            step.prepare_cached("UPDATE student SET is_listed = 1 WHERE id = ?")?
+                .execute([student])?;
+        }
     }
     Ok(entered)
 }
@@ -243,17 +247,5 @@ fn hand_over(
          AND NOT EXISTS (SELECT 1 FROM correction WHERE student = ?1)",
         [nameless],
     )?;
-    Ok(())
-}
-
-/// Notes whom the list of the class has now.
-fn list<'a>(
-    step: &Connection,
-    listed: impl Iterator<Item = &'a StudentKey>,
-) -> rusqlite::Result<()> {
-    for student in listed {
-        step.prepare_cached("UPDATE student SET is_listed = 1 WHERE id = ?")?
-            .execute([student])?;
-    }
     Ok(())
 }

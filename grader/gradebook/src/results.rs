@@ -102,14 +102,7 @@ pub(crate) fn keep(
     fingerprint: &str,
     verdict: &Verdict,
 ) -> rusqlite::Result<()> {
-    let provenance = verdict.provenance.clone();
-    let (course, toolchain, graded_at) = provenance.map_or_else(Default::default, |provenance| {
-        (
-            provenance.course,
-            provenance.toolchain,
-            provenance.graded_at,
-        )
-    });
+    let provenance = verdict.provenance.as_ref();
     let report = render(
         std::slice::from_ref(verdict),
         Format::Json,
@@ -125,9 +118,9 @@ pub(crate) fn keep(
             fingerprint,
             verdict.exercise,
             word(verdict.outcome),
-            course,
-            toolchain,
-            graded_at,
+            provenance.map_or("", |provenance| &provenance.course),
+            provenance.map_or("", |provenance| &provenance.toolchain),
+            provenance.map_or("", |provenance| &provenance.graded_at),
             verdict.times.total_ms / 1000.0,
             report,
         ])?;

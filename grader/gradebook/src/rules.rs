@@ -164,9 +164,7 @@ impl Rules {
     /// What holds for a student, known by `ids`, in an exercise.
     #[must_use]
     pub fn conditions(&self, exercise: &str, ids: &[&str]) -> Conditions {
-        let own = self.exercises.get(exercise);
-        let term = |terms: &Terms| terms.due;
-        let due = own.and_then(term).or(self.common.due);
+        let due = self.term(exercise, |terms| terms.due);
         let places = ids
             .iter()
             .filter_map(|id| self.extensions_of.get(&id.trim().to_lowercase()));
@@ -183,11 +181,10 @@ impl Rules {
         let dues = extensions.map(|extension| extension.due).chain(due);
         Conditions {
             due: dues.filter_map(|due| self.moment(&due).ok()).max(),
-            attempt: own
-                .and_then(|terms| terms.attempt)
-                .or(self.common.attempt)
+            attempt: self
+                .term(exercise, |terms| terms.attempt)
                 .unwrap_or_default(),
-            late: own.and_then(|terms| terms.late).or(self.common.late),
+            late: self.term(exercise, |terms| terms.late),
             late_days: self.late_days,
         }
     }
@@ -201,9 +198,8 @@ impl Rules {
     /// The platform's scale for an exercise.
     #[must_use]
     pub fn scale(&self, exercise: &str) -> Scale {
-        let own = self.exercises.get(exercise);
-        let maximum = own.and_then(|terms| terms.maximum).or(self.common.maximum);
-        let step = own.and_then(|terms| terms.step).or(self.common.step);
+        let maximum = self.term(exercise, |terms| terms.maximum);
+        let step = self.term(exercise, |terms| terms.step);
         Scale {
             maximum: maximum.unwrap_or(COURSE_MAXIMUM),
             step: step.unwrap_or(0.01),
@@ -219,10 +215,13 @@ impl Rules {
     /// Whether somebody wrote down what full marks of an exercise are worth on the platform.
     #[must_use]
     pub fn has_maximum(&self, exercise: &str) -> bool {
+        self.term(exercise, |terms| terms.maximum).is_some()
+    }
+
+    /// The exercise's own value of a term, or else the common one.
+    fn term<T>(&self, exercise: &str, read: impl Fn(&Terms) -> Option<T>) -> Option<T> {
         let own = self.exercises.get(exercise);
-        own.and_then(|terms| terms.maximum)
-            .or(self.common.maximum)
-            .is_some()
+        own.and_then(&read).or(read(&self.common))
     }
 
     /// The same rules, with a maximum from the platform for an exercise where they have none.

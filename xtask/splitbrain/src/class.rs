@@ -236,15 +236,15 @@ pub fn rules(named: Option<&Path>, class: &Path) -> Result<Rules, Failure> {
 }
 
 pub fn failure(fault: ClassFault) -> Failure {
-    if fault.is_usage() {
-        Failure::usage(fault)
-    } else {
-        Failure::setup(fault)
-    }
+    usage_or_setup(fault.is_usage(), fault)
 }
 
 pub fn overlay_failure(fault: OverlayFault) -> Failure {
-    if fault.is_usage() {
+    usage_or_setup(fault.is_usage(), fault)
+}
+
+pub fn usage_or_setup(is_usage: bool, fault: impl std::fmt::Display) -> Failure {
+    if is_usage {
         Failure::usage(fault)
     } else {
         Failure::setup(fault)

@@ -79,31 +79,22 @@ pub fn write(
             contradiction,
         );
         let term = term.map_err(failure)?;
-        let filled = arguments.grades.as_ref().map(|file| {
-            fill(
-                &term,
-                file,
-                arguments.column.as_deref(),
-                overwrite,
-                gradebook,
-            )
-        });
-        let filled = filled.transpose()?;
+        let column = arguments.column.as_deref();
+        let filled = match &arguments.grades {
+            Some(file) => Some(fill(&term, file, column, overwrite, gradebook)?),
+            None => None,
+        };
         Ok((term, filled))
     });
     let (term, filled) = computed.map_err(|fault| class::failure(fault.into()))??;
 
     let mut said = term.summary();
-    tell(
-        &mut said,
-        Some(to),
-        "the marks, each with its explanation",
-        &term.notes_on_table(),
-    );
+    let what = "the marks, each with its explanation";
+    tell(&mut said, to, what, &term.notes_on_table());
     if let Some(((file, outlet), filled)) = upload.zip(filled) {
         outlet.write_bytes(&filled.bytes).map_err(Failure::setup)?;
         let what = format!("{} marks, ready to upload", filled.filled);
-        tell(&mut said, Some(&graded(file)), &what, &filled.notes);
+        tell(&mut said, &graded(file), &what, &filled.notes);
     }
     table
         .write_bytes(&term.csv(flavour(arguments)))

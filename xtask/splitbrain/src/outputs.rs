@@ -15,10 +15,10 @@ use platforms::grades::{Flavour, Note};
 /// What was asked for, and can be written.
 pub struct Outputs<'a> {
     arguments: &'a ClassArgs,
-    html: Option<Outlet>,
+    html: Option<(PathBuf, Outlet)>,
     similar: Vec<Similarity>,
-    csv: Option<Outlet>,
-    junit: Option<Outlet>,
+    csv: Option<(PathBuf, Outlet)>,
+    junit: Option<(PathBuf, Outlet)>,
     graded: Option<(PathBuf, Outlet)>,
 }
 
@@ -43,7 +43,9 @@ impl<'a> Outputs<'a> {
     pub fn open(arguments: &'a ClassArgs) -> Result<Self, Failure> {
         let open = |path: &Option<PathBuf>| {
             let outlet = path.as_deref().map(Outlet::open).transpose();
-            outlet.map_err(Failure::usage)
+            outlet
+                .map(|outlet| path.clone().zip(outlet))
+                .map_err(Failure::usage)
         };
         let graded = arguments.grades.as_deref().map(graded);
         let similar = arguments.similar.as_deref().map(similar::read).transpose();
@@ -53,7 +55,7 @@ impl<'a> Outputs<'a> {
             html: open(&arguments.html)?,
             csv: open(&arguments.csv)?,
             junit: open(&arguments.junit)?,
-            graded: graded.clone().zip(open(&graded)?),
+            graded: open(&graded)?,
         })
     }
 
@@ -66,7 +68,7 @@ impl<'a> Outputs<'a> {
             standings,
         };
         let mut said = String::new();
-        if let Some(outlet) = &self.html {
+        if let Some((path, outlet)) = &self.html {
             let asked = match results.run.exercises.as_slice() {
                 [one] => one.name.as_str(),
                 _ => "",
@@ -82,36 +84,21 @@ impl<'a> Outputs<'a> {
             outlet
                 .write_with(|file| all.write_page(&overview, file))
                 .map_err(Failure::setup)?;
-            tell(
-                &mut said,
-                self.arguments.html.as_deref(),
-                "an overview of the class",
-                &[],
-            );
+            tell(&mut said, path, "an overview of the class", &[]);
         }
-        if let Some(outlet) = &self.csv {
+        if let Some((path, outlet)) = &self.csv {
             let flavour = flavour(self.arguments);
             let table =
                 tables::csv_of_gradebook(gradebook, results.all, flavour, &results.rules.zone());
             let table = table.map_err(Failure::setup)?;
             outlet.write_bytes(&table).map_err(Failure::setup)?;
-            tell(
-                &mut said,
-                self.arguments.csv.as_deref(),
-                "a table of all grades",
-                &[],
-            );
+            tell(&mut said, path, "a table of all grades", &[]);
         }
-        if let Some(outlet) = &self.junit {
+        if let Some((path, outlet)) = &self.junit {
             outlet
                 .write_with(|file| reports.write_junit(file))
                 .map_err(Failure::setup)?;
-            tell(
-                &mut said,
-                self.arguments.junit.as_deref(),
-                "the test results of every student",
-                &[],
-            );
+            tell(&mut said, path, "the test results of every student", &[]);
         }
         if let Some(folder) = &self.arguments.feedback {
             let lists = self.arguments.roster.iter().chain(&self.arguments.grades);
@@ -126,18 +113,13 @@ impl<'a> Outputs<'a> {
             };
             let notes = reports.write_feedback(results.run, &lists, folder);
             let notes = notes.map_err(Failure::setup)?;
-            tell(
-                &mut said,
-                Some(folder),
-                "feedback for every student",
-                &notes,
-            );
+            tell(&mut said, folder, "feedback for every student", &notes);
         }
         if let (Some(upload), Some((path, outlet))) = (results.upload, &self.graded) {
             let filled = &upload.as_ref().map_err(Failure::usage)?.filled;
             outlet.write_bytes(&filled.bytes).map_err(Failure::setup)?;
             let what = format!("{} grades, ready to upload", filled.filled);
-            tell(&mut said, Some(path), &what, &filled.notes);
+            tell(&mut said, path, &what, &filled.notes);
         }
         Ok(said)
     }
@@ -153,8 +135,8 @@ pub fn flavour(arguments: &ClassArgs) -> Flavour {
 }
 
 /// One line for a file, and one below it for each thing to know about it.
-pub fn tell(said: &mut String, path: Option<&Path>, what: &str, notes: &[Note]) {
-    let path = path.unwrap_or(Path::new("")).display();
+pub fn tell(said: &mut String, path: &Path, what: &str, notes: &[Note]) {
+    let path = path.display();
     writeln!(said, "\nWrote {path}: {what}").expect("a string takes all");
     for note in notes {
         writeln!(said, "  {note}").expect("a string takes all");

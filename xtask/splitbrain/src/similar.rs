@@ -6,7 +6,7 @@ use commands::exit::{Failure, SUCCESS};
 use commands::session::Session;
 use commands::{Program, output};
 
-use crate::class::{beside, rules};
+use crate::class::{beside, rules, usage_or_setup};
 
 pub fn run(
     arguments: &SimilarArgs,
@@ -29,11 +29,8 @@ pub fn run(
     let mut others = similar::OtherWork::default();
     others.earlier_terms.clone_from(&other_work.earlier);
     others.reference = other_work.reference;
-    let compared =
-        similar::compare_among(&class, &others, &to).map_err(|fault| match fault.is_usage() {
-            true => Failure::usage(fault),
-            false => Failure::setup(fault),
-        })?;
+    let compared = similar::compare_among(&class, &others, &to)
+        .map_err(|fault| usage_or_setup(fault.is_usage(), fault))?;
     output::print(&similar::summary(&compared, &to))?;
     Ok(SUCCESS)
 }

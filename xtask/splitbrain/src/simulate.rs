@@ -19,13 +19,8 @@ pub fn run(arguments: &SimulateArgs, program: &dyn Program) -> Result<u8, Failur
         exercises: arguments.exercises.clone(),
         zip: arguments.zip,
     };
-    let summary = simulation::write(session.course(), &plan, &arguments.to).map_err(|fault| {
-        if fault.is_usage() {
-            Failure::usage(fault)
-        } else {
-            Failure::setup(fault)
-        }
-    })?;
+    let summary = simulation::write(session.course(), &plan, &arguments.to)
+        .map_err(|fault| crate::class::usage_or_setup(fault.is_usage(), fault))?;
     output::print(&format!("{summary}\n"))?;
     Ok(SUCCESS)
 }

@@ -1,5 +1,7 @@
 //! Prepares the file of `--grades`, and records in the gradebook what it holds.
 
+use std::path::Path;
+
 use classroom::tables::GradesFault;
 use classroom::{Overwrite, Run, Standings, Upload};
 use commands::cli::{ClassArgs, OverwriteArgs};
@@ -52,31 +54,18 @@ pub fn prepare(
 ) -> Result<Option<Result<Upload, GradesFault>>, Failure> {
     let exercise = standings.first().map_or("", |one| &one.exercise.name);
     let mut records: Records = gradebook.upload_records(exercise).map_err(Failure::setup)?;
+    let fill = |file: &Path, column: Option<&str>, records: &mut Records| {
+        Upload::new(file, column, standings, rules, overwrite, records)
+    };
     let Some(file) = &arguments.grades else {
         let lists = arguments
             .roster
             .iter()
             .filter(|_| arguments.feedback.is_some() && !records.is_empty());
-        let mut uploads = lists.flat_map(|list| {
-            Upload::new(
-                list,
-                None,
-                standings,
-                rules,
-                overwrite,
-                &mut records.clone(),
-            )
-        });
+        let mut uploads = lists.flat_map(|list| fill(list, None, &mut records.clone()));
         return Ok(uploads.find(|upload| upload.platform == "Moodle").map(Ok));
     };
-    let upload = Upload::new(
-        file,
-        arguments.column.as_deref(),
-        standings,
-        rules,
-        overwrite,
-        &mut records,
-    );
+    let upload = fill(file, arguments.column.as_deref(), &mut records);
     if upload.is_ok() {
         gradebook
             .keep_upload_records(exercise, &records)

@@ -131,10 +131,8 @@ impl Edition<'_> {
     }
 
     fn complete(&self, entry: &mut Entry, pool: &Pool, sheet: &Sheet<'_>) {
-        let (page, answers) = (
-            pages::sheet(self.exercise, &pool.legend, entry, sheet),
-            pages::answers(self.exercise, entry, sheet),
-        );
+        let page = pages::sheet(self.exercise, &pool.legend, entry, sheet);
+        let answers = pages::answers(self.exercise, entry, sheet);
         entry.sheet.get_or_insert(page);
         entry.answers.get_or_insert(answers);
     }

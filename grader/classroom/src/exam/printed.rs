@@ -144,11 +144,8 @@ impl Printed {
             }
         }
         if is_key {
-            self.seed = Some(unescaped(between(
-                &frame.0,
-                "The seed is <code>",
-                "</code>",
-            )?));
+            let seed = between(&frame.0, "The seed is <code>", "</code>")?;
+            self.seed = Some(unescaped(seed));
             self.key = Some(frame);
         } else {
             self.sheets = Some(frame);
@@ -229,15 +226,8 @@ fn between<'a>(text: &'a str, before: &str, after: &str) -> Option<&'a str> {
 }
 
 fn unescaped(html: &str) -> String {
-    let entities = [
-        ("&lt;", "<"),
-        ("&gt;", ">"),
-        ("&quot;", "\""),
-        ("&amp;", "&"),
-    ];
-    entities
-        .iter()
-        .fold(html.to_owned(), |text, (entity, letter)| {
-            text.replace(entity, letter)
-        })
+    html.replace("&lt;", "<")
+        .replace("&gt;", ">")
+        .replace("&quot;", "\"")
+        .replace("&amp;", "&")
 }

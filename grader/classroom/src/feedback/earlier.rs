@@ -13,7 +13,7 @@ use platforms::note::Note;
 use platforms::person::{IdKind, Person};
 
 use super::stamp::{self, Audience, digest};
-use super::{MARKDOWN, PAGE, member_label};
+use super::{MARKDOWN, PAGE, member_label, note_on};
 
 /// The end of a Moodle folder in the first release, which named folders after students also in team work.
 const FIRST_MOODLE_SUFFIX: &str = "_assignsubmission_file/";
@@ -127,23 +127,12 @@ impl Earlier {
             });
         }
         let unknown = self.found.into_iter().filter(|(_, it)| !it.has_stamp);
-        let lists = [
-            (
-                "Earlier feedback of these students was edited, or has other files beside it, so they have a \
-                 second folder or file; remove it before you upload",
-                self.kept,
-            ),
-            (
-                "Feedback from an earlier version that this run has not replaced; remove it if its students have \
-                 newer feedback under another name",
-                unknown.map(|(prefix, _)| prefix).collect(),
-            ),
-        ];
-        let lists = lists.into_iter().filter(|(_, names)| !names.is_empty());
-        notes.extend(lists.map(|(text, people)| Note {
-            text: text.to_owned(),
-            people,
-        }));
+        let text = "Earlier feedback of these students was edited, or has other files beside it, so they have a \
+                    second folder or file; remove it before you upload";
+        notes.extend(note_on(self.kept, text));
+        let text = "Feedback from an earlier version that this run has not replaced; remove it if its students have \
+                    newer feedback under another name";
+        notes.extend(note_on(unknown.map(|(prefix, _)| prefix).collect(), text));
         notes
     }
 
@@ -171,10 +160,8 @@ fn prefixes(folder: &Path, layout: Layout) -> Vec<String> {
     };
     let entries = fs::read_dir(folder.join(parent)).into_iter().flatten();
     let prefixes = entries.flatten().filter_map(|entry| {
-        let (name, kind) = (
-            entry.file_name().into_string().ok()?,
-            entry.file_type().ok()?,
-        );
+        let name = entry.file_name().into_string().ok()?;
+        let kind = entry.file_type().ok()?;
         match layout {
             Layout::Canvas if kind.is_file() => name.strip_suffix(PAGE).map(str::to_owned),
             Layout::Canvas => None,

@@ -311,18 +311,13 @@ impl<'a> OnPlatform<'a> {
             return Some(Penalty::of(sent, points, rules, exercise));
         }
         // A record of format 3 has only the score that differed from the grade.
-        Some(
-            match record
-                .kept()
-                .and_then(|kept| kept.percent)
-                .map(Points::from)
-            {
-                Some(Points::ZERO) => Penalty::Zero,
-                Some(there) if there < points => Penalty::Leaves(there),
-                Some(_) => Penalty::None,
-                None => Penalty::Unseen,
-            },
-        )
+        let percent = record.kept().and_then(|kept| kept.percent);
+        Some(match percent.map(Points::from) {
+            Some(Points::ZERO) => Penalty::Zero,
+            Some(there) if there < points => Penalty::Leaves(there),
+            Some(_) => Penalty::None,
+            None => Penalty::Unseen,
+        })
     }
 
     /// What the platform showed in its last download, if that is not `score`.

@@ -356,12 +356,9 @@ fn check_known<'a>(
     if known.clone().any(|known| known == name) {
         return Ok(());
     }
-    match grader::text::nearest(name, known) {
-        Some(nearest) => Err(format!(
-            "names `{name}`, which is not {what}; the nearest name is `{nearest}`"
-        )),
-        None => Err(format!(
-            "names `{name}`, which is not {what}; correct or remove it"
-        )),
-    }
+    let advice = match grader::text::nearest(name, known) {
+        Some(nearest) => format!("the nearest name is `{nearest}`"),
+        None => "correct or remove it".to_owned(),
+    };
+    Err(format!("names `{name}`, which is not {what}; {advice}"))
 }
