@@ -178,17 +178,14 @@ fn read_build(json_lines: &str, root: &Path, kind: &str) -> Option<Build> {
         errors.extend(read_message(&event["message"], "error"));
         warnings.extend(read_message(&event["message"], "warning"));
     }
-    let crates = root.join("crates");
-    match errors.is_empty() {
-        true => path.map(|path| {
-            Build::Binary(Binary {
-                path,
-                crates,
-                warnings,
-            })
-        }),
-        false => Some(Build::Errors(errors)),
+    if !errors.is_empty() {
+        return Some(Build::Errors(errors));
     }
+    Some(Build::Binary(Binary {
+        path: path?,
+        crates: root.join("crates"),
+        warnings,
+    }))
 }
 
 /// A message without a place is the linker's, or a summary.

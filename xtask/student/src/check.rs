@@ -10,8 +10,6 @@ mod stories;
 mod test_process;
 mod warnings;
 
-use std::sync::Mutex;
-
 use rules::catalogue::{self, Exercise, PublicTest};
 use rules::rerun::Program;
 use rules::source::Files;
@@ -50,13 +48,7 @@ pub fn record(
     let result = state::Change::Check {
         public: Some(outcome.share(exercise)),
         tests: workspace.tests_checksum(exercise),
-        story_fails: matches!(
-            outcome,
-            Outcome::Tested {
-                story_fails: true,
-                ..
-            }
-        ),
+        story_fails: outcome.story_fails(),
     };
     state::record(workspace.root(), &exercise.spec.package, Some(result))
 }
@@ -138,26 +130,12 @@ fn run_tests(
     exercise: &Exercise,
     is_obsolete: IsObsolete<'_>,
 ) -> Result<Vec<FailedTest>, Failure> {
-    let waiting = Mutex::new(exercise.public_tests.iter().enumerate());
-    let results = Mutex::new(Vec::new());
-    let next = || waiting.lock().ok()?.next().filter(|_| !is_obsolete());
-    std::thread::scope(|scope| {
-        for _ in 0..std::thread::available_parallelism().map_or(1, usize::from) {
-            scope.spawn(|| {
-                while let Some((place, test)) = next() {
-                    let failed = binary.run(test, is_obsolete);
-                    results
-                        .lock()
-                        .expect("no holder of the lock panics")
-                        .push((place, failed));
-                }
-            });
+    let threads = std::thread::available_parallelism().map_or(1, usize::from);
+    let results = rules::parallel::map(threads, &exercise.public_tests, |test| {
+        if is_obsolete() {
+            return Ok(None);
         }
+        binary.run(test, is_obsolete)
     });
-    let mut results = results.into_inner().map_err(Failure::bug)?;
-    results.sort_by_key(|(place, _)| *place);
-    results
-        .into_iter()
-        .filter_map(|(_, failed)| failed.transpose())
-        .collect()
+    results.into_iter().filter_map(Result::transpose).collect()
 }

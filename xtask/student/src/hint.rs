@@ -47,13 +47,7 @@ pub fn for_outcome(
 ) -> Result<u8, Failure> {
     let outcome = &checked.outcome;
     let failure = outcome.first_failure();
-    let story_fails = matches!(
-        outcome,
-        check::Outcome::Tested {
-            story_fails: true,
-            ..
-        }
-    );
+    let story_fails = outcome.story_fails();
     if failure.map_or(story_fails, |it| it.cause.kind == check::Kind::PanicOrHang) {
         // The hints are about the rules of a section, and this failure belongs to none.
         terminal::print(&check::findings(exercise, checked, false));

@@ -30,18 +30,14 @@ struct Verdict {
 pub fn command(workspace: &Workspace, reports: &[PathBuf], json: bool) -> Result<u8, Failure> {
     let mut grades = Vec::new();
     for path in reports {
-        for Verdict {
-            exercise,
-            outcome,
-            points,
-            passed,
-        } in read_report(path)?
-        {
+        for verdict in read_report(path)? {
+            let Verdict { points, passed, .. } = verdict;
+            let exercise = verdict.exercise;
             if workspace.named(&exercise).is_none() {
                 terminal::note(&format!(
                     "the grade of `{exercise}` is not recorded: this workspace does not have that exercise"
                 ));
-            } else if outcome == "grader_fault" {
+            } else if verdict.outcome == "grader_fault" {
                 terminal::note(&format!(
                     "the report has no grade for `{exercise}`: the grader has failed; ask your instructor"
                 ));

@@ -45,12 +45,10 @@ pub fn command(
         return Ok(FINDINGS);
     };
     let package = &exercise.spec.package;
-    let (journal, whole) = (
-        workspace
-            .root()
-            .join(format!("target/replay/{package}.run")),
-        format!("target/replay/{package}.txt"),
-    );
+    let whole = format!("target/replay/{package}.txt");
+    let journal = workspace
+        .root()
+        .join(format!("target/replay/{package}.run"));
     state::replace(&journal, b"")?;
     let rerun = match kind {
         Kind::PublicTest => program.run_whole(),

@@ -58,6 +58,13 @@ impl Outcome {
         matches!(self, Self::Tested { failed, story_fails: false, .. } if failed.is_empty())
     }
 
+    pub fn story_fails(&self) -> bool {
+        match self {
+            Self::Tested { story_fails, .. } => *story_fails,
+            _ => false,
+        }
+    }
+
     /// Whether the grader would get as far as its tests.
     pub fn can_be_graded(&self) -> bool {
         matches!(self, Self::Tested { .. } | Self::EarlierExerciseBroken(_))

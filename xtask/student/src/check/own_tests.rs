@@ -34,10 +34,8 @@ impl OwnTests<'_> {
         failed: &mut [FailedTest],
         is_obsolete: IsObsolete<'_>,
     ) -> Result<Vec<String>, Failure> {
-        let (package, folder) = (
-            &self.exercise.spec.package,
-            self.workspace.folder(self.exercise),
-        );
+        let package = &self.exercise.spec.package;
+        let folder = self.workspace.folder(self.exercise);
         let edited =
             sources::edited(&folder, self.given).filter(|path| path.starts_with("public/"));
         let edited: Vec<&str> = edited.collect();
@@ -101,16 +99,10 @@ impl OwnTests<'_> {
     fn is_in_tests(&self, error: &CompileError) -> bool {
         let folder = format!("crates/{}/", self.exercise.spec.package);
         error.file.strip_prefix(&folder).is_some_and(|path| {
-            let line = |files: &Files| {
-                Some(
-                    files
-                        .get(path)?
-                        .lines()
-                        .nth(error.line.checked_sub(1)?)?
-                        .to_owned(),
-                )
-            };
-            line(self.solution).is_none_or(|blanked| Some(blanked) != line(self.library))
+            let index = error.line.checked_sub(1);
+            let [blanked, written] =
+                [self.solution, self.library].map(|files| files.get(path)?.lines().nth(index?));
+            blanked.is_none() || blanked != written
         })
     }
 }

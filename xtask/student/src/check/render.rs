@@ -85,11 +85,8 @@ pub fn findings(exercise: &Exercise, checked: &Checked, all: bool) -> String {
                 .collect()
         }
     };
-    let shown = if all {
-        faults.len()
-    } else {
-        faults.len().min(1)
-    };
+    let limit = |most: usize| if all { usize::MAX } else { most };
+    let shown = faults.len().min(limit(1));
     text += &faults[..shown].concat();
     if faults.len() > shown {
         text += &format!(
@@ -98,11 +95,7 @@ pub fn findings(exercise: &Exercise, checked: &Checked, all: bool) -> String {
         );
     }
     let warnings = &checked.warnings;
-    let shown = if all {
-        warnings.len()
-    } else {
-        warnings.len().min(WARNINGS)
-    };
+    let shown = warnings.len().min(limit(WARNINGS));
     text.extend(warnings[..shown].iter().map(|it| format!("{it}\n")));
     if let more @ 1.. = warnings.len() - shown {
         text += &format!("{more} more warnings: cargo xtask check {package} --all\n");
@@ -155,11 +148,7 @@ pub fn summary(exercise: &Exercise, outcome: &Outcome) -> String {
 }
 
 fn failed_test(package: &str, failed: &FailedTest) -> String {
-    let FailedTest {
-        test,
-        cause,
-        printed,
-    } = failed;
+    let FailedTest { test, cause, .. } = failed;
     let function = test.name.rsplit("::").next().unwrap_or_default();
     let mut text = format!("{BAD}✗ {} (failed){BAD:#}", function.replace('_', " "));
     if let Some(section) = test
@@ -173,8 +162,8 @@ fn failed_test(package: &str, failed: &FailedTest) -> String {
     if let Some(place) = &cause.place {
         text += &format!("  at {place}\n");
     }
-    if !printed.is_empty() {
-        let (lines, skipped) = last_lines(printed, PRINTED_LINES);
+    if !failed.printed.is_empty() {
+        let (lines, skipped) = last_lines(&failed.printed, PRINTED_LINES);
         let gap = if skipped > 0 {
             "  │ … (`replay` has the earlier lines)\n"
         } else {

@@ -164,10 +164,8 @@ impl<'a> Solution<'a> {
     /// Errors in `src/` come first: the others may only follow from them.
     fn rejected(&self, mut errors: Vec<CompileError>, probes: &Probes) -> Outcome {
         let folder = format!("crates/{}", self.package);
-        let (sources, probe_file) = (
-            format!("{folder}/src/"),
-            format!("{folder}/{}", stage::PROBES),
-        );
+        let sources = format!("{folder}/src/");
+        let probe_file = format!("{folder}/{}", stage::PROBES);
         let claims = errors.extract_if(.., |it| it.file == probe_file);
         let breaches: Vec<String> = claims
             .map(|error| match probes.explain(error.line) {

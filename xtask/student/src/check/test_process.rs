@@ -33,10 +33,8 @@ pub struct TestBinary {
 
 impl TestBinary {
     pub fn program_of(&self, test: &PublicTest) -> Program {
-        let (mut program, name) = (
-            self.program.clone(),
-            format!("{}::{}", self.module, test.name),
-        );
+        let mut program = self.program.clone();
+        let name = format!("{}::{}", self.module, test.name);
         let arguments = [
             "--exact",
             &name,

@@ -50,12 +50,10 @@ pub fn failure(workspace: &Workspace, rerun: &Rerun, has_own_result: bool) -> St
             [] => format!("  at {}\n", panic.place),
             frames => backtrace(workspace, frames),
         };
-        return text
-            + &if has_own_result {
-                result()
-            } else {
-                String::new()
-            };
+        if has_own_result {
+            text += &result();
+        }
+        return text;
     }
     if !rerun.needs_a_debugger() {
         return result();
