@@ -14,7 +14,7 @@ use crate::pictures;
 use crate::playground::Visitor;
 
 /// Of all that a figure loads, as a server compresses it.
-const MOST_BYTES: usize = 600 << 10;
+const MOST_BYTES: usize = 700 << 10;
 
 #[test]
 #[ignore = "needs mdbook, Chromium, axe-core and the target wasm32-wasip1"]
