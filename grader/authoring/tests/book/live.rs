@@ -412,6 +412,10 @@ impl Reader<'_> {
                  location.hash = 'run=two-leaders&rule=on'",
                 packed_module(code)
             ));
+            // A figure that opens plays both its endings, and so waits for the endless loop twice.
+            self.browser.eval(
+                "new Promise(done => setInterval(() => document.querySelector('[data-run=two-leaders] :is(.ring, [role=alert]:not(:empty))') && done(), 50))",
+            );
             self.wait_for_figure("two-leaders");
             // Ten seconds pass in half a second, which only the endless loop may need.
             let haste = if code == ENDLESS_LOOP { 20 } else { 1 };
