@@ -34,13 +34,22 @@ fn draw_plan(seed: u64) -> Plan {
     plan
 }
 
-/// The world injects all faults but deposed leaders, which it does not know of.
+/// The world knows nothing of deposed leaders. And it would crash a client within a step, before the history has seen the step.
 fn work(run: &mut Run<'_, Node>, faults: &Injector) -> Outcome {
-    let reader = run.layout.size();
-    let limits = FaultLimits::lasting_up_to(ms(1_000)).only_if(move |_, node, _| node != reader);
+    let servers = run.layout.servers();
+    let limits = FaultLimits::lasting_up_to(ms(1_000))
+        .only_if(move |_, node, fault| fault != Fault::Crash || servers.contains(&node));
     run.world.inject(faults, limits);
     for _ in 0..20 {
         run.run_for(ms(25))?;
+        for client in 1..run.layout.clients {
+            if faults
+                .at(format!("client {client}"), &[Fault::Crash])
+                .is_some()
+            {
+                run.world.crash(run.layout.client(client));
+            }
+        }
         for node in run.layout.servers() {
             let step = format!("{} gets a new leader", run.layout.name(node));
             if let Some(mut injection) = faults.at(step, &[Fault::Partition]) {
