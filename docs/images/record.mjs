@@ -38,7 +38,7 @@ const MOMENTS = {
   "raft-consensus-deep": [3000],
   "raft-node": [14_100],
   "replication-strategies": [4000, [1000, { kill: 2 }]],
-  "sharded-store": [420],
+  "sharded-store": [370],
   "time-and-clocks": [4000],
   "vector-clock": [2080],
 };

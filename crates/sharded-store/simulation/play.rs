@@ -159,9 +159,19 @@ impl Playable for Node {
     }
 
     fn client_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
-        let mut inputs = Self::sample_inputs(turn, names);
-        inputs.retain(|input| !input.starts_with("depose"));
-        inputs
+        let Role::Client(caller) = &self.role else {
+            return Vec::new();
+        };
+        if turn % 3 != 1 {
+            let mut inputs = Self::sample_inputs(turn, names);
+            inputs.retain(|input| !input.starts_with("move"));
+            return inputs;
+        }
+        // The operator takes the shards in turn, and moves each on to the next group.
+        let moves = caller.requests.len();
+        let shard = moves % SHARDS;
+        let group = GROUPS[(shard + moves / SHARDS + 1) % GROUPS.len()];
+        vec![format!("move {shard} g{group}")]
     }
 
     fn buttons(node: &str, _: &[String]) -> Vec<(&'static str, String)> {
