@@ -4,6 +4,7 @@ mod faulty;
 mod node;
 mod operation;
 mod picture;
+mod statement;
 mod wire;
 
 use byzantine_fault_tolerance::PbftMessage;

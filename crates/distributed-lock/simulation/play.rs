@@ -1,6 +1,7 @@
 //! How stories and the prompt steer a lock service, a store and their clients.
 
 mod client;
+mod leases;
 mod message;
 mod node;
 mod picture;

@@ -2,6 +2,7 @@
 
 mod guarantees;
 mod node;
+mod past;
 mod picture;
 mod wire;
 

@@ -7,6 +7,7 @@ mod node;
 mod picture;
 mod products;
 mod server;
+mod sight;
 
 use std::rc::Rc;
 

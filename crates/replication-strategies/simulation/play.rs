@@ -1,5 +1,6 @@
 //! How stories and the prompt steer the shop.
 
+mod action;
 mod picture;
 mod shop;
 
@@ -11,7 +12,8 @@ use stories::picture::{Picture, Viewpoint};
 use stories::{Links, Playable, Playground};
 use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
 
-use shop::{Action, GUARANTEES, IDS, Shop};
+use action::Action;
+use shop::{GUARANTEES, IDS, Shop};
 
 /// One replica. The exercise keeps all replicas in one value, so the nodes share it, and an operation is one move.
 pub(crate) struct Node {

@@ -3,7 +3,7 @@
 use cap_analyzer::{CapError, ConsistencyLevel};
 use stories::picture::{Item, Mark, Part, Picture, Shape};
 
-use super::shop::Action;
+use super::action::Action;
 
 /// The stories name their teas by colours, and a blue "green" would be hard to read.
 fn about(tea: &str, text: &str) -> Item {

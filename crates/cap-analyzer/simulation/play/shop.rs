@@ -9,6 +9,8 @@ use cap_analyzer::{
 use stories::picture::{Item, Mark};
 use stories::{Links, Tasks, list};
 
+use super::action::Action;
+
 const KEY: &str = "tea";
 const NODES: [u32; 3] = [1, 2, 3];
 const REGISTER: &str = "strong operations are linearizable";
@@ -16,16 +18,6 @@ const REFUSAL: &str = "a refused write never takes effect";
 const SESSION: &str = "a session never goes back in time";
 const SERVICE: &str = "a weak read is served whenever it can be";
 pub(super) const GUARANTEES: [&str; 4] = [REGISTER, REFUSAL, SESSION, SERVICE];
-
-/// The first field names the client.
-#[derive(Debug, Clone)]
-pub(crate) enum Action {
-    Write(String, String),
-    HalfWrite(String, String),
-    Read(String, ConsistencyLevel),
-    Cut,
-    Join,
-}
 
 /// The newest value that a client has been told about.
 #[derive(Default)]

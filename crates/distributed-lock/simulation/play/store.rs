@@ -20,7 +20,8 @@ pub(crate) struct Store {
 impl Store {
     /// Returns whether the write was accepted.
     pub(super) fn write(&mut self, grant: Grant, value: String) -> bool {
-        let mut write = super::picture::write(grant, &value);
+        let note = format!("token {}, lease {}", grant.token, grant.number);
+        let mut write = Item::new(&value).colour(grant.number as u64).note(note);
         if let Some((last, old)) = &self.last {
             if grant.token < last.token {
                 self.writes.push(write.mark(Mark::Refused));

@@ -1,29 +1,11 @@
 //! The proposers above the acceptors, and every promise and vote of the acceptors, round by round.
 
-use std::collections::BTreeMap;
-
-use paxos_engine::{Acceptor, ProposalNumber, Value};
+use paxos_engine::{ProposalNumber, Value};
 use stories::picture::{Ballot, Item, Mark, Part, Picture, Shape, Viewpoint};
 
 use super::count_proposers;
 use super::node::Node;
 use super::wire::{number_text, value_text};
-
-/// Each number that an acceptor has ever promised, with the value that it has accepted under it. The game remembers
-/// this across a crash; the acceptor does not.
-#[derive(Default)]
-pub(crate) struct Past(BTreeMap<ProposalNumber, Option<Value>>);
-
-impl Past {
-    pub(super) fn note(&mut self, acceptor: &Acceptor) {
-        if let Some(number) = acceptor.promised() {
-            self.0.entry(number).or_default();
-        }
-        if let Some((number, value)) = acceptor.accepted() {
-            self.0.insert(number, Some(value));
-        }
-    }
-}
 
 fn value(value: &Value) -> Item {
     Item::value(value_text(value))

@@ -1,32 +1,10 @@
 //! The cart and the hints on each replica, and the answers that the clients got, in their order.
 
-use replication_strategies::{Record, ReplicationError};
+use replication_strategies::Record;
 use stories::list;
 use stories::picture::{Item, Mark, Part, Picture, Shape};
 
-use super::shop::{Action, IDS, Shop, values};
-
-/// An action at `node` with its answer.
-pub(super) fn operation(
-    node: &str,
-    action: &Action,
-    answer: &Result<String, ReplicationError>,
-) -> Item {
-    let item = match (action, answer) {
-        (Action::Get(client), Ok(found)) => Item::new(format!("{client} gets {found}")),
-        (Action::Get(client), Err(_)) => Item::new(format!("{client} cannot read")),
-        (Action::Put(client, Some(value)), _) => {
-            let put = Item::new(format!("{client} puts {value}"));
-            put.colour_of(value).mark(Mark::Good)
-        }
-        (Action::Put(client, None), _) => Item::new(format!("{client} deletes")).mark(Mark::Good),
-        (Action::Handoff, _) => return Item::new("hinted handoff"),
-        (Action::AntiEntropy, _) => return Item::new("anti-entropy"),
-        (Action::Purge, _) => return Item::new("purge"),
-    };
-    item.note(format!("at {node}"))
-        .mark_if(answer.is_err(), Mark::Refused)
-}
+use super::shop::{IDS, Shop, values};
 
 /// The siblings, or the tombstone.
 fn contents(record: &Record) -> Vec<Item> {

@@ -8,6 +8,8 @@ use stories::picture::{Item, Mark};
 use stories::{Links, Tasks, list};
 use testbed::NodeId;
 
+use super::action::{Action, operation};
+
 const KEY: &str = "cart";
 pub(super) const IDS: [&str; 4] = ["a", "b", "c", "d"];
 const STAND_IN: &str = "d";
@@ -15,16 +17,6 @@ const KEPT: &str = "a value that was acknowledged or read stays until it is repl
 const GONE: &str = "what was replaced or deleted does not come back";
 const HINTS: &str = "a stand-in's copy lasts until the home node has the write";
 pub(super) const GUARANTEES: [&str; 3] = [KEPT, GONE, HINTS];
-
-/// The first field names the client.
-#[derive(Debug, Clone)]
-pub(crate) enum Action {
-    Get(String),
-    Put(String, Option<String>),
-    Handoff,
-    AntiEntropy,
-    Purge,
-}
 
 pub(super) struct Shop {
     cluster: LeaderlessCluster,
@@ -122,7 +114,7 @@ impl Shop {
                 self.tasks.block_on(self.cluster.purge())
             )),
         };
-        let operation = super::picture::operation(node, &action, &answer);
+        let operation = operation(node, &action, &answer);
         self.operations
             .push(operation.mark_if(self.damage != damage, Mark::Wrong));
         if !matches!(action, Action::Handoff | Action::AntiEntropy) {

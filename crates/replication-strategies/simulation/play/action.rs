@@ -1,0 +1,36 @@
+//! What a player can do to the shop, and how it is drawn.
+
+use replication_strategies::ReplicationError;
+use stories::picture::{Item, Mark};
+
+/// The first field names the client.
+#[derive(Debug, Clone)]
+pub(crate) enum Action {
+    Get(String),
+    Put(String, Option<String>),
+    Handoff,
+    AntiEntropy,
+    Purge,
+}
+
+/// An action at `node` with its answer.
+pub(super) fn operation(
+    node: &str,
+    action: &Action,
+    answer: &Result<String, ReplicationError>,
+) -> Item {
+    let item = match (action, answer) {
+        (Action::Get(client), Ok(found)) => Item::new(format!("{client} gets {found}")),
+        (Action::Get(client), Err(_)) => Item::new(format!("{client} cannot read")),
+        (Action::Put(client, Some(value)), _) => {
+            let put = Item::new(format!("{client} puts {value}"));
+            put.colour_of(value).mark(Mark::Good)
+        }
+        (Action::Put(client, None), _) => Item::new(format!("{client} deletes")).mark(Mark::Good),
+        (Action::Handoff, _) => return Item::new("hinted handoff"),
+        (Action::AntiEntropy, _) => return Item::new("anti-entropy"),
+        (Action::Purge, _) => return Item::new("purge"),
+    };
+    item.note(format!("at {node}"))
+        .mark_if(answer.is_err(), Mark::Refused)
+}
