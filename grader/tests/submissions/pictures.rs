@@ -3,7 +3,7 @@
 use grader::mutant::{Mutant, fit, splice};
 use grader::report::{self, Format, Style};
 
-use super::trials::verdict_in;
+use super::trials::{terminal_report, verdict_in};
 use crate::support::{course, write};
 
 const EXERCISE: &str = "raft-core";
@@ -37,7 +37,10 @@ fn drawings(name: &str) -> Vec<String> {
         .flat_map(|row| &row.tests)
         .flat_map(|test| &test.picture);
     let shortest = pictures.min_by_key(|run| run.rows.len());
-    let run = shortest.unwrap_or_else(|| panic!("{name}: election safety has no picture"));
+    let Some(run) = shortest else {
+        let report = terminal_report(&verdict);
+        panic!("{name}: election safety has no picture in\n{report}");
+    };
     let marked = run.rows.iter().filter(|row| row.is_marked);
     let leaders = marked.filter(|row| {
         row.state
