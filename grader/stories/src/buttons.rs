@@ -190,19 +190,24 @@ fn sample_inputs(protocol: &Protocol, game: &Game) -> Vec<String> {
     inputs
 }
 
-/// What selects this message alone, after `deliver`, `drop` or `keep`. A link keeps its meaning when the same moves run
-/// on other code, and a number may not. So the number comes last.
 pub(crate) fn selector(game: &Game, message: &Message) -> String {
+    selector_among(&game.in_flight, &game.names, message)
+}
+
+/// What selects this message alone among those `in_flight`, after `deliver`, `drop` or `keep`. A link keeps its meaning
+/// when the same moves run on other code, and a number may not. So the number comes last.
+pub(crate) fn selector_among<'a>(
+    in_flight: impl IntoIterator<Item = &'a Message>,
+    names: &[String],
+    message: &Message,
+) -> String {
     let Message { from, to, kind, .. } = *message;
-    let link = format!("{} {}", game.names[from], game.names[to]);
-    let on_link = game
-        .in_flight
-        .iter()
+    let link = format!("{} {}", names[from], names[to]);
+    let on_link = in_flight
+        .into_iter()
         .filter(|it| (it.from, it.to) == (from, to));
-    match (
-        on_link.clone().count(),
-        on_link.filter(|it| it.kind == kind).count(),
-    ) {
+    let kinds = Vec::from_iter(on_link.map(|it| it.kind));
+    match (kinds.len(), kinds.iter().filter(|it| **it == kind).count()) {
         (1, _) => link,
         (_, 1) => format!("{link} only {kind}"),
         _ => format!("#{}", message.number),

@@ -3,6 +3,7 @@
 use serde::Serialize;
 
 use super::steps::{MessageId, Replay, Step, origin};
+use crate::buttons::selector_among;
 use crate::command::link;
 use crate::game::Start;
 use crate::steered::{Message, Protocol};
@@ -128,22 +129,13 @@ impl Writer<'_> {
         }
     }
 
-    /// Takes a message out of the network, and returns what selects it alone. A link keeps its meaning when the moves
-    /// are played with the rule, and a number may not.
+    /// Takes a message out of the network, and returns what selects it alone.
     fn take(&mut self, id: MessageId) -> Option<String> {
         let place = self.in_flight.iter().position(|(other, _)| *other == id)?;
-        let (_, taken) = self.in_flight.remove(place);
-        let others = self.in_flight.iter().map(|(_, message)| message);
-        let on_link =
-            Vec::from_iter(others.filter(|other| other.from == taken.from && other.to == taken.to));
-        let link = format!("{} {}", self.names[taken.from], self.names[taken.to]);
-        Some(if on_link.is_empty() {
-            link
-        } else if on_link.iter().all(|other| other.kind != taken.kind) {
-            format!("{link} only {}", taken.kind)
-        } else {
-            format!("#{}", taken.number)
-        })
+        let in_flight = self.in_flight.iter().map(|(_, message)| message);
+        let selector = selector_among(in_flight, self.names, &self.in_flight[place].1);
+        self.in_flight.remove(place);
+        Some(selector)
     }
 }
 
