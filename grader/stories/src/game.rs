@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use spacetime::story::{Event, Finding, Frame, Node};
 use testbed::Check;
 
-use crate::album::Album;
 use crate::command::{Command, Condition, Link, Move, Parser, Selection, link};
 use crate::guard::{catch_panic, forget_panics};
+use crate::last_pictures::LastPictures;
 use crate::links::Links;
 use crate::picture::Picture;
 use crate::sentence::Wording;
@@ -100,7 +100,7 @@ pub(crate) struct Game {
     pub(crate) notes: Vec<String>,
     pub(crate) tracer: Option<Tracer>,
     /// Only a game for the web page draws its nodes.
-    pub(crate) album: Option<Album>,
+    pub(crate) last_pictures: Option<LastPictures>,
     pub(crate) guarantees: Vec<String>,
     /// A loop or a shorthand counts as the moves that it has played, and checks are free.
     pub(crate) move_count: usize,
@@ -163,7 +163,7 @@ impl Game {
             frame,
             notes: Vec::new(),
             tracer: None,
-            album: None,
+            last_pictures: None,
         };
         let booted = game.world.boot();
         game.after_step(booted, None);
@@ -223,7 +223,11 @@ impl Game {
     }
 
     pub(crate) fn picture(&mut self, node: usize) -> Option<&Picture> {
-        Some(self.album.as_mut()?.take(&*self.world, node, &self.names))
+        Some(
+            self.last_pictures
+                .as_mut()?
+                .update(&*self.world, node, &self.names),
+        )
     }
 
     pub(crate) fn accepts(&self, node: usize, input: &str) -> bool {

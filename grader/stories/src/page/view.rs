@@ -4,10 +4,10 @@ use serde::Serialize;
 use spacetime::story::{Finding, Node};
 
 use super::stops;
-use crate::album::Album;
 use crate::buttons::{self, Button};
 use crate::game::{Game, Played, Start, Stop};
 use crate::guard::{TIME_LIMIT, within};
+use crate::last_pictures::LastPictures;
 use crate::lines::MOST_LINES;
 use crate::picture::Picture;
 use crate::sentence::capitalised;
@@ -84,7 +84,7 @@ pub(super) fn after(protocol: &Protocol, start: &str, moves: &[String]) -> Resul
         Game::new(protocol, &start)
     });
     let mut game = game.map_err(|stop| stop.to_string())?.ok_or(PASSES)?;
-    game.album = Some(Album::default());
+    game.last_pictures = Some(LastPictures::default());
     let (mut first_entries, mut findings) = (Vec::new(), Vec::new());
     let mut note_findings = |after, game: &mut Game| {
         findings.extend(

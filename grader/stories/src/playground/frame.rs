@@ -5,9 +5,9 @@ use serde::Serialize;
 use super::cluster::{Cluster, Flight};
 use super::run::{Failure, Run};
 use super::steps::Log;
-use crate::album::Album;
 use crate::command::Link;
 use crate::guard::{TIME_LIMIT, unless_it_panics, within};
+use crate::last_pictures::LastPictures;
 use crate::pacing::millis;
 use crate::picture::Picture;
 use crate::steered::Protocol;
@@ -73,7 +73,7 @@ impl Runner {
                 Some(last) => last,
                 None => Cluster::new(protocol, run, Log::none())?,
             };
-            cluster.album.get_or_insert_default();
+            cluster.last_pictures.get_or_insert_default();
             cluster.play(run, at)?;
             Ok(Frame::new(protocol, self.0.insert(cluster)))
         })
@@ -83,8 +83,14 @@ impl Runner {
 impl Frame {
     fn new(protocol: &Protocol, cluster: &mut Cluster) -> Self {
         let nodes = 0..cluster.names.len();
-        let album = cluster.album.get_or_insert_with(Album::default);
-        let picture = |node| album.take(&*cluster.world, node, &cluster.names).clone();
+        let last_pictures = cluster
+            .last_pictures
+            .get_or_insert_with(LastPictures::default);
+        let picture = |node| {
+            last_pictures
+                .update(&*cluster.world, node, &cluster.names)
+                .clone()
+        };
         let pictures = nodes.clone().map(picture).collect();
         let flights = cluster.flights.iter().take(MOST_MESSAGES);
         Self {

@@ -17,13 +17,13 @@ pub(super) struct Weather {
     /// Of the clients' turns.
     skipped_turns: u64,
     /// Of the inputs, those after which their node is cut off at once: it alone knows of the input then.
-    ambushes: u64,
+    isolations: u64,
     /// The longest delay of a straggler, in latencies.
     longest_delay: u64,
-    /// The mean time between two gusts, in latencies.
-    lull: u64,
+    /// The mean time between two changes of the faults, in latencies.
+    change_interval: u64,
     kills_nodes: bool,
-    pub(super) next_gust: u64,
+    pub(super) next_change: u64,
 }
 
 /// What becomes of one message.
@@ -44,15 +44,15 @@ impl Weather {
             duplicates: one_of(&[0, 5]),
             stragglers: one_of(&[0, 5, 25]),
             skipped_turns: one_of(&[0, 50, 75]),
-            ambushes: one_of(&[0, 50, 90]),
+            isolations: one_of(&[0, 50, 90]),
             longest_delay: one_of(&[6, 15, 40]),
-            lull: one_of(&[8, 16, 32]),
+            change_interval: one_of(&[8, 16, 32]),
             kills_nodes: one_of(&[0, 1]) == 1,
             random,
             latency,
-            next_gust: now,
+            next_change: now,
         };
-        weather.next_gust += weather.below(weather.lull * latency);
+        weather.next_change += weather.below(weather.change_interval * latency);
         weather
     }
 
@@ -82,17 +82,17 @@ impl Weather {
     }
 
     /// What follows an input at `node`.
-    pub(super) fn ambush(&mut self, node: usize, nodes: usize) -> Vec<Action> {
-        if !self.happens(self.ambushes) {
+    pub(super) fn after_input(&mut self, node: usize, nodes: usize) -> Vec<Action> {
+        if !self.happens(self.isolations) {
             return Vec::new();
         }
         self.isolate(node, nodes)
     }
 
     /// The next change of the faults. `busiest` has sent the most messages since the last one.
-    pub(super) fn gust(&mut self, busiest: usize, is_down: &[bool]) -> Vec<Action> {
+    pub(super) fn change_faults(&mut self, busiest: usize, is_down: &[bool]) -> Vec<Action> {
         let nodes = is_down.len();
-        self.next_gust += 1 + self.below(2 * self.lull * self.latency);
+        self.next_change += 1 + self.below(2 * self.change_interval * self.latency);
         let down = (0..nodes).filter(|node| is_down[*node]);
         let mut actions = Vec::from_iter(down.map(Action::Revive));
         actions.extend(match self.below(8) {
