@@ -171,7 +171,11 @@ pub(super) fn known_key(line: &str) -> Option<(&'static str, &str)> {
 }
 
 fn misspelt_key(line: &str) -> Option<&'static str> {
-    let (key, _) = line.split_once(':')?;
+    let (key, value) = line.split_once(':')?;
+    // A continued `Killed by` begins with a test's name, such as `moves::a_shard_returns`.
+    if value.starts_with(':') {
+        return None;
+    }
     let close = get_close_matches(key, &KEYS, 1, 0.75).pop()?;
     KEYS.into_iter().find(|known| *known == close)
 }
@@ -310,6 +314,12 @@ mod tests {
             assert_eq!(header.costs, Some(Cost::Fails));
             assert_eq!(header.wrong, "the receive is no event.");
         }
+    }
+
+    #[test]
+    fn a_test_whose_file_resembles_a_key_is_no_misspelt_key() {
+        let text = "# T\nWhat is wrong: x\nWhy people write it: y\nKilled by: a::b,\n  moves::c\n";
+        assert_eq!(read(text).unwrap().killed_by, ["a::b", "moves::c"]);
     }
 
     #[test]
