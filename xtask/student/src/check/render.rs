@@ -17,7 +17,7 @@ pub fn report(workspace: &Workspace, exercise: &Exercise, checked: &Checked, all
     let advice = match &checked.outcome {
         outcome if outcome.is_success() => wrap(
             &format!(
-                "The grade comes from other tests: compare your code with the handout's checklists, then run `cargo xtask {}`.",
+                "The grade comes from other tests: compare your code with the handout's rules, then run `cargo xtask {}`.",
                 workspace.finishing_command()
             ),
             "",
