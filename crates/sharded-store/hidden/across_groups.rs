@@ -6,7 +6,9 @@ use super::simulation::layout::Layout;
 use super::simulation::plan::Plan;
 use super::simulation::scenarios::{Stage, script, workload};
 use super::simulation::search::{echoes, sweep};
-use super::{check, check_every_step, check_storms, draw, seed, standard, unusual_layouts};
+use super::{
+    check, check_every_step, check_outages, check_storms, draw, seed, standard, unusual_layouts,
+};
 
 #[test]
 fn a_transaction_across_two_groups_survives_a_fault_at_any_step() {
@@ -31,6 +33,11 @@ fn a_late_message_of_an_earlier_transaction_does_not_count_for_the_next() {
     }
     plan.read(200, 2, &[0, 1]);
     check(&echoes(&plan));
+}
+
+#[test]
+fn a_transaction_across_two_groups_survives_a_long_outage_at_any_step() {
+    check_outages("two groups, outages", Stage::AcrossGroups);
 }
 
 #[test]

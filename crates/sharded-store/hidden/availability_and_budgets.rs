@@ -5,9 +5,11 @@ use std::cell::Cell;
 use spacetime::measurement::tell_measurement;
 use testbed::ms;
 
-use super::simulation::costs::{self, CLEANUP, large_write, state_bytes, wait_until_idle};
+use super::simulation::costs::{
+    self, CLEANUP, LONG_SILENCE, large_write, state_bytes, wait_until_idle,
+};
 use super::simulation::node::Node;
-use super::simulation::plan::{Fate, Harm, Plan, transaction};
+use super::simulation::plan::{Fate, FaultKind, Plan, transaction};
 use super::simulation::run::Run;
 use super::simulation::scenarios::{Stage, storm};
 use super::simulation::search::sweep;
@@ -31,7 +33,7 @@ fn after_a_move(test: &str) -> Plan {
 
 fn stop(plan: &mut Plan, groups: &[GroupId]) {
     for group in groups {
-        plan.harm(RESTED, OUTAGE, Harm::Crash(plan.layout.group(*group)));
+        plan.add_fault(RESTED, OUTAGE, FaultKind::Crash(plan.layout.group(*group)));
     }
 }
 
@@ -43,16 +45,16 @@ fn write_urgently(plan: &mut Plan, client: u64, keys: &[Key]) {
 fn alone_after_a_late_copy() -> Vec<Plan> {
     let mut first = standard("a late copy");
     first.write(0, 1, &[0, 1]);
-    let is_copy = |harm: &Harm| matches!(harm, Harm::Message(.., Fate::Repeated));
+    let is_copy = |kind: &FaultKind| matches!(kind, FaultKind::Message(.., Fate::Repeated));
     let mut plans = Vec::new();
     for copied in sweep(&first, ms(0)) {
-        if !copied.faults.iter().any(|fault| is_copy(&fault.harm)) {
+        if !copied.faults.iter().any(|fault| is_copy(&fault.kind)) {
             continue;
         }
         for (key, other) in [(0, 2), (1, 1)] {
             let mut plan = copied.clone();
             for group in [CONTROLLER, other, 3] {
-                plan.harm(RESTED, 0, Harm::Stop(plan.layout.group(group)));
+                plan.add_fault(RESTED, 0, FaultKind::Stop(plan.layout.group(group)));
             }
             write_urgently(&mut plan, 2, &[key]);
             plans.push(plan);
@@ -71,7 +73,7 @@ fn a_transaction_needs_only_its_own_groups() {
     let mut separated = after_a_move("separated groups");
     for from in separated.layout.servers() {
         for to in separated.layout.servers().filter(|to| *to != from) {
-            separated.harm(RESTED, OUTAGE, Harm::Cut((from, to)));
+            separated.add_fault(RESTED, OUTAGE, FaultKind::Cut((from, to)));
         }
     }
     separated.write(RESTED + 100, 4, &[3, 5]);
@@ -138,7 +140,7 @@ fn data_that_was_handed_over_is_deleted_whatever_step_fails() {
         !plan
             .faults
             .iter()
-            .any(|fault| matches!(fault.harm, Harm::Stop(_)))
+            .any(|fault| matches!(fault.kind, FaultKind::Stop(_)))
     });
     check_with::<Node>(&plans, &|run| {
         run.complete()?;
@@ -193,13 +195,21 @@ fn the_logs_come_to_rest_after_faults() {
         let mut plan = standard("rest");
         plan.write(0, 1, &[0, 1]);
         for node in [plan.layout.group(1), plan.layout.client(1)] {
-            plan.harm(start, 500, Harm::Cut((plan.layout.group(2), node)));
+            plan.add_fault(start, 500, FaultKind::Cut((plan.layout.group(2), node)));
         }
         plan.move_shards(50, 3, &[(shard, 3)]);
         plans.push(plan);
     }
+    // The client crashes in the middle of its transaction.
+    for step in 1..6 {
+        let mut plan = standard("rest");
+        plan.write(0, 1, &[0, 1]);
+        plan.add_fault(4 * step, 0, FaultKind::Stop(plan.layout.client(1)));
+        plans.push(plan);
+    }
     check_with::<Node>(&plans, &|run| {
-        run.complete().and_then(|()| wait_until_idle(run))
+        run.complete()
+            .and_then(|()| wait_until_idle(run, LONG_SILENCE))
     });
 }
 

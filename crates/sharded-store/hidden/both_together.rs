@@ -2,7 +2,7 @@
 
 use testbed::ms;
 
-use super::simulation::plan::Harm;
+use super::simulation::plan::FaultKind;
 use super::simulation::scenarios::{Stage, departure, script};
 use super::simulation::search::sweep;
 use super::{check, check_every_step, check_replicas, check_storms, seed, standard};
@@ -37,7 +37,7 @@ fn a_transaction_that_is_held_up_ends_after_its_shard_has_moved() {
             let mut plan = standard("a held-up transaction");
             let link = (plan.layout.group(from), plan.layout.group(to));
             plan.write(0, 1, &[0, 1]);
-            plan.harm(start, 500, Harm::Cut(link));
+            plan.add_fault(start, 500, FaultKind::Cut(link));
             plan.move_shards(50, 3, &[(shard, 3)]);
             plan.write(120, 2, &[shard as u64]);
             plans.push(plan);
@@ -67,7 +67,7 @@ fn replicas_stay_equal_through_transactions_and_moves() {
         for start in (0..24).step_by(4) {
             let mut plan = standard("requests pile up");
             plan.write(0, 1, &[0, 1]);
-            plan.harm(start, 500, Harm::Isolate(plan.layout.group(2)));
+            plan.add_fault(start, 500, FaultKind::Isolate(plan.layout.group(2)));
             for client in 2..=4 {
                 plan.write(40, client, keys);
                 plan.move_shards(0, client, &[(client as usize - 2, client % 3 + 1)]);

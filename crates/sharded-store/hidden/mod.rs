@@ -23,7 +23,7 @@ use simulation::layout::Layout;
 use simulation::node::{Host, Node};
 use simulation::plan::Plan;
 use simulation::scenarios::{self, Stage};
-use simulation::search::{Judge, echoes, search, sweep};
+use simulation::search::{Judge, echoes, outages, search, sweep};
 
 #[track_caller]
 fn check_with<P: Host>(plans: &[Plan], judge: Judge<'_, P>) {
@@ -42,6 +42,14 @@ fn check(plans: &[Plan]) {
 fn check_every_step(plan: &Plan) {
     check(&sweep(plan, ms(0)));
     check(&echoes(plan));
+}
+
+/// Tries an outage that outlasts every timeout at each step of a request.
+#[track_caller]
+fn check_outages(test: &str, stage: Stage) {
+    for plan in scenarios::interruptions(stage, seed(test)) {
+        check(&outages(&plan, scenarios::INTERRUPTED));
+    }
 }
 
 fn seed(test: &str) -> u64 {

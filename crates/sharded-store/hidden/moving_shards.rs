@@ -2,10 +2,12 @@
 
 use testbed::ms;
 
-use super::simulation::plan::{Harm, Plan};
+use super::simulation::plan::{FaultKind, Plan};
 use super::simulation::scenarios::{Stage, departure, script, storm_with_questions};
 use super::simulation::search::sweep;
-use super::{check, check_every_step, check_storms, draw, seed, standard, unusual_layouts};
+use super::{
+    check, check_every_step, check_outages, check_storms, draw, seed, standard, unusual_layouts,
+};
 use crate::{CONTROLLER, Key, Request};
 
 /// Each group in turn gets all shards. Then they are spread again, and all groups restart.
@@ -29,7 +31,7 @@ fn groups_join_leave_and_return() {
             plan.ask(0, 1, Request::Owners);
         }
         for node in plan.layout.servers() {
-            plan.harm(2_000, 100, Harm::Crash(node));
+            plan.add_fault(2_000, 100, FaultKind::Crash(node));
         }
         plan.ask(2_200, 2, Request::Owners);
         plan
@@ -40,6 +42,11 @@ fn groups_join_leave_and_return() {
 #[test]
 fn a_shard_that_leaves_and_returns_survives_a_fault_at_any_step() {
     check_every_step(&script(Stage::Moves, seed("moves, any step")));
+}
+
+#[test]
+fn a_move_survives_a_long_outage_at_any_step() {
+    check_outages("a move, outages", Stage::Moves);
 }
 
 #[test]
@@ -67,13 +74,13 @@ fn a_move_waits_for_a_stopped_group_and_needs_neither_its_client_nor_its_leaders
         for has_client in [true, false] {
             let mut plan = standard("a move waits");
             plan.write(0, 1, &[0]);
-            plan.harm(50, 3_000, Harm::Crash(plan.layout.group(stopped)));
+            plan.add_fault(50, 3_000, FaultKind::Crash(plan.layout.group(stopped)));
             plan.move_shards(100, 3, &[(0, 2)]);
             if !has_client {
-                plan.harm(1_000, 0, Harm::Stop(plan.layout.client(3)));
+                plan.add_fault(1_000, 0, FaultKind::Stop(plan.layout.client(3)));
             }
             for node in plan.layout.servers() {
-                plan.harm(2_000, 0, Harm::Depose(node, Vec::new()));
+                plan.add_fault(2_000, 0, FaultKind::Depose(node, Vec::new()));
             }
             plan.update(2_500, 1, &[0]);
             plans.push(plan);
@@ -98,7 +105,7 @@ fn competing_moves_take_effect_in_one_order() {
 fn the_owners_never_show_half_of_a_move() {
     let plans = [1, 2].map(|slow| {
         let mut plan = standard("half a move");
-        plan.harm(0, 700, Harm::Pause(plan.layout.group(slow)));
+        plan.add_fault(0, 700, FaultKind::Pause(plan.layout.group(slow)));
         plan.move_shards(10, 3, &[(0, 3), (1, 3)]);
         plan.move_shards(300, 4, &[(2 - slow as usize, 3 - slow)]);
         for at in [0, 14, 30, 200, 310, 500, 1_500] {

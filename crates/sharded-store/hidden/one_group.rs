@@ -1,6 +1,6 @@
 //! Stage 1: the shards stay where they are, and each transaction is within one group.
 
-use super::simulation::plan::{Harm, Plan, transaction};
+use super::simulation::plan::{FaultKind, Plan, transaction};
 use super::simulation::scenarios::{Stage, script, workload};
 use super::{
     check, check_every_step, check_replicas, check_storms, seed, standard, unusual_layouts,
@@ -44,10 +44,10 @@ fn one_group_survives_random_faults() {
 fn a_request_finishes_after_an_outage_of_a_minute() {
     let base = standard("outage");
     let (group, client) = (base.layout.group(1), base.layout.client(1));
-    let plans = [Harm::Crash(group), Harm::Cut((group, client))].map(|harm| {
+    let plans = [FaultKind::Crash(group), FaultKind::Cut((group, client))].map(|kind| {
         let mut plan = base.clone();
         plan.write(0, 1, &[0]);
-        plan.harm(50, 60_000, harm);
+        plan.add_fault(50, 60_000, kind);
         plan.update(100, 1, &[0, 3]);
         plan
     });

@@ -4,7 +4,7 @@ use testbed::Random;
 
 use super::member::RaftNode;
 use super::simulation::layout::Layout;
-use super::simulation::plan::{Harm, Plan};
+use super::simulation::plan::{FaultKind, Plan};
 use super::simulation::scenarios::{Stage, weather, workload};
 use super::{check_with, draw};
 
@@ -21,8 +21,8 @@ fn layout() -> Layout {
 fn cut_off_leader(plan: &mut Plan, group: u64, at: u64, lasting: u64) {
     let leader = plan.layout.group(group);
     for follower in [leader + 1, leader + 2] {
-        plan.harm(at, lasting, Harm::Cut((leader, follower)));
-        plan.harm(at, lasting, Harm::Cut((follower, leader)));
+        plan.add_fault(at, lasting, FaultKind::Cut((leader, follower)));
+        plan.add_fault(at, lasting, FaultKind::Cut((follower, leader)));
     }
 }
 
@@ -34,7 +34,7 @@ fn the_store_goes_on_when_every_group_loses_its_leader() {
         plan.weather = weather(&mut random, SPAN);
         for group in 0..=2 {
             let at = random.below(SPAN) as u64;
-            plan.harm(at, 0, Harm::Stop(plan.layout.group(group)));
+            plan.add_fault(at, 0, FaultKind::Stop(plan.layout.group(group)));
         }
         plan
     });

@@ -13,6 +13,8 @@ use crate::{GroupId, Key, Request};
 
 /// How long a store may clean up after its last request.
 pub(crate) const CLEANUP: Duration = ms(5_000);
+/// A store that is silent for so long is idle, and not waiting for a timeout.
+pub(crate) const LONG_SILENCE: Duration = ms(11_000);
 /// A message takes 2 ms, and a log entry 4 ms.
 const ROUND_TRIP: Duration = ms(4);
 
@@ -100,23 +102,26 @@ pub(crate) fn state_bytes(run: &Run<'_, Node>, group: GroupId) -> usize {
     state.map_or(0, |state| encode(state).len())
 }
 
-/// Runs until a second has passed without a proposal.
-pub(crate) fn wait_until_idle(run: &mut Run<'_, Node>) -> Outcome {
-    let deadline = run.world.now() + CLEANUP;
-    loop {
+/// Runs until no group has proposed anything for the time `silence`.
+pub(crate) fn wait_until_idle(run: &mut Run<'_, Node>, silence: Duration) -> Outcome {
+    let start = run.world.now();
+    let mut silent_since = start;
+    while run.world.now() < silent_since + silence {
         let (since, before) = (run.world.now(), total(run).proposals);
         run.run_for(ms(1_000))?;
-        match total(run).proposals - before {
-            0 => return Ok(()),
-            _ if since < deadline => {}
-            count => {
-                let text = format!(
-                    "5 s after the last answer and the last fault, the groups still make {count} proposals a second"
-                );
-                return Err(Violation::excess(IDLE, text));
-            }
+        let count = total(run).proposals - before;
+        if count > 0 && since >= start + CLEANUP {
+            let text = format!(
+                "{} s after the last answer and the last fault, the groups make {count} proposal(s) within a second",
+                (since - start).as_secs()
+            );
+            return Err(Violation::excess(IDLE, text));
+        }
+        if count > 0 {
+            silent_since = run.world.now();
         }
     }
+    Ok(())
 }
 
 /// What `requests` cost, less the messages that the store also sends while it is idle, and the time until their answers.

@@ -41,11 +41,11 @@ pub(crate) struct Call {
 pub(crate) struct Fault {
     pub(crate) at: Duration,
     pub(crate) lasting: Duration,
-    pub(crate) harm: Harm,
+    pub(crate) kind: FaultKind,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub(crate) enum Harm {
+pub(crate) enum FaultKind {
     /// Strikes one message: the first on the link from `at` on, after so many others.
     Message(Link, u32, Fate),
     /// All messages on the link are lost.
@@ -139,11 +139,11 @@ impl Plan {
         self.ask(at, client, Request::Move(targets.iter().copied().collect()));
     }
 
-    pub(crate) fn harm(&mut self, at: u64, lasting: u64, harm: Harm) {
+    pub(crate) fn add_fault(&mut self, at: u64, lasting: u64, kind: FaultKind) {
         self.faults.push(Fault {
             at: ms(at),
             lasting: ms(lasting),
-            harm,
+            kind,
         });
     }
 }

@@ -1,6 +1,6 @@
 //! How stories and the prompt steer the store. They see only what clients are told, so they fit any design.
 
-mod cargo;
+mod marker;
 mod picture;
 pub(crate) mod replay;
 
@@ -92,10 +92,10 @@ impl Playable for Node {
             return Err(format!("expected the nodes `{}`", Self::NODES));
         }
         let layout = Rc::new(layout());
-        let stocked = cargo::stocked_states(&layout);
+        let marked = marker::marked_states(&layout);
         let boot = move |mut boot: Boot<Option<Vec<u8>>>| {
             if boot.restarts == 0 {
-                boot.durable = stocked.get(&boot.id).cloned();
+                boot.durable = marked.get(&boot.id).cloned();
             }
             Node::boot(&layout, &boot)
         };
@@ -116,7 +116,7 @@ impl Playable for Node {
             "transactions are strictly serializable, and each takes effect once",
             move |world| check(world).map_err(|violation| in_one_line(&violation.text)),
         );
-        world.invariant("no shard is lost", cargo::none_is_lost());
+        world.invariant("no shard is lost", marker::none_is_lost());
     }
 
     fn kind(message: &Wire) -> &'static str {
@@ -208,7 +208,7 @@ impl Playable for Node {
     fn facts(&self) -> Vec<(&'static str, String)> {
         match &self.role {
             Role::Group(group) => {
-                let shards = cargo::shards_in(&group.state);
+                let shards = marker::shards_in(&group.state);
                 let leaders = if group.deposed.is_some() { 2 } else { 1 };
                 vec![("shards", list(shards)), ("leaders", leaders.to_string())]
             }

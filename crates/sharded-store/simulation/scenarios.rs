@@ -1,9 +1,12 @@
 //! The plans that are tried at home. A grade tries these with other seeds, and more plans of the same kinds.
 
+use std::ops::Range;
+use std::time::Duration;
+
 use testbed::{Random, ms};
 
 use super::layout::Layout;
-use super::plan::{Harm, Plan, Weather, transaction};
+use super::plan::{FaultKind, Plan, Weather, transaction};
 use crate::{Address, GroupId, Key, Request, Shard};
 
 /// What the requests of a run may need.
@@ -61,6 +64,31 @@ pub(crate) fn script(stage: Stage, seed: u64) -> Plan {
         }
     }
     plan
+}
+
+/// When the request runs that an outage is to interrupt, in the plans of [`interruptions`].
+pub(crate) const INTERRUPTED: Range<Duration> = ms(100)..ms(400);
+
+/// Plans with one request for an outage to interrupt. Other clients then want its keys, at once and after five seconds.
+pub(crate) fn interruptions(stage: Stage, seed: u64) -> Vec<Plan> {
+    let (keys, requests): (&[Key], _) = match stage {
+        Stage::Moves => (&[0], vec![Request::Move([(0, 2)].into())]),
+        Stage::AcrossGroups => {
+            let keys = &[0, 1];
+            let read = transaction(keys, &[], &[], "");
+            (keys, vec![read, transaction(&[], keys, keys, "first")])
+        }
+        Stage::OneGroup | Stage::Both => return Vec::new(),
+    };
+    let plan_of = |request| {
+        let mut plan = Plan::new(Layout::standard(), seed);
+        plan.ask(INTERRUPTED.start.as_millis() as u64, 1, request);
+        plan.write(INTERRUPTED.end.as_millis() as u64, 2, keys);
+        plan.read(500, 3, keys);
+        plan.write(5_500, 4, keys);
+        plan
+    };
+    requests.into_iter().map(plan_of).collect()
 }
 
 fn pick<T: Copy>(random: &mut Random, items: &[T]) -> T {
@@ -135,25 +163,25 @@ pub(crate) fn storm(stage: Stage, seed: u64) -> Plan {
     let groups = Vec::from_iter(layout.servers());
     for _ in 0..random.below(6) {
         let (group, node) = (pick(&mut random, &groups), pick(&mut random, &nodes));
-        let harm = match random.below(6) {
-            0 => Harm::Cut((group, node)),
-            1 => Harm::Isolate(node),
-            2 => Harm::Pause(node),
-            3 => Harm::Crash(group),
+        let kind = match random.below(6) {
+            0 => FaultKind::Cut((group, node)),
+            1 => FaultKind::Isolate(node),
+            2 => FaultKind::Pause(node),
+            3 => FaultKind::Crash(group),
             _ => {
                 let mut followers = nodes.clone();
                 followers.retain(|other| *other != group && random.below(2) == 0);
-                Harm::Depose(group, followers)
+                FaultKind::Depose(group, followers)
             }
         };
         let lasting = 20 + random.below(500) as u64;
-        plan.harm(random.below(span) as u64, lasting, harm);
+        plan.add_fault(random.below(span) as u64, lasting, kind);
     }
     if random.below(3) == 0 {
         let call = &plan.calls[random.below(plan.calls.len())];
         let node = layout.node(Address::Client(call.client));
         let at = call.at.as_millis() as u64 + random.below(40) as u64;
-        plan.harm(at, 0, Harm::Stop(node));
+        plan.add_fault(at, 0, FaultKind::Stop(node));
     }
     plan
 }

@@ -2,16 +2,17 @@
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 
 use spacetime::failure::{Kind, Record, details_follow};
 use testbed::rerun::{self, Task};
-use testbed::{Random, World, ms};
+use testbed::{Random, World, minimise, ms};
 
 use super::history::Operation;
 use super::node::{Host, Node, encode};
-use super::plan::{Fate, Fault, Harm, Plan, Weather};
+use super::plan::{Fate, Fault, FaultKind, Plan, Weather};
 use super::report;
 use super::run::Run;
 use super::violation::{Outcome, Violation};
@@ -20,6 +21,8 @@ use crate::Address;
 /// A search tries no further plan after so many steps. It bounds the time for a design with many messages.
 const STEPS_OF_A_SEARCH: u64 = 200_000;
 const STEPS_OF_SHRINKING: u64 = 150_000;
+/// In ms. A request must finish within this time, so no timeout of a correct design is longer.
+const OUTAGE: u64 = 10_000;
 
 /// What makes a run, and decides whether it passes: [`Run::finish`], and perhaps more.
 pub(crate) type Judge<'a, P> = &'a dyn Fn(&mut Run<'_, P>) -> Outcome;
@@ -40,7 +43,7 @@ fn attempt<P: Host>(world: &mut World<P>, plan: &Plan, judge: Judge<'_, P>) -> O
     listed.weather = Weather::default();
     listed
         .faults
-        .retain(|fault| !matches!(fault.harm, Harm::Message(..)));
+        .retain(|fault| !matches!(fault.kind, FaultKind::Message(..)));
     // With the times at which they really began, calls stay in place when earlier ones are taken away.
     let mut started = Vec::from_iter(&run.history.operations);
     for call in &mut listed.calls {
@@ -114,44 +117,29 @@ fn shrink<P: Host>(failed: &Failed, judge: Judge<'_, P>) -> (Plan, Record) {
     let is_wanted = !std::env::var(testbed::SHRINK_VARIABLE).is_ok_and(|value| value == "0");
     // An urgent call is entitled to its answer only because of the calls before it.
     let is_fixed = plan.calls.iter().any(|call| call.is_urgent);
-    let is_todo = failed.violation.text.starts_with("not yet implemented");
     let mut steps = 0;
-    let mut fails = |smaller: &Plan| {
-        let is_allowed = is_wanted && !is_fixed && !is_todo && steps < STEPS_OF_SHRINKING;
-        let again = is_allowed.then(|| try_plan(smaller, judge, &mut steps));
-        again
-            .flatten()
-            .is_some_and(|again| again.violation.rule == failed.violation.rule)
+    let mut fails = |smaller: Plan| {
+        let is_allowed = is_wanted && !is_fixed && steps < STEPS_OF_SHRINKING;
+        let again = is_allowed.then(|| try_plan(&smaller, judge, &mut steps))?;
+        Some(again.is_some_and(|again| again.violation.rule == failed.violation.rule))
     };
     loop {
         let size = plan.faults.len() + plan.calls.len();
-        minimise(&mut plan, |plan| &mut plan.faults, &mut fails);
-        minimise(&mut plan, |plan| &mut plan.calls, &mut fails);
+        plan.faults = minimise(plan.faults.clone(), &mut |faults| {
+            fails(Plan {
+                faults: faults.to_vec(),
+                ..plan.clone()
+            })
+        });
+        plan.calls = minimise(plan.calls.clone(), &mut |calls| {
+            fails(Plan {
+                calls: calls.to_vec(),
+                ..plan.clone()
+            })
+        });
         if plan.faults.len() + plan.calls.len() == size {
             return (plan, failed.record.clone());
         }
-    }
-}
-
-/// Tries the plan without all items of a list, then without halves, quarters and so on.
-fn minimise<T>(
-    plan: &mut Plan,
-    list: impl Fn(&mut Plan) -> &mut Vec<T>,
-    fails: &mut dyn FnMut(&Plan) -> bool,
-) {
-    let mut chunk = list(plan).len();
-    while chunk > 0 {
-        let mut end = list(plan).len();
-        while end > 0 {
-            let start = end.saturating_sub(chunk);
-            let mut smaller = plan.clone();
-            list(&mut smaller).drain(start..end);
-            if fails(&smaller) {
-                *plan = smaller;
-            }
-            end = start;
-        }
-        chunk /= 2;
     }
 }
 
@@ -183,37 +171,72 @@ fn explain<P: Host>((plan, first): &(Plan, Record), judge: Judge<'_, P>) -> Stri
 /// The plan itself, and then the plan with one more fault for each step of its run from `from` on.
 ///
 /// Each message and proposal is late, is repeated, or is the first that a broken link loses. After each step, its node
-/// crashes, or its leader is deposed. The order is random, so that a search which ends early has sampled the whole run.
+/// crashes, or its leader is deposed.
 pub(crate) fn sweep(plan: &Plan, from: Duration) -> Vec<Plan> {
     let layout = &plan.layout;
     let mut faults = Vec::new();
-    let mut add = |at, lasting, harm| {
+    let mut add = |at, lasting, kind| {
         let lasting = ms(lasting);
-        faults.push(Fault { at, lasting, harm });
+        faults.push(Fault { at, lasting, kind });
     };
     let mut steps = BTreeSet::new();
     for sent in calm_run(plan).into_iter().filter(|sent| sent.at >= from) {
-        let strike = |fate| Harm::Message(sent.link, sent.place, fate);
+        let strike = |fate| FaultKind::Message(sent.link, sent.place, fate);
         add(sent.at, 250, strike(Fate::Late));
         add(sent.at, 250, strike(Fate::Repeated));
-        add(sent.at, 400, Harm::Cut(sent.link));
+        add(sent.at, 400, FaultKind::Cut(sent.link));
         steps.extend([(sent.at, sent.link.0), (sent.at + sent.delay, sent.link.1)]);
     }
     for (at, node) in steps {
         if let Address::Client(_) = layout.address(node) {
-            add(at, 0, Harm::Stop(node));
+            add(at, 0, FaultKind::Stop(node));
         } else {
-            add(at, 150, Harm::Crash(node));
-            add(at, 400, Harm::Depose(node, vec![layout.client(2)]));
+            add(at, 150, FaultKind::Crash(node));
+            add(at, 400, FaultKind::Depose(node, vec![layout.client(2)]));
         }
     }
+    in_random_order(plan, faults.into_iter().map(|fault| vec![fault]).collect())
+}
+
+/// The plan itself, and then the plan with three outages for each message and proposal that it sends in the `window`.
+///
+/// Each lasts until every timeout has expired. The link of the message breaks. Or its receiver is cut off from the other
+/// groups, while clients still reach it. Or the message is late, and its sender stands still, so that it seems to be dead.
+pub(crate) fn outages(plan: &Plan, window: Range<Duration>) -> Vec<Plan> {
+    let fault = |at, kind| Fault {
+        at,
+        lasting: ms(OUTAGE),
+        kind,
+    };
+    let mut outages = Vec::new();
+    for sent in calm_run(plan) {
+        if !window.contains(&sent.at) {
+            continue;
+        }
+        let (sender, receiver) = sent.link;
+        let cut = |link| fault(sent.at, FaultKind::Cut(link));
+        outages.push(vec![cut(sent.link)]);
+
+        let others = plan.layout.servers().filter(|other| *other != receiver);
+        let links = others.flat_map(|other| [(other, receiver), (receiver, other)]);
+        outages.push(links.map(cut).collect());
+
+        let late = FaultKind::Message(sent.link, sent.place, Fate::Late);
+        let pause = fault(sent.at + ms(50), FaultKind::Pause(sender));
+        outages.push(vec![fault(sent.at, late), pause]);
+    }
+    in_random_order(plan, outages)
+}
+
+/// The plan itself, and then the plan with each of these additions. The order is random, so that a search which ends
+/// early has sampled the whole run.
+fn in_random_order(plan: &Plan, mut additions: Vec<Vec<Fault>>) -> Vec<Plan> {
     let mut random = Random::from_seed(plan.seed);
     let mut plans = vec![plan.clone()];
-    while !faults.is_empty() {
+    while !additions.is_empty() {
         let mut faulty = plan.clone();
-        faulty
-            .faults
-            .push(faults.swap_remove(random.below(faults.len())));
+        let addition = additions.swap_remove(random.below(additions.len()));
+        faulty.faults.extend(addition);
         plans.push(faulty);
     }
     plans

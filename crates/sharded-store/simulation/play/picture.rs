@@ -3,7 +3,7 @@
 use stories::picture::{Item, Mark, Part, Picture, Shape};
 use testbed::NodeId;
 
-use super::{OPERATOR, SHARDS, cargo};
+use super::{OPERATOR, SHARDS, marker};
 use crate::simulation::node::{Caller, Group, Node, Role};
 use crate::{Address, CONTROLLER, Reply, Request};
 
@@ -26,7 +26,7 @@ fn of_group(group: &Group, address: Address) -> Picture {
     } else {
         Picture::new(Shape::Store, "group").tier(1)
     };
-    let held = cargo::shards_in(&group.state);
+    let held = marker::shards_in(&group.state);
     let slots = (0..SHARDS).map(|shard| {
         let item = Item::new(shard).colour(shard as u64 + 1);
         held.contains(&shard).then_some(item)

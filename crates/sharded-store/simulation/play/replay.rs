@@ -10,7 +10,7 @@ use crate::simulation::costs;
 use crate::simulation::node::Node;
 use crate::simulation::plan::Plan;
 use crate::simulation::scenarios::{self, Stage};
-use crate::simulation::search::{Judge, echoes, search, sweep};
+use crate::simulation::search::{Judge, echoes, outages, search, sweep};
 
 /// How many storms of each kind are tried if no seed is given.
 const STORMS: u64 = 30;
@@ -52,6 +52,10 @@ fn run_all(seeds: &[u64]) -> Result<String, String> {
         let script = scenarios::script(stage, seed);
         run(&name("with one fault"), &sweep(&script, ms(0)), finish)?;
         run(&name("with repeated messages"), &echoes(&script), finish)?;
+        for plan in scenarios::interruptions(stage, seed) {
+            let plans = outages(&plan, scenarios::INTERRUPTED);
+            run(&name("with a long outage"), &plans, finish)?;
+        }
         let storms = Vec::from_iter(seeds.iter().map(|seed| scenarios::storm(stage, *seed)));
         search(&storms, finish).map_err(|(report, seed)| {
             let name = name("with random faults");
@@ -82,7 +86,7 @@ fn run_all(seeds: &[u64]) -> Result<String, String> {
         }
         text += &format!("  {}\n", costs::compare_move(costs::of_move(run)?));
         lines.replace(text);
-        costs::wait_until_idle(run)
+        costs::wait_until_idle(run, costs::LONG_SILENCE)
     })?;
     Ok(format!(
         "All scenarios pass. A grade tries other seeds and more scenarios.\n{HEADING}\n{}",

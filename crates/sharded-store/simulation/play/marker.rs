@@ -1,6 +1,6 @@
 //! Where a shard's data is, in a `State` of any design.
 //!
-//! Before a game begins, each shard gets a value under a key that no client uses. A group has a copy of the shard exactly
+//! Before a game begins, each shard gets a marker value under a key that no client uses. A group has a copy of the shard exactly
 //! if its encoded state contains that value.
 
 use std::collections::BTreeMap;
@@ -17,15 +17,15 @@ const MOST_TICKS: usize = 100;
 const TICKS_TO_CLEAN_UP: usize = 10;
 const DELIVERIES_PER_TICK: usize = 10;
 
-fn cargo(shard: Shard) -> String {
-    format!("cargo of {shard}")
+fn marker(shard: Shard) -> String {
+    format!("marker of {shard}")
 }
 
 pub(super) fn shards_in(state: &State) -> Vec<Shard> {
     let bytes = encode(state);
     let text = String::from_utf8_lossy(&bytes);
     (0..SHARDS)
-        .filter(|shard| text.contains(&cargo(*shard)))
+        .filter(|shard| text.contains(&marker(*shard)))
         .collect()
 }
 
@@ -48,8 +48,8 @@ pub(super) fn none_is_lost() -> impl FnMut(&World<Node>) -> Result<(), String> {
     }
 }
 
-/// The encoded state of each group after a further client has written the cargo.
-pub(super) fn stocked_states(layout: &Layout) -> BTreeMap<NodeId, Vec<u8>> {
+/// The encoded state of each group after a further client has written the markers.
+pub(super) fn marked_states(layout: &Layout) -> BTreeMap<NodeId, Vec<u8>> {
     let mut layout = layout.clone();
     layout.clients += 1;
     let client = layout.client(layout.clients);
@@ -61,7 +61,7 @@ pub(super) fn stocked_states(layout: &Layout) -> BTreeMap<NodeId, Vec<u8>> {
         let request = Request::Transact {
             reads: [].into(),
             expects: [].into(),
-            writes: [((SHARDS + shard) as Key, cargo(shard))].into(),
+            writes: [((SHARDS + shard) as Key, marker(shard))].into(),
         };
         let _ = world.input(client, Input::Start(request));
         for _ in 0..MOST_TICKS {
