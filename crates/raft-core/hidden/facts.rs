@@ -180,72 +180,86 @@ impl Step<'_> {
             .log
             .iter()
             .any(|entry| reference.state.log.contains(entry) && !now.log.contains(entry));
-        let committed = now
-            .log
-            .iter()
-            .filter(|entry| before.commit < entry.0 && entry.0 <= now.commit);
-        let applies =
-            committed
-                .map(|entry| (entry.0, entry.2))
-                .eq(self.outputs.applied.iter().copied());
-        let found = match self.topic {
+        let entries = now.log.iter().map(|entry| (entry.0, entry.2));
+        let committed = Vec::from_iter(
+            entries.filter(|entry| before.commit < entry.0 && entry.0 <= now.commit),
+        );
+        let applied = &self.outputs.applied;
+        let has_acted = before.role == "Leader";
+        let check = |name, is_broken, wrong: &str, right: &str, rule| {
+            fact(name, if is_broken { wrong } else { right }, rule, has_acted)
+        };
+        match self.topic {
             Topic::ElectionSafety => vec![
-                (
-                    "whether it leads without a majority",
+                check(
+                    "state()",
                     wins(self) && !wins(reference),
+                    "Leader, without the votes of a majority",
+                    "not Leader",
                     "a majority elects, in its term (1.4)",
                 ),
-                (
-                    "whether it gives a vote that it does not have",
+                check(
+                    "its vote",
                     grants_more && !is_behind,
+                    "granted, although it has no vote left in the request's term",
+                    "refused",
                     "one vote per term (1.5)",
                 ),
             ],
             Topic::LeaderCompleteness => vec![
-                (
-                    "whether it votes for a log that is behind",
+                check(
+                    "its vote",
                     grants_more && is_behind,
+                    "granted, although the candidate's log is behind its own",
+                    "refused",
                     "the election restriction (1.5)",
                 ),
-                (
-                    "whether it claims a later entry than it has",
+                check(
+                    "the last entry that its RequestVote names",
                     boasts,
+                    "a later one than its log has",
+                    "the last one of its log",
                     "a candidate names its last entry (1.4)",
                 ),
-                (
-                    "whether it removes an entry that does not conflict",
+                check(
+                    "log()",
                     drops,
+                    "it has lost an entry that did not conflict",
+                    "it keeps every entry that does not conflict",
                     "it removes only entries that conflict (1.7)",
                 ),
-                (
-                    "whether it confirms what the logs need not share",
+                check(
+                    "its response",
                     confirms(self) > confirms(reference),
+                    "it confirms entries that the two logs need not share",
+                    "it confirms only entries that match the leader's",
                     "nothing beyond the match (1.7)",
                 ),
             ],
             _ => vec![
-                (
-                    "whether it commits too much",
+                check(
+                    "commit_index()",
                     now.commit > reference.state.commit,
+                    "higher than the messages so far allow",
+                    "at most what the messages so far allow",
                     "only what answers or the leader confirm (1.7, 1.9)",
                 ),
-                (
-                    "whether commit_index() falls",
+                check(
+                    "commit_index()",
                     now.commit < before.commit,
+                    "lower than before the call",
+                    "at least what it was before the call",
                     "it never falls (1.9)",
                 ),
-                (
-                    "whether it applies other entries than became committed",
-                    !applies,
-                    "each once, in the order of the log (1.9)",
+                check(
+                    "the list of (index, command) in ApplyCommands",
+                    *applied != committed,
+                    &format!("{applied:?}, but its log has {committed:?} as newly committed"),
+                    "exactly the newly committed entries of its log",
+                    "each committed entry is applied once, in the order of the log (1.9)",
                 ),
             ],
-        };
-        let has_acted = before.role == "Leader";
-        found
-            .into_iter()
-            .map(|(name, value, rule)| fact(name, value, rule, has_acted))
-            .collect()
+        }
     }
 
     fn timers(&self, others: usize) -> Vec<Fact> {

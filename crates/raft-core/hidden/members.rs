@@ -286,7 +286,7 @@ impl Network {
             seen,
         );
         if let Err(End::Difference(mut broken)) = safety {
-            // "True" alone does not say what has gone wrong.
+            // These facts name no values, so the two states follow them.
             for (side, state) in [("your member", &found_state), ("the reference", &state)] {
                 broken.what += &format!("\n  {side} is now {state}, commit_index {}", state.commit);
             }
