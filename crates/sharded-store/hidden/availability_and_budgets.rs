@@ -9,7 +9,7 @@ use super::simulation::costs::{
     self, CLEANUP, LONG_SILENCE, large_write, state_bytes, wait_until_idle,
 };
 use super::simulation::node::Node;
-use super::simulation::plan::{Fate, FaultKind, Plan, transaction};
+use super::simulation::plan::{Fate, FaultKind, Plan, Weather, transaction};
 use super::simulation::run::Run;
 use super::simulation::scenarios::{Stage, storm};
 use super::simulation::search::sweep;
@@ -63,6 +63,25 @@ fn alone_after_a_late_copy() -> Vec<Plan> {
     plans
 }
 
+/// Client 1 has followed its shard through two moves. Then all that was said about the first one arrives again.
+fn alone_after_old_news() -> Plan {
+    let mut plan = standard("old news");
+    for group in [2, 3] {
+        plan.move_shards(0, 1, &[(0, group)]);
+        plan.write(0, 1, &[0]);
+    }
+    plan.calls[2].at = ms(600);
+    plan.weather = Weather {
+        until: ms(600),
+        repeated: 100,
+        lateness: (1_300, 1_300),
+        ..Weather::default()
+    };
+    stop(&mut plan, &[CONTROLLER, 1, 2]);
+    write_urgently(&mut plan, 1, &[0]);
+    plan
+}
+
 #[test]
 fn a_transaction_needs_only_its_own_groups() {
     let mut alone = after_a_move("one group alone");
@@ -86,7 +105,7 @@ fn a_transaction_needs_only_its_own_groups() {
     two_of_three.write(RESTED + 100, 4, &[3, 4]);
     write_urgently(&mut two_of_three, 1, &[0, 2]);
     write_urgently(&mut two_of_three, 2, &[1, 5]);
-    check(&[alone, separated, two_of_three]);
+    check(&[alone, separated, two_of_three, alone_after_old_news()]);
     check_with::<Node>(&alone_after_a_late_copy(), &|run| run.complete());
 }
 

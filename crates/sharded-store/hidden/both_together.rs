@@ -5,7 +5,10 @@ use testbed::ms;
 use super::simulation::plan::FaultKind;
 use super::simulation::scenarios::{Stage, departure, script};
 use super::simulation::search::sweep;
-use super::{check, check_every_step, check_replicas, check_storms, seed, standard};
+use super::{
+    check, check_every_step, check_outages, check_replicas, check_slow_storms, check_storms, seed,
+    standard,
+};
 
 #[test]
 fn transactions_between_moves_survive_a_fault_at_any_step() {
@@ -44,11 +47,13 @@ fn a_transaction_that_is_held_up_ends_after_its_shard_has_moved() {
         }
     }
     check(&plans);
+    check_outages("both, outages", Stage::Both);
 }
 
 #[test]
 fn transactions_and_moves_survive_random_faults() {
     check_storms("both, random faults", 50, Stage::Both);
+    check_slow_storms("both, slow faults", 30, Stage::Both);
 }
 
 #[test]

@@ -66,13 +66,24 @@ fn draw(test: &str, count: usize, plan: impl Fn(u64) -> Plan) -> Vec<Plan> {
     (0..count).map(|_| plan(random.next())).collect()
 }
 
-/// These are the storms that `replay` makes from a seed.
+/// For the storms that `replay` makes from a seed.
 #[track_caller]
-fn check_storms(test: &str, count: usize, stage: Stage) {
-    let plans = draw(test, count, |seed| scenarios::storm(stage, seed));
-    if let Err((report, seed)) = search::<Node>(&plans, &|run| run.finish()) {
+fn check_seeded(plans: &[Plan]) {
+    if let Err((report, seed)) = search::<Node>(plans, &|run| run.finish()) {
         panic!("{report}\nseed {seed:#018x} brings this run back");
     }
+}
+
+#[track_caller]
+fn check_storms(test: &str, count: usize, stage: Stage) {
+    check_seeded(&draw(test, count, |seed| scenarios::storm(stage, seed)));
+}
+
+#[track_caller]
+fn check_slow_storms(test: &str, count: usize, stage: Stage) {
+    check_seeded(&draw(test, count, |seed| {
+        scenarios::slow_storm(stage, seed)
+    }));
 }
 
 /// These plans and some storms, with a second replica of each group. Other tests check the answers.

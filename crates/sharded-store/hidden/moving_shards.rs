@@ -2,9 +2,10 @@
 
 use testbed::ms;
 
+use super::simulation::layout::Layout;
 use super::simulation::plan::{FaultKind, Plan};
 use super::simulation::scenarios::{Stage, departure, script, storm_with_questions};
-use super::simulation::search::sweep;
+use super::simulation::search::{echoes, sweep};
 use super::{
     check, check_every_step, check_outages, check_storms, draw, seed, standard, unusual_layouts,
 };
@@ -42,6 +43,18 @@ fn groups_join_leave_and_return() {
 #[test]
 fn a_shard_that_leaves_and_returns_survives_a_fault_at_any_step() {
     check_every_step(&script(Stage::Moves, seed("moves, any step")));
+
+    // The third move repeats the first. It is held up while the messages of the first arrive again.
+    for (from, to) in [(1, 2), (1, CONTROLLER), (CONTROLLER, 2)] {
+        let mut plan = standard("the same move again");
+        plan.write(0, 1, &[0]);
+        for (at, group) in [(20, 2), (100, 1), (180, 2)] {
+            plan.move_shards(at, 3, &[(0, group)]);
+        }
+        let link = (plan.layout.group(from), plan.layout.group(to));
+        plan.add_fault(180, 400, FaultKind::Cut(link));
+        check(&echoes(&plan));
+    }
 }
 
 #[test]
@@ -117,6 +130,17 @@ fn the_owners_never_show_half_of_a_move() {
 }
 
 #[test]
+fn a_deposed_controller_reports_no_old_owners() {
+    let mut plan = standard("a deposed controller");
+    let followers = vec![plan.layout.client(2)];
+    let controller = plan.layout.group(CONTROLLER);
+    plan.add_fault(10, 2_000, FaultKind::Depose(controller, followers));
+    plan.move_shards(20, 3, &[(0, 2)]);
+    plan.ask(1_000, 2, Request::Owners);
+    check(&[plan]);
+}
+
+#[test]
 fn the_owners_are_linearizable_under_random_faults() {
     check(&draw("owners, random faults", 30, storm_with_questions));
 }
@@ -124,4 +148,19 @@ fn the_owners_are_linearizable_under_random_faults() {
 #[test]
 fn a_group_that_has_handed_over_its_shards_is_not_needed() {
     check(&sweep(&departure(Stage::Moves, seed("departure")), ms(0)));
+
+    // A second move takes the shard back while the first is held up. Then one of the two groups has no shard.
+    let plans = [(1, 2), (2, 1), (1, CONTROLLER)].map(|(from, to)| {
+        let mut plan = Plan::new(Layout::new(&[1, 2], &[1]), seed("moved back"));
+        plan.retires_groups = true;
+        let link = (plan.layout.group(from), plan.layout.group(to));
+        plan.write(0, 1, &[0]);
+        plan.add_fault(50, 1_000, FaultKind::Cut(link));
+        plan.move_shards(50, 3, &[(0, 2)]);
+        plan.move_shards(150, 4, &[(0, 1)]);
+        plan.ask(500, 2, Request::Owners);
+        plan.ask(2_000, 2, Request::Owners);
+        plan
+    });
+    check(&plans);
 }

@@ -71,16 +71,7 @@ pub(crate) const INTERRUPTED: Range<Duration> = ms(100)..ms(400);
 
 /// Plans with one request for an outage to interrupt. Other clients then want its keys, at once and after five seconds.
 pub(crate) fn interruptions(stage: Stage, seed: u64) -> Vec<Plan> {
-    let (keys, requests): (&[Key], _) = match stage {
-        Stage::Moves => (&[0], vec![Request::Move([(0, 2)].into())]),
-        Stage::AcrossGroups => {
-            let keys = &[0, 1];
-            let read = transaction(keys, &[], &[], "");
-            (keys, vec![read, transaction(&[], keys, keys, "first")])
-        }
-        Stage::OneGroup | Stage::Both => return Vec::new(),
-    };
-    let plan_of = |request| {
+    let interrupted = |request, keys: &[Key]| {
         let mut plan = Plan::new(Layout::standard(), seed);
         plan.ask(INTERRUPTED.start.as_millis() as u64, 1, request);
         plan.write(INTERRUPTED.end.as_millis() as u64, 2, keys);
@@ -88,7 +79,19 @@ pub(crate) fn interruptions(stage: Stage, seed: u64) -> Vec<Plan> {
         plan.write(5_500, 4, keys);
         plan
     };
-    requests.into_iter().map(plan_of).collect()
+    let keys = &[0, 1];
+    let read = interrupted(transaction(keys, &[], &[], ""), keys);
+    let update = interrupted(transaction(&[], keys, keys, "first"), keys);
+    match stage {
+        Stage::OneGroup => Vec::new(),
+        Stage::Moves => vec![interrupted(Request::Move([(0, 2)].into()), &[0])],
+        Stage::AcrossGroups => vec![read, update],
+        Stage::Both => Vec::from_iter([0, 1].map(|shard| {
+            let mut plan = update.clone();
+            plan.move_shards(6_000, 3, &[(shard, 3)]);
+            plan
+        })),
+    }
 }
 
 fn pick<T: Copy>(random: &mut Random, items: &[T]) -> T {
@@ -182,6 +185,31 @@ pub(crate) fn storm(stage: Stage, seed: u64) -> Plan {
         let node = layout.node(Address::Client(call.client));
         let at = call.at.as_millis() as u64 + random.below(40) as u64;
         plan.add_fault(at, 0, FaultKind::Stop(node));
+    }
+    plan
+}
+
+/// A storm in which messages and faults take seconds, so that timeouts expire for clients that are still alive.
+pub(crate) fn slow_storm(stage: Stage, seed: u64) -> Plan {
+    const SPAN: usize = 8_000;
+    let mut random = Random::from_seed(!seed);
+    let mut plan = workload(stage, Layout::standard(), seed, SPAN / 2);
+    plan.weather = Weather {
+        until: ms(SPAN as u64),
+        lost: pick(&mut random, &[15, 40]),
+        late: 40,
+        repeated: 20,
+        lateness: (1, pick(&mut random, &[1_000, 3_000])),
+    };
+    for at in times(&mut random, 6, SPAN - 2_000) {
+        let client = plan.layout.client(1 + random.below(3) as u64);
+        let group = plan.layout.group(1 + random.below(3) as u64);
+        let kind = match random.below(3) {
+            0 => FaultKind::Cut((client, group)),
+            1 => FaultKind::Isolate(client),
+            _ => FaultKind::Pause(client),
+        };
+        plan.add_fault(at, 500 + random.below(3_000) as u64, kind);
     }
     plan
 }

@@ -171,31 +171,42 @@ fn explain<P: Host>((plan, first): &(Plan, Record), judge: Judge<'_, P>) -> Stri
 /// The plan itself, and then the plan with one more fault for each step of its run from `from` on.
 ///
 /// Each message and proposal is late, is repeated, or is the first that a broken link loses. After each step, its node
-/// crashes, or its leader is deposed.
+/// crashes, or its leader is deposed. A client also crashes between the messages of one step.
 pub(crate) fn sweep(plan: &Plan, from: Duration) -> Vec<Plan> {
     let layout = &plan.layout;
-    let mut faults = Vec::new();
-    let mut add = |at, lasting, kind| {
-        let lasting = ms(lasting);
-        faults.push(Fault { at, lasting, kind });
+    let fault = |at, lasting, kind| Fault {
+        at,
+        lasting: ms(lasting),
+        kind,
     };
+    let is_client = |node| matches!(layout.address(node), Address::Client(_));
+    let mut faults = Vec::new();
     let mut steps = BTreeSet::new();
     for sent in calm_run(plan).into_iter().filter(|sent| sent.at >= from) {
         let strike = |fate| FaultKind::Message(sent.link, sent.place, fate);
-        add(sent.at, 250, strike(Fate::Late));
-        add(sent.at, 250, strike(Fate::Repeated));
-        add(sent.at, 400, FaultKind::Cut(sent.link));
-        steps.extend([(sent.at, sent.link.0), (sent.at + sent.delay, sent.link.1)]);
+        let cut = fault(sent.at, 400, FaultKind::Cut(sent.link));
+        faults.push(vec![fault(sent.at, 250, strike(Fate::Late))]);
+        faults.push(vec![fault(sent.at, 250, strike(Fate::Repeated))]);
+        faults.push(vec![cut.clone()]);
+        let (sender, receiver) = sent.link;
+        if is_client(sender) {
+            faults.push(vec![
+                cut,
+                fault(sent.at + ms(1), 0, FaultKind::Stop(sender)),
+            ]);
+        }
+        steps.extend([(sent.at, sender), (sent.at + sent.delay, receiver)]);
     }
     for (at, node) in steps {
-        if let Address::Client(_) = layout.address(node) {
-            add(at, 0, FaultKind::Stop(node));
+        if is_client(node) {
+            faults.push(vec![fault(at, 0, FaultKind::Stop(node))]);
         } else {
-            add(at, 150, FaultKind::Crash(node));
-            add(at, 400, FaultKind::Depose(node, vec![layout.client(2)]));
+            let depose = FaultKind::Depose(node, vec![layout.client(2)]);
+            faults.push(vec![fault(at, 150, FaultKind::Crash(node))]);
+            faults.push(vec![fault(at, 400, depose)]);
         }
     }
-    in_random_order(plan, faults.into_iter().map(|fault| vec![fault]).collect())
+    in_random_order(plan, faults)
 }
 
 /// The plan itself, and then the plan with three outages for each message and proposal that it sends in the `window`.

@@ -13,7 +13,7 @@ use simulation::layout::Layout;
 use simulation::node::{Host, Input, Node};
 use simulation::plan::Plan;
 use simulation::run::Run;
-use simulation::scenarios::{Stage, storm, storm_with_questions, workload};
+use simulation::scenarios::{Stage, slow_storm, storm, storm_with_questions, workload};
 use simulation::search::search;
 use simulation::violation::Outcome;
 
@@ -91,6 +91,7 @@ fn the_reference_survives_the_storms_of_the_hidden_tests() {
         let plan = match Stage::ALL.get(number % 8) {
             Some(stage) => storm(*stage, seed),
             None if number % 8 == 4 => storm_with_questions(seed),
+            None if number % 8 == 5 => slow_storm(Stage::Both, seed),
             None => storm(Stage::Both, seed),
         };
         if let Err((report, _)) = search::<Node>(&[plan], &|run| run.finish()) {

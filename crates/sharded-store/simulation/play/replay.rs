@@ -61,6 +61,12 @@ fn run_all(seeds: &[u64]) -> Result<String, String> {
             let name = name("with random faults");
             format!("── fails in {name} ──\n{report}\nseed {seed:#018x} brings this run back")
         })?;
+        let slow = Vec::from_iter(seeds.iter().map(|seed| scenarios::slow_storm(stage, *seed)));
+        run(
+            &name("with random faults that last for seconds"),
+            &slow,
+            finish,
+        )?;
         let mut encoded = storms[..storms.len().min(5)].to_vec();
         encoded
             .iter_mut()
