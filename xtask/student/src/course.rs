@@ -46,12 +46,11 @@ pub fn grade(workspace: &Workspace, exercise: &Exercise, verbose: bool) -> Resul
     })?;
     let result = state::Change::Graded(Some(grade));
     state::record(workspace.root(), package, Some(result))?;
-    terminal::print(&advice(workspace, exercise, &report));
-    terminal::print(match grade.passed {
-        true => {
-            "\nRecorded. Read the reference with `cargo xtask solution`, or go on with `cargo xtask next`.\n"
-        }
-        false => "\nRecorded.\n",
+    terminal::print(&format!("\n{}", advice(workspace, exercise, &report)));
+    terminal::print(if grade.passed {
+        "Recorded. Read the reference with `cargo xtask solution`, or go on with `cargo xtask next`.\n"
+    } else {
+        "Recorded.\n"
     });
     Ok(code)
 }
@@ -64,8 +63,10 @@ fn advice(workspace: &Workspace, exercise: &Exercise, report: &Path) -> String {
     let findings = || verdict["findings"].as_array().into_iter().flatten();
     let has = |kind: &str| findings().any(|finding| finding["kind"] == kind);
     let mut text = String::new();
-    if verdict["broken_rules"].is_array() || has("known_mistake") {
-        text.extend(check::failing_story(workspace, exercise).map(|it| format!("\n{it}\n")));
+    if (verdict["broken_rules"].is_array() || has("known_mistake"))
+        && let Some(command) = check::failing_story(workspace, exercise)
+    {
+        text += &format!("A story fails on your code too: {command}\n");
     }
     let rows = verdict["criteria"].as_array().into_iter().flatten();
     let tests = rows.filter_map(|row| row["tests"].as_array()).flatten();
@@ -76,12 +77,12 @@ fn advice(workspace: &Workspace, exercise: &Exercise, report: &Path) -> String {
         .find(|seed| simulation::fails(workspace, exercise, seed))
     {
         text += &format!(
-            "\nTo take over a failed run just before its last step:\n    cargo xtask play {package} --seed {seed}\n"
+            "To take over a failed run just before its last step:\n    cargo xtask play {package} --seed {seed}\n"
         );
     }
     if has("wrong_value") || has("broken_guarantee") || has("stall") {
         text +=
-            "\nFor a hint, name a section or a criterion of the report: cargo xtask hint SECTION\n";
+            "For a hint, name a section or a criterion of the report: cargo xtask hint SECTION\n";
     }
     text
 }

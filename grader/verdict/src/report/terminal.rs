@@ -16,7 +16,7 @@ pub(super) use findings::{MOST as MOST_FINDINGS, code_and_columns_before, listin
 /// The columns of the bar that shows the points.
 const BAR: usize = 50;
 
-/// A brief report adds a related failure only if it then has no more lines than this. A workspace prints up to nine more.
+/// A brief report adds a related failure only if it then has no more lines than this. A workspace prints up to seven more.
 const MOST_BRIEF_LINES: usize = 52;
 
 /// How much of a verdict's failures is shown whole.

@@ -73,15 +73,16 @@ pub fn check(
     Ok(stories)
 }
 
-/// The report on a story that fails by its rule, if the student's code has one.
+/// The command that shows a story which fails by its rule, if the student's code has one.
 pub fn failing(workspace: &Workspace, exercise: &Exercise) -> Option<String> {
     let package = workspace.story_package(exercise)?;
     let Build::Binary(built) = cargo::build_program(workspace.root(), package, false).ok()? else {
         return None;
     };
     let program = test_process::program(&built, workspace, exercise);
-    let report = run(&program, &["test"], &|| false).ok()?.1.join("\n");
-    report.contains("cargo xtask why").then_some(report)
+    let (_, report) = run(&program, &["test"], &|| false).ok()?;
+    let command = |line: &String| Some(line[line.find("cargo xtask why")?..].to_owned());
+    report.iter().rev().find_map(command)
 }
 
 /// Whether the program succeeds, and the lines of its report without the student's prints.
