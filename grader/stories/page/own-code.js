@@ -80,7 +80,7 @@ async function showPage(main) {
   const advice = paragraph(
     "",
     "",
-    "These nodes run the code in your folder. After you change it, reload the page: the same moves are played again.",
+    "These nodes run the code in your folder. After you change it, reload the page. A story or a free play keeps its moves.",
   );
   fill(main, html("h1", {}, exercise), advice, html("label", {}, "Run: ", choice), run);
   await showRun(run, outline, choice.value);
