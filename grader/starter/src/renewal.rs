@@ -37,19 +37,29 @@ pub fn describe(renewal: &export::Renewal, to: &Path) -> String {
         "no longer part of the course, and left in place",
         &renewal.obsolete,
     );
-    for name in &renewal.changed_tests {
-        if !renewal.changed_contracts.contains(name) {
-            text += &format!(
-                "the public tests of {name} have changed: run `cargo xtask check {name}` in the workspace again\n"
-            );
-        }
-    }
+    text += &changed_tests(renewal);
     for name in &renewal.changed_contracts {
         text += &format!(
             "the prototype of {name} has changed: `cargo xtask check {name}` in the workspace shows what src/ lacks\n"
         );
     }
     text
+}
+
+/// One line, since a release can change the tests of most exercises.
+fn changed_tests(renewal: &export::Renewal) -> String {
+    let mut names = renewal.changed_tests.clone();
+    names.retain(|name| !renewal.changed_contracts.contains(name));
+    match names.as_slice() {
+        [] => String::new(),
+        [name] => format!(
+            "the public tests of {name} have changed: run `cargo xtask check {name}` in the workspace again\n"
+        ),
+        _ => format!(
+            "the public tests of {} have changed: `cargo xtask progress` in the workspace shows which to check again\n",
+            names.join(", ")
+        ),
+    }
 }
 
 /// The paths of the copies. A workspace without a record has dozens in `tools/`, which get one line.
@@ -75,5 +85,23 @@ fn list(heading: &str, paths: &[String]) -> String {
     match lines.is_empty() {
         true => lines,
         false => format!("{heading}:\n{lines}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{changed_tests, export::Renewal};
+
+    #[test]
+    fn changed_tests_share_a_line_and_a_changed_prototype_is_not_among_them() {
+        let renewal = Renewal {
+            changed_tests: ["ring", "quorum", "lease"].map(String::from).to_vec(),
+            changed_contracts: vec!["quorum".to_owned()],
+            ..Renewal::default()
+        };
+        assert_eq!(
+            changed_tests(&renewal),
+            "the public tests of ring, lease have changed: `cargo xtask progress` in the workspace shows which to check again\n"
+        );
     }
 }
