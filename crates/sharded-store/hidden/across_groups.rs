@@ -5,7 +5,7 @@ use testbed::ms;
 use super::simulation::layout::Layout;
 use super::simulation::plan::{Fate, FaultKind, Plan};
 use super::simulation::scenarios::{Stage, script, workload};
-use super::simulation::search::{echoes, sweep};
+use super::simulation::sweep::{echoes, sweep};
 use super::{
     check, check_every_step, check_outages, check_slow_storms, check_storms, draw, seed, standard,
     unusual_layouts,

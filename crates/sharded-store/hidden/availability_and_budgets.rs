@@ -12,7 +12,7 @@ use super::simulation::node::Node;
 use super::simulation::plan::{Fate, FaultKind, Plan, Weather, transaction};
 use super::simulation::run::Run;
 use super::simulation::scenarios::{Stage, storm};
-use super::simulation::search::sweep;
+use super::simulation::sweep::sweep;
 use super::simulation::violation::{Outcome, Violation};
 use super::{check, check_with, draw, seed, standard};
 use crate::{CONTROLLER, GroupId, Key};
@@ -64,13 +64,12 @@ fn alone_after_a_late_copy() -> Vec<Plan> {
 }
 
 /// Client 1 has followed its shard through two moves. Then all that was said about the first one arrives again.
-fn alone_after_old_news() -> Plan {
+fn alone_after_stale_routes() -> Plan {
     let mut plan = standard("old news");
-    for group in [2, 3] {
-        plan.move_shards(0, 1, &[(0, group)]);
+    for (at, group) in [(0, 2), (600, 3)] {
+        plan.move_shards(at, 1, &[(0, group)]);
         plan.write(0, 1, &[0]);
     }
-    plan.calls[2].at = ms(600);
     plan.weather = Weather {
         until: ms(600),
         repeated: 100,
@@ -105,7 +104,7 @@ fn a_transaction_needs_only_its_own_groups() {
     two_of_three.write(RESTED + 100, 4, &[3, 4]);
     write_urgently(&mut two_of_three, 1, &[0, 2]);
     write_urgently(&mut two_of_three, 2, &[1, 5]);
-    check(&[alone, separated, two_of_three, alone_after_old_news()]);
+    check(&[alone, separated, two_of_three, alone_after_stale_routes()]);
     check_with::<Node>(&alone_after_a_late_copy(), &|run| run.complete());
 }
 

@@ -4,7 +4,7 @@ use testbed::ms;
 
 use super::simulation::plan::FaultKind;
 use super::simulation::scenarios::{Stage, departure, script};
-use super::simulation::search::sweep;
+use super::simulation::sweep::sweep;
 use super::{
     check, check_every_step, check_outages, check_replicas, check_slow_storms, check_storms, seed,
     standard,

@@ -23,7 +23,8 @@ use simulation::layout::Layout;
 use simulation::node::{Host, Node};
 use simulation::plan::Plan;
 use simulation::scenarios::{self, Stage};
-use simulation::search::{Judge, echoes, outages, search, sweep};
+use simulation::search::{Judge, search};
+use simulation::sweep::{echoes, outages, sweep};
 
 #[track_caller]
 fn check_with<P: Host>(plans: &[Plan], judge: Judge<'_, P>) {
@@ -44,7 +45,7 @@ fn check_every_step(plan: &Plan) {
     check(&echoes(plan));
 }
 
-/// Tries an outage that outlasts every timeout at each step of a request.
+/// Tries an outage of ten seconds at each step of a request.
 #[track_caller]
 fn check_outages(test: &str, stage: Stage) {
     for plan in scenarios::interruptions(stage, seed(test)) {

@@ -16,4 +16,5 @@ pub(crate) mod report;
 pub(crate) mod run;
 pub(crate) mod scenarios;
 pub(crate) mod search;
+pub(crate) mod sweep;
 pub(crate) mod violation;

@@ -66,7 +66,7 @@ pub(crate) fn script(stage: Stage, seed: u64) -> Plan {
     plan
 }
 
-/// When the request runs that an outage is to interrupt, in the plans of [`interruptions`].
+/// The time that the plans of [`interruptions`] leave for their first request.
 pub(crate) const INTERRUPTED: Range<Duration> = ms(100)..ms(400);
 
 /// Plans with one request for an outage to interrupt. Other clients then want its keys, at once and after five seconds.

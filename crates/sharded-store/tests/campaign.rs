@@ -64,7 +64,7 @@ fn work(run: &mut Run<'_, Node>, faults: &Injector) -> Outcome {
         run.world.input(node, Input::Dismiss)?;
     }
     run.finish()?;
-    costs::wait_until_idle(run, testbed::ms(1_000))
+    costs::wait_until_idle(run, ms(1_000))
 }
 
 fn requests(faults: &Injector) -> Result<(), String> {

@@ -10,7 +10,8 @@ use crate::simulation::costs;
 use crate::simulation::node::Node;
 use crate::simulation::plan::Plan;
 use crate::simulation::scenarios::{self, Stage};
-use crate::simulation::search::{Judge, echoes, outages, search, sweep};
+use crate::simulation::search::{Judge, search};
+use crate::simulation::sweep::{echoes, outages, sweep};
 
 /// How many storms of each kind are tried if no seed is given.
 const STORMS: u64 = 30;
@@ -57,16 +58,16 @@ fn run_all(seeds: &[u64]) -> Result<String, String> {
             run(&name("with a long outage"), &plans, finish)?;
         }
         let storms = Vec::from_iter(seeds.iter().map(|seed| scenarios::storm(stage, *seed)));
-        search(&storms, finish).map_err(|(report, seed)| {
-            let name = name("with random faults");
-            format!("── fails in {name} ──\n{report}\nseed {seed:#018x} brings this run back")
-        })?;
         let slow = Vec::from_iter(seeds.iter().map(|seed| scenarios::slow_storm(stage, *seed)));
-        run(
-            &name("with random faults that last for seconds"),
-            &slow,
-            finish,
-        )?;
+        for (kind, plans) in [
+            ("with random faults", &storms),
+            ("with long random faults", &slow),
+        ] {
+            search(plans, finish).map_err(|(report, seed)| {
+                let name = name(kind);
+                format!("── fails in {name} ──\n{report}\nseed {seed:#018x} brings this run back")
+            })?;
+        }
         let mut encoded = storms[..storms.len().min(5)].to_vec();
         encoded
             .iter_mut()
