@@ -17,7 +17,8 @@ fn orders_agree_with_the_reference() {
 fn counts_are_compared_in_full_however_great() {
     let read = |count: u64| {
         let json = format!("{{\"a\":{count}}}");
-        VectorClock::from_bytes(json.as_bytes()).expect("this is a valid clock (1.7)")
+        VectorClock::from_bytes(json.as_bytes())
+            .expect("from_bytes should accept this valid clock (1.7)")
     };
     for (smaller, greater) in [
         (1, 1 << 32),
@@ -30,7 +31,8 @@ fn counts_are_compared_in_full_however_great() {
             &format!("{{a:{smaller}}} compared with {{a:{greater}}}, and the other way round"),
             (earlier.compare(&later), later.compare(&earlier)),
             (CausalOrder::Before, CausalOrder::After),
-            "the clock with the greater count is later (1.5)",
+            "If two clocks differ in only one count, the clock with the greater count is the later one, however \
+             large the counts are. (1.5)",
         );
     }
 }
@@ -59,8 +61,10 @@ fn clocks_tell_exactly_which_event_happened_before_which() {
     for (event, node) in nodes.iter().chain(&nodes).enumerate() {
         let clock = &mut clocks[event % nodes.len()];
         clock.merge(&last, node);
-        let action = format!("compare of event {event} of a message and its receive at {node}");
-        let rule = "the receive is later than the message, however many nodes there are (1.5)";
+        let action = format!(
+            "the clock of message {event} in a chain of messages, compared with the clock of {node} after receiving it"
+        );
+        let rule = "Sending a message happens before receiving it, however many nodes the clocks contain. (1.5)";
         check_eq(&action, last.compare(clock), CausalOrder::Before, rule);
         last.clone_from(clock);
     }
@@ -77,11 +81,13 @@ fn clocks_tell_exactly_which_event_happened_before_which() {
             };
             check_eq(
                 &format!(
-                    "compare, < both ways, and caused both ways, of #{earlier} and #{later} in the history \"{history}\""
+                    "(compare, < in both directions, caused in both directions) for events #{earlier} and \
+                     #{later} of the history \"{history}\""
                 ),
                 (order, operators, caused),
                 expected,
-                "the clocks tell exactly whether one event happened before the other (1.5)",
+                "The clocks of two events must be ordered if one event happened before the other, and concurrent \
+                 if neither did. (1.5)",
             );
         }
     }
@@ -112,8 +118,11 @@ fn clocks_tell_exactly_which_event_happened_before_which() {
             [one, other].map(|node| Event::new(&mut start.clone(), node.to_owned(), ()));
         let received = [right.clock.clone(), VectorClock::new()]
             .map(|mut clock| happen(&mut clock, other.to_owned(), Some(&left)));
-        let action = format!("{one:?} and {other:?} each have an event after a clock of {what}");
-        let rule = "the clocks tell exactly whether one event happened before the other (1.5)";
+        let action = format!(
+            "{one:?} and {other:?} each create an event, starting from the same clock with {what}"
+        );
+        let rule = "The clocks of two events must be ordered if one event happened before the other, and concurrent if \
+             neither did. (1.5)";
         let order = |one: &Event, other: &Event| {
             (
                 one.clock.compare(&other.clock),
@@ -123,7 +132,7 @@ fn clocks_tell_exactly_which_event_happened_before_which() {
                 one.caused(other),
             )
         };
-        let methods = "compare, happened_before, is_concurrent_with, < and caused";
+        let methods = "the results of compare, happened_before, is_concurrent_with, < and caused";
         for found in [order(&left, &right), order(&right, &left)] {
             check_eq(
                 &format!("{action}; {methods}"),
@@ -135,7 +144,7 @@ fn clocks_tell_exactly_which_event_happened_before_which() {
         for (receive, state) in received.iter().zip(["", " after a restart"]) {
             check_eq(
                 &format!(
-                    "{action}; {methods} of the first and its receive at the second node{state}"
+                    "{action}; {methods} for the first node's event and its receipt by the second node{state}"
                 ),
                 order(&left, receive),
                 (CausalOrder::Before, true, false, true, true),

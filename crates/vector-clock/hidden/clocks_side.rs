@@ -62,14 +62,15 @@ impl Side<Call> for Clocks {
                     Err(ClockError::DeserializationError(_)) => "DeserializationError",
                     Err(ClockError::SerializationError(_)) => "SerializationError",
                 };
-                let rule = "one whole JSON object is a clock if it names each node once, with a whole count (1.7, 1.9)";
+                let rule = "`from_bytes` must accept exactly the inputs that are one whole JSON object in which each \
+                     node appears once, with a count that fits a `u64`. (1.7, 1.9)";
                 view.equal("from_bytes()", format_args!("{result}"), rule);
                 // The handout says of `from_bytes` alone what it refuses.
                 if result == "Ok" {
                     let by_serde = serde_json::from_str::<VectorClock>(json).is_ok();
                     let is_same = serde_json::from_reader::<_, VectorClock>(json.as_bytes())
                         .is_ok_and(|read| self.counts(&read) == self.counts(&self.clocks[*clock]));
-                    let rule = "`Deserialize` reads what `from_bytes` reads (1.7)";
+                    let rule = "`Deserialize` must accept every clock that `from_bytes` accepts, and read the same counts. (1.7)";
                     view.equal("serde_json::from_str().is_ok()", by_serde, rule);
                     view.equal(
                         "whether serde_json::from_reader() finds the same counts",
@@ -82,11 +83,12 @@ impl Side<Call> for Clocks {
         for (number, clock) in self.clocks.iter().enumerate() {
             let name = |method: &str| format!("clock{number}.{method}");
             if self.shown.contains(&Shown::Counts) {
-                let rule = "a tick adds 1 to one count, and a merge takes the greater count of each node and then ticks (1.3, 1.4)";
+                let rule = "A tick adds 1 to its node's count. A merge takes the greater of the two counts for each \
+                     node, and then ticks the local node. (1.3, 1.4)";
                 view.equal(name("get() of each node"), self.counts(clock), rule);
             }
             if self.shown.contains(&Shown::Nodes) {
-                let rule = "the nodes with a count above 0, in ascending order (1.3)";
+                let rule = "`known_nodes` lists every node whose count is above 0, in ascending order. (1.3)";
                 view.equal(name("known_nodes()"), clock.known_nodes(), rule);
             }
             if self.shown.contains(&Shown::Order) {
@@ -99,7 +101,8 @@ impl Side<Call> for Clocks {
                     (false, false) => "",
                 };
                 let name = |method: &str| name(&format!("{method}(&clock{next}){new}"));
-                let rule = "by all counts of both clocks, where a missing count is 0 (1.5)";
+                let rule = "A clock happened before another if none of its counts is greater and at least one is \
+                     smaller. If each has a greater count, they are concurrent. A missing count is 0. (1.5)";
                 view.equal(name("compare"), clock.compare(other), rule);
                 view.equal(name("happened_before"), clock.happened_before(other), rule);
                 let is_concurrent = clock.is_concurrent_with(other);
@@ -114,12 +117,13 @@ impl Side<Call> for Clocks {
             }
             if self.shown.contains(&Shown::Bytes) {
                 let bytes = clock.to_bytes();
-                let rule = "one JSON object without white space, nodes in ascending order, no count of 0 (1.7, 1.8)";
+                let rule = "`to_bytes` writes one JSON object without white space. It lists the nodes in ascending \
+                     order, and leaves out counts of 0. (1.7, 1.8)";
                 let text = with_plain_names(&String::from_utf8_lossy(&bytes));
                 view.equal(name("to_bytes()"), format_args!("{text}"), rule);
                 let text = serde_json::to_string(clock).unwrap_or_else(|error| error.to_string());
                 let text = with_plain_names(&text);
-                let rule = "`Serialize` writes what `to_bytes` writes (1.7)";
+                let rule = "`Serialize` must write the same JSON as `to_bytes`. (1.7)";
                 view.equal(
                     name("serde_json::to_string()"),
                     format_args!("{text}"),

@@ -34,16 +34,16 @@ impl Side<Call> for Nodes {
                 let event = TimestampedEvent::new(clock, NODES[*node].to_owned(), payload);
                 let after = counts(clock);
                 let added = [0, 1, 2].map(|at| after[at].wrapping_sub(before[at]));
-                let rule = "an event adds 1 to the count of its node (1.6)";
+                let rule = "Creating an event adds 1 to the count of the event's own node, and changes no other count. (1.6)";
                 view.equal(
-                    format!("what it adds to the counts of {NODES:?}"),
+                    format!("how much the new event adds to the counts of {NODES:?}"),
                     added,
                     rule,
                 );
                 let has_stamp = counts(&event.clock) == after;
-                let rule = "an event is counted first, and then stamped (1.6)";
+                let rule = "`TimestampedEvent::new` first ticks the clock, and then stamps the event with a copy of it. (1.6)";
                 view.equal(
-                    "whether its clock is that of the node after it",
+                    "whether the new event's clock equals its node's clock after the call",
                     has_stamp,
                     rule,
                 );
@@ -59,13 +59,13 @@ impl Side<Call> for Nodes {
         };
         for (number, (event, stamp)) in self.events.iter().enumerate() {
             let made_of = (&event.origin, event.payload);
-            let rule = "an event keeps its origin and its payload (1.6)";
+            let rule = "An event keeps the origin and the payload that it was created with. (1.6)";
             view.equal(
                 format!("origin and payload of event {number}"),
                 made_of,
                 rule,
             );
-            let rule = "an event does not change when its node's clock advances (1.6)";
+            let rule = "An event holds a copy of the clock, which must not change when the node's clock advances. (1.6)";
             let is_kept = counts(&event.clock) == *stamp;
             view.equal(
                 format!("whether event {number} keeps its clock"),
@@ -77,7 +77,8 @@ impl Side<Call> for Nodes {
                 "whether event {number} caused event {}, and the other way round",
                 self.events.len() - 1
             );
-            let rule = "an event caused all that heard of it, and neither itself nor a concurrent one (1.6)";
+            let rule = "An event caused every event that has heard of it, directly or through other nodes. It caused \
+                 neither itself nor a concurrent event. (1.6)";
             view.equal(name, caused, rule);
         }
     }

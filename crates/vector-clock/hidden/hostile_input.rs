@@ -49,7 +49,7 @@ fn a_node_that_is_named_twice_in_a_large_clock_is_refused() {
     for twice in [0, 68] {
         check_refused(
             format!("{{{entries}\"n{twice}\":1}}").as_bytes(),
-            "the last node is named twice (1.9)",
+            "A clock must not name a node twice, and the last entry here repeats an earlier node. (1.9)",
         );
     }
 }
@@ -61,7 +61,7 @@ fn check_refused(input: &[u8], rule: &str) {
         Err(ClockError::DeserializationError(_)) => {}
         Err(other) => panic!("from_bytes({shown}): got {other:?}, expected DeserializationError"),
         Ok(clock) => panic!(
-            "from_bytes({shown}): got a clock of the nodes {:?}, expected DeserializationError: {rule}",
+            "from_bytes({shown}): got a clock with the nodes {:?}, expected DeserializationError. {rule}",
             clock.known_nodes()
         ),
     }
@@ -72,7 +72,9 @@ fn check_refused(input: &[u8], rule: &str) {
 fn check_read(json: &str) {
     if let Err(error) = VectorClock::from_bytes(json.as_bytes()) {
         let action = in_setup(format!("from_bytes({json})"));
-        panic!("{action}: got {error:?}, expected a clock: this is one whole JSON object (1.9)");
+        panic!(
+            "{action}: got {error:?}, expected a clock, because the input is one whole JSON object (1.9)"
+        );
     }
 }
 
@@ -108,14 +110,14 @@ fn what_is_not_a_json_object_is_refused() {
     for input in inputs {
         check_refused(
             input,
-            "a clock is one JSON object, and nothing follows it (1.9)",
+            "The input must be exactly one whole JSON object, with nothing but white space around it. (1.9)",
         );
     }
     // An error that quotes the beginning of the input must not cut a character in two.
     for start in ["", "x"] {
         check_refused(
             format!("{start}{}", "é".repeat(150)).as_bytes(),
-            "this is no JSON (1.9)",
+            "Input that is not JSON must be refused. (1.9)",
         );
     }
     for (what, input) in [
@@ -130,7 +132,8 @@ fn what_is_not_a_json_object_is_refused() {
     ] {
         assert!(
             VectorClock::from_bytes(input.as_bytes()).is_err(),
-            "from_bytes of {what}: got a clock, expected DeserializationError: this is not one whole JSON object (1.9)"
+            "from_bytes of {what}: got a clock, expected DeserializationError, because the input is not one \
+             whole JSON object (1.9)"
         );
     }
 }
@@ -140,7 +143,8 @@ fn every_cut_of_a_valid_clock_is_refused() {
     let whole = r#"{"alpha":1,"beta":22}"#;
     check_read(whole);
     for end in 0..whole.len() {
-        let rule = "a message that was cut short is not a smaller clock (1.9)";
+        let rule =
+            "A message that was cut short must be refused, and not read as a smaller clock. (1.9)";
         check_refused(&whole.as_bytes()[..end], rule);
     }
 }

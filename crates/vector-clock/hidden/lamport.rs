@@ -66,15 +66,16 @@ fn a_receive_is_later_than_its_send_and_than_the_local_past() {
         let received = clock.receive(&sent);
         check(
             received.time > sent.time && received.time > now,
-            &format!("receive of {sent:?} at time {now}"),
+            &format!("the result of receiving {sent:?} when the local time is {now}"),
             &received,
-            "a greater time than both: an event that happened before another has the smaller time (1.10)",
+            "a time greater than both the local time and the message's time, because both happened before the receive (1.10)",
         );
         check_eq(
-            &format!("the node in the timestamp of b's receive of {sent:?}"),
+            &format!("the node in the timestamp that b returns when it receives {sent:?}"),
             received.node.as_str(),
             "b",
-            "with another name it can tie with a timestamp of that node (1.10)",
+            "A timestamp carries the name of the clock's own node. With another node's name, it could tie with \
+             one of that node's timestamps. (1.10)",
         );
         let stamps = [
             at(now, "b"),
@@ -86,9 +87,11 @@ fn a_receive_is_later_than_its_send_and_than_the_local_past() {
         ];
         check(
             stamps.is_sorted_by(|one, next| one.time < next.time && one < next),
-            &format!("the time {now}, then two receives of {sent:?}, a tick, a send and a tick"),
+            &format!(
+                "the starting time {now}, followed by the timestamps of two receives of {sent:?}, a tick, a send and a tick"
+            ),
             &stamps,
-            "each to be later than the one before (1.10)",
+            "each timestamp to be later than the one before it (1.10)",
         );
     }
 }
@@ -107,9 +110,11 @@ fn an_event_that_happened_before_another_has_the_smaller_time() {
             let (first, second) = (&stamps[earlier], &stamps[later]);
             check(
                 !is_before || (first.time < second.time && first < second),
-                &format!("the times of #{earlier} and #{later} in the history \"{history}\""),
+                &format!(
+                    "the timestamps of events #{earlier} and #{later} of the history \"{history}\""
+                ),
                 &(first, second),
-                "the first to be smaller: an event that happened before another has the smaller time (1.10)",
+                "the first time to be smaller, because the first event happened before the second (1.10)",
             );
         }
     }
@@ -140,7 +145,8 @@ fn timestamps_of_two_nodes_never_tie() {
         let ties = left.cmp(&right) == Ordering::Equal
             || right.cmp(&left) == Ordering::Equal
             || (left < right) == (right < left);
-        let rule = "replicas that pick the later write must pick the same one (1.10)";
+        let rule = "Timestamps of different nodes must never tie, so that all replicas agree on which write is later. \
+             At equal times, the node's name decides. (1.10)";
         check_eq(
             &format!("whether {left:?} and {right:?} tie"),
             ties,

@@ -36,16 +36,20 @@ impl Side<Call> for Node {
             }
             Call::Restart => {
                 self.clock = LamportClock::new(NODE.to_owned());
-                return view.equal("now()", self.clock.now(), "a clock starts at 0 (1.10)");
+                return view.equal(
+                    "now()",
+                    self.clock.now(),
+                    "A new Lamport clock starts at 0. (1.10)",
+                );
             }
         };
-        let rule =
-            "one more than the greater of both times, at the clock's node; u64::MAX stays (1.10)";
+        let rule = "An event adds 1 to the time, which stops at u64::MAX. A receive first takes the greater of its own \
+             time and the message's. The timestamp names the clock's own node. (1.10)";
         view.equal("the timestamp", (stamp.time, &stamp.node), rule);
         view.equal(
             "now()",
             self.clock.now(),
-            "the time of the last event (1.10)",
+            "`now` returns the time of the clock's last event. (1.10)",
         );
         self.seen.push(stamp.clone());
         for other in &self.seen {
@@ -54,7 +58,7 @@ impl Side<Call> for Node {
                 "cmp and partial_cmp of {} at {:?} and {} at {:?}",
                 other.time, other.node, stamp.time, stamp.node
             );
-            view.equal(name, orders, "by time, and at equal times by node (1.10)");
+            view.equal(name, orders, "Timestamps are ordered by time. If the times are equal, they are ordered by node. (1.10)");
         }
     }
 }

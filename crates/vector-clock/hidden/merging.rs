@@ -23,20 +23,20 @@ fn the_receive_is_counted_on_top_of_the_maximum() {
     // Node a restarted with an empty clock, and learns its own earlier count from a peer.
     let mut receiver = VectorClock::new();
     receiver.merge(&message, &a);
-    let rule =
-        "first the maximum of 0 and 3, then the tick; the other way round the tick is lost (1.4)";
+    let rule = "`merge` first takes the maximum of each count (here of 0 and 3), and then ticks the local node. In the \
+         opposite order, the tick would be lost. (1.4)";
     let counts = (receiver.get(&a), receiver.get(&b));
     check_eq(
-        "get(a) and get(b) after {} receives {a:3, b:1} at a",
+        "get(a) and get(b) after node a, whose clock is {}, receives {a:3, b:1}",
         counts,
         (4, 1),
         rule,
     );
     receiver.merge(&message, &a);
     let counts = (receiver.get(&a), receiver.get(&b));
-    let rule = "each receive is one event of its node, also if it brings nothing new (1.4)";
+    let rule = "Every receive counts as one event of the receiving node, even if the message brings nothing new. (1.4)";
     check_eq(
-        "the same after the message arrives again",
+        "get(a) and get(b) after the same message arrives again",
         counts,
         (5, 1),
         rule,

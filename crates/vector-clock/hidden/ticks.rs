@@ -18,17 +18,18 @@ fn a_clock_counts_thousands_of_nodes() {
         "known_nodes().len() after a tick of each of 4,200 nodes",
         large_clock(testbed::MANY).known_nodes().len(),
         testbed::MANY,
-        "the nodes with a count above 0 (1.3)",
+        "`known_nodes` lists every node whose count is above 0, however many there are. (1.3)",
     );
 }
 
 /// The only test with counts at the limit of `u64`.
 #[test]
 fn a_full_count_stays_full() {
-    let rule =
-        "a peer can send u64::MAX; the next event must neither panic nor start again at 0 (1.3)";
+    let rule = "A count that has reached u64::MAX stays there. A peer can send that count, so the next event must \
+         neither panic nor wrap around to 0. (1.3)";
     let json = r#"{"a":18446744073709551615,"b":18446744073709551614}"#;
-    let full = VectorClock::from_bytes(json.as_bytes()).expect("this is a valid clock (1.7)");
+    let full = VectorClock::from_bytes(json.as_bytes())
+        .expect("from_bytes should accept this valid clock (1.7)");
     let (a, b) = ("a".to_owned(), "b".to_owned());
     let mut ticked = full.clone();
     ticked.tick(&a);
@@ -50,7 +51,7 @@ fn a_full_count_stays_full() {
     ticked.tick(&b);
     TimestampedEvent::new(&mut ticked, a, ());
     check_eq(
-        "get of a, b and c after that clock receives {c:1} at a, b ticks, and a has an event",
+        "the counts of a, b and c after {{a: u64::MAX, b: u64::MAX - 1}} receives {c:1} at a, b ticks, and a creates an event",
         ["a", "b", "c"].map(|node| ticked.get(&node.to_owned())),
         [u64::MAX, u64::MAX, 1],
         rule,
@@ -64,13 +65,18 @@ fn a_full_count_stays_full() {
             &format!("compare of {{a: {smaller}}} with {{a: {greater}}}, and the other way round"),
             [order(smaller, greater), order(greater, smaller)],
             [order(1, 2), order(2, 1)],
-            "the greatest counts are compared as any others (1.5)",
+            "Very large counts must be compared in the same way as small ones. (1.5)",
         );
     }
     let sent = |count| {
         let back = VectorClock::from_bytes(&read(count)?.to_bytes()).ok()?;
         Some(back.get(&"a".to_owned()) == count)
     };
-    let action = "whether a count of u64::MAX comes back from to_bytes";
-    check_eq(action, sent(u64::MAX), sent(1), "as any other count (1.7)");
+    let action = "whether a count of u64::MAX is unchanged after to_bytes and from_bytes";
+    check_eq(
+        action,
+        sent(u64::MAX),
+        sent(1),
+        "Every count up to u64::MAX must arrive as it was sent. (1.7)",
+    );
 }

@@ -20,13 +20,15 @@ fn bytes_agree_with_the_reference() {
 
 #[test]
 fn every_clock_comes_back_from_its_own_bytes() {
-    let rule = "a clock arrives with the nodes and counts that it was sent with (1.7)";
+    let rule = "A clock must arrive with the same nodes and counts that it was sent with. (1.7)";
     let back = |clock: &VectorClock| {
         let bytes = clock.to_bytes();
         let text = String::from_utf8_lossy(&bytes).into_owned();
         match VectorClock::from_bytes(&bytes) {
             Ok(back) => (back, text),
-            Err(error) => panic!("from_bytes refuses {text} of to_bytes ({error}): {rule}"),
+            Err(error) => {
+                panic!("from_bytes refuses {text}, which to_bytes wrote ({error}). {rule}")
+            }
         }
     };
     let mut clock = VectorClock::new();
@@ -40,7 +42,7 @@ fn every_clock_comes_back_from_its_own_bytes() {
     }
     // The smallest whole number that a double cannot represent.
     let large = VectorClock::from_bytes(br#"{"a":9007199254740993}"#);
-    let (received, text) = back(&large.expect("this is a valid clock (1.7)"));
+    let (received, text) = back(&large.expect("from_bytes should accept this valid clock (1.7)"));
     let action = format!("get(\"a\") of {{\"a\":9007199254740993}}, written as {text} and read");
     let count = received.get(&"a".to_owned());
     check_eq(&action, count, 9_007_199_254_740_993, rule);
@@ -50,14 +52,14 @@ fn every_clock_comes_back_from_its_own_bytes() {
         let read = VectorClock::from_bytes(json.as_bytes())
             .map(|clock| back(&clock).0.get(&"a".to_owned()));
         check_eq(
-            &format!("get(\"a\") of {json}, read, written and read"),
+            &format!("get(\"a\") after {json} is read, written and read again"),
             read.ok(),
             Some(count),
             rule,
         );
     }
     check_eq(
-        "known_nodes() of a new clock, written and read",
+        "the number of known nodes after a new clock is written and read again",
         back(&VectorClock::new()).0.known_nodes().len(),
         0,
         rule,
@@ -84,7 +86,7 @@ fn every_clock_comes_back_from_its_own_bytes() {
             };
             check_eq(
                 &format!(
-                    "the first node whose count does not arrive by {way}, of a clock with {what}"
+                    "the first node whose count is wrong after a clock with {what} is written and then read with {way}"
                 ),
                 sent.known_nodes().into_iter().find(is_changed),
                 None,

@@ -28,7 +28,8 @@ fn assert_refused(bytes: &[u8]) {
 /// Section 1.8.
 #[test]
 fn a_zero_says_the_same_as_no_entry() {
-    let clock = VectorClock::from_bytes(br#"{"a":1,"b":0}"#).expect("this is a valid clock");
+    let clock = VectorClock::from_bytes(br#"{"a":1,"b":0}"#)
+        .expect("from_bytes should accept this valid clock");
     assert_eq!(
         clock.known_nodes(),
         ["a"],
@@ -54,7 +55,7 @@ fn threads_can_share_a_clock() {
     check(&clock);
     let seen = std::thread::scope(|scope| {
         let reader = scope.spawn(|| clock.get(&id("a")));
-        reader.join().expect("the thread ended")
+        reader.join().expect("the reading thread should not panic")
     });
     assert_eq!(
         seen, 0,
@@ -75,7 +76,8 @@ fn a_receive_keeps_the_greater_of_each_count() {
         assert_eq!(
             ["a", "b", "c"].map(|node| clock.get(&id(node))),
             expected,
-            "the counts of a, b and c after the clock of the ticks {receiver:?} receives that of {message:?} at b"
+            "the counts of a, b and c after node b, whose clock has ticked {receiver:?}, receives a clock that \
+             has ticked {message:?} (each letter is one tick of that node)"
         );
     }
 }
@@ -117,12 +119,14 @@ fn all_comparisons_follow_the_table() {
         assert_eq!(
             (one.compare(&other), one.partial_cmp(&other)),
             (order, ordering),
-            "`compare` and `partial_cmp` of the clocks of the ticks {left:?} and {right:?}"
+            "`compare` and `partial_cmp` of two clocks that have ticked {left:?} and {right:?} (each letter is \
+             one tick of that node)"
         );
         assert_eq!(
             (one.happened_before(&other), one.is_concurrent_with(&other)),
             (order == Before, order == Concurrent),
-            "`happened_before` and `is_concurrent_with` of the clocks of the ticks {left:?} and {right:?}"
+            "`happened_before` and `is_concurrent_with` of two clocks that have ticked {left:?} and {right:?} \
+             (each letter is one tick of that node)"
         );
     }
 }
@@ -137,14 +141,15 @@ fn names_and_counts_arrive_as_they_were_sent() {
         assert_eq!(
             arrived.ok().as_ref(),
             Some(&sent),
-            "a clock should read its own bytes"
+            "from_bytes should return the clock that to_bytes wrote"
         );
     }
     // A `u32` cannot hold the first count, and an `f64` cannot hold the second.
     for count in [1_u64 << 32, (1 << 53) + 1] {
         let [earlier, later] = [count - 1, count].map(|count| {
             let json = format!(r#"{{"a":{count}}}"#);
-            VectorClock::from_bytes(json.as_bytes()).expect("this is a valid clock")
+            VectorClock::from_bytes(json.as_bytes())
+                .expect("from_bytes should accept this valid clock")
         });
         assert_eq!(
             (later.get(&id("a")), earlier.compare(&later)),

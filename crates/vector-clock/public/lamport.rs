@@ -43,7 +43,7 @@ fn every_message_moves_the_time_forward() {
             assert_eq!(
                 [lima.send().time, lima.tick().time],
                 [expected + 1, expected + 2],
-                "a send and a tick should count on from {received:?}"
+                "a send and a tick should each add 1 to the time, starting from {received:?}"
             );
         }
     }

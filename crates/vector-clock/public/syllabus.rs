@@ -90,7 +90,8 @@ fn a_clock_survives_the_wire() {
         "expected one JSON object from node to count, ascending and without white space; got {}",
         String::from_utf8_lossy(&bytes)
     );
-    let restored = VectorClock::from_bytes(&bytes).expect("a clock reads its own bytes");
+    let restored =
+        VectorClock::from_bytes(&bytes).expect("from_bytes should accept what to_bytes wrote");
     assert_eq!(
         clock.compare(&restored),
         CausalOrder::Equal,
