@@ -325,7 +325,7 @@ fn coordinators_agree_with_the_reference_and_handle_extreme_sizes_and_timeouts()
         "execute() after 20 ms, with a timeout of zero and a silent participant",
         result,
         Some(Err(TwoPCError::Aborted)),
-        "it waits up to `timeout` (1.2)",
+        "The coordinator waits at most `timeout` for a vote, and counts a missing vote as a no. (1.2)",
     );
 }
 
@@ -545,7 +545,7 @@ fn check_large_cases(check: fn(&mut Option<Cluster>, &Call) -> Result<(), Broken
             rule,
         }) = calls.iter().try_for_each(|call| check(&mut cluster, call))
         {
-            panic!("with {case}: {what} is {found:.300}, expected {expected:.300}: {rule}");
+            panic!("with {case}: {what} is {found:.300}, expected {expected:.300}. {rule}");
         }
     }
 }

@@ -48,25 +48,28 @@ pub(super) fn check_execute(
         (Some(TwoPCPhase::Prepare), _) => (
             Err(TwoPCError::Aborted),
             Some(Request::Abort),
-            "the log fails before any participant is asked (1.4)",
+            "If the log fails before any participant has been asked, `execute` must return `Aborted`. (1.4)",
         ),
         (_, false) => (
             Err(TwoPCError::Aborted),
             Some(Request::Abort),
-            "a participant votes no, or does not answer within the timeout (1.4)",
+            "If any participant votes no or does not answer within the timeout, `execute` must return `Aborted`. (1.4)",
         ),
         (Some(TwoPCPhase::Commit), true) => (
             Err(TwoPCError::InDoubt),
             None,
-            "all have voted yes in time, and the log fails at Commit (1.4)",
+            "If all participants vote yes but the log fails at `Commit`, the record may or may not be on disk, \
+             so `execute` must return `InDoubt`. (1.4)",
         ),
         (_, true) => (
             Ok(()),
             Some(Request::Commit),
-            "all have voted yes in time (1.4)",
+            "If all participants vote yes within the timeout and `Commit` is logged, `execute` must return `Ok`. (1.4)",
         ),
     };
-    let found = result.map_or("without end".to_owned(), |result| format!("{result:?}"));
+    let found = result.map_or("a call that never returns".to_owned(), |result| {
+        format!("{result:?}")
+    });
     require(
         result == Some(&expected),
         "execute()",
@@ -79,18 +82,22 @@ pub(super) fn check_execute(
     let spread = spread.map_or(Duration::ZERO, |(last, first)| *last - *first);
     require(
         spread <= 3 * TIMER_SLACK,
-        "the time from the first participant's prepare to the last one's",
+        "the time between the first and the last prepare request",
         format!("{spread:?}"),
         "none".to_owned(),
-        "all participants are asked at the same time (1.4)",
+        "The coordinator must send `prepare` to all participants at the same time, without waiting for an answer \
+         in between. (1.4)",
     )?;
     let limit = (network.timeout + TIMER_SLACK) * (state.requests + 1);
     require(
         took <= limit,
-        &format!("the time of execute(), with {} requests,", state.requests),
+        &format!(
+            "the duration of execute(), which sent {} requests,",
+            state.requests
+        ),
         format!("{took:?}"),
         format!("at most {limit:?}"),
-        "a coordinator waits up to `timeout` for each answer (1.2)",
+        "The coordinator waits at most `timeout` for each answer. (1.2)",
     )?;
     let allowed = all().filter_map(|at| Some((txn.to_owned(), at, decision?)));
     let allowed: BTreeSet<Told> = allowed.collect();
@@ -105,7 +112,8 @@ pub(super) fn check_execute(
         .filter(|told| is_due(told))
         .cloned()
         .collect();
-    let rule = "every participant is told the decision, unless the log fails at Commit: then none is (1.4)";
+    let rule = "The coordinator must tell every participant the decision. The exception is when the log fails at \
+                `Commit`: then it must tell none of them. (1.4)";
     check_told(
         &state,
         &due,
@@ -160,15 +168,19 @@ impl Resume {
         let is_allowed = |(txn, _, told): &Told| {
             *told == self.decisions.get(txn).copied().unwrap_or(Request::Abort)
         };
-        let rule = "resume() sends every decision in the log, and aborts each transaction without one (1.4)";
+        let rule = "`resume` must send every logged decision again, and abort each transaction that has no \
+                    decision in the log. (1.4)";
         check_told(&network.state(), &self.due, is_allowed, rule)?;
         require(
             result.is_some() && (self.result.is_none() || result == self.result),
             "resume()",
-            result.map_or("without end".to_owned(), |result| result.to_string()),
+            result.map_or("a call that never returns".to_owned(), |result| {
+                result.to_string()
+            }),
             self.result
                 .map_or("a result".to_owned(), |result| result.to_string()),
-            "whether all participants have confirmed all decisions within the timeout (1.4)",
+            "`resume` must return whether all participants have confirmed all decisions within the timeout. The \
+             reply `None` confirms nothing. (1.4)",
         )
     }
 }
@@ -182,7 +194,7 @@ fn check_told(
     let arrived: BTreeSet<Told> = state.arrived.iter().cloned().collect();
     require(
         due.is_subset(&arrived) && arrived.iter().all(is_allowed),
-        "what the participants receive",
+        "the list of decisions that the participants received",
         list(&arrived),
         list(due),
         rule,
@@ -192,7 +204,8 @@ fn check_told(
         "the list of records that were not in the log when their request was sent",
         format!("{:?}", Vec::from_iter(&state.unlogged)),
         "none".to_owned(),
-        "Prepare and Commit are on disk before they are sent, and in resume() so is Abort (1.4)",
+        "The coordinator must log `Prepare` and `Commit` before it sends them. In `resume`, it must also log \
+         `Abort` before sending it. (1.4)",
     )
 }
 

@@ -266,7 +266,7 @@ impl World {
             if truth.effects.contains(&name(step)) {
                 truth.broken.get_or_insert((
                     format!("{} took effect twice", name(step)),
-                    "each step in effect at most once",
+                    "that each step takes effect at most once",
                 ));
             }
             truth.effects.push(name(step));
@@ -313,7 +313,7 @@ impl World {
         if !is_last {
             truth.broken.get_or_insert((
                 format!("{} was undone before the steps after it", name(step)),
-                "the last step in effect compensated first",
+                "that the steps are compensated in reverse order",
             ));
         }
         truth.in_effect.remove(&step);
@@ -467,18 +467,18 @@ impl<O: Orchestrator> Sagas<O> {
         let truth = state.truth.entry(ran.saga).or_default();
         let expected = match &ran.result {
             _ if truth.broken.is_some() => None,
-            None => Some("a call that ends"),
+            None => Some("a call that returns"),
             Some(Err(SagaError::Log)) if ran.log_failed.is_some() => return Ok(()),
             Some(Ok(())) => {
                 truth.has_returned_ok = true;
                 (truth.in_effect.len() != self.steps)
-                    .then_some("all steps in effect, since it returned Ok")
+                    .then_some("all steps in effect, since the saga returned Ok")
             }
             Some(Err(_)) if truth.has_returned_ok => {
-                Some("all steps in effect, since it returned Ok before")
+                Some("all steps in effect, since the saga returned Ok earlier")
             }
             Some(Err(_)) => (!truth.in_effect.is_empty())
-                .then_some("no step in effect, since it returned an error"),
+                .then_some("no step in effect, since the saga returned an error"),
         };
         let effects = truth.effects.join(", ");
         let (found, expected) = match (&truth.broken, expected) {
@@ -488,14 +488,17 @@ impl<O: Orchestrator> Sagas<O> {
         };
         let mut what = format!("the history of the saga {:?}", ran.saga);
         if ran.result.is_none() && truth.broken.is_none() {
-            what =
-                testbed::no_progress(format!("{} still waits after years, and {what}", ran.made));
+            what = testbed::no_progress(format!(
+                "{} has not returned after years of simulated time, and {what}",
+                ran.made
+            ));
         }
         Err(BrokenRule {
             what,
             found,
             expected: expected.to_owned(),
-            rule: "all steps take effect, each once, or all are compensated, the last one first (1.6)",
+            rule: "Either every step of a saga takes effect exactly once, or all the steps that took effect are \
+                   compensated in reverse order. (1.6)",
         })
     }
 }

@@ -46,13 +46,14 @@ fn keeps_its_word(participant: &mut TwoPhaseParticipant, call: Call) -> Result<(
         Call::Prepare { able } => {
             let vote = participant.prepare(able);
             if vote == ParticipantVote::VoteCommit && participant.state() == Working {
-                let what = "the state after a yes".to_owned();
-                let rule = "a participant that has voted yes waits for the decision (1.3)";
+                let what = "the state after voting yes".to_owned();
+                let rule = "A participant that has voted yes must stay `Ready` until it is told the decision, \
+                            even after timeouts and restarts. (1.3)";
                 return Err(broken(what, "Working".into(), "Ready".into(), rule));
             }
             if before == Working && !able && vote != ParticipantVote::VoteAbort {
                 let what = "the vote of a participant that is not able to commit".to_owned();
-                let rule = "a participant votes yes only if it is able to commit (1.3)";
+                let rule = "A participant may vote yes only if it is able to commit. (1.3)";
                 return Err(broken(what, format!("{vote:?}"), "VoteAbort".into(), rule));
             }
         }
@@ -63,18 +64,26 @@ fn keeps_its_word(participant: &mut TwoPhaseParticipant, call: Call) -> Result<(
         Call::Restart => *participant = TwoPhaseParticipant::restore(before),
     }
     let (expected, rule) = match (before, call) {
-        (Ready, Call::Decide { commit: true }) => {
-            (Committed, "a participant follows the decision (1.3)")
-        }
-        (Working | Ready, Call::Decide { commit: false }) => {
-            (Aborted, "a participant follows the decision (1.3)")
-        }
+        (Ready, Call::Decide { commit: true }) => (
+            Committed,
+            "A participant must follow the coordinator's decision, even if a decision to abort \
+                         arrives before `prepare`. (1.3)",
+        ),
+        (Working | Ready, Call::Decide { commit: false }) => (
+            Aborted,
+            "A participant must follow the coordinator's decision, even if a decision to abort arrives \
+                       before `prepare`. (1.3)",
+        ),
         (Working, _) => return Ok(()),
         (Ready, _) => (
             Ready,
-            "a participant that has voted yes waits for the decision (1.3)",
+            "A participant that has voted yes must stay `Ready` until it is told the decision, even after \
+             timeouts and restarts. (1.3)",
         ),
-        (Committed | Aborted, _) => (before, "an outcome is final (1.3)"),
+        (Committed | Aborted, _) => (
+            before,
+            "Once a participant has committed or aborted, its state must never change again. (1.3)",
+        ),
     };
     let state = participant.state();
     if state == expected {
@@ -167,7 +176,8 @@ impl Transaction {
         let states = self.participants;
         if states.contains(&Committed) && states.contains(&Aborted) {
             return Err(format!(
-                "the participants are {states:?}, expected the same outcome for all: a yes is binding (1.3)"
+                "the participants are {states:?}, expected the same outcome for all. A participant that has \
+                 voted yes must wait for the decision and follow it. (1.3)"
             ));
         }
         let outcome = match self.decision {
@@ -176,8 +186,8 @@ impl Transaction {
         };
         match (0..3).find(|&at| self.told[at] && states[at] != outcome) {
             Some(at) => Err(format!(
-                "the participants are {states:?}, expected {outcome:?} for participant {at}: a participant follows the \
-                 decision (1.3)"
+                "the participants are {states:?}, expected {outcome:?} for participant {at}. A participant must \
+                 follow the coordinator's decision. (1.3)"
             )),
             None => Ok(()),
         }
@@ -247,7 +257,7 @@ fn whatever_comes_in_whatever_order_they_have_one_outcome() {
     match covered {
         Ok(covered) => println!("{covered}"),
         Err(way) => panic!(
-            "{}. No shorter run leads there.\n{}",
+            "{}\nNo shorter run leads to this failure.\n{}",
             way.message,
             picture(&way.steps)
         ),

@@ -29,8 +29,8 @@ impl Side<Call> for Member {
                     // It may repeat its yes, or say that it has aborted since: the coordinator has decided.
                     view.open("prepare()");
                 } else {
-                    let rule =
-                        "yes if it is able and has not aborted, and the same answer again (1.3)";
+                    let rule = "A participant votes yes if it is able to commit and has not aborted. A repeated \
+                         `prepare` must get the same answer as the first. (1.3)";
                     view.equal("prepare()", vote, rule);
                 }
                 self.has_said_yes |= vote == ParticipantVote::VoteCommit;
@@ -43,10 +43,16 @@ impl Side<Call> for Member {
         }
         let rule = match before {
             ParticipantState::Working => {
-                "a yes makes it Ready; a no, a timeout and a decision to abort make it Aborted (1.3)"
+                "A `Working` participant becomes `Ready` when it votes yes. It becomes `Aborted` when it votes \
+                 no, times out or is told to abort. (1.3)"
             }
-            ParticipantState::Ready => "after a yes only the coordinator decides (1.3)",
-            _ => "an outcome is final (1.3)",
+            ParticipantState::Ready => {
+                "A participant that has voted yes stays `Ready` until it is told the coordinator's decision, and \
+                 then follows that decision. (1.3)"
+            }
+            _ => {
+                "Once a participant has committed or aborted, its state must never change again. (1.3)"
+            }
         };
         view.equal("state()", self.participant.state(), rule);
     }

@@ -24,7 +24,8 @@ fn the_log_says_what_begins_and_what_has_ended() {
                 return Step::Open;
             }
             let name = "the log, with [actions] between the events,";
-            let rule = "the table says which event is logged before and after an action (1.7)";
+            let rule = "A saga logs a `Started` event right before each action or compensation, and its outcome \
+                        right after it. An action that times out gets no outcome. (1.7)";
             right.equal(name, format_args!("{}", text(&expected.diary)), rule);
             found.equal(name, format_args!("{}", text(&shown.diary)), rule);
             Step::Compare
@@ -65,8 +66,8 @@ fn each_saga_has_a_state_of_its_own() {
                 stored.expect("the store is in memory");
                 for saga in SAGAS.into_iter().chain(["other"]) {
                     let name = format!("rebuild_state() of {saga} after {last} of {}", last.saga);
-                    let rule =
-                        "how far this saga has progressed: events of others do not count (1.6)";
+                    let rule = "`rebuild_state` must report how far the given saga has progressed, ignoring the events \
+                         of other sagas. (1.6)";
                     let expected = reference::rebuild_state(&known, saga);
                     let shown = rebuild_state(&told, saga);
                     let part = |part: &str| format!("{part} in {name}");
@@ -99,7 +100,7 @@ fn each_saga_has_a_state_of_its_own() {
                 }
             }
             let shown = store.events().into_iter().map(submission_side::neutral);
-            let rule = "all events of all sagas, in the order in which they were appended (1.2)";
+            let rule = "The store must keep every event of every saga, in the order in which they were appended. (1.2)";
             right.equal("SagaEventStore::events()", &events, rule);
             found.equal("SagaEventStore::events()", shown.collect::<Vec<_>>(), rule);
             Step::Compare
@@ -109,7 +110,7 @@ fn each_saga_has_a_state_of_its_own() {
 
 #[test]
 fn the_store_keeps_every_event() {
-    let rule = "all events of all sagas, in the order in which they were appended (1.2)";
+    let rule = "The store must keep every event of every saga, in the order in which they were appended. (1.2)";
     let started = |saga: usize| SagaEvent::StepStarted {
         saga_id: saga.to_string(),
         step: String::new(),
@@ -134,7 +135,7 @@ fn the_store_keeps_every_event() {
             &format!("`done` of saga {saga} of {MANY}, which has started a step"),
             done,
             vec![String::new()],
-            "it may have taken effect (1.6)",
+            "A step that has started may have taken effect, so `rebuild_state` must list it in `done`. (1.6)",
         );
     }
     let store = Arc::new(SagaEventStore::default());

@@ -13,15 +13,17 @@ use crate::{SagaError, SagaEventStore, SagaOrchestrator};
 testbed::sides!(pub(super) "sagas_side.rs");
 
 fn show(ran: Ran, view: &mut View) {
-    let rule = "the failure, Log if the log fails, or Timeout if resume has to compensate (1.6)";
+    let rule = "A saga returns `Ok` if all steps succeed, or else the failed step's error. It returns `Log` if \
+                the log fails, and `Timeout` if `resume` has to compensate. (1.6)";
     match &ran.result {
         Some(result) => view.equal(ran.made, result, rule),
-        None => view.equal(ran.made, format_args!("without end"), rule),
+        None => view.equal(ran.made, format_args!("a call that never returns"), rule),
     }
     let actions = text(&ran.actions());
-    let rule = "what has taken effect, or may have, is compensated, the last step first (1.6)";
+    let rule = "A saga runs its steps in order. After a failure, it compensates every step that took effect or \
+                may have, in reverse order. (1.6)";
     view.equal("the list of actions", format_args!("{actions}"), rule);
-    let rule = "there is a pause before each retry of a compensation (1.6)";
+    let rule = "The orchestrator must pause before each retry of a compensation. (1.6)";
     let retries = ran.retries_without_pause;
     view.equal("the number of retries without a pause", retries, rule);
 }
@@ -101,7 +103,7 @@ fn a_crash_after_any_event_leaves_all_or_nothing() {
             if let Some(Err(broken)) = sagas.apply(call).map(|ran| sagas.all_or_none(&ran)) {
                 let end = &broken.found[broken.found.len().saturating_sub(120)..];
                 panic!(
-                    "with 300 steps, after {:?}: {} ends with {end}, expected {}: {}",
+                    "with 300 steps, after {:?}: {} ends with {end}, expected {}. {}",
                     &calls[..=at],
                     broken.what,
                     broken.expected,
@@ -143,10 +145,10 @@ async fn a_compensation_is_repeated_until_it_succeeds() {
     let undone = undone.lock().expect("no test panics here").clone();
     check(
         undone == ["hotel", "flight"],
-        "the successful compensations when that of the hotel fails for two hours, with every kind of error",
+        "the compensations that succeeded, when the hotel's compensation fails for two hours with every kind of error",
         &undone,
         &format!(
-            "[\"hotel\", \"flight\"] before execute returns {result:?}: a compensation is retried until it succeeds (1.6)"
+            "[\"hotel\", \"flight\"] before execute returns {result:?}. A compensation must be retried until it succeeds. (1.6)"
         ),
     );
 }

@@ -120,8 +120,9 @@ impl Transaction {
         };
         let ends = &ends[..if dead < 3 { 2 } else { 3 }];
         Err(format!(
-            "{} when the participants are {:?}, and the survivors end as {ends:?}{restarted}, expected one outcome: \
-             the one that a participant had before, if any had one",
+            "{} when the participants are {:?}, and the survivors end as {ends:?}{restarted}. All participants \
+             must reach the same outcome, and if one had already committed or aborted, it must be that outcome. \
+             (1.5)",
             crash_text(dead),
             self.states
         ))
@@ -187,7 +188,7 @@ fn the_survivors_agree_whenever_the_coordinator_dies() {
     match covered {
         Ok(covered) => println!("{covered}"),
         Err(way) => panic!(
-            "{}. No shorter run leads there.\n{}",
+            "{}\nNo shorter run leads to this failure.\n{}",
             way.message,
             picture(start, &way.steps)
         ),
@@ -212,7 +213,8 @@ fn one_late_message_splits_them() {
         states == right,
         done,
         &states,
-        "[Committed, Committed, Aborted]: each decides by what it knows, which is why databases use two phases",
+        "[Committed, Committed, Aborted]. A participant that reaches no other decides from its own state: it \
+         commits only if it has received `pre_commit`. (1.5)",
     );
 }
 

@@ -47,7 +47,8 @@ impl Side<Call> for Member {
                 if is_open(self.can_commit) {
                     view.open("can_commit()");
                 } else {
-                    let rule = "whether it is able, and the same answer again (1.5)";
+                    let rule = "`can_commit` returns true if the participant is able to commit and has not \
+                                aborted. A repeated request must get the same answer. (1.5)";
                     view.equal("can_commit()", answer, rule);
                 }
                 self.can_commit |= answer;
@@ -57,7 +58,8 @@ impl Side<Call> for Member {
                 if is_open(self.has_accepted) {
                     view.open("pre_commit()");
                 } else {
-                    let rule = "true after can_commit, unless it has aborted, and the same answer again (1.5)";
+                    let rule = "`pre_commit` returns true if the participant said yes to `can_commit` and has \
+                                not aborted. A repeated request must get the same answer. (1.5)";
                     view.equal("pre_commit()", answer, rule);
                 }
                 self.has_accepted |= answer;
@@ -81,7 +83,8 @@ impl Side<Call> for Member {
             }
             Call::Restart => self.participant = ThreePhaseParticipant::restore(before),
         }
-        let rule = "each phase requires the one before, and a timeout decides by the table (1.5)";
+        let rule = "Each phase requires the one before. On a timeout, a participant adopts any known outcome; \
+                    otherwise it commits only if it or one it reaches is `PreCommitted`. (1.5)";
         view.equal("state()", self.participant.state(), rule);
     }
 }

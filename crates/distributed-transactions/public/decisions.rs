@@ -214,7 +214,7 @@ async fn the_log_comes_before_the_message() {
     assert_eq!(
         (result, heard.last()),
         (Err(TwoPCError::Aborted), Some(&Abort)),
-        "`execute` should send an abort even if it cannot be logged: it needs no record"
+        "`execute` should send an abort even if it cannot be logged, because an abort needs no record"
     );
 }
 

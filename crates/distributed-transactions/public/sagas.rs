@@ -21,7 +21,7 @@ async fn the_steps_run_in_their_order() {
     assert_eq!(
         saga.execute().await,
         Ok(()),
-        "the saga should succeed: each of its steps does"
+        "the saga should succeed, because all of its steps succeed"
     );
     assert_eq!(
         *executed.lock().expect("no test panics here"),

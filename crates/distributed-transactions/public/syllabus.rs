@@ -106,12 +106,12 @@ async fn sagas_that_succeed_compensate_nothing() {
     assert_eq!(
         saga.execute().await,
         Ok(()),
-        "the saga should succeed: its only step does"
+        "the saga should succeed, because its only step succeeds"
     );
     assert_eq!(
         *calls.lock().expect("no test panics here"),
         ["action1"],
-        "the action should run once, and its compensation never"
+        "the action should run once, and its compensation should not run"
     );
 }
 
