@@ -71,7 +71,12 @@ fn answer_of_no_state(
         let changing = &owned;
         scope.spawn(move || {
             for turn in turns {
-                change(&mut changing.write().expect("no look panics"), turn);
+                change(
+                    &mut changing
+                        .write()
+                        .expect("a read of the ring should not panic"),
+                    turn,
+                );
                 if done.send(()).is_err() {
                     break;
                 }
@@ -91,17 +96,20 @@ fn answer_of_no_state(
             drop(closed);
             let before = looks.load(Ordering::SeqCst);
             until(|| looks.load(Ordering::SeqCst) > before || reader.is_finished());
-            go.send(turn).expect("the writer waits for its turn");
+            go.send(turn)
+                .expect("the writing thread should be waiting for its turn");
             // While a writer waits, std lets no further reader in.
             until(|| matches!(owned.try_read(), Err(TryLockError::WouldBlock)));
             // The reader now comes to its next lock, and waits.
             thread::sleep(2 * one_look);
             let _closed = lock(&gate);
             drop(guard);
-            changed.recv().expect("a change does not panic");
+            changed
+                .recv()
+                .expect("a change to the ring should not panic");
         }
         enough.store(true, Ordering::SeqCst);
-        reader.join().expect("a look does not panic")
+        reader.join().expect("a read of the ring should not panic")
     })
 }
 
@@ -124,7 +132,10 @@ fn check_one_state(
 ) {
     let owned = Arc::new(RwLock::new((states.start)()));
     for (turn, state) in [(0, 1), (1, 0)] {
-        (states.change)(&mut owned.write().expect("no look panics"), turn);
+        (states.change)(
+            &mut owned.write().expect("a read of the ring should not panic"),
+            turn,
+        );
         let seen = look(&SharedRing::from(Arc::clone(&owned)));
         let action = format!("{what} of a shared ring with {}", states.names[state]);
         check(&action, seen, &answers[state], rule);
@@ -132,8 +143,9 @@ fn check_one_state(
     if let Some(seen) = answer_of_no_state((states.start)(), states.change, look, answers) {
         let ([one, other], [first, second]) = (states.names, answers);
         panic!(
-            "{what}, while another thread switches the ring between {one} and {other}: got [{seen}], \
-             expected [{first}] or [{second}]: each call takes the lock once, and sees one state of the ring (1.15)"
+            "{what}, while another thread switches the ring between {one} and {other}: got [{seen}], expected \
+             [{first}] or [{second}]. Each call must take the lock only once, so that it sees a single state of \
+             the ring. (1.15)"
         );
     }
 }
@@ -179,7 +191,7 @@ fn statistics_are_of_one_state() {
         "a: 1100, b: not listed".to_string(),
         format!("a: {}, b: {of_b}", 1_100 - of_b),
     ];
-    let rule = "each member with the number of keys that it is the primary of (1.5, 1.14)";
+    let rule = "The statistics must list every member with the number of keys for which it is the primary. (1.5, 1.14)";
     check_one_state(
         "distribution_stats() for 1,100 keys",
         &B_COMES_AND_GOES,
@@ -208,7 +220,7 @@ pub(super) fn rounded(fraction: f64) -> String {
 fn a_simulation_is_of_one_state() {
     let sample = keys(60);
     let new = node("new", 1);
-    let rule = "the fraction of the keys whose primary would change (1.5, 1.13)";
+    let rule = "A simulation must return the fraction of the keys, from 0.0 to 1.0, whose primary would change. (1.5, 1.13)";
     check_one_state(
         "simulate_add(new) for 60 keys",
         &B_COMES_AND_GOES,
@@ -252,7 +264,8 @@ fn the_list_of_the_members_is_of_one_state() {
         weights.collect::<Vec<String>>().join(", ")
     };
     let allowed = ["1", "2"].map(|weight| [weight; 8].join(", "));
-    let rule = "the members, as they were added last (1.4, 1.11)";
+    let rule = "The ring must reflect its current members. Adding a member again replaces it, so its new weight applies \
+         everywhere. (1.4, 1.11)";
     check_one_state("the weights in nodes()", &states, &look, &allowed, rule);
 
     let look = |shared: &SharedRing| {
@@ -293,7 +306,8 @@ fn of_two_threads_that_remove_a_node_one_moves_its_keys() {
                     remove()
                 };
                 let threads = [scope.spawn(together), scope.spawn(together)];
-                return threads.map(|thread| thread.join().expect("a removal does not panic"));
+                return threads
+                    .map(|thread| thread.join().expect("`remove_node` should not panic"));
             }
             let reading = owned.read();
             let other = scope.spawn(remove);
@@ -302,16 +316,20 @@ fn of_two_threads_that_remove_a_node_one_moves_its_keys() {
             drop(reading);
             let own = owned
                 .write()
-                .expect("a removal does not panic")
+                .expect("`remove_node` should not panic")
                 .remove_node("x");
-            [own.len(), other.join().expect("a removal does not panic")]
+            [
+                own.len(),
+                other.join().expect("`remove_node` should not panic"),
+            ]
         });
         moved.sort_unstable();
         check(
             "the sizes of the sets returned to two threads that remove x at the same time",
             format!("{} and {}", moved[0], moved[1]),
             "0 and 20",
-            "x has 20 positions, and only one of the threads gets them (1.10, 1.15)",
+            "If two threads remove the same node at once, only one of them may get its positions (here 20). The \
+             other must get an empty set. (1.10, 1.15)",
         );
     }
 }

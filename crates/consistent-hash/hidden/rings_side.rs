@@ -46,7 +46,7 @@ impl Ring {
         };
         if self.shown.contains(&Shown::Forecast) {
             let moving = self.ring.simulate_add(&node, &self.keys);
-            let rule = "the fraction of the keys whose primary would change (1.13)";
+            let rule = "A simulation must return the fraction of the keys, from 0.0 to 1.0, whose primary would change. (1.13)";
             if has_primaries {
                 view.near(
                     "simulate_add() of this node, before it was added,",
@@ -59,7 +59,7 @@ impl Ring {
         let moved = self.ring.add_node(node);
         // The result for a member is not graded.
         if is_new {
-            let rule = "the positions of the new node (1.9)";
+            let rule = "`add_node` must return all the positions of the new node. (1.9)";
             self.show_moved("add_node()", &id, moved, rule, view);
         }
     }
@@ -87,7 +87,8 @@ impl Ring {
     fn show_found(&self, found: Option<LookupResult>, view: &mut View) {
         if self.shown.contains(&Shown::Primary) {
             let primary = found.as_ref().map(|found| &found.primary.id);
-            let rule = "the first position at or after the hash, of the current members, owns it (1.3 to 1.6)";
+            let rule = "A hash belongs to the member that has the first position at or after that hash. After the last \
+                 position, the ring wraps around to the first. (1.3 to 1.6)";
             view.text(
                 "the primary",
                 primary.map_or("no node".to_string(), |id| format!("{id:?}")),
@@ -109,7 +110,8 @@ impl Ring {
                 .filter(|weight| **weight > 0)
                 .count()
                 .min(self.factor);
-            let rule = "the copies are on different nodes, as many as replication_factor says, or all if there are fewer (1.7)";
+            let rule = "The copies of a key must be on `replication_factor` different nodes. If fewer nodes have a \
+                 position on the ring, each of them holds one copy. (1.7)";
             view.equal(
                 format!("the number of missing copies, of {wanted},"),
                 wanted.saturating_sub(holders.len()),
@@ -134,8 +136,9 @@ impl Ring {
                     )
                 })
                 .collect();
-            let rule =
-                "the next distinct nodes clockwise, as many as replication_factor says (1.7, 1.8)";
+            let rule = "A lookup walks clockwise from the hash and takes each node once, until it has \
+                 `replication_factor` nodes or none is left. At a shared position, the smaller id comes first. \
+                 (1.7, 1.8)";
             view.equal("the number of copies", nodes.len(), rule);
             view.equal("the list of the primary and the replicas", nodes, rule);
         }
@@ -176,7 +179,7 @@ impl Side<Call> for Ring {
                 self.members.remove(id);
                 if self.shown.contains(&Shown::Forecast) {
                     let moving = self.ring.simulate_remove(id, &self.keys);
-                    let rule = "the fraction of the keys whose primary would change (1.13)";
+                    let rule = "A simulation must return the fraction of the keys, from 0.0 to 1.0, whose primary would change. (1.13)";
                     view.near(
                         "simulate_remove() of this node, before it was removed,",
                         moving,
@@ -185,7 +188,7 @@ impl Side<Call> for Ring {
                     );
                 }
                 let moved = self.ring.remove_node(id);
-                let rule = "the positions that the node had, and nothing for an unknown id (1.10)";
+                let rule = "`remove_node` must return the positions that the node had, or an empty set if no member has that id. (1.10)";
                 self.show_moved("remove_node()", id, moved, rule, view);
             }
             Call::Sample { count } => self.keys = keys(*count),
@@ -197,13 +200,14 @@ impl Side<Call> for Ring {
         if self.shown.contains(&Shown::Members) {
             let nodes = self.ring.nodes().into_iter();
             let nodes = nodes.map(|node| (&node.id, &node.address, node.weight));
-            let rule = "the members in ascending order of their ids, each as it was added last (1.4, 1.11)";
+            let rule = "`nodes()` must list the members in ascending order of id, each with the address and weight from \
+                 its latest `add_node`. (1.4, 1.11)";
             view.equal(
                 "nodes(), as (id, address, weight),",
                 nodes.collect::<Vec<_>>(),
                 rule,
             );
-            let rule = "the number of members (1.4)";
+            let rule = "`node_count()` must return the number of current members, including those of weight 0. (1.4)";
             view.equal("node_count()", self.ring.node_count(), rule);
         }
         if self.shown.contains(&Shown::Positions) {
@@ -221,18 +225,21 @@ impl Side<Call> for Ring {
                 !is_second
             });
             let points = positions(points.iter().map(|(position, id)| (*position, id.as_str())));
-            let rule = "`virtual_nodes * weight` positions of each member, ascending; a shared one is the smaller id's (1.4, 1.6, 1.8)";
+            let rule = "`ring_debug()` must list `virtual_nodes * weight` positions for each member, in ascending \
+                 order. A position that two nodes share belongs to the smaller id. (1.4, 1.6, 1.8)";
             view.equal("ring_debug()", format_args!("{points}"), rule);
         }
         if self.shown.contains(&Shown::Statistics) && !self.members.is_empty() {
             let stats = self.ring.distribution_stats(&self.keys);
             let counts: BTreeMap<_, _> = stats.keys_per_node.iter().collect();
-            let rule = "every member with the number of keys that it is the primary of (1.14)";
+            let rule = "The statistics must list every member with the number of keys for which it is the primary, even \
+                 if that number is 0. (1.14)";
             view.equal("keys_per_node", &counts, rule);
             let is_even = counts
                 .values()
                 .all(|count| Some(count) == counts.values().next());
-            let rule = "the deviation is 0 if all counts are equal, and greater otherwise (1.14)";
+            let rule = "The standard deviation must be 0 if all members have the same number of keys, and greater than \
+                 0 otherwise. (1.14)";
             let deviation = stats.standard_deviation;
             let shown = match is_even {
                 true if deviation.abs() < 1e-9 => "0".to_string(),
@@ -253,10 +260,11 @@ impl Side<Call> for Ring {
                         "the standard_deviation of {counts:?} is between half and twice {exact:.2}"
                     ),
                     is_even || (exact / 2.0..=exact * 2.0).contains(&deviation),
-                    "each formula of the standard deviation gives about this (1.14)",
+                    "You may use any formula for the standard deviation of the key counts, but all of them give \
+                     a result in this range. (1.14)",
                 );
                 let quotient = stats.standard_deviation / mean;
-                let rule = "it is the standard deviation divided by the mean (1.14)";
+                let rule = "The coefficient of variation is the standard deviation divided by the mean. (1.14)";
                 let name = "coefficient_of_variation - standard_deviation / mean";
                 view.near(name, stats.coefficient_of_variation - quotient, 1e-9, rule);
             }

@@ -72,7 +72,8 @@ fn a_key_belongs_to_the_next_position() {
         assert_eq!(
             found.as_deref(),
             Some(primary),
-            "{hash:#x} should belong to the first position at or after it, around the circle: b is at {b:#x}, a at {a:#x}"
+            "{hash:#x} should belong to the first position at or after it, wrapping around at the end of the \
+             ring: b is at {b:#x}, and a is at {a:#x}"
         );
     }
 }
@@ -87,7 +88,8 @@ fn the_smaller_id_owns_a_shared_position() {
             assert_eq!(
                 holders(&ring, "chai"),
                 [smaller, greater],
-                "of two nodes at the same position, the walk should meet the smaller id first; added were {ids:?}"
+                "when two nodes share a position, the walk should meet the smaller id first; the nodes were \
+                 added in the order {ids:?}"
             );
             ring.remove_node(leaves);
             assert_eq!(
@@ -120,7 +122,7 @@ fn a_newcomer_moves_keys_at_its_positions_and_a_leaver_too() {
             assert_eq!(
                 (ring.remove_node(unknown), ring.node_count()),
                 (HashSet::new(), others.len()),
-                "after c has left, removing {unknown:?} should move nothing, and keep {others:?}"
+                "after c has left, removing {unknown:?} should return an empty set and leave the members {others:?} in the ring"
             );
         }
     }
@@ -180,7 +182,7 @@ fn the_weight_multiplies_the_positions() {
         assert_eq!(
             ring.lookup("chai").is_some(),
             weight > 0,
-            "a lookup should find a node exactly if one has a position; the only node has weight {weight}"
+            "a lookup should find a node if and only if some node has a position; the only node has weight {weight}"
         );
         assert_eq!(
             ring.ring_debug(),
@@ -197,7 +199,7 @@ fn the_walk_skips_machines_that_have_a_copy() {
     assert_eq!(
         holders(&ring, "assam"),
         ["a", "c", "b"],
-        "the walk from assam meets a, a, c, and then b at the start of the circle"
+        "the walk from assam meets a, a, c and then, after wrapping around, b; it should take each machine once"
     );
     assert_eq!(
         holders(&ring, "chai"),
@@ -221,7 +223,9 @@ fn each_copy_is_on_another_machine_while_there_are_enough() {
             assert_eq!(
                 [holders.len(), distinct.len()],
                 [copies.min(machines); 2],
-                "the copies of {key} and their machines, with {copies} copies and {machines} nodes that are not drained; got {holders:?}"
+                "with a replication factor of {copies} and {machines} nodes that are not drained, {key} should \
+                 have as many copies as possible up to that factor, each on a different one of those nodes; got \
+                 {holders:?}"
             );
         }
     }
@@ -240,7 +244,7 @@ fn the_arcs_that_move_end_at_the_node_that_joins_or_leaves() {
     assert_eq!(
         holders(&ring, "chai"),
         ["d"],
-        "chai lies in the arc that ends at d#1"
+        "chai should move to d, because it lies in the arc that ends at d#1"
     );
     assert_eq!(
         ring.remove_node("d"),
@@ -250,7 +254,7 @@ fn the_arcs_that_move_end_at_the_node_that_joins_or_leaves() {
     assert_eq!(
         holders(&ring, "chai"),
         ["c"],
-        "without d, the next position after chai is c#1 again"
+        "chai should return to c: without d, the next position after chai is c#1 again"
     );
 }
 

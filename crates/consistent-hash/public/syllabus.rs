@@ -36,7 +36,10 @@ fn test_basic_lookup() {
     for member in &members {
         ring.add_node(member.clone());
     }
-    let primary = ring.lookup("my_key").expect("there are two nodes").primary;
+    let primary = ring
+        .lookup("my_key")
+        .expect("the lookup should find a node, because the ring has two")
+        .primary;
     assert!(
         members.contains(&primary),
         "the primary should be one of the two members; got {primary:?}"
@@ -49,7 +52,7 @@ fn test_consistent_lookup() {
     let ring = ring(100, 3, 5);
     let primary = || {
         ring.lookup("consistent_key")
-            .expect("there are five nodes")
+            .expect("the lookup should find a node, because the ring has five")
             .primary
             .id
     };
@@ -75,7 +78,7 @@ fn test_minimal_redistribution() {
 fn test_replication_different_nodes() {
     let found = ring(100, 3, 5)
         .lookup("test_key")
-        .expect("there are five nodes");
+        .expect("the lookup should find a node, because the ring has five");
     let mut ids: HashSet<_> = found.replicas.into_iter().map(|node| node.id).collect();
     ids.insert(found.primary.id);
     assert_eq!(
