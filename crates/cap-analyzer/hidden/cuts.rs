@@ -40,22 +40,35 @@ fn partition_calls() -> BoxedStrategy<Vec<Call>> {
 fn show(made: &Made<'_>, view: &mut View) {
     let result = made.outcome.text();
     let rule = match made.call {
-        Call::ReachableFrom(_) => "the nodes that answer, the asking one included (1.5)",
-        Call::GivesUp(_) => "the property that is missing in the name (1.2)",
-        Call::CheckConsistency(_) => "the versions of all replicas, read directly (1.5)",
+        Call::ReachableFrom(_) => {
+            "`reachable_from` must list the nodes that answer, in order, including the node that asks. (1.5)"
+        }
+        Call::GivesUp(_) => {
+            "A system gives up the one property of CAP whose letter is missing from its name. (1.2)"
+        }
+        Call::CheckConsistency(_) => {
+            "`check_consistency` must read every replica directly, without messages, and report each node's \
+             version and whether they all agree. (1.5)"
+        }
         Call::Read {
             level: Eventual, ..
-        } => "the client's own node answers an Eventual read (1.6)",
+        } => {
+            "An `Eventual` read returns whatever the client's own node has, and is never refused. (1.6)"
+        }
         Call::Write { .. } if made.before.classification == AP => {
-            "an AP system accepts every write (1.5)"
+            "An AP system must accept every write, even during a partition. (1.5)"
         }
         _ => made.strong_rule(),
     };
     view.equal("the result", format_args!("{result}"), rule);
     let is_available = made.before.classification == AP;
     let rule = match made.call {
-        Call::HealPartition => "all replicas store the newest record of each key (1.5)",
-        Call::Write { .. } if is_available => "an AP system sends it to all that it reaches (1.5)",
+        Call::HealPartition => {
+            "`heal_partition` must make every replica store the newest record of each key. (1.5)"
+        }
+        Call::Write { .. } if is_available => {
+            "An AP system must store a write at the client's node and send it to every node that it can reach. (1.5)"
+        }
         _ => return,
     };
     for key in KEYS {
@@ -90,7 +103,7 @@ fn partitions_agree_with_the_reference_and_work_with_300_nodes() {
         "node-1 is cut off: reachable_from(node-300)",
         &reached,
         &side,
-        "the nodes that answer, in their order (1.5)",
+        "`reachable_from` must list the nodes that answer, in order, including the node that asks. (1.5)",
     );
     system.client_at("node-100");
     let _ = block_on(system.write("tea", vec![1]));
@@ -103,7 +116,7 @@ fn partitions_agree_with_the_reference_and_work_with_300_nodes() {
         "a write that reaches 299 nodes: the versions in check_consistency()",
         copies,
         299,
-        "an AP system sends it to all that it reaches (1.5)",
+        "An AP system must store a write at the client's node and send it to every node that it can reach. (1.5)",
     );
 }
 
@@ -139,21 +152,24 @@ fn refusal_breach((): &mut (), made: &Made<'_>) -> Option<BrokenRule> {
     let (needed, rule) = match (made.before.classification, made.call) {
         (CP, Call::Write { .. }) => (
             w.max(to_find_writes),
-            "a CP system serves clients that reach enough nodes (1.5)",
+            "A CP system must serve a client that can reach enough nodes, even during a partition. (1.5)",
         ),
         // A read stores what it returns at W nodes.
         (CP, _) => (
             r.max(w).max(to_find_writes),
-            "a CP system serves clients that reach enough nodes (1.5)",
+            "A CP system must serve a client that can reach enough nodes, even during a partition. (1.5)",
         ),
-        (AP, Call::Write { .. }) => (0, "an AP system accepts every write (1.5)"),
+        (AP, Call::Write { .. }) => (
+            0,
+            "An AP system must accept every write, even during a partition. (1.5)",
+        ),
         (AP, _) => (
             nodes,
-            "an AP system needs all nodes for a strong read (1.5)",
+            "In an AP system, a strong read needs answers from all nodes. It must succeed if they all answer. (1.5)",
         ),
         (CA, _) => (
             nodes,
-            "a CA system needs all nodes for a strong operation (1.5)",
+            "A CA system must serve a write or a strong read if all nodes answer, and refuse it otherwise. (1.5)",
         ),
     };
     let is_served = result.is_ok();
@@ -223,7 +239,8 @@ fn healing_breach((): &mut (), made: &Made<'_>) -> Option<BrokenRule> {
                 what: "a replica's record".to_owned(),
                 found: format!("{found:?} under {key:?} at node-{node}"),
                 expected: format!("{newest:?}"),
-                rule: "all replicas store the newest record of each key, with its causes (1.5)",
+                rule: "`heal_partition` must make every replica store the newest record of each key, together with \
+                     its causes. (1.5)",
             })
         })
     })
@@ -244,6 +261,6 @@ fn check_healing() {
         "heal_partition(): the number of node-2's keys at node-1",
         healed,
         MANY,
-        "all replicas store each key (1.5)",
+        "`heal_partition` must make every replica store the newest record of each key, however many keys there are. (1.5)",
     );
 }

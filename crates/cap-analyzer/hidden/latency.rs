@@ -25,7 +25,8 @@ fn latency_calls() -> BoxedStrategy<Vec<Call>> {
 
 fn show(made: &Made<'_>, view: &mut View) {
     if let Outcome::Text(behavior) = made.outcome {
-        let rule = "PA for an AP system, else PC; EC if the quorums overlap, else EL (1.7)";
+        let rule = "The first half of the behavior is `PA` for an AP system and `PC` for any other. The second half is \
+             `EC` if the quorums overlap and `EL` if they do not. (1.7)";
         view.equal("the result", format_args!("{behavior}"), rule);
     }
     let Outcome::Result(result) = made.outcome else {
@@ -53,15 +54,17 @@ fn show(made: &Made<'_>, view: &mut View) {
     let is_write = matches!(made.call, Call::Write { .. });
     let milliseconds = found.latency.as_secs_f64() * 1000.0;
     let rule = if is_strong_read {
-        "a strong read waits only for the answers that it needs, and for a second round only if fewer than W of them have \
-         the newest record; the client's own node answers at once (1.4, 1.7)"
+        "A strong read waits only for the answers that it needs, and for a write-back only if fewer than W of \
+         them have the newest record. The client's own node answers at once. (1.4, 1.7)"
     } else if !is_write {
-        "the client's own node answers at once; if it lacks what the client must see, the nearest node that has it (1.6, 1.7)"
+        "The client's own node answers a weaker read at once. If that node lacks what the client must see, the \
+         read waits only for the nearest node that has it. (1.6, 1.7)"
     } else if before.classification == AP {
-        "an AP system writes at the client's own node, which answers at once (1.5, 1.7)"
+        "A write in an AP system takes no time, because it waits only for the client's own node, which answers \
+         at once. (1.5, 1.7)"
     } else {
-        "a write waits for the answers that it needs, and then until W nodes have stored it; the client's own node \
-         answers at once (1.4, 1.7)"
+        "A write waits only for the answers that it needs, and then until W nodes have stored the record. The \
+         client's own node answers at once. (1.4, 1.7)"
     };
     if is_usual && (is_write || is_synchronised) {
         view.equal(name, milliseconds, rule);

@@ -59,19 +59,19 @@ fn quorums_agree_with_the_reference() {
         lockstep_with(calls, |call, right, found| {
             match *call {
                 Call::IsStronglyConsistent { n, w, r } => {
-                    let rule = "R + W > N, with both sizes from 1 to N (1.3)";
+                    let rule = "Quorums are strongly consistent if R + W > N, and both R and W are between 1 and N. (1.3)";
                     let expected = reference::QuorumConfig { n, w, r }.is_strongly_consistent();
                     right.equal("the result", expected, rule);
                     let result = QuorumConfig { n, w, r }.is_strongly_consistent();
                     found.equal("the result", result, rule);
                 }
                 Call::Strong(n) => {
-                    let rule = "two equal quorums, the smallest that overlap (1.3)";
+                    let rule = "`strong(n)` must return the smallest read and write quorums that are equal in size and overlap. (1.3)";
                     right.equal("the result", reference::QuorumConfig::strong(n), rule);
                     found.equal("the result", QuorumConfig::strong(n), rule);
                 }
                 Call::Available(n) => {
-                    let rule = "reads and writes wait for one node (1.2)";
+                    let rule = "With `available(n)`, reads and writes wait for only one node, so R and W are both 1. (1.2)";
                     right.equal("the result", reference::QuorumConfig::available(n), rule);
                     found.equal("the result", QuorumConfig::available(n), rule);
                 }

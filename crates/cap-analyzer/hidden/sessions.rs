@@ -98,24 +98,31 @@ fn show(made: &Made<'_>, view: &mut View) {
     if !is_strong {
         let is_write = matches!(made.call, Call::Write { .. });
         let rule = match made.call {
-            Call::Write { .. } => "an AP system accepts every write (1.5)",
+            Call::Write { .. } => {
+                "An AP system must accept every write, even during a partition. (1.5)"
+            }
             Call::Read {
                 level: Eventual, ..
-            } => "the client's own node answers an Eventual read (1.6)",
+            } => {
+                "An `Eventual` read returns whatever the client's own node has, and is never refused. (1.6)"
+            }
             _ if found.is_none() => {
-                "no node that answers has what this client must see at this level (1.6)"
+                "A weaker read must fail with `PartitionUnavailable` if no reachable node has what the client \
+                 must see at this level. (1.6)"
             }
             _ => {
-                "the client's own node answers, unless it lacks what this client must see at this level; then another does (1.6)"
+                "The client's own node answers a weaker read. If it lacks what the client must see at this \
+                 level, the nearest node that has it must answer instead. (1.6)"
             }
         };
         view.text("the result", made.outcome.text(), rule);
         let rule = match is_write {
             true => {
-                "it has the client's node, and this count or a greater one: above the record there, above what the \
-                 client has read and its causes, and with monotonic_writes above its earlier writes (1.2, 1.6)"
+                "A write's version names the client's node. Its count may exceed the one shown, but must be \
+                 above that node's record, what the client has read, the causes of those reads and, with \
+                 `monotonic_writes`, the client's earlier writes. (1.2, 1.6)"
             }
-            false => "the version of the value that is returned (1.2)",
+            false => "A read must report the version of the value that it returns. (1.2)",
         };
         view.text(
             "its version",
@@ -138,7 +145,8 @@ fn show(made: &Made<'_>, view: &mut View) {
             format!("{{{}}}", causes.collect::<Vec<_>>().join(", "))
         })
         .collect();
-    let rule = "what its writer had seen of other keys, and the causes of that (1.6)";
+    let rule = "A record's `causes` must list the versions of other keys that its writer had seen, and the causes of \
+         those versions too. (1.6)";
     let shown = match causes.is_empty() {
         true => format!("missing: no node has a record with the returned {version:?}"),
         false => Vec::from_iter(causes).join(" and "),
@@ -290,11 +298,14 @@ fn older_breach(clients: &mut Clients, made: &Made<'_>) -> Option<BrokenRule> {
         let knowledge = clients.known.entry(client).or_default();
         let floor = knowledge.floor(key, level);
         let rule = if knowledge.written.get(key) == floor.as_ref() {
-            "the client has written that value; read_your_writes, and each level from Causal on, allow nothing older (1.6)"
+            "The client has written the expected value. With `read_your_writes`, or at `Causal` and stronger \
+             levels, it must not read anything older. (1.6)"
         } else if knowledge.read.get(key) == floor.as_ref() {
-            "the client has read that value; monotonic_reads, and each level from Causal on, allow nothing older (1.6)"
+            "The client has already read the expected value. With `monotonic_reads`, or at `Causal` and stronger \
+             levels, it must not read anything older. (1.6)"
         } else {
-            "that value is a cause of a record that the client has read; each level from Causal on allows nothing older (1.6)"
+            "The expected value is a cause of a record that the client has read. At `Causal` and stronger \
+             levels, the client must not read anything older. (1.6)"
         };
         breach = (found.version < floor).then(|| BrokenRule {
             what: "the result".to_owned(),
@@ -389,7 +400,7 @@ fn long_sessions_forget_nothing() {
                 !is_older,
                 &done,
                 &found,
-                "an error: a client does not read an older state than it has seen (1.6)",
+                "an error, because a client must not read an older state than it has already seen (1.6)",
             );
         }
     }
@@ -411,16 +422,18 @@ fn lost_breach(clients: &mut Clients, made: &Made<'_>) -> Option<BrokenRule> {
         let floor = stored.max(seen.get(key)).copied();
         let rule = match stored == floor.as_ref() {
             true => {
-                "with monotonic_writes, a write is newer than the client's earlier ones, also those without an answer (1.6)"
+                "With `monotonic_writes`, a write must get a higher version than the client's earlier writes to \
+                 that key, including those that got no answer. (1.6)"
             }
             false => {
-                "a write is newer than what the client has read, and than the causes of that (1.6)"
+                "A write must get a higher version than any version of that key that the client has read, or \
+                 that is a cause of something it has read. (1.6)"
             }
         };
         breach = (Some(version) <= floor).then(|| BrokenRule {
             what: "the write's version".to_owned(),
             found: text(Some(version)),
-            expected: format!("one above that of {}", clients.describe(key, floor)),
+            expected: format!("a version above that of {}", clients.describe(key, floor)),
             rule,
         });
     }
@@ -517,7 +530,7 @@ fn needless_breach(clients: &mut Clients, made: &Made<'_>) -> Option<BrokenRule>
             what: "the result".to_owned(),
             found: made.outcome.text(),
             expected: format!("the value of node {node}, which answers and has what the client must see"),
-            rule: "a weaker read is refused only if no node that answers has what the client must see (1.6)",
+            rule: "A weaker read may be refused only if no reachable node has what the client must see. (1.6)",
         });
     }
     clients.note(made);

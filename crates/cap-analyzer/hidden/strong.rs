@@ -52,7 +52,7 @@ fn show(made: &Made<'_>, view: &mut View) {
     let (w, _) = made.before.quorums();
     let copies = made.replicas.iter();
     let copies = copies.filter(|(_, of, record)| of == key && record.version >= version);
-    let rule = "W nodes have a value before a client sees it (1.4)";
+    let rule = "At least W nodes must have stored a value before a write or a strong read returns it to the client. (1.4)";
     view.holds("W nodes have stored it", copies.count() >= w as usize, rule);
 }
 
@@ -125,7 +125,7 @@ fn register_breach(registers: &mut Registers, made: &Made<'_>) -> Option<BrokenR
                 "the refused value",
                 "stored by a node".to_owned(),
                 "stored by no node".to_owned(),
-                "a write that fails with QuorumNotMet never takes effect (1.4)",
+                "A write that fails with `QuorumNotMet` must never take effect, so no node may have stored its value. (1.4)",
             );
         }
         Err(_) => return None,
@@ -142,13 +142,14 @@ fn register_breach(registers: &mut Registers, made: &Made<'_>) -> Option<BrokenR
                 Some(version) => format!("{version:?}"),
                 None => format!("{:?}, and no node has stored its value", returned?),
             };
-            let expected = format!("one above {newest:?}, which {last} has");
-            let rule = "a write gets a version above all that it finds; otherwise the register keeps the older value (1.4)";
+            let expected = format!("a version above {newest:?}, which is the version of {last}");
+            let rule = "A write must get a higher version than any that it finds. Otherwise the nodes keep the older value. (1.4)";
             return breach("the version of the write", found, expected, rule);
         }
         if !is_write && !is_newer && value != *last {
-            let expected = format!("{last} or one with a greater version");
-            let rule = "once a write or a strong read has returned a value, no later read returns an older one (1.4)";
+            let expected = format!("{last}, or a value with a higher version");
+            let rule = "Once a write has succeeded or a strong read has returned a value, no later strong read may \
+                 return an older value. (1.4)";
             return breach("the result", made.outcome.text(), expected, rule);
         }
         if !is_newer {
@@ -195,12 +196,14 @@ fn majorities_meet_in_one_node(nodes: u32) {
             block_on(system.read_in(&mut session, &key, crate::ConsistencyLevel::Linearizable));
         if let (Ok(_), Ok(found)) = (written, found) {
             let done = format!(
-                "{nodes} nodes, of which the last has {key:?} already: its majority writes {} bytes there. Whether",
+                "The last of {nodes} nodes already has a record for {key:?}, and a client there writes {} bytes \
+                 to a majority. Whether",
                 value.len()
             );
-            let rule = "strong operations answer like a single register (1.4)";
+            let rule = "Strong operations must behave like a single register: a write replaces the old value, and the \
+                 next strong read returns the new one. (1.4)";
             check_eq(
-                &format!("{done} the other majority reads them"),
+                &format!("{done} a strong read from another majority returns those bytes"),
                 found.value.as_ref() == Some(&value),
                 true,
                 rule,
@@ -210,7 +213,7 @@ fn majorities_meet_in_one_node(nodes: u32) {
                 .look(nodes, &key)
                 .is_some_and(|record| record.value == value);
             check_eq(
-                &format!("{done} they have replaced the old record"),
+                &format!("{done} those bytes have replaced the old record at that node"),
                 stored,
                 true,
                 rule,

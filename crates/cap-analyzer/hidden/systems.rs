@@ -366,14 +366,22 @@ impl Made<'_> {
         };
         match (result, self.call) {
             (Err(CapError::PartitionUnavailable), _) => {
-                "enough nodes answer to find every write, but fewer than W can store the record (1.4)"
+                "If enough nodes answer to find every write, but fewer than W can store the record, the \
+                 operation must fail with `PartitionUnavailable`. (1.4)"
             }
             (Ok(_), Call::Read { .. }) => {
-                "enough nodes answer, so a strong read returns the newest record among their answers (1.4)"
+                "When enough nodes answer, a strong read must return the newest record among their answers. (1.4)"
             }
-            _ if !is_cp => "in an AP or CA system, a strong operation needs all nodes (1.5)",
-            (_, Call::Read { .. }) => "a read needs N - W + 1 answers, or R if that is more (1.4)",
-            _ => "a write needs N - W + 1 answers, or W if that is more (1.4)",
+            _ if !is_cp => {
+                "A strong operation in an AP or CA system needs answers from all nodes. With fewer, it fails \
+                 with `QuorumNotMet`. (1.5)"
+            }
+            (_, Call::Read { .. }) => {
+                "A strong read needs N - W + 1 answers, or R if that is more. With fewer, it fails with `QuorumNotMet`. (1.4)"
+            }
+            _ => {
+                "A write needs N - W + 1 answers, or W if that is more. With fewer, it fails with `QuorumNotMet`. (1.4)"
+            }
         }
     }
 

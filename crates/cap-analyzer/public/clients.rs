@@ -136,7 +136,9 @@ async fn a_small_write_quorum_means_asking_everybody() {
             assert_eq!(
                 [read.err(), written.err()],
                 [refusal(read_needs), refusal(write_needs)],
-                "the errors of a read and a write with W = {w} and R = {r}, when {got} of 5 nodes answer"
+                "with W = {w} and R = {r}, and {got} of 5 nodes answering, a read and a write should each fail \
+                 with `QuorumNotMet` only if they get fewer answers than they need (the read's error is shown \
+                 first)"
             );
         }
     }
@@ -196,7 +198,7 @@ async fn a_session_remembers_its_newest_read() {
     assert_eq!(
         read(&mut system, "tea", Linearizable).await,
         Ok("green".into()),
-        "nodes 1 and 2 have green"
+        "a strong read should return green, which nodes 1 and 2 have"
     );
     system.client_at("node-3");
     assert_eq!(
@@ -207,7 +209,7 @@ async fn a_session_remembers_its_newest_read() {
     assert_eq!(
         read(&mut system, "tea", Session).await,
         Err(CapError::PartitionUnavailable),
-        "the client has read green, and reaches only the older black"
+        "the read should be refused: the client has read green, and can now reach only the older value, black"
     );
     system.network().heal();
     assert_eq!(
@@ -265,7 +267,9 @@ async fn a_session_must_see_what_its_level_and_guarantees_say() {
             assert_eq!(
                 system.read_in(&mut ann, "tea", level).await.err(),
                 is_refused.then_some(CapError::PartitionUnavailable),
-                "a client with {guarantees:?} has {did} a value, and reads at {level:?}, cut off at an empty node"
+                "a client with {guarantees:?} has {did} a value, and now reads at {level:?} from an empty node \
+                 that is cut off; the read should be refused if and only if this level and these guarantees \
+                 require it to see that value"
             );
         }
     }
@@ -281,7 +285,8 @@ async fn a_session_restricts_strong_reads_too() {
         assert_eq!(
             read(&mut system, "tea", level).await,
             Err(CapError::PartitionUnavailable),
-            "the client has read {first:?} at node 1, and the majority that its {level:?} read reaches has nothing"
+            "the {level:?} read should be refused: the client has read {first:?} at node 1, and the majority \
+             that it now reaches has no value"
         );
     }
 }
@@ -318,8 +323,9 @@ async fn a_session_follows_causes_from_client_to_client() {
                 photo.as_deref(),
                 Ok("new") | Err(CapError::PartitionUnavailable)
             ),
-            "the new photo caused the question, and that the answer; after {level:?} reads of the answer and of an \
-             older comment, a `Causal` read should return the new photo or be refused; got {photo:?}"
+            "the new photo caused the question, and the question caused the answer; after {level:?} reads of the \
+             answer and of an older comment, a `Causal` read should return the new photo or be refused; got \
+             {photo:?}"
         );
     }
 }
@@ -337,7 +343,8 @@ async fn a_session_writes_above_what_it_has_read() {
         let _ = system.write("tea", "green".into()).await;
         assert!(
             version_at(&mut system, 1) > version_at(&mut system, 3),
-            "node 1 has missed black, which caused the cup; a client that has read {key:?} should write a newer tea there"
+            "node 1 has missed the tea black, which is a cause of the cup; when a client that has read {key:?} \
+             writes a tea at node 1, it should get a higher version than black"
         );
     }
 }
@@ -369,12 +376,12 @@ async fn a_session_orders_its_writes_key_by_key() {
     let first = system
         .write("tea", "black".into())
         .await
-        .expect("AP accepts every write");
+        .expect("an AP system should accept every write");
     system.client_at("node-1");
     let second = system
         .write("tea", "green".into())
         .await
-        .expect("AP accepts every write");
+        .expect("an AP system should accept every write");
     assert!(
         second.version > first.version,
         "the client's second write should be newer, although node 1 missed the first"
