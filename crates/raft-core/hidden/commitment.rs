@@ -25,7 +25,10 @@ fn an_entry_is_committed_when_a_majority_holds_it() {
                 ),
                 node.is_committed(1),
                 holders >= needed,
-                &format!("A majority of {size} is {needed}"),
+                &format!(
+                    "The leader commits an entry of its own term as soon as a majority holds it. A majority \
+                          of {size} is {needed}. (1.9)"
+                ),
             );
         }
     }
@@ -46,7 +49,8 @@ fn an_answer_counts_for_what_it_confirms_and_not_for_what_was_sent() {
         "commit_index after members 2 and 3 of 5 answered the first, empty heartbeat three times each",
         node.commit_index(),
         0,
-        "These answers confirm no entry; the message that carries entry 1 may be lost",
+        "The leader may count only the entries that an answer confirms. These answers confirm none, and the \
+         message with entry 1 may have been lost. (1.9)",
     );
     for _ in 0..3 {
         node.handle_append_entries_response(4, matches_up_to(2, 1));
@@ -55,7 +59,8 @@ fn an_answer_counts_for_what_it_confirms_and_not_for_what_was_sent() {
         "commit_index after member 4 confirmed entry 1 three times",
         node.commit_index(),
         0,
-        "Only that member and the leader hold the entry: 2 of 5",
+        "A member counts once, however often its answer arrives. Only member 4 and the leader hold the entry, \
+         and 2 of 5 are no majority. (1.9)",
     );
     let mut refused = leader(1, 3, &[1, 1], 3);
     refused.propose(command(3, 3));
@@ -66,14 +71,16 @@ fn an_answer_counts_for_what_it_confirms_and_not_for_what_was_sent() {
         "commit_index of a leader with the log [1, 1, 3] after a refusal, and a success with match 2",
         refused.commit_index(),
         0,
-        "No answer confirms entry 3",
+        "The leader may commit entry 3 only after a majority has confirmed it. Neither a refusal nor a success \
+         with match 2 confirms it. (1.9)",
     );
     node.handle_append_entries_response(5, matches_up_to(1, 1));
     check_eq(
-        "commit_index after an answer of member 5 from term 1",
+        "commit_index of a leader of term 2 after a late success that member 5 sent in term 1",
         node.commit_index(),
         0,
-        "An answer of an older term does not count in this one: the entry may be overwritten",
+        "The leader must ignore an answer from an older term, because the entry that it confirms may have been \
+         overwritten since. (1.3, 1.9)",
     );
 }
 
@@ -92,7 +99,8 @@ fn a_late_success_does_not_lower_the_match() {
          confirmed entry 2",
         node.commit_index(),
         2,
-        "match never falls because of a late success (1.8), so 3 of 5 members hold entry 2",
+        "A late success must not lower a follower's match index. So 3 of 5 members are known to hold entry 2, \
+         which commits it. (1.8)",
     );
 }
 
@@ -116,11 +124,12 @@ fn a_leader_that_is_elected_again_knows_no_match() {
     node.on_heartbeat_timeout();
     node.handle_append_entries_response(3, matches_up_to(3, 3));
     check_eq(
-        "commit_index of a leader of 5 with entry 3 confirmed by member 3 in term 3, and by member 2 \
-         in term 1, when it led before",
+        "commit_index of a leader of 5 in term 3, after member 3 confirmed entry 3 in this term, and member 2 \
+         confirmed an earlier entry 3 in term 1",
         node.commit_index(),
         0,
-        "match starts at 0 in each term: only 2 of 5 are known to hold this entry 3",
+        "A leader resets every match index to 0 when it is elected. Only 2 of 5 members are known to hold the \
+         new entry 3. (1.8, 1.9)",
     );
     node.handle_append_entries_response(2, matches_up_to(3, 3));
     check_eq(
@@ -129,7 +138,7 @@ fn a_leader_that_is_elected_again_knows_no_match() {
         ),
         node.commit_index(),
         3,
-        "3 of 5 members hold it",
+        "The leader commits an entry of its own term as soon as a majority holds it, and 3 of 5 members are a majority. (1.9)",
     );
 }
 
@@ -184,13 +193,14 @@ fn an_entry_of_an_older_term_is_not_committed_by_count() {
         &in_setup("the logs of members 1, 2 and 3 at Figure 8 (c)"),
         [0, 1, 2].map(|at| log_of(&nodes[at])),
         [vec![1, 2], vec![1, 2], vec![1, 2]],
-        "The leader of term 4 has brought entry 2 of term 2 to a majority",
+        "The leader of term 4 must replicate its log, including entry 2 of term 2, to the members that it can reach. (1.8)",
     );
     check_eq(
         "commit_index of the leader of term 4 at Figure 8 (c)",
         nodes[0].commit_index(),
         0,
-        "An entry of an older term is not committed by count (§5.4.2)",
+        "The leader must not commit an entry of an older term just because a majority holds it, since a later \
+         leader can still overwrite it. (1.9, §5.4.2 of the paper)",
     );
     // (d) Member 5 is elected in term 5, and overwrites entry 2 on that majority.
     elect(&mut nodes, 5, &[1, 2, 3, 4]); // term 4: stale for 1, 2 and 3
@@ -200,7 +210,8 @@ fn an_entry_of_an_older_term_is_not_committed_by_count() {
         &no_progress("the logs of members 2 and 3 at Figure 8 (d)"),
         [log_of(&nodes[1]), log_of(&nodes[2])],
         [vec![1, 3], vec![1, 3]],
-        "Member 5 leads term 5: entry 2 of term 2 is gone, though a majority had it",
+        "Member 5 must win term 5 and overwrite entry 2 of term 2. A majority held that entry, but it was never \
+         committed. (1.5, 1.7)",
     );
 }
 
@@ -224,7 +235,8 @@ fn an_entry_of_the_leaders_term_commits_all_before_it() {
         ),
         (nodes[0].commit_index(), all),
         (3, vec![1_001, 2_002, 4_003]),
-        "An entry of the leader's term on a majority is committed, and with it all before it",
+        "When a majority holds an entry of the leader's own term, the leader commits and applies that entry and \
+         all entries before it. (1.9)",
     );
 }
 
@@ -278,7 +290,7 @@ fn thousands_of_entries_are_repaired_and_applied() {
             ),
             &commands,
             &right,
-            "Every committed entry is applied once, in order (1.9)",
+            "A member must apply every committed entry exactly once, in the order of the log. (1.9)",
         );
     }
     other.handle_append_entries(append(term, 1, (0, 0), entries(1, &vec![1; many]), 0));
@@ -286,6 +298,7 @@ fn thousands_of_entries_are_repaired_and_applied() {
         "The length of the follower's log after a long, late message",
         other.log().len(),
         right.len(),
-        "Nothing conflicts (1.7)",
+        "A follower removes only entries that conflict with the message. Nothing in this late message conflicts, \
+         so the log keeps its length. (1.7)",
     );
 }

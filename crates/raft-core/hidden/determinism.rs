@@ -46,7 +46,8 @@ fn the_same_inputs_give_the_same_outputs_in_the_same_order() {
                 &format!("Output {step} of run {run} of the same history"),
                 now.as_str(),
                 was.as_str(),
-                "The order of a HashMap, a clock and shared random numbers differ from run to run",
+                "The same calls must give the same outputs in every run. Do not depend on the order of a \
+                 `HashMap`, on a clock or on shared random numbers. (1.10)",
             );
         }
     }

@@ -59,8 +59,8 @@ impl Step<'_> {
         let counts_votes = matches!(self.input, Input::VoteOf(_, vote) if vote.term <= before.term);
         let role = |rule| {
             let is_new = (&now.role, now.term) != (&before.role, before.term);
-            let leader =
-                "leader_id() is the leader of the current term, and None until it is known (1.3)";
+            let leader = "`leader_id()` returns the leader of the current term, or `None` while the member does not know \
+                 who that is. (1.3)";
             vec![
                 fact("state()", &now.role, rule, is_new),
                 fact("current_term()", now.term, rule, false),
@@ -69,7 +69,7 @@ impl Step<'_> {
         };
         let commit = |rule| {
             let name = "the list of indexes for which is_committed() is true";
-            let all = "all entries up to commit_index() are committed (1.9)";
+            let all = "`is_committed()` is true for every entry up to `commit_index()`, and for no later entry. (1.9)";
             vec![
                 fact(
                     "commit_index()",
@@ -87,30 +87,40 @@ impl Step<'_> {
         match self.topic {
             Topic::Roles if !counts_votes => role(match self.input {
                 Input::ElectionTimeout => {
-                    "a follower or candidate starts an election in the next term, and a leader ignores the timer (1.4, 1.6)"
+                    "On an election timeout, a follower or candidate becomes a candidate in the next term. A \
+                     leader ignores the timeout. (1.4, 1.6)"
                 }
                 Input::AppendEntries(append) if append.term == before.term => {
-                    "a candidate that gets an AppendEntries of its own term becomes a follower (1.3)"
+                    "A member that gets an AppendEntries of its own term follows the sender and keeps its term, \
+                     even if it was a candidate. (1.3)"
                 }
-                _ => "a newer term makes a follower, and an older one changes nothing (1.3)",
+                _ => {
+                    "A member that sees a newer term adopts it and becomes a follower. A message of an older \
+                      term changes nothing. (1.3)"
+                }
             }),
             Topic::Elections if counts_votes => role(
-                "a majority of the whole cluster elects, and a vote counts once, in its term (1.4)",
+                "A candidate becomes leader when a majority of the whole cluster has voted for it. Each vote \
+                 counts once, and only in its own term. (1.4)",
             ),
             Topic::Following if follows => {
                 let mut facts = log(
-                    "entries are added after a shared one, and only conflicting ones removed (1.7)",
+                    "A follower adds entries only if its log has the entry that precedes them. It removes \
+                     entries only from the first conflict onward. (1.7)",
                 );
                 facts.extend(commit(
-                    "a success raises it to the smaller of leader_commit and the message's last entry (1.7)",
+                    "A follower that accepts a request raises its commit index to the smaller of `leader_commit` \
+                     and the index of the request's last entry. (1.7)",
                 ));
                 facts
             }
-            Topic::Leading if !follows => {
-                log("only a leader adds entries of its own, at the end (1.8)")
-            }
+            Topic::Leading if !follows => log(
+                "`propose` appends an entry of the current term, but only on the leader. Apart from that, \
+                     only an AppendEntries changes a log. (1.8)",
+            ),
             Topic::Commitment if !follows => commit(
-                "the last entry of the current term that a majority has confirmed, in any order of the answers (1.8, 1.9)",
+                "The leader commits up to the last entry of its own term that a majority has confirmed, in \
+                 whatever order the answers arrive. (1.8, 1.9)",
             ),
             _ => Vec::new(),
         }
@@ -123,29 +133,31 @@ impl Step<'_> {
             Topic::Roles => {
                 let vote = outputs.vote.as_ref().map(|vote| vote.term);
                 let appended = outputs.appended.as_ref().map(|answer| answer.term);
-                let rule = "a response carries the member's term after the request (1.3)";
+                let rule = "A response carries the term that the member has after it has handled the request. (1.3)";
                 let term = vote.or(appended);
                 term.map(|term| fact("the term in its response", term, rule, true))
             }
             Topic::Elections | Topic::ElectionSafety | Topic::LeaderCompleteness | Topic::StateMachineSafety => None,
             Topic::Voting => outputs.vote.as_ref().map(|vote| {
-                let rule = "one vote per term, for a log that is not behind, and the same answer to a repeated request (1.5)";
+                let rule = "A member votes for the first candidate of a term whose log is not behind its own, \
+                            and for no other. A repeated request gets the same answer. (1.5)";
                 fact("vote_granted", vote.granted, rule, vote.granted)
             }),
             Topic::Timers => return self.timers(others),
             Topic::Following => outputs.appended.as_ref().map(|answer| {
-                let rule = "a success names the message's last entry, and a refusal where the logs diverge (1.7)";
+                let rule = "In `conflict_index`, a success gives the index of the request's last entry, and a \
+                            refusal says where the two logs diverge. (1.7)";
                 fact("its response", answer, rule, answer.success)
             }),
             Topic::Leading => {
-                let rule = "the index of the new entry, or None if the member does not lead (1.8)";
+                let rule = "`propose` returns the index of the new entry on the leader, and `None` on any other member. (1.8)";
                 let index = outputs.proposed;
                 Some(fact("the result", debug(index), rule, index.is_some()))
             }
             Topic::Commitment => Some(fact(
                 "the list of (index, command) in ApplyCommands",
                 debug(&outputs.applied),
-                "each committed entry is applied once, in the order of the log (1.9)",
+                "A member must apply every committed entry exactly once, in the order of the log. (1.9)",
                 !outputs.applied.is_empty(),
             )),
         };
@@ -196,14 +208,15 @@ impl Step<'_> {
                     wins(self) && !wins(reference),
                     "Leader, without the votes of a majority",
                     "not Leader",
-                    "a majority elects, in its term (1.4)",
+                    "A candidate may become leader only when a majority of the whole cluster has voted for it in \
+                     its current term. (1.4)",
                 ),
                 check(
                     "its vote",
                     grants_more && !is_behind,
                     "granted, although it has no vote left in the request's term",
                     "refused",
-                    "one vote per term (1.5)",
+                    "A member votes for at most one candidate in each term. (1.5)",
                 ),
             ],
             Topic::LeaderCompleteness => vec![
@@ -212,28 +225,32 @@ impl Step<'_> {
                     grants_more && is_behind,
                     "granted, although the candidate's log is behind its own",
                     "refused",
-                    "the election restriction (1.5)",
+                    "A member must refuse a candidate whose log is behind its own. It compares the last terms \
+                     first, and the lengths only if those are equal. (1.5)",
                 ),
                 check(
                     "the last entry that its RequestVote names",
                     boasts,
                     "a later one than its log has",
                     "the last one of its log",
-                    "a candidate names its last entry (1.4)",
+                    "A candidate must send every other member a RequestVote with the index and term of the last \
+                     entry in its own log. (1.4)",
                 ),
                 check(
                     "log()",
                     drops,
                     "it has lost an entry that did not conflict",
                     "it keeps every entry that does not conflict",
-                    "it removes only entries that conflict (1.7)",
+                    "A follower may remove entries only from the first one that conflicts with the leader's. It \
+                     must keep all other entries. (1.7)",
                 ),
                 check(
                     "its response",
                     confirms(self) > confirms(reference),
                     "it confirms entries that the two logs need not share",
                     "it confirms only entries that match the leader's",
-                    "nothing beyond the match (1.7)",
+                    "A follower may confirm entries only if it has the entry that precedes them, and only up to \
+                     the last entry of the request. (1.7)",
                 ),
             ],
             _ => vec![
@@ -242,21 +259,23 @@ impl Step<'_> {
                     now.commit > reference.state.commit,
                     "higher than the messages so far allow",
                     "at most what the messages so far allow",
-                    "only what answers or the leader confirm (1.7, 1.9)",
+                    "A leader may commit only up to an entry of its own term that a majority has confirmed. A \
+                     follower may commit only up to `leader_commit`, and never beyond the request's last entry. \
+                     (1.7, 1.9)",
                 ),
                 check(
                     "commit_index()",
                     now.commit < before.commit,
                     "lower than before the call",
                     "at least what it was before the call",
-                    "it never falls (1.9)",
+                    "A member's commit index must never decrease. (1.9)",
                 ),
                 check(
                     "the list of (index, command) in ApplyCommands",
                     *applied != committed,
                     &format!("{applied:?}, but its log has {committed:?} as newly committed"),
                     "exactly the newly committed entries of its log",
-                    "each committed entry is applied once, in the order of the log (1.9)",
+                    "A member must apply every committed entry exactly once, in the order of the log. (1.9)",
                 ),
             ],
         }
@@ -276,7 +295,8 @@ impl Step<'_> {
             heartbeat.map_or("not armed".to_owned(), |after| {
                 format!("armed with {after:?}")
             }),
-            "a leader arms it with heartbeat_interval at its election and at each heartbeat (1.15)",
+            "A leader arms the heartbeat timer with `heartbeat_interval` when it is elected and at each \
+             heartbeat. No other call arms it. (1.15)",
             heartbeat.is_some(),
         )];
         // A member that steps down and did not lead has a timer: a new one does no harm.
@@ -289,8 +309,8 @@ impl Step<'_> {
                 Some(after) => format!("armed with {after:?}"),
                 None => "not armed".to_owned(),
             };
-            let rule = "only an election, a granted vote, any AppendEntries of the current leader, and a leader \
-                        that steps down arm it (1.6)";
+            let rule = "A member arms its election timer exactly when it starts an election, grants a vote, gets \
+                        any AppendEntries from the current leader, or steps down as leader. (1.6)";
             facts.push(fact("the election timer", shown, rule, is_right));
         }
         facts

@@ -20,13 +20,14 @@ fn entries_behind_an_entry_that_is_not_shared_are_refused() {
             ),
             (response.success, node.commit_index(), applied(&outputs)),
             (false, 0, vec![]),
-            "The follower has no such entry: the logs differ at that index or before",
+            "A follower must refuse a request, and commit nothing, unless its log has an entry of term \
+             `prev_log_term` at `prev_log_index`. (1.7)",
         );
         check_eq(
             &format!("Whether its log {:?} has no new entry", log_of(&node)),
             log.starts_with(&log_of(&node)),
             true,
-            "A refused message adds no entry",
+            "A follower that refuses a request must not add any of its entries. (1.7)",
         );
     }
     let mut node = follower(2, 3, &log, 5);
@@ -40,7 +41,7 @@ fn entries_behind_an_entry_that_is_not_shared_are_refused() {
         ),
         log_of(&node),
         vec![1, 1, 3, 3, 3, 4, 6],
-        "Both logs have entry 6 of term 4, so they agree up to it",
+        "A follower must add the new entries if it has the entry that precedes them. Here both logs have entry 6 of term 4. (1.7)",
     );
 }
 
@@ -62,7 +63,8 @@ fn an_entry_that_conflicts_is_replaced_with_all_behind_it() {
             ),
             log_of(&node),
             want,
-            "An entry of another term is removed with all entries after it; the new ones take their place",
+            "If a follower has an entry of another term at the index of a new entry, it replaces that entry and \
+             all later ones with the new entries. (1.7)",
         );
     }
     let mut node = follower(2, 3, &[1], 1);
@@ -73,7 +75,8 @@ fn an_entry_that_conflicts_is_replaced_with_all_behind_it() {
         "The log [1] after an entry of term 2 with the same index and command",
         node.log(),
         &again,
-        "Entries conflict by their terms",
+        "Two entries at the same index conflict if their terms differ, even if their commands are equal. The \
+         leader's entry replaces the follower's. (1.7)",
     );
 }
 
@@ -98,7 +101,8 @@ fn a_late_message_removes_nothing() {
             ),
             log_of(&node),
             log.to_vec(),
-            "Nothing conflicts, so nothing is removed: the leader may count on these entries",
+            "A follower must remove nothing if no entry conflicts, not even entries after the end of the \
+             message. The leader may already have counted them. (1.7)",
         );
     }
 }
@@ -128,7 +132,8 @@ fn a_follower_confirms_and_commits_only_up_to_the_messages_end() {
             ),
             found,
             (Some(2), 2, vec![1_001, 1_002]),
-            "A follower confirms and commits up to the message's end; its later entries may differ from the leader's",
+            "A follower confirms and commits only up to the last entry of the request, because its later entries \
+             may differ from the leader's. (1.7)",
         );
     }
 }
@@ -159,13 +164,14 @@ fn a_follower_applies_each_committed_entry_once_and_in_order() {
         ),
         all,
         vec![1_001, 1_002, 1_003, 1_004, 1_005],
-        "Every committed entry is applied once, in the order of the log",
+        "A member must apply every committed entry exactly once, in the order of the log. (1.9)",
     );
     check_eq(
-        "commit_index after each of them",
+        "commit_index of a follower after each of seven messages, three of them late or repeated",
         commits,
         vec![0, 2, 2, 2, 4, 4, 5],
-        "commit_index follows leader_commit and never falls",
+        "A follower raises its commit index to the smaller of `leader_commit` and the index of the request's \
+         last entry, and never lowers it. (1.7, 1.9)",
     );
 }
 
@@ -189,8 +195,8 @@ fn a_refusal_says_where_the_logs_part() {
             ),
             (response.conflict_index, response.conflict_term),
             (Some(conflict_index), conflict_term),
-            "A refusal names the first index of the term that the follower has there, and that term; if its log \
-             is too short, its last index + 1 and no term",
+            "A refusal gives the term that the follower has at `prev_log_index`, and its first index of that \
+             term. If its log is too short, it gives its last index + 1 and no term. (1.7)",
         );
     }
     let mut node = follower(2, 3, &[vec![1], vec![2; testbed::MANY]].concat(), 2);
@@ -200,7 +206,7 @@ fn a_refusal_says_where_the_logs_part() {
         "conflict_index of a follower whose thousands of entries from index 2 on are of the conflicting term",
         response.conflict_index,
         Some(2),
-        "A refusal names the first index of that term",
+        "A refusal gives the follower's first index of the conflicting term, however many entries that term has. (1.7)",
     );
 }
 

@@ -19,7 +19,7 @@ fn only_a_leader_takes_proposals() {
             ),
             (node.propose(7), node.log().len()),
             (None, 1),
-            "Only the leader appends commands; a client must send them to the leader",
+            "Only the leader accepts commands. On any other member, `propose` returns `None` and leaves the log unchanged. (1.8)",
         );
     }
 }
@@ -48,14 +48,14 @@ fn every_follower_of_figure_7_comes_to_the_leaders_log() {
             ),
             log_of(&other),
             log_of(&node),
-            "The leader answers each refusal at once with earlier entries, until the logs agree",
+            "After each refusal, the leader must send earlier entries at once, until the follower's log equals its own. (1.8)",
         );
     }
     check_eq(
         "commit_index of the leader at the end",
         node.commit_index(),
         11,
-        "All seven members hold entry 11",
+        "The leader commits an entry of its own term as soon as a majority holds it. All seven members hold entry 11. (1.9)",
     );
 }
 
@@ -72,13 +72,14 @@ fn a_long_conflict_takes_a_round_trip_per_term_and_not_per_entry() {
         "The round trips with a refusal for a follower with 40 entries of each of the terms 2, 3 and 4, where the \
          leader has the terms 5, 7 and 9",
         &refusals,
-        "at most 8: each refusal takes next back past a whole term (1.8)",
+        "at most 8, because each refusal takes the follower's next index back past a whole term (1.8)",
     );
     check_eq(
-        "Whether its log is the leader's at the end",
+        "Whether the follower's log equals the leader's at the end",
         log_of(&other) == log_of(&node),
         true,
-        "The leader's entries replace the conflicting ones of the follower",
+        "The leader must keep sending earlier entries until its own have replaced all conflicting entries of the \
+         follower. (1.7, 1.8)",
     );
     let many = testbed::MANY as u64;
     let mut node = leader(1, 3, &[], 1);
@@ -98,7 +99,8 @@ fn a_long_conflict_takes_a_round_trip_per_term_and_not_per_entry() {
         ),
         (last, end),
         (Some(many), Some(many)),
-        "Each proposal is appended, and a heartbeat sends all entries from next on (1.8)",
+        "The leader appends every proposal, even an equal one, and a heartbeat carries all entries from the \
+         follower's next index onward. (1.8)",
     );
 }
 

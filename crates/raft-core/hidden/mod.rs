@@ -93,7 +93,7 @@ fn leader(id: u64, size: u64, log: &[u64], term: u64) -> Core {
         )),
         node.state(),
         RaftState::Leader,
-        "A candidate with the votes of a majority leads",
+        "A candidate becomes leader as soon as a majority has voted for it. (1.4)",
     );
     node
 }
@@ -227,7 +227,7 @@ fn log_of(node: &Core) -> Vec<u64> {
             &format!("Entry {} of the log {terms:?}", want.index),
             got,
             &want,
-            "An entry keeps the term, index and command that its leader gave it",
+            "An entry must keep the term, index and command that its leader gave it. (1.7, 1.8)",
         );
     }
     terms

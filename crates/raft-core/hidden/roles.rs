@@ -45,7 +45,7 @@ fn a_newer_term_in_any_message_makes_a_follower() {
                 &format!("(state, current_term) of {role} of term 3 after {message} of term 5"),
                 (node.state(), node.current_term()),
                 (RaftState::Follower, 5),
-                "A member that learns of a newer term adopts it and becomes a follower",
+                "A member that sees a newer term in any request or response must adopt that term and become a follower. (1.3)",
             );
         }
     }
@@ -66,13 +66,13 @@ fn a_request_of_an_older_term_is_refused_and_changes_nothing() {
             &format!("What {role} of term 3 answers to requests of term 2 (vote_granted, success)"),
             (voted.vote_granted, appended.success),
             (false, false),
-            "A request of an older term is refused: a newer term has begun since",
+            "A member must refuse every request of an older term. (1.3)",
         );
         check_eq(
             &format!("The terms in the answers of {role} of term 3 to requests of term 2"),
             (voted.term, appended.term),
             (3, 3),
-            "The answer carries the newer term, so that the sender learns of it",
+            "A response carries the member's own term, so that a sender with an older term learns of the newer one. (1.3)",
         );
         check_eq(
             &format!(
@@ -85,14 +85,14 @@ fn a_request_of_an_older_term_is_refused_and_changes_nothing() {
                 node.commit_index(),
             ),
             before,
-            "A request of an older term changes nothing",
+            "A request of an older term must not change the member's state. (1.3)",
         );
     }
 }
 
 #[test]
 fn the_greatest_id_is_an_id_like_any_other() {
-    let rule = "Any u64 is an id (1.3)";
+    let rule = "Every `u64` is a valid member id, so `u64::MAX` must work like any other id. (1.3)";
     let mut voter = first_of(&[7, u64::MAX, 3]);
     let votes =
         [u64::MAX, 3].map(|id| voter.handle_request_vote(ask(1, id, (0, 0))).0.vote_granted);

@@ -37,7 +37,8 @@ fn check_asks(step: &Step<'_>, to: u64) -> Result<(), BrokenRule> {
         what: step.name(&format!("the RequestVote to member {to}")),
         found,
         expected,
-        rule: "a candidate sends the index and term of its last entry to every other member (1.4)",
+        rule: "A candidate must send every other member a RequestVote with the index and term of the last entry \
+               in its own log. (1.4)",
     })
 }
 
@@ -61,7 +62,7 @@ fn check_appends(step: &Step<'_>, to: u64) -> Result<(), BrokenRule> {
             true => Ok(()),
             false => broken(
                 format!("none from a {}", state.role),
-                "only the leader sends entries (1.8)",
+                "Only the leader may send an AppendEntries. (1.8)",
             ),
         };
     }
@@ -72,7 +73,8 @@ fn check_appends(step: &Step<'_>, to: u64) -> Result<(), BrokenRule> {
                 "term {}, leader_id {}, a part of its log {terms:?} and a leader_commit of at most {}",
                 state.term, step.id, state.commit
             ),
-            "a leader sends entries of its log, and names the entry before them (1.8)",
+            "An AppendEntries carries the leader's term and id, consecutive entries of its log, the index and \
+             term of the entry before them, and at most its commit index. (1.8)",
         );
     }
     let known = step.known.get(&to).copied().unwrap_or_default();
@@ -87,7 +89,8 @@ fn check_appends(step: &Step<'_>, to: u64) -> Result<(), BrokenRule> {
                     state.commit
                 ),
             },
-            "a heartbeat sends every other member all entries from its next on (1.8)",
+            "On a heartbeat, the leader sends every other member its commit index and all entries from that \
+             member's next index onward. (1.8)",
         ),
         Input::AnswerOf(from, answer) if *from == to && answer.term == state.term => {
             let Some(next) = next_after_refusal(answer, &state.log, known) else {
@@ -100,7 +103,8 @@ fn check_appends(step: &Step<'_>, to: u64) -> Result<(), BrokenRule> {
             }
             broken(
                 format!("one with a prev_log_index of at most {}", next - 1),
-                "a refusal takes next back to conflict_index, and the leader sends again at once (1.8)",
+                "After a refusal, the leader moves that member's next index back to `conflict_index`, and sends \
+                 again at once. (1.8)",
             )
         }
         _ => Ok(()),

@@ -20,7 +20,8 @@ fn a_candidate_and_a_deposed_leader_arm_the_election_timer() {
             &format!("Whether election {election} arms an election timer"),
             waits(&node.on_election_timeout()),
             true,
-            "An election may have no winner: without a timer there is never another one",
+            "A candidate must arm its election timer. The election may have no winner, and only the timer can \
+             start another one. (1.6)",
         );
     }
     type Fall = (&'static str, fn(&mut Core) -> Outputs);
@@ -56,7 +57,8 @@ fn a_candidate_and_a_deposed_leader_arm_the_election_timer() {
             &format!("Whether a leader of term 3 arms an election timer at {message} of term 4"),
             waits(&fall(&mut node)),
             true,
-            "A leader has no election timer: without a new one it would never start an election again",
+            "A leader that steps down must arm its election timer. It has none running, so it would otherwise \
+             never start an election again. (1.6)",
         );
     }
     let mut node = leader(1, 3, &[1], 3);
@@ -67,7 +69,8 @@ fn a_candidate_and_a_deposed_leader_arm_the_election_timer() {
         "Whether a leader that steps down for a refusal without conflict_index arms an election timer",
         is_armed || node.current_term() == 3,
         true,
-        "A deposed leader arms it",
+        "A leader that steps down must arm its election timer. It has none running, so it would otherwise never \
+         start an election again. (1.6)",
     );
 }
 
@@ -90,7 +93,7 @@ fn election_timeouts_vary_within_the_range_and_between_members() {
             in_range && distinct.len() >= 6,
             &format!("The timeouts, in ms, of 24 elections of member {id}"),
             mine,
-            "at least 6 different ones from 150 to 300: each is drawn anew from the configured range (1.6)",
+            "at least 6 different ones from 150 to 300, because each timeout is drawn at random from the configured range (1.6)",
         );
         for (other, theirs) in &members[..at] {
             let ties = mine.iter().zip(theirs).filter(|(a, b)| a == b).count();
@@ -132,7 +135,7 @@ fn election_timeouts_vary_within_the_range_and_between_members() {
                 &format!("The shortest and the longest timeout after 300 {what}"),
                 &(least, most),
                 &format!(
-                    "timeouts across the configured range, {min} to {max} ms: each is drawn anew (1.6)"
+                    "timeouts spread across the configured range, {min} to {max} ms, because each one is drawn at random (1.6)"
                 ),
             );
         }
@@ -149,7 +152,7 @@ fn election_timeouts_vary_within_the_range_and_between_members() {
                 "The heartbeat timer of a leader, in ms",
                 armed,
                 Some(heartbeat),
-                "It is always the configured heartbeat_interval (1.15)",
+                "A leader always arms its heartbeat timer with the configured `heartbeat_interval`. (1.15)",
             );
         }
     }

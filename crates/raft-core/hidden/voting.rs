@@ -26,7 +26,7 @@ fn a_member_votes_once_per_term() {
             ),
             answers,
             vec![true, false, true, false],
-            "The first candidate of a term gets the vote, and no other candidate in that term",
+            "In each term, a member votes for the first candidate that qualifies, and refuses every other candidate. (1.5)",
         );
     }
 }
@@ -58,7 +58,8 @@ fn nothing_frees_a_vote_within_its_term() {
             ),
             (at_once.vote_granted, later.vote_granted),
             (false, false),
-            "A vote is given for the whole term; a candidate has voted for itself",
+            "A vote lasts for the whole term, whatever messages arrive in between. A candidate or leader has \
+             already voted for itself. (1.5)",
         );
     }
 }
@@ -68,21 +69,48 @@ fn nothing_frees_a_vote_within_its_term() {
 #[test]
 fn only_an_up_to_date_candidate_gets_the_vote() {
     let cases = [
-        ((0, 0), false, "An empty log is behind"),
-        ((2, 2), false, "Equal last terms: the shorter log is behind"),
-        ((3, 2), true, "Equal logs are enough"),
-        ((1 << 40, 1), false, "An older last term is behind"),
-        ((1 << 32, 2), true, "The longer log is ahead"),
-        ((4, 2), true, "Equal last terms: the longer log is ahead"),
+        (
+            (0, 0),
+            false,
+            "A member must refuse a candidate whose log is behind its own, and an empty log is behind every other log. (1.5)",
+        ),
+        (
+            (2, 2),
+            false,
+            "If both logs end in the same term, the shorter log is behind. A member must refuse a candidate \
+             whose log is behind. (1.5)",
+        ),
+        (
+            (3, 2),
+            true,
+            "A candidate whose log ends with the same index and term as the voter's is not behind, so it gets the vote. (1.5)",
+        ),
+        (
+            (1 << 40, 1),
+            false,
+            "A log that ends in an older term is behind, however long it is. A member must refuse a candidate \
+             whose log is behind. (1.5)",
+        ),
+        (
+            (1 << 32, 2),
+            true,
+            "If both logs end in the same term, the longer log is ahead. A candidate whose log is ahead gets the vote. (1.5)",
+        ),
+        (
+            (4, 2),
+            true,
+            "If both logs end in the same term, the longer log is ahead. A candidate whose log is ahead gets the vote. (1.5)",
+        ),
         (
             (9, 1),
             false,
-            "An older last term is behind, however long the log",
+            "A log that ends in an older term is behind, however long it is. A member must refuse a candidate \
+             whose log is behind. (1.5)",
         ),
         (
             (1, 3),
             true,
-            "A later last term is ahead, however short the log",
+            "A log that ends in a later term is ahead, however short it is. A candidate whose log is ahead gets the vote. (1.5)",
         ),
     ];
     for (last, granted, rule) in cases {
@@ -116,7 +144,8 @@ fn a_refusal_spends_no_vote_and_a_repeated_request_gets_the_same_answer() {
         "vote_granted in term 3 for member 2, whose log is behind, then for member 3 twice",
         answers,
         vec![false, true, true],
-        "Only a granted vote is spent; the network may deliver a request twice",
+        "A member that has refused one candidate can still vote for another. If that candidate's request arrives \
+         again, it gets the same answer. (1.5)",
     );
 }
 
