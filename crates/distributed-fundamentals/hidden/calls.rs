@@ -83,13 +83,16 @@ impl fmt::Debug for Action {
             Self::NewCaller(setup) => setup.describe(f),
             Self::Call { tries } if tries.len() > 9 => write!(
                 f,
-                "call(), whose first try gets {:?}, try {} {:?}, and all between {:?}",
+                "call(), whose first try gets {:?}, whose try {} gets {:?}, and whose other tries get {:?}",
                 tries[0],
                 tries.len(),
                 tries[tries.len() - 1],
                 tries[1]
             ),
-            Self::Call { tries } => write!(f, "call(), whose tries get in turn {tries:?}"),
+            Self::Call { tries } => write!(
+                f,
+                "call(), whose tries get these results in turn: {tries:?}"
+            ),
             Self::DroppedCall { request_arrives } => {
                 let fate = if *request_arrives {
                     "arrives"
@@ -116,7 +119,7 @@ impl fmt::Debug for Try {
             Ends::Response => write!(f, "their response")?,
             Ends::ResponseToAnother { key_offset } => write!(
                 f,
-                "a response with their key {:+}",
+                "a response whose key is off by {:+}",
                 key_offset.cast_signed()
             )?,
             Ends::PacketLost { .. } => write!(f, "PacketLost")?,
@@ -317,7 +320,7 @@ fn keeps_the_essential_rule(name: &str, judged: Judged) {
         right,
         &in_setup(done),
         &returned,
-        "true: a call returns the response with its key (1.5)",
+        "true, because a call must return the response that has its key (1.5)",
     );
     // What a call that is dropped in a pause takes from the budget is open, so only these rules see one.
     let calls = || {
@@ -343,9 +346,9 @@ fn each_call_is_carried_out_once() {
     let keys = submission_side::distinct_keys(MANY);
     check(
         keys == reference_side::distinct_keys(MANY),
-        &format!("the number of keys in {MANY} answered calls"),
+        &format!("the number of different keys that {MANY} answered calls used"),
         &keys,
-        "a new one for each call (1.5)",
+        "a new key for each call (1.5)",
     );
 }
 
@@ -456,7 +459,7 @@ fn a_question_is_known_after_others_too() {
         carried_out == right,
         &in_setup(done),
         &carried_out,
-        "true: a request is carried out once for each key (1.5)",
+        "true, because the receiver must carry out a request whose key is new (1.5)",
     );
     let agree = |requests: &[Requests]| {
         lockstep_bounds(

@@ -228,7 +228,8 @@ impl Side<Action> for Caller {
                 }
                 let retries = sent as f64 - f64::from(*count);
                 // Whether a call pays before its retries or after them is not graded.
-                let rule = "each call pays a tenth of a retry, and each retry is paid (1.5)";
+                let rule = "Each call adds a tenth of a retry to the budget, and each retry takes a whole one. If the \
+                     budget is empty, the caller does not retry. (1.5)";
                 view.near("the number of retries", retries, 1.0, rule);
             }
             Action::Call { tries } => {
@@ -257,7 +258,8 @@ impl Caller {
             Judged::Everything => {}
             Judged::Effects => {
                 let once = !arrived || state.effects == 1;
-                let rule = "all tries of a call have the same key, and no other call has it (1.5)";
+                let rule = "All tries of a call must have the same key, and each call must have a new key, even if the \
+                     previous call was dropped. (1.5)";
                 view.holds(
                     "a call whose request arrives is carried out exactly once",
                     once,
@@ -280,12 +282,18 @@ impl Caller {
                     .any(|sent| sent.fate.ends == Ends::Response);
                 let own = !state.tries.iter().any(is_foreign)
                     && (is_answered || !matches!(outcome, Some(Ok(_))));
-                let rule = "a response belongs to the request with its key (1.5)";
-                view.holds("the call returns no response to another request", own, rule);
+                let rule = "A call may only return a response that has the call's own key. After any other response, \
+                     the caller must try again. (1.5)";
+                view.holds(
+                    "the call does not return the response to another request",
+                    own,
+                    rule,
+                );
             }
             Judged::Outcomes => {
                 let honest = !(arrived && matches!(outcome, Some(Err(CallError::NotDone))));
-                let rule = "one try that may have been carried out makes the outcome unknown (1.5)";
+                let rule = "If any try may have been carried out, a call that fails must return `Unknown`, whatever \
+                     happened to its other tries. (1.5)";
                 view.holds(
                     "a call that was carried out is not reported as NotDone",
                     honest,
@@ -299,7 +307,8 @@ impl Caller {
         let state = self.network.state();
         let mut keys: Vec<u64> = state.tries.iter().map(|sent| sent.request.key).collect();
         keys.dedup();
-        let rule = "one for each call: `first_key`, `first_key` + 1 and so on (1.5)";
+        let rule = "All tries of a call have the same key. The first call uses `first_key`, the next one uses \
+             `first_key` + 1, and so on. (1.5)";
         view.equal("the keys of the call's requests", keys, rule);
         let same = state
             .tries
@@ -308,7 +317,7 @@ impl Caller {
         view.holds(
             "each request has the body of the call",
             same,
-            "it says what to do (1.5)",
+            "Every try must carry the body that was passed to `call`. (1.5)",
         );
     }
 
@@ -322,13 +331,15 @@ impl Caller {
             view.open("the result");
             return;
         }
-        let rule = "a call tries until it has its response: `retry_count` times at most, while there are budget and time, \
-                    and each time for `try_timeout` at most (1.4, 1.5)";
+        let rule = "A call tries until it gets its response, has made `retry_count` tries, or runs out of budget or \
+             time. Each try waits for at most `try_timeout`. (1.4, 1.5)";
         view.equal("the number of tries", state.tries.len(), rule);
-        let rule = "the response with the call's key; NotDone only if no try may have been carried out (1.5)";
-        let shown = outcome.map_or("none after twice the call's time".to_string(), |result| {
-            format!("{result:?}")
-        });
+        let rule = "A call returns the response that has its key. Without one, it returns `NotDone` if every try was \
+             certainly not done, and `Unknown` otherwise. (1.5)";
+        let shown = outcome.map_or(
+            "no result, even after twice the time that the call was given".to_string(),
+            |result| format!("{result:?}"),
+        );
         view.text("the result", shown, rule);
     }
 
@@ -336,7 +347,7 @@ impl Caller {
         let state = self.network.state();
         let deadline = start + Duration::from_millis(self.setup.time_ms);
         let first = state.tries.first().map_or(end, |first| first.at);
-        let rule = "only a retry waits (1.8)";
+        let rule = "The first try is sent at once. The caller pauses only before a retry. (1.8)";
         view.near(
             "the time until the first try, in ms,",
             ms_between(start, first),
@@ -348,8 +359,9 @@ impl Caller {
             .tries
             .last()
             .map_or(0.0, |last| ms_between(deadline, last.at));
-        let name = "the time from the end of the call's time to the start of its last try, in ms,";
-        let rule = "no try begins after the call's time (1.5)";
+        let name = "how long after the call's deadline its last try began, in ms,";
+        let rule =
+            "The caller must not begin another try after the call's `time` has run out. (1.5)";
         view.near(name, late.max(0.0), ROUNDING_MS, rule);
 
         // The caller waits until the end of the call, but for this try no longer than `try_timeout`: both are right.
@@ -364,7 +376,8 @@ impl Caller {
                 .then(|| format!("{said:?} when the call has {left:?} left"))
         });
         let shown = wrong.unwrap_or_else(|| "the time that is left".to_string());
-        let rule = "it is the time that the caller will still wait (1.5)";
+        let rule = "A request's `time_left` must say how much longer the caller will wait, at the moment when the \
+             request is sent. (1.5)";
         view.text("the `time_left` of a request", shown, rule);
 
         let ended = |sent: &Sent| {
@@ -380,12 +393,14 @@ impl Caller {
                 self.setup.longest_pause(attempt),
             )
         });
-        let rule = "a try ends with its result or after `try_timeout`, and then the pause begins (1.4, 1.5)";
+        let rule = "A try ends with its result, or after `try_timeout`. The caller then pauses for a random time \
+             between half of `backoff` and all of it. (1.4, 1.5)";
         show_pauses(pauses, rule, view);
 
         let last = state.tries.last().map_or(start, ended);
         let name = "the time from the end of the last try to the end of the call, in ms,";
-        let rule = "a try ends with its result, `try_timeout` or the call's time, and there are pauses only between two tries (1.4, 1.5)";
+        let rule = "A call returns as soon as its last try ends, with no pause. A try ends with its result, after \
+             `try_timeout`, or when the call's time runs out. (1.4, 1.5)";
         view.near(name, ms_between(last, end), ROUNDING_MS, rule);
 
         let pause = self
@@ -394,7 +409,7 @@ impl Caller {
         let may_retry = state.tries.len() < self.setup.retry_count as usize
             && self.setup.burst >= 1_000
             && last + pause + Duration::from_millis(5) < deadline;
-        let rule = "a call without a response has another try while there are tries, budget and time (1.5)";
+        let rule = "A call that has no response must try again as long as it has tries, budget and time left. (1.5)";
         view.holds(
             "the call does not give up early",
             !(gave_up && may_retry),
@@ -445,7 +460,7 @@ impl Service {
 
 impl Side<Requests> for Service {
     fn apply(&mut self, requests: &Requests, view: &mut View) {
-        let rule = "a request is carried out once for each key (1.5)";
+        let rule = "The receiver must carry out the first request with each key, and no later request with that key. (1.5)";
         match *requests {
             Requests::One { key, order } => {
                 let (response, carried_out) = self.handle(key, order);
@@ -453,13 +468,16 @@ impl Side<Requests> for Service {
                 if self.judged == Judged::Effects {
                     let statement = match is_new {
                         true => "this request is carried out, since its key is new",
-                        false => "this request is not carried out, since its key came before",
+                        false => {
+                            "this request is not carried out, since its key has been seen before"
+                        }
                     };
                     view.holds(statement, carried_out == is_new, rule);
                     return;
                 }
                 view.equal("whether the request is carried out", carried_out, rule);
-                let rule = "a repeated request gets the first response to its key (1.5)";
+                let rule = "The receiver answers every request with the request's key, and with the body that `act` \
+                     returned for the first request with that key. (1.5)";
                 let number = response.body.first_chunk().copied().map(u64::from_le_bytes);
                 view.equal("the length of the response", response.body.len(), rule);
                 view.equal("the key of the response", response.key, rule);

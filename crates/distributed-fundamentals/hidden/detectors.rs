@@ -93,10 +93,11 @@ fn the_threshold_counts() {
     detector.heartbeat(Duration::from_micros(900));
     let alive = [2_399, 2_400].map(|micros| detector.is_node_alive(Duration::from_micros(micros)));
     check_eq(
-        "an interval of 500 µs, a heartbeat at 900 µs: alive at 2,399 and 2,400 µs",
+        "is_node_alive() at 2,399 µs and at 2,400 µs, with an interval of 500 µs and a heartbeat at 900 µs",
         alive,
         [true, false],
-        "suspected after three intervals (1.6)",
+        "A node is suspected as soon as `suspicion_threshold` intervals (here three) have passed since its \
+         latest heartbeat. (1.6)",
     );
     agree("thresholds", || {
         let ms = select(vec![1, 50, 100, 300, 86_400_000]);

@@ -27,7 +27,8 @@ impl Default for Node {
 impl Side<Call> for Node {
     fn apply(&mut self, call: &Call, view: &mut View) {
         let mut asked_at = None;
-        let mut rule = "a node is alive until `suspicion_threshold` intervals have passed since its latest heartbeat (1.6)";
+        let mut rule = "A node counts as alive until `suspicion_threshold` intervals have passed since its latest \
+             heartbeat. An older heartbeat that arrives late changes nothing. (1.6)";
         match *call {
             Call::New { timeout_ms } => {
                 self.detector = FailureDetector::new(timeout_ms);
@@ -44,8 +45,8 @@ impl Side<Call> for Node {
             }
             Call::AskLate => {
                 asked_at = Some(self.now.saturating_sub(Duration::from_millis(50)));
-                rule = "a node is alive until `suspicion_threshold` intervals have passed since its latest heartbeat, also \
-                        if that heartbeat arrived after the clock was read (1.6)";
+                rule = "A node counts as alive until `suspicion_threshold` intervals have passed since its latest \
+                     heartbeat, even if that heartbeat is later than `now`. (1.6)";
             }
         }
         let (now, timeout_ms) = (asked_at.unwrap_or(self.now), self.timeout_ms);

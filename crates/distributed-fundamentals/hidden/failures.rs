@@ -36,7 +36,9 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 #[test]
 fn the_mildest_explanation_counts() {
     testbed::compare_sides!("failures", 500, calls, Machine::default());
-    let rule = "the first row of the table that fits all observations (1.7)";
+    let rule = "The first mode that fits is the result: `Byzantine` (two different answers to a question), `Omission` \
+         (an answer after silence or an announcement), `FailStop` (an announcement), `Crash` (silence), `None`. \
+         (1.7)";
     check_eq(
         "failure_mode(&[])",
         failure_mode(&[]),
@@ -59,7 +61,9 @@ fn the_mildest_explanation_counts() {
             FailureMode::Omission,
         ),
     ] {
-        let done = format!("{first:?}, the answer 0 to the questions 1 to {count}, then {last:?}");
+        let done = format!(
+            "failure_mode() of {first:?}, then the answer 0 to each of the questions 1 to {count}, then {last:?}"
+        );
         let mut seen = vec![first];
         seen.extend((1..=count).map(|question| answer(question, 0)));
         seen.push(last);

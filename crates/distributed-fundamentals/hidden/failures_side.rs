@@ -16,7 +16,9 @@ impl Side<Call> for Machine {
             Call::Silent { question } => Observation::Silent { question },
             Call::Announced => Observation::Announced,
         });
-        let rule = "the first row of the table that fits all observations (1.7)";
+        let rule = "The first mode that fits is the result: `Byzantine` (two different answers to a question), \
+             `Omission` (an answer after silence or an announcement), `FailStop` (an announcement), `Crash` \
+             (silence), `None`. (1.7)";
         view.equal("failure_mode()", failure_mode(&self.0), rule);
     }
 }

@@ -140,7 +140,7 @@ fn a_message_takes_latency_and_bandwidth_and_a_header_for_each_packet() {
         "the bandwidth of a new link",
         Link::new(b"key").bandwidth,
         1_000_000,
-        "as the prototype says (1.2)",
+        "By default there are 3 tries, the backoff grows from 100 ms up to 60 s, and each try may take 1 s. (1.2)",
     );
 }
 
@@ -157,7 +157,7 @@ fn a_node_may_be_elsewhere_at_the_next_call() {
             &format!("resolve({node:?}) among {MANY} nodes"),
             link.resolve(node),
             Some(node),
-            "the address of the last rebind (1.3)",
+            "`resolve` returns the address from the node's most recent `rebind`. (1.3)",
         );
     }
     agree("addresses", 100, || {
@@ -181,7 +181,8 @@ const OTHER_LONG_KEY: &str =
 fn only_who_has_the_key_is_believed() {
     let (link, rule) = (
         Link::new(b"\xff"),
-        "exactly what was sealed with the same key, however often it arrives (1.3)",
+        "`open` must accept a message if, and only if, it was sealed with the same key and no bit has changed, \
+         however often it arrives. (1.3)",
     );
     for length in [3, 70_001] {
         let sealed = link.seal(&vec![0xff; length]);
@@ -202,20 +203,24 @@ fn only_who_has_the_key_is_believed() {
             "two bits of the seal changed",
         ]) {
             check_eq(
-                &format!("whether {length} bytes 0xff open unchanged"),
+                &format!(
+                    "whether open() returns a sealed message of {length} bytes of 0xff unchanged"
+                ),
                 link.open(&sealed) == Some(vec![0xff; length]),
                 true,
                 rule,
             );
             check_eq(
-                &format!("whether {length} bytes 0xff open with {change}"),
+                &format!(
+                    "whether open() accepts a sealed message of {length} bytes of 0xff with {change}"
+                ),
                 link.open(forged).is_some(),
                 false,
                 rule,
             );
         }
         check_eq(
-            "whether the key 0xfe opens a seal of the key 0xff",
+            "whether a link with the key 0xfe opens a message that was sealed with the key 0xff",
             Link::new(b"\xfe").open(&sealed).is_some(),
             false,
             rule,

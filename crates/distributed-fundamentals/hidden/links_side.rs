@@ -37,7 +37,8 @@ impl Side<Call> for Links {
                 for (link, nodes) in self.0.iter().enumerate() {
                     for node in ["shop", "sho", "bank", "", "unknown"] {
                         let name = format!("link {link}: resolve({node:?})");
-                        let rule = "the address of the last rebind on this link (1.3)";
+                        let rule = "`resolve` returns the address from the node's most recent `rebind` on the same \
+                             link, or `None` if there was none. (1.3)";
                         view.equal(name, nodes.resolve(node), rule);
                     }
                 }
@@ -67,7 +68,8 @@ impl Side<Call> for Links {
                 }
                 let opened = Link::new(opened_with.as_bytes()).open(&sealed);
                 let opened = opened.map(|payload| String::from_utf8_lossy(&payload).into_owned());
-                let rule = "exactly what was sealed with the same key, and nothing else (1.3)";
+                let rule = "`open` must return the message if, and only if, it was sealed with the same key and neither \
+                     the payload nor the seal has changed. (1.3)";
                 view.equal("open()", opened, rule);
             }
             Call::CommonVersion { ours, theirs } => {
@@ -75,7 +77,8 @@ impl Side<Call> for Links {
                 view.equal(
                     "common_version()",
                     found,
-                    "the latest version of both ends (1.3)",
+                    "`common_version` returns the highest version that is in both ranges, or `None` if the \
+                     ranges do not overlap. (1.3)",
                 );
             }
         }
@@ -83,10 +86,11 @@ impl Side<Call> for Links {
 }
 
 fn show_costs(link: &Link, message: u64, view: &mut View) {
-    let rule = "a header for each packet of at most `mtu` bytes, and at least one packet (1.3)";
+    let rule = "A message is split into packets of at most `mtu` bytes, and each packet adds `header` bytes. An empty \
+         message still takes one packet. (1.3)";
     view.equal("wire_bytes()", link.wire_bytes(message), rule);
     let seconds = link.transfer_time(message).as_secs_f64();
-    let rule = "`latency`, and the bytes on the wire divided by `bandwidth` (1.3)";
+    let rule = "The transfer time is `latency` plus the number of bytes on the wire divided by `bandwidth`. (1.3)";
     view.near(
         "transfer_time() in seconds",
         seconds,

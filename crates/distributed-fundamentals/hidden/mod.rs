@@ -36,6 +36,6 @@ pub(crate) fn show_pauses(
         let is_right = (most / 2.0 - ROUNDING_MS..=most + ROUNDING_MS).contains(&pause);
         (!is_right).then(|| format!("{pause:.0} ms where backoff({attempt}) is {most} ms"))
     });
-    let shown = wrong.unwrap_or_else(|| "half of backoff() to the whole".to_string());
+    let shown = wrong.unwrap_or_else(|| "between half of backoff() and all of it".to_string());
     view.text("the pause between two tries", shown, rule);
 }

@@ -121,14 +121,14 @@ fn each_pause_is_twice_as_long_up_to_a_limit() {
         "the default (retry_count, backoff_base_ms, max_backoff, try_timeout)",
         found,
         (3, 100, Duration::from_secs(60), Duration::from_secs(1)),
-        "as the prototype says (1.2)",
+        "By default there are 3 tries, the backoff grows from 100 ms up to 60 s, and each try may take 1 s. (1.2)",
     );
     retries.max_backoff = Duration::from_secs(1 << 32);
     check_eq(
         "backoff(30) in seconds, with max_backoff 2^32 s",
         retries.backoff(30).as_secs(),
         (100 << 30) / 1_000,
-        "100 ms, doubled 30 times (1.4)",
+        "`backoff` starts at `backoff_base_ms` (here 100 ms) and doubles with each try until it reaches `max_backoff`. (1.4)",
     );
     agree("backoff", 200, || {
         (pauses(&BASES_MS), 0..16_u32)
@@ -179,7 +179,8 @@ fn a_budget_saves_up_no_more_than_its_burst() {
         "may_retry() with a burst of 1, after 100 calls, 9 more and 1 more",
         allowed,
         [true, false, true],
-        "a full budget saves nothing (1.4)",
+        "A budget never holds more than `burst` retries, so calls that are made while it is full add nothing. \
+         Ten calls pay for one retry. (1.4)",
     );
 }
 
@@ -246,7 +247,7 @@ async fn who_fails_together_does_not_return_together() {
                 result == Err(CallError::NotDone),
                 "a call that is refused",
                 &result,
-                "Err(NotDone): each try was certainly not done (1.5)",
+                "Err(NotDone), because every try was certainly not done (1.5)",
             );
             calls.push(start.elapsed().as_millis());
         }
@@ -262,10 +263,12 @@ async fn who_fails_together_does_not_return_together() {
             check(
                 equal <= 75,
                 &format!(
-                    "the most pauses of {what} within 20 ms of each other, for the seeds 0 to 99 and a backoff of 1 s, with {first_key} as `first_key`"
+                    "the largest number of pauses of {what} that are within 20 ms of each other, for the seeds 0 \
+                     to 99, a backoff of 1 s, and {first_key} as `first_key`"
                 ),
                 &equal,
-                "at most 75: each pause is a random time from half of `backoff` to the whole, drawn with `seed` (1.4)",
+                "at most 75, because each pause must be drawn at random with `seed`, between half of `backoff` \
+                 and all of it (1.4)",
             );
         }
     }
@@ -290,12 +293,14 @@ fn a_budget_keeps_layers_from_multiplying() {
     let mut layers = vec![RetryBudget::new(0); 5];
     let mut reached = 0;
     (0..10_000).for_each(|_| call(&mut layers, &mut reached));
-    let done = "calls at the bottom of five layers, for 10,000 at the top";
+    let done = "the number of calls that reach a failing service through five layers with retry budgets, when the top \
+         layer gets 10,000 calls";
     let right = (15_500..=16_200).contains(&reached);
     check(
         right,
         done,
         &reached,
-        "15,500 to 16,200: each layer adds a tenth, which makes 1.1^5 times as many calls, not 243 times (1.4)",
+        "15,500 to 16,200, because each layer may add only one retry for every ten calls, which multiplies the \
+         calls by 1.1^5 and not by 243 (1.4)",
     );
 }

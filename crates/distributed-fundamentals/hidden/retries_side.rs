@@ -42,7 +42,7 @@ impl Side<Action> for Retries {
         match *action {
             Action::Backoff { pauses, attempt } => {
                 let seconds = handler(3, pauses).backoff(attempt).as_secs_f64();
-                let rule = "`backoff_base_ms`, doubled after each try, up to `max_backoff` (1.4)";
+                let rule = "`backoff` starts at `backoff_base_ms` and doubles with each try, but never exceeds `max_backoff`. (1.4)";
                 view.near("backoff() in seconds", seconds, 1e-6, rule);
             }
             Action::WithRetry {
@@ -75,11 +75,13 @@ impl Side<Action> for Retries {
                 };
                 let (start, result, end) = self.runtime.block_on(run);
                 let tries = tries.into_inner();
-                let rule = "the result of the last try, and `retry_count` tries at most (1.4)";
+                let rule = "`with_retry` tries until it succeeds or has made `retry_count` tries (0 counts as 1), and \
+                     returns the result of the last try. (1.4)";
                 view.equal("with_retry()", result, rule);
                 view.equal("the number of tries", tries.len(), rule);
                 let first = tries.first().map_or(end, |first| first.0);
-                let rule = "only a retry waits (1.4)";
+                let rule =
+                    "The first try begins at once. `with_retry` pauses only before a retry. (1.4)";
                 view.near(
                     "the time until the first try, in ms,",
                     ms_between(start, first),
@@ -91,12 +93,12 @@ impl Side<Action> for Retries {
                 });
                 show_pauses(
                     between,
-                    "each pause is a random time in this range (1.4)",
+                    "Each pause is a random time between half of `backoff` and all of it. (1.4)",
                     view,
                 );
                 let last = tries.last().map_or(start, |last| last.1);
                 let name = "the time from the end of the last try to the result, in ms,";
-                let rule = "there are pauses between two tries, and nowhere else (1.4)";
+                let rule = "`with_retry` pauses only between two tries, so it must return as soon as its last try ends. (1.4)";
                 view.near(name, ms_between(last, end), ROUNDING_MS, rule);
             }
             Action::NewBudget { burst } => {
@@ -109,7 +111,8 @@ impl Side<Action> for Retries {
                     "with a `burst` of {}, the number of retries allowed",
                     self.burst
                 );
-                let rule = "a budget starts with `burst` retries and never holds more (one, if that is 0); ten calls pay for one (1.4)";
+                let rule = "A budget starts with `burst` retries and never holds more (if `burst` is 0, it can hold \
+                     one). Ten calls pay for one retry. (1.4)";
                 view.equal(name, allowed, rule);
             }
         }

@@ -194,8 +194,8 @@ async fn a_refusal_does_not_remove_the_doubt() {
             assert_eq!(
                 pay(&mut Network::new(&script).caller(7, burst), time).await,
                 Err(expected),
-                "a call is `NotDone` exactly if no try can have reached the bank; this one had {time:?}, \
-                 a budget of {burst}, and the script {script:?}"
+                "a call should return `NotDone` only if no try can have reached the bank, and `Unknown` \
+                 otherwise; this call had {time:?}, a budget of {burst}, and the script {script:?}"
             );
         }
     }
