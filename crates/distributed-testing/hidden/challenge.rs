@@ -54,7 +54,7 @@ fn becomes(
             &action,
             &found,
             &format!(
-                "{}: no step can be left out, and no number lowered (1.6)",
+                "{}. `shrink` must go on until no step can be left out and no number can be lowered. (1.6)",
                 minima.join(" or ")
             ),
         );
@@ -96,13 +96,14 @@ fn each_number_becomes_as_small_as_it_can() {
     });
     let steps = [Step::new("at", &[5]), Step::new("at", &[5])];
     let small = shrink(|| lab.system(), &lab.failure(&steps));
-    let action = "`shrink` of at(5), at(5), if the second of two must be below 5";
+    let action =
+        "`shrink` of at(5), at(5), which fails when the second of two numbers is 5 or more";
     let expected = "[at(0), at(5)]".to_owned();
     check_eq(
         action,
         show(&small.steps),
         expected,
-        "a number is lowered alone, too (1.6)",
+        "`shrink` must also try to lower each number on its own, even if another number is equal to it. (1.6)",
     );
 }
 
@@ -134,7 +135,7 @@ fn distinct_numbers_become_the_smallest_that_differ() {
             let is_least = small.steps.len() == count
                 && distinct(&small.steps).iter().copied().eq(0..count as u64);
             let action = format!(
-                "`shrink` of {}, which fails if {count} last arguments differ",
+                "`shrink` of {}, which fails when the last arguments of its steps have {count} different values",
                 show(&steps)
             );
             let expected = format!("the numbers 0 to {}, in any order (1.6)", count - 1);

@@ -72,7 +72,7 @@ impl<R: Send + Sync + 'static> Hits<R> {
         let rounds = testbed::race(
             "`hit`",
             2_000,
-            "clones share their points (1.9)",
+            "Clones of a registry share their fail points, so hits from all threads count. (1.9)",
             move |_, _| (self.1)(&self.0),
         );
         rounds[0] + rounds[1]
@@ -103,16 +103,17 @@ fn each_hit_of_a_run_fails_once() {
     }
     let one = |index| [0, 1, 2, 3].map(|hit| hit == index);
     check_eq(
-        "which of four hits fail, in all runs of `fail_each_hit`",
+        "which of four hits fail in each run of `fail_each_hit`",
         failed,
         vec![[false; 4], one(0), one(1), one(2), one(3)],
-        "a run without faults, then one for each hit, which is the only one to fail (1.9)",
+        "`fail_each_hit` first runs the test without a fault. It then runs the test once for each hit, and only \
+         that hit fails. (1.9)",
     );
     check_eq(
         "the result of `fail_each_hit`",
         result,
         Ok(4),
-        "the number of hits (1.9)",
+        "`fail_each_hit` returns the number of hits that it counted in the run without a fault. (1.9)",
     );
     for count in [0, 1_100] {
         let mut failed = Vec::new();
@@ -121,9 +122,11 @@ fn each_hit_of_a_run_fails_once() {
             Ok(())
         });
         failed.sort_unstable();
-        let action =
-            format!("`fail_each_hit` of a test that ends at the first of {count} hits that fails");
-        let rule = "there is one run for each hit (1.9)";
+        let action = format!(
+            "`fail_each_hit` of a test that makes {count} hits and stops at the first one that fails"
+        );
+        let rule = "`fail_each_hit` must run the test once for each hit, with only that hit failing, and return \
+                    the number of hits. (1.9)";
         check_eq(&action, result, Ok(count), rule);
         check_items(
             &format!("the failed hits of {action}"),
@@ -154,10 +157,12 @@ fn each_hit_of_a_run_fails_once() {
     });
     failures.sort_unstable();
     check_eq(
-        "result and retries of `fail_each_hit`, for a test that hits an enabled point, then a disabled one until it passes",
+        "the result of `fail_each_hit` and the retries in each run, for a test that hits an enabled point and \
+         then retries a disabled one until it passes",
         (result, failures),
         (Ok(2), vec![0, 0, 1]),
-        "all hits of the first run count, and each run has a new registry (1.9)",
+        "`fail_each_hit` counts every hit of the first run, including hits of enabled points. Each run gets a \
+         new registry, in which it makes only one hit fail. (1.9)",
     );
     let mut hits = None;
     let result = fail_each_hit(|registry| {
@@ -170,7 +175,7 @@ fn each_hit_of_a_run_fails_once() {
         "`fail_each_hit` of a test whose first run hits a point on two threads",
         result.ok(),
         hits,
-        "it counts all hits (1.9)",
+        "`fail_each_hit` must count every hit, even when two threads hit a point at the same time. (1.9)",
     );
     let result = fail_each_hit(|registry| {
         let database = DatabaseService::new(registry.clone());
@@ -183,7 +188,7 @@ fn each_hit_of_a_run_fails_once() {
         "`fail_each_hit` of a `write`, a `write_all` of 301 pairs with repeated keys, and three reads",
         result,
         Ok(305),
-        "each pair and each read is a hit (1.9)",
+        "A write hits its fail point once for each pair, even if keys repeat, and a read hits its fail point once. (1.9)",
     );
 }
 
@@ -206,13 +211,14 @@ fn half_a_write_is_found() {
         }
     };
     check_eq(
-        "`fail_each_hit` of a transfer that takes before it gives",
+        "`fail_each_hit` of a transfer that debits one account before it credits the other",
         fail_each_hit(transfer),
         Err(FailedHit {
             hit: 2,
             message: "9 in all".to_owned(),
         }),
-        "the hit that the program does not survive, from 1 (1.9)",
+        "If the test returns an error, `fail_each_hit` reports that error and the number of the hit that was \
+         made to fail, counting from 1. (1.9)",
     );
     check_eq(
         "`fail_each_hit` of a program that fails without a fault",
@@ -221,7 +227,7 @@ fn half_a_write_is_found() {
             hit: 0,
             message: "broken".to_owned(),
         }),
-        "hit 0 is the run without a fault (1.9)",
+        "If the test fails in the run without a fault, `fail_each_hit` reports the error as hit 0. (1.9)",
     );
     let mut runs = 0;
     let _ = fail_each_hit(|registry| {
@@ -229,10 +235,10 @@ fn half_a_write_is_found() {
         (0..3).try_for_each(|_| registry.hit("write").map_err(|_| String::new()))
     });
     check_eq(
-        "the runs of `fail_each_hit` if each of three faults makes the test fail",
+        "the number of runs of `fail_each_hit`, when each of three faults makes the test fail",
         runs,
         2,
-        "it ends at the first error (1.9)",
+        "`fail_each_hit` must stop as soon as the test returns an error. (1.9)",
     );
 }
 
@@ -270,7 +276,7 @@ fn a_fault_in_the_middle_of_a_write_leaves_nothing_behind() {
             &format!("read({key:?}) after a `write_all` of 301 pairs has {outcome}"),
             value.as_str(),
             expected,
-            "no fault leaves half a write (1.9)",
+            "A write must store all of its pairs if it succeeds, and none of them if it fails. (1.9)",
         );
     }
 }

@@ -26,8 +26,9 @@ impl Default for Program {
 
 impl Side<Call> for Program {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        let fails = "a fail point fails while it is enabled in its registry or a clone of it (1.9)";
-        let writes = "a write hits `db_write_fail` once for each pair (1.9)";
+        let fails = "A hit fails exactly when its fail point is enabled. Clones of a registry share their \
+                     points, and separate registries share nothing. (1.9)";
+        let writes = "A write hits `db_write_fail` once for each pair, and returns an error if one of those hits fails. (1.9)";
         match call {
             Call::Cfg {
                 registry,
@@ -63,8 +64,9 @@ impl Side<Call> for Program {
                     Some(true) => "enabled",
                     Some(false) => "disabled",
                 };
-                let rule = "`cfg` registers and switches a point in its registry and all clones, a hit registers \
-                            nothing, and a new database (it has registry 0) adds its two points if they are missing (1.9)";
+                let rule = "`cfg` registers and switches a point in a registry and all its clones; a hit \
+                            registers nothing. A new database (here on registry 0) adds its two points only if \
+                            they are missing. (1.9)";
                 view.text(
                     format!("get({name:?}) of registry {index}"),
                     state.to_owned(),
@@ -73,10 +75,12 @@ impl Side<Call> for Program {
             }
         }
         let early = self.early.as_ref().map(FailPoint::is_enabled);
-        let name = "is_enabled() of what get(\"early\") of registry 0 returned at the start";
-        view.equal(name, early, "a `FailPoint` stays up to date (1.2)");
+        let name =
+            "is_enabled() of the FailPoint that get(\"early\") of registry 0 returned at the start";
+        view.equal(name, early, "A `FailPoint` that `get` returned earlier must reflect later changes to that point. (1.2)");
         for key in ["a", "A ", ""] {
-            let rule = "a read hits `db_read_timeout`, and returns what the last successful write stored (1.9)";
+            let rule = "A read hits `db_read_timeout`. Unless that hit fails, it returns the value from the last \
+                        successful write of the key. (1.9)";
             view.equal(format!("read({key:?})"), self.database.read(key), rule);
         }
     }

@@ -20,15 +20,16 @@ fn a_seed_gives_the_same_histories_each_time_and_another_seed_others() {
     );
     let histories = |seed| lab.record(|| find(|| lab.system(), seed, 100));
     let (first, again, other) = (histories(0), histories(0), histories(u64::MAX));
-    let rule = "the histories depend on the seed alone (1.5)";
+    let rule = "The random histories of `find` must be determined by the seed: equal seeds give equal histories, \
+                and different seeds give different ones. (1.5)";
     check_eq(
-        "whether two searches with one seed run the same",
+        "whether two searches with the same seed run the same histories",
         first == again,
         true,
         rule,
     );
     check_eq(
-        "whether two searches with different seeds run the same",
+        "whether two searches with different seeds run the same histories",
         first == other,
         false,
         rule,
@@ -47,9 +48,13 @@ fn no_more_runs_are_made_than_asked_for() {
         .chain([(&dead_end, 300), (&one_step, 10_500)])
     {
         let (made, _) = lab.count(|| find(|| lab.system(), 1, runs));
-        let action = format!("the systems that `find` makes for {runs} runs without a failure");
+        let action = format!(
+            "the number of systems that `find` creates for {runs} runs, none of which fails"
+        );
         let range = runs..=runs + 1;
-        let expected = format!("{range:?}: one for each run, and one to ask for the actions (1.5)");
+        let expected = format!(
+            "{range:?}. `find` creates one system for each run, and may create one more to ask for the actions. (1.5)"
+        );
         check(range.contains(&made), &action, &made, &expected);
     }
 }
@@ -68,10 +73,10 @@ fn another_step_is_drawn_if_one_is_not_allowed() {
     let lab = lab.allowing(|steps, step| step.name == NAMES[steps.len() % 8]);
     let (_, found) = lab.count(|| find(|| lab.system(), seed_for("allowed").as_u64(), 1_000));
     check_eq(
-        "the length of what `find` reports if one of eight actions is allowed at a time, and step 20 fails",
+        "the length of the history that `find` reports, when only one of eight actions is allowed at a time and step 20 fails",
         found.map(|failure| failure.steps.len()),
         Some(20),
-        "another step is drawn in place of one that is not allowed (1.5)",
+        "If a randomly drawn step is not allowed, `find` must draw another step in its place. (1.5)",
     );
     let lab = Lab::new(&[("a", &[11, 9])], |_| Ok(()))
         .allowing(|steps, step| step.args[0] == steps.len() as u64 % 12);
@@ -79,9 +84,10 @@ fn another_step_is_drawn_if_one_is_not_allowed() {
     let long = histories.iter().filter(|steps| steps.len() > 20).count();
     check(
         long >= 12,
-        "the histories of more than 20 steps in 240 runs, if one step in twelve is allowed",
+        "the number of histories with more than 20 steps in 240 runs, when one step in twelve is allowed",
         &long,
-        "one in five: only some 100 draws in a row end a history (1.5)",
+        "at least 12. One random history in five must have more than 20 steps, and `find` gives up on a history \
+         only after about 100 refused steps in a row. (1.5)",
     );
     let draws = Cell::new(0);
     let lab = Lab::new(&[("a", &[10_000])], |_| Ok(())).allowing(|_, _| {
@@ -91,9 +97,9 @@ fn another_step_is_drawn_if_one_is_not_allowed() {
     lab.count(|| find(|| lab.system(), 1, 100));
     check(
         (4_000..50_000).contains(&draws.get()),
-        "the calls of `allows` in 100 runs, if no step is allowed",
+        "the number of calls of `allows` in 100 runs, when no step is allowed",
         &draws.get(),
-        "some 100 in each run (1.5)",
+        "about 100 in each run. `find` ends a history after about 100 refused steps in a row. (1.5)",
     );
 }
 
@@ -108,8 +114,10 @@ fn random_histories_are_varied() {
     let lab = Lab::new(&actions, |_| Ok(()));
     let histories = lab.record(|| find(|| lab.system(), seed_for("varied").as_u64(), 2_000));
     let share = |what: &str, count: usize, of: usize, least: usize| {
-        let action = format!("the histories of `find`: {what}, in percent");
-        let expected = format!("at least {least}, which is less than the table of 1.5 asks for");
+        let action = format!("in the histories of `find`, the percentage of {what}");
+        let expected = format!(
+            "at least {least}. The handout's table of random histories asks for even more. (1.5)"
+        );
         check(
             of > 0 && count * 100 >= of * least,
             &action,
@@ -118,7 +126,12 @@ fn random_histories_are_varied() {
         );
     };
     let long = histories.iter().filter(|steps| steps.len() > 20).count();
-    share("more than 20 steps", long, histories.len(), 10);
+    share(
+        "histories with more than 20 steps",
+        long,
+        histories.len(),
+        10,
+    );
     let longest = histories.iter().map(Vec::len).max().unwrap_or(0);
     check(
         longest <= 32,
@@ -130,7 +143,7 @@ fn random_histories_are_varied() {
     for (name, _) in actions {
         let count = steps.iter().filter(|step| step.name == name).count();
         share(
-            &format!("steps `{name}`, one of four actions"),
+            &format!("steps that are `{name}`, one of four actions"),
             count,
             steps.len(),
             10,
@@ -150,7 +163,7 @@ fn random_histories_are_varied() {
     {
         let count = links.iter().filter(|args| args[place] == value).count();
         let what = format!(
-            "`link` with {value}, one of three values, as argument {}",
+            "`link` steps that have {value}, one of three possible values, as argument {}",
             place + 1
         );
         share(&what, count, links.len(), 12);
@@ -159,7 +172,7 @@ fn random_histories_are_varied() {
     for value in 0..=16 {
         let count = gets.iter().filter(|args| args[1] == value).count();
         share(
-            &format!("`get` with {value}, one of 17 values"),
+            &format!("`get` steps that have {value}, one of 17 possible values, as argument 2"),
             count,
             gets.len(),
             2,
@@ -172,7 +185,12 @@ fn random_histories_are_varied() {
         let late = steps
             .iter()
             .filter(|step| step.name.len() == 4 && step.name >= "a260");
-        share("the last 40 of 300 actions", late.count(), steps.len(), 4);
+        share(
+            "steps that use one of the last 40 of 300 actions",
+            late.count(),
+            steps.len(),
+            4,
+        );
     }
     for (name, place, limit) in [
         ("put", 0, u64::MAX),
@@ -184,23 +202,34 @@ fn random_histories_are_varied() {
         let count =
             |is_so: &dyn Fn(u64) -> bool| numbers.iter().filter(|args| is_so(args[place])).count();
         share(
-            &format!("`{name}` of 0, with the limit {limit}"),
+            &format!("`{name}` steps in which the argument with the limit {limit} is 0"),
             count(&|arg| arg == 0),
             numbers.len(),
             4,
         );
         share(
-            &format!("`{name}` of its limit {limit}"),
+            &format!(
+                "`{name}` steps in which the argument with the limit {limit} equals that limit"
+            ),
             count(&|arg| arg == limit),
             numbers.len(),
             4,
         );
         let root = limit.isqrt();
         let small = count(&|arg| 0 < arg && arg < root);
-        share(&format!("`{name}` of 1 to {root}"), small, numbers.len(), 4);
+        share(
+            &format!(
+                "`{name}` steps in which a wide-ranging argument is above 0 and below {root}, the square root of its limit"
+            ),
+            small,
+            numbers.len(),
+            4,
+        );
         let great = count(&|arg| root < arg && arg < limit);
         share(
-            &format!("`{name}` of {root} to {limit}"),
+            &format!(
+                "`{name}` steps in which the argument with the limit {limit} is between {root} and that limit"
+            ),
             great,
             numbers.len(),
             4,
@@ -229,10 +258,12 @@ fn numbers_of_a_history_come_up_again() {
         }
     }
     let found = |what: &str, count: usize| {
-        let action = format!("the keys of {all} reads in the histories of `find`: {what}");
-        let expected = "at least one in 60: one in twenty by the table of 1.5, less those that only other reads had";
+        let action =
+            format!("of {all} reads in the histories of `find`, the number whose key is {what}");
+        let expected = "at least one in 60. One large argument in 20 must repeat an earlier number of its history, and one \
+             in 20 must be next to one. (1.5)";
         check(all > 0 && count * 60 >= all, &action, &count, expected);
     };
-    found("one that a write had before", again);
-    found("one next to a key that a write had before", next);
+    found("the key of an earlier write", again);
+    found("one more or less than the key of an earlier write", next);
 }

@@ -131,7 +131,9 @@ impl System for InLab<'_, '_> {
                 "does not have"
             };
             let (steps, step) = (show(&self.steps), show(std::slice::from_ref(step)));
-            let story = format!("after {steps}: `apply` got {step}, which the system {what} (1.4)");
+            let story = format!(
+                "after {steps}, `apply` was called with {step}, a step that the system {what} (1.4)"
+            );
             self.lab.impossible.borrow_mut().get_or_insert(story);
         }
         self.steps.push(step.clone());

@@ -90,7 +90,8 @@ fn what_is_printed_can_be_read() {
                 &format!("`parse` of the text {text:?}"),
                 parse(&text, &actions),
                 Ok(failure.steps),
-                "the text of a failure has its steps, and its message in comments (1.7)",
+                "The text of a `Failure` has one step on each line, and each line of its message starts with \
+                 `#`, so that `parse` can read the steps back. (1.7)",
             );
             let has_message = message.lines().all(|line| text.contains(line.trim()));
             let expected = format!("a text with the message {message:?} (1.7)");
@@ -106,7 +107,7 @@ fn what_is_printed_can_be_read() {
     };
     let (text, rule) = (
         failure.to_string(),
-        "the text has all steps and the whole message (1.7)",
+        "The text of a `Failure` must contain all of its steps and its whole message, however long they are. (1.7)",
     );
     check_items(
         "`parse` of the text of a long failure",
@@ -115,7 +116,7 @@ fn what_is_printed_can_be_read() {
         rule,
     );
     check_eq(
-        "the lines of its message",
+        "the number of message lines in the text of a long failure",
         text.matches("lost").count(),
         MANY,
         rule,

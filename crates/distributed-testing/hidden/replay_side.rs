@@ -19,7 +19,9 @@ impl Side<Line> for Text {
             Action::new("crash", &[]),
             Action::new("merge", &[9, 9]),
         ];
-        let rule = "a step on each line, and the first problem of the first wrong line (1.7)";
+        let rule = "`parse` reads one step per line, skipping empty lines and `#` comments. It reports the first \
+                    wrong line, checking `Syntax`, `UnknownAction`, `ArgumentCount` and `AboveLimit` in that \
+                    order. (1.7)";
         let result = match parse(&self.0, &actions) {
             Ok(steps) => format!(
                 "Ok([{}])",

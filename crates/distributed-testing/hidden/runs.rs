@@ -63,7 +63,8 @@ fn a_panic_is_a_failure() {
             message: message.to_owned(),
             flaky: false,
         };
-        let rule = "a panic is a failure, whose message has its text (1.4)";
+        let rule = "`run` must report a panic in `apply` or `check` as a failure. Its message is `panic: ` \
+                    followed by the text of the panic. (1.4)";
         check_eq(
             "`run` of a step that panics",
             outcome,
@@ -82,7 +83,7 @@ fn a_panic_is_a_failure() {
         "`run` of a system whose first `check` panics",
         run(|| lab.system(), &[]),
         Outcome::Failed(failure),
-        "the message has the whole text of the panic (1.4)",
+        "When `check` panics, the failure's message must be `panic: ` followed by the whole text of the panic, unchanged. (1.4)",
     );
 }
 
@@ -100,16 +101,16 @@ fn a_rule_that_is_broken_for_a_moment_is_seen() {
     let steps = ["up", "up", "down", "down"].map(|name| Step::new(name, &[]));
     let (made, outcome) = lab.count(|| run(|| lab.system(), &steps));
     check_eq(
-        "`run` of up, up, down, down, if two ups are too many",
+        "`run` of up, up, down, down, on a system whose `check` fails after two ups",
         outcome,
         Outcome::Failed(lab.failure(&steps[..2])),
-        "the properties are checked after every step (1.4)",
+        "`run` must call `check` after every step and stop at the first error, even if later steps would repair the state. (1.4)",
     );
     check_eq(
-        "the systems that one `run` makes",
+        "the number of systems that one `run` creates",
         made,
         1,
-        "a run has a system of its own (1.4)",
+        "`run` creates exactly one system, and applies all the steps to it. (1.4)",
     );
     let lab = Lab::new(&[("up", &[])], |steps| {
         if steps.len() == MANY + 1 {
@@ -123,9 +124,10 @@ fn a_rule_that_is_broken_for_a_moment_is_seen() {
         _ => None,
     };
     check_eq(
-        "length and message of the failure of a long `run`",
+        "the length and the message of the failure of a long `run`, in which `check` fails once, with an empty message",
         end,
         Some((MANY + 1, String::new())),
-        "`check` returns an empty error after this step only (1.4)",
+        "`run` must call `check` after every step, however long the history is. An error with an empty message \
+         is still a failure. (1.4)",
     );
 }

@@ -64,9 +64,10 @@ impl Side<Call> for History {
             is_open: false,
         };
         let outcome = run(|| tank.clone(), &self.steps);
-        let rule = "a run checks before the first step and after each, and ends at the first failure or \
-                    at a step that is not allowed (1.4). The tank allows `open` while it is closed, as at first, and else the other \
-                    steps; `check` fails at 6, 13, 20 and 27 litres, and `apply` panics above 30";
+        let rule = "`run` checks before the first step and after each step, and stops at the first failure or \
+                    disallowed step. (1.4) The tank starts closed, and allows only `open` while closed and only \
+                    the other steps while open. Its `check` fails at 6, 13, 20 and 27 litres, and `apply` panics \
+                    above 30.";
         view.equal("run() of these steps", outcome, rule);
     }
 }

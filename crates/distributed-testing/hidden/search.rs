@@ -16,7 +16,7 @@ fn passes<S: System>(system: &str, correct: impl Fn() -> S, wrong: impl Fn() -> 
     let seed = seed_for(system).as_u64();
     let action = format!("`find` on a {system}");
     let found = find(correct, seed, 3_000);
-    let rule = "a system without bugs raises no alarm (1.5)";
+    let rule = "`find` must not report a failure for a correct system. (1.5)";
     check_eq(&format!("{action} without bugs"), found, None, rule);
     let found = find(wrong, seed, 10_000).is_some();
     check(
@@ -52,8 +52,9 @@ fn the_number_of_possible_steps_may_exceed_64_bits() {
         &[("a", &[1; 70])],
     ] {
         let made = passes_with_dead_ends(actions);
-        let action = format!("the systems that `find` makes for the actions {actions:?}");
-        check(made >= 10, &action, &made, "one for each run (1.5)");
+        let action =
+            format!("the number of systems that `find` creates for the actions {actions:?}");
+        check(made >= 10, &action, &made, "one system for each run (1.5)");
     }
 }
 
@@ -68,7 +69,7 @@ fn passes_with_dead_ends(actions: &[(&'static str, &[u64])]) -> usize {
         &format!("`find` with the actions {actions:?}, where some histories reach a dead end"),
         found,
         None,
-        "a system without bugs raises no alarm (1.5)",
+        "`find` must not report a failure for a correct system. (1.5)",
     );
     made
 }
@@ -89,7 +90,7 @@ fn is_found<S: System>(mistake: &str, make: impl Fn() -> S) {
         found.is_some(),
         &action,
         "None",
-        "a history that fails: random histories like those of the table in 1.5 find it many times",
+        "a history that fails. Random histories that follow the handout's table would find this bug many times over. (1.5)",
     );
 }
 
@@ -158,7 +159,8 @@ fn tries_all(actions: &[(&'static str, &[u64])], runs: usize, length: usize) {
         let action = format!(
             "the first history of {length} steps that `find` with {runs} runs does not try"
         );
-        let rule = "all of them fit in half of the runs (1.5)";
+        let rule = "`find` must try every history of up to four steps when all of them fit in half of the runs, \
+                    as they do here. (1.5)";
         testbed::check_text(
             &action,
             missing.map_or("none".to_owned(), |steps| show(steps)),
@@ -197,10 +199,11 @@ fn every_history_of_up_to_four_steps_is_tried() {
     .allowing(|steps, step| step.name == "a" || !steps.is_empty());
     find(|| lab.system(), 1, 2 * 22_621);
     check_eq(
-        "the allowed histories of four steps that 45,242 runs try, if b has the limits [1], a has [4, 0, 1], and b is not allowed first",
+        "the number of allowed four-step histories that 45,242 runs try, when b has the limits [1], a has [4, 0, \
+         1], and b is not allowed as the first step",
         tried.borrow().len(),
         all,
-        "all 22,621 histories fit in half of the runs (1.5)",
+        "`find` must try every history of up to four steps when all of them fit in half of the runs, as these 22,621 do. (1.5)",
     );
 }
 
@@ -225,9 +228,9 @@ fn the_shortest_failure_is_reported() {
     for seed in 0..10 {
         let (_, found) = lab.count(|| find(|| lab.system(), seed, 250));
         let length = found.map(|failure| failure.steps.len());
-        let rule = "short histories come before long ones (1.5)";
+        let rule = "`find` must try short histories before longer ones, so that it reports the shortest failure. (1.5)";
         check_eq(
-            "the length of what `find` reports, if three steps suffice",
+            "the length of the history that `find` reports, when three steps are enough to fail",
             length,
             Some(3),
             rule,
@@ -240,7 +243,8 @@ fn the_shortest_failure_is_reported() {
             &format!("`find` with {runs} runs of a system that is broken from the start"),
             found,
             Some(lab.failure(&[])),
-            "each run checks before its first step (1.4)",
+            "Every run must call `check` before its first step, so a system that starts out broken fails with an \
+             empty history. (1.4)",
         );
     }
 }
@@ -269,7 +273,7 @@ fn what_is_reported_fails_again() {
             action,
             found,
             Some(true),
-            "what is reported fails when it runs again (1.5)",
+            "The history that `find` reports must fail with the reported message when it is run again. (1.5)",
         );
     }
     for (length, failures) in [(0, 1), (2, 1), (9, 1), (20, 1), (20, usize::MAX)] {
@@ -318,10 +322,13 @@ fn a_history_that_ends_differently_the_second_time_is_flaky() {
         let (_, found) = lab.count(|| find(|| lab.system(), 1, 250));
         let expected = Some(("a failure".to_owned(), second != seconds[2]));
         check_eq(
-            &format!("message and `flaky` of a failure that is followed by {second:?}"),
+            &format!(
+                "the message and `flaky` of a failure whose second run gives the error {second:?}"
+            ),
             found.map(|Failure { message, flaky, .. }| (message, flaky)),
             expected,
-            "what fails runs once more, and is flaky if that ends differently, digits aside (1.5)",
+            "`find` runs a failing history once more, and marks it as flaky unless it fails with the same \
+             message. Digits in messages are ignored. (1.5)",
         );
     }
 }
@@ -339,10 +346,10 @@ fn a_history_that_fails_sooner_the_second_time_is_flaky() {
     });
     let (_, found) = lab.count(|| find(|| lab.system(), 1, 250));
     check_eq(
-        "steps and `flaky` of a failure after three steps that comes after two when it runs again",
+        "the length and `flaky` of a history that fails after three steps the first time, and after two steps the second time",
         found.map(|failure| (failure.steps.len(), failure.flaky)),
         Some((3, true)),
-        "what fails runs once more, and is flaky if that ends after other steps (1.5)",
+        "`find` runs a failing history once more, and marks it as flaky if the second run fails after different steps. (1.5)",
     );
 }
 
@@ -387,11 +394,13 @@ fn a_panic_or_a_passing_error_is_found_after_any_step() {
             );
             check_eq(
                 &format!(
-                    "length, message and `flaky` of what `find` reports if only step {steps_left} fails ({panics_in} panics)"
+                    "the length, message and `flaky` of the failure that `find` reports, when only step \
+                     {steps_left} fails ({panics_in} panics)"
                 ),
                 found.map(|it| (it.steps.len(), it.message, it.flaky)),
                 Some((steps_left as usize, "panic: broken".to_owned(), false)),
-                "random histories are checked like all others (1.4, 1.5)",
+                "`find` must check random histories like any other: before the first step and after every step, \
+                 treating a panic as a failure. (1.4, 1.5)",
             );
         }
     }

@@ -41,7 +41,9 @@ pub(super) fn shrunk(lab: &Lab<'_>, steps: &[Step]) -> (Failure, usize) {
             .fails(&shorter)
             .is_some_and(|message| kind(&message) == kind(&failure.message));
         let left_out = show(&[left_out]);
-        let expected = format!("no {left_out}, without which it fails too (1.6)");
+        let expected = format!(
+            "a history without {left_out}, because it fails in the same way without that step (1.6)"
+        );
         check(!fails, &action, &show(&small.steps), &expected);
     }
     (small, made)
@@ -129,7 +131,8 @@ fn no_number_of_a_shrunk_history_can_be_lowered() {
             &action,
             &small,
             &lab.failure(&small.steps),
-            "the result has the message of its own steps (1.6)",
+            "The `Failure` that `shrink` returns must carry the message that its own steps produce, not the \
+             original message. (1.6)",
         );
         let numbers: Vec<u64> = small
             .steps
@@ -173,10 +176,10 @@ fn no_number_of_a_shrunk_history_can_be_lowered() {
     steps[69].args[0] = 6;
     let (small, _) = shrunk(&lab, &steps);
     check_eq(
-        "the last number of 70 shrunk steps, if it must be 5 more than the first",
+        "the last number after shrinking 70 steps, which fail only if the last number is 5 more than the first",
         small.steps[69].args[0],
         5,
-        "any two numbers are lowered together (1.6)",
+        "`shrink` must try to lower any two numbers together, however far apart their steps are. (1.6)",
     );
 }
 
@@ -196,12 +199,13 @@ fn there_are_few_tries() {
         let (_, made) = shrunk(&lab, &steps);
         let n = steps.len();
         let most = n * n + 3 * n;
-        let action = format!("the tries of `shrink` for {n} steps without arguments");
+        let action =
+            format!("the number of systems that `shrink` creates for {n} steps without arguments");
         check(
             made <= most,
             &action,
             &made,
-            &format!("at most {most}, n² + 3n (1.6)"),
+            &format!("at most {most}, which is n² + 3n for n steps (1.6)"),
         );
     }
 }
@@ -218,14 +222,14 @@ fn long_histories_are_cut_in_large_parts() {
     steps[999] = Step::new("c", &[]);
     let (small, made) = shrunk(&lab, &steps);
     check_eq(
-        "the length of what is left if one of 1000 steps matters",
+        "the length of the shrunk history, when only one of 1000 steps matters",
         small.steps.len(),
         1,
-        "a shrunk history needs each of its steps (1.6)",
+        "`shrink` must leave out every step that is not needed for the failure. (1.6)",
     );
     check(
         made <= 100,
-        "the tries for 1000 steps of which one matters",
+        "the number of systems that `shrink` creates, when only one of 1000 steps matters",
         &made,
         "at most 100 (1.6)",
     );
@@ -275,7 +279,8 @@ fn shrinking_does_not_slip_into_another_failure() {
         "`shrink` of a history that failed with \"lost\", and now fails with \"stale\"",
         show(&shrink(|| lab.system(), &failure).steps),
         show(&failure.steps),
-        "no shorter history fails as before (1.6)",
+        "A failure with a different message is a different failure. If no shorter history fails as before, \
+         `shrink` returns the history unchanged. (1.6)",
     );
 }
 
@@ -322,7 +327,8 @@ fn a_step_goes_with_the_number_that_needed_it() {
             show(&steps)
         ),
         &show(&small.steps),
-        "a history that was also tried without grow(): the last lowering may have made it superfluous (1.6)",
+        "a history that was also tried without grow(). Lowering a number may make a step unnecessary, so \
+         `shrink` must try the steps again afterwards. (1.6)",
     );
 }
 
@@ -363,10 +369,10 @@ fn long_histories_may_need_most_of_their_steps() {
     };
     let small = shrink(|| Disk { free: NEEDED }, &failure);
     let action = format!(
-        "the length of what is left of {} steps, if {NEEDED} are needed",
+        "the length of the shrunk history, when it starts with {} steps of which {NEEDED} are needed",
         failure.steps.len()
     );
-    let rule = "no step can be left out (1.6)";
+    let rule = "`shrink` must keep the steps that the failure needs and leave out all others, however long the history is. (1.6)";
     check_eq(&action, small.steps.len(), NEEDED, rule);
 }
 
@@ -389,12 +395,12 @@ fn shrinking_ends_where_numbers_could_be_lowered_for_ever() {
     });
     let steps = [Step::new("pair", &[1 << 61, 1 << 60])];
     let (_, small) = lab.count(|| shrink(|| lab.system(), &lab.failure(&steps)));
-    let action = "the tries to shrink two numbers of 60 bits of which one is about twice the other";
-    let expected = "at most 100000, and a few that run the history again (1.6)";
+    let action = "the number of systems that `shrink` creates for two 60-bit numbers, one of which must be about twice the other";
+    let expected = "at most 100000, plus a few to run the history again (1.6)";
     check(made.get() <= 100_010, action, &made.get(), expected);
     check(
         lab.fails(&small.steps).is_some(),
-        "`shrink` of two numbers of 60 bits of which one is about twice the other",
+        "`shrink` of two 60-bit numbers, one of which must be about twice the other",
         &show(&small.steps),
         "a history that still fails (1.6)",
     );
@@ -417,7 +423,8 @@ fn messages_may_differ_in_their_digits() {
         "`shrink` of add(7), add(3), add(3), remove(7), which fails with \"element 7 returns\"",
         (show(&small.steps), small.message.as_str()),
         ("[add(0), remove(0)]".to_owned(), "element 0 returns"),
-        "the message stays the same but for its digits, and belongs to the steps (1.6)",
+        "Messages that differ only in their digits count as the same failure. The result of `shrink` carries the \
+         message of its own steps. (1.6)",
     );
 }
 
@@ -437,7 +444,7 @@ fn what_does_not_fail_again_stays_as_it_is() {
         "`shrink` of a failure without steps",
         &shrink(|| always.system(), &at_start),
         &at_start,
-        "there is nothing to leave out (1.6)",
+        "A failure without steps cannot get any shorter, so `shrink` returns it unchanged. (1.6)",
     );
     for (name, lab, flaky) in [
         ("is flaky", always, true),
@@ -451,7 +458,12 @@ fn what_does_not_fail_again_stays_as_it_is() {
         };
         let (_, small) = lab.count(|| shrink(|| lab.system(), &failure));
         let action = format!("`shrink` of a history that {name}");
-        check_eq(&action, small, failure, "it is returned as it is (1.6)");
+        check_eq(
+            &action,
+            small,
+            failure,
+            "`shrink` must return a history unchanged if it is marked as flaky or does not fail again. (1.6)",
+        );
     }
 }
 
@@ -466,7 +478,7 @@ fn great_numbers_are_lowered_in_few_tries() {
         }
     });
     let (small, made) = shrunk(&lab, &[Step::new("wait", &[u64::MAX - 5])]);
-    let rule = "no number can be lowered (1.6)";
+    let rule = "`shrink` must lower each number to the smallest value with which the history still fails in the same way. (1.6)";
     check_eq(
         "`shrink` of a wait that is too long",
         show(&small.steps),
@@ -475,9 +487,9 @@ fn great_numbers_are_lowered_in_few_tries() {
     );
     check(
         made <= 1_010,
-        "the tries for one number of 64 bits",
+        "the number of systems that `shrink` creates to lower one 64-bit number",
         &made,
-        "at most 1000, and a few that leave the step out or run it again (1.6)",
+        "at most 1000, plus a few to leave the step out or run it again (1.6)",
     );
     let least = (1 << 63) + 12_345;
     let lab = Lab::new(&[("wait", &[u64::MAX; 10])], |steps| match steps {

@@ -34,6 +34,6 @@ fn a_write_that_fails_stores_nothing() {
     assert_eq!(
         result,
         Ok(3),
-        "expected two hits of the write and one of the read, and that no fault leaves half a write"
+        "expected three hits (two for the write and one for the read), and a write that fails should store nothing"
     );
 }

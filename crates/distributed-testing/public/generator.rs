@@ -29,8 +29,8 @@ fn all_81_histories_of_four_steps_are_tried() {
         assert_eq!(
             tried.borrow().len(),
             81,
-            "different histories of four steps with the actions {actions:?}: all 121 histories of up \
-             to four steps fit in half of the 242 runs"
+            "the search should try all 81 four-step histories of the actions {actions:?}, because all 121 \
+             histories of up to four steps fit in half of the 242 runs"
         );
     }
 }
@@ -62,7 +62,7 @@ fn a_failure_that_does_not_repeat_is_flaky() {
         assert_eq!(
             find(|| watched(&THREE, once), 1, 250).map(|found| found.flaky),
             Some(true),
-            "`flaky` of what is reported if only the first history of {length} steps fails"
+            "the failure should be marked as flaky, because a history of {length} steps fails only the first time"
         );
     }
 }

@@ -25,7 +25,8 @@ fn a_run_ends_at_the_first_failure() {
 /// Section 1.5.
 #[test]
 fn a_search_finds_the_lost_message() {
-    let found = find(Queue::default, 1, 1_000).expect("four messages are too many");
+    let found = find(Queue::default, 1, 1_000)
+        .expect("the search should find that the queue loses a message once four are waiting");
     assert_eq!(
         found.message, "1 messages are lost",
         "the search should report the error of the first failing check, when one message is lost"
