@@ -118,8 +118,9 @@ impl Side<Call> for Node {
             Ok(time) => format!("{time:?}"),
             Err(time) => format!("TooFarAhead{time:?}"),
         };
-        let rule = "the wall clock's time if it is greater than all known times, otherwise the next after the greatest \
-                    known one; a message more than `max_ahead` ahead of the wall clock is refused, and changes nothing (1.6)";
+        let rule = "An event gets the wall time with counter 0 if that exceeds all known times, and otherwise the \
+             greatest known time with its counter increased by 1. A message more than `max_ahead` ahead of the \
+             wall clock is refused and changes nothing. (1.6)";
         view.text(name, shown, rule);
     }
 }

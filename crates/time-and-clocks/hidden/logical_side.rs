@@ -24,18 +24,19 @@ impl Default for Clocks {
 
 impl Side<Call> for Clocks {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        let counts = "each event adds 1 to its node's count, and a receipt first takes the maximum of each count (1.7)";
+        let counts = "Every tick, send and receive adds 1 to the node's own count. A receive first takes the maximum of \
+             each count. (1.7)";
         match call {
-            Call::LamportTick => view.equal("tick()", self.lamport.tick(), "an event adds 1 (1.7)"),
+            Call::LamportTick => view.equal("tick()", self.lamport.tick(), "`tick` adds 1 to a Lamport clock, and returns the new time. (1.7)"),
             Call::LamportSend => {
-                view.equal("send()", self.lamport.send(), "sending is an event (1.7)")
+                view.equal("send()", self.lamport.send(), "`send` adds 1 to a Lamport clock, and returns the new time with the clock's own node id. (1.7)")
             }
             Call::LamportReceive(time) => {
                 let received = LamportTimestamp {
                     time: *time,
                     node_id: u32::MAX - (*time % 2) as u32,
                 };
-                let rule = "1 more than the greater of both times (1.7)";
+                let rule = "`receive` sets a Lamport clock to the greater of its own time and the message's time, plus 1. (1.7)";
                 view.equal("receive()", self.lamport.receive(&received), rule);
             }
             Call::VectorTick(node) => self.vectors[*node].tick(),
@@ -54,7 +55,8 @@ impl Side<Call> for Clocks {
         for (one, other) in [(0, 1), (1, 0), (1, 2), (2, 0), (2, 2)] {
             let name = format!("vector{one}.compare(vector{other})");
             let order = self.vectors[one].compare(&self.vectors[other]);
-            view.equal(name, order, "by all counts of both clocks; a receipt takes the maximum of each count, and a missing count is 0 (1.7)");
+            view.equal(name, order, "A clock happened before another if none of its counts is greater and one is smaller; a missing \
+                 count is 0. A receive takes the maximum of each count, and then ticks. (1.7)");
         }
     }
 }

@@ -125,9 +125,9 @@ fn the_truth_lies_within_the_bounds_however_lopsided_the_ways() {
     let bounds = NtpSample { t1, t2, t3, t4 }.bounds();
     check(
         outside(bounds, 7.0) == 0.0,
-        "bounds of a server 7 s ahead, whose reply takes 1 s and the request no time",
+        "bounds() for a server that is 7 s ahead, where the request takes no time and the reply takes 1 s",
         &bounds,
-        "the true offset, 7, to lie between them (1.3)",
+        "bounds that include the true offset, which is 7 (1.3)",
     );
     let calls = || {
         let aheads = vec![0.0, 10.0, -10.0, 0.125, 2e9, -1.7e9];

@@ -29,15 +29,17 @@ impl Side<Call> for Samples {
                 let received = start + there;
                 let sent = received + processing;
                 let sample = sample([*start, received + ahead, sent + ahead, sent + back]);
-                let rule = "by the formulas and the rules for rounding and 2036 (1.1, 1.3)";
+                let rule = "The offset is ((t2 - t1) + (t3 - t4)) / 2. The delay is (t4 - t1) - (t3 - t2), or 0 if that \
+                     is negative. Both must be right across the wraparound in 2036. (1.1, 1.3)";
                 view.near("offset()", sample.offset(), ROUNDING, rule);
                 view.near("delay()", sample.delay(), ROUNDING, rule);
                 let bounds = sample.bounds();
-                let rule = "the offset ± half the delay (1.3)";
+                let rule = "A sample's bounds are its offset minus half the delay and its offset plus half the delay. (1.3)";
                 view.near("bounds().0", bounds.0, ROUNDING, rule);
                 view.near("bounds().1", bounds.1, ROUNDING, rule);
                 if *back >= 0.0 {
-                    let rule = "it lies within them however the delay is divided (1.3)";
+                    let rule = "The true offset must lie within a sample's bounds, however the delay is divided between \
+                         the request and the reply. (1.3)";
                     let outside = outside(bounds, *ahead);
                     view.at_most("how far the true offset is outside bounds()", outside, rule);
                 }
@@ -48,7 +50,8 @@ impl Side<Call> for Samples {
                     .map(|back| sample([0.0, 0.0, 0.0, *back]))
                     .collect();
                 let best = best_sample(&samples);
-                let rule = "the least delay of the last eight; `None` without samples (1.3)";
+                let rule = "`best_sample` returns the sample with the least delay among the last eight, or `None` if \
+                     there are no samples. (1.3)";
                 view.equal("best_sample().is_some()", best.is_some(), rule);
                 let delay = best.map_or(0.0, NtpSample::delay);
                 view.near("the delay of best_sample()", delay, ROUNDING, rule);
@@ -56,12 +59,13 @@ impl Side<Call> for Samples {
             Call::TimestampOf(seconds) => {
                 let time = SystemTime::UNIX_EPOCH + Duration::from_secs_f64(*seconds);
                 let shown = NtpTimestamp::of(time).0 as f64 / (1_u64 << 32) as f64;
-                let rule = "the seconds since 1900, and from 2036 on since then (1.2)";
+                let rule = "An NTP timestamp is the number of seconds since 1900 times 2^32. It wraps around to 0 in 2036. (1.2)";
                 view.near("the seconds of the timestamp", shown, ROUNDING, rule);
             }
             Call::Since { later, earlier } => {
                 let since = NtpTimestamp(*later).since(NtpTimestamp(*earlier));
-                let rule = "the signed difference, also across 2036 (1.3)";
+                let rule = "`since` returns the signed difference between two timestamps, even if the wraparound of \
+                     2036 lies between them. (1.3)";
                 view.near("since() in seconds", since, ROUNDING, rule);
             }
         }

@@ -49,7 +49,7 @@ impl fmt::Debug for Call {
                     replies.iter().map(|reply| format!("{reply:?}")).collect();
                 write!(
                     f,
-                    "{times} x sync(), with these replies from server 0 on: {}",
+                    "{times} x sync(), with these replies from servers 0, 1 and so on: {}",
                     replies.join(" | ")
                 )
             }
@@ -169,13 +169,13 @@ fn check_first_bounds(replies: &[Reply], situation: &str) {
         errors.is_some(),
         &action,
         &errors,
-        "some: a majority agrees (1.4)",
+        "`Some`, because a majority of the servers agrees (1.4)",
     );
     check(
         errors.is_some_and(|errors| outside(errors, 0.0) == 0.0),
         &format!("bounds() minus the true time, in seconds, {situation}"),
         &errors,
-        "0 to lie between them: the true time lies within the bounds (1.3, 1.4)",
+        "a range that includes 0, because the true time must lie within the bounds (1.3, 1.4)",
     );
 }
 
@@ -189,7 +189,7 @@ fn check_that_the_future_has_not_passed() {
             !has_passed,
             &format!("has_passed() of the true time plus 1 ms, {situation}"),
             &has_passed,
-            "false: only a time before the earliest possible one has passed (1.3, 1.4)",
+            "false, because a time has passed only once the earliest possible time is later (1.3, 1.4)",
         );
     };
     check_after(&client, "before the first sync, with a clock 7 s ahead");
@@ -209,7 +209,10 @@ fn check_that_the_future_has_not_passed() {
 
 #[test]
 fn the_bounds_hold_the_truth_and_grow_with_time() {
-    check_first_bounds(&[Reply::Right], "after the reply of a right server");
+    check_first_bounds(
+        &[Reply::Right],
+        "after a reply from a server that has the true time",
+    );
     check_that_the_future_has_not_passed();
     let reply = || prop_oneof![2 => Just(Reply::Right), 2 => slow(), 1 => Just(Reply::Missing), 1 => invalid()];
     let call = move || {
@@ -252,7 +255,7 @@ fn a_client_finds_the_true_time_among_liars() {
     for (wrong, first) in [(1, 0), (150, 0), (150, 151)] {
         let mut replies = vec![Reply::Right; 2 * wrong + 1];
         replies[first..][..wrong].fill(Reply::Wrong(-30.0));
-        let situation = format!("with {wrong} wrong servers of {}", replies.len());
+        let situation = format!("when {wrong} of {} servers are wrong", replies.len());
         check_first_bounds(&replies, &situation);
     }
     // The machine's clock does not drift, and both directions take equally long: another essential rule
@@ -293,7 +296,7 @@ fn a_slow_reply_counts_but_one_to_another_request_does_not() {
         errors.is_some(),
         "bounds() after a reply that took 100 s",
         &errors,
-        "some: the reply counts (1.4)",
+        "`Some`, because a valid reply counts however slow it is (1.4)",
     );
 
     let world = World::new(7.0);
@@ -305,14 +308,14 @@ fn a_slow_reply_counts_but_one_to_another_request_does_not() {
         matches!(synced, Ok(offset) if (offset + 7.0).abs() < 0.1),
         "sync with two replies whose `origin` is not the time in the request, and a valid one",
         &synced,
-        "about -7, the offset of the valid reply: the others do not count (1.4)",
+        "about -7, the offset from the valid reply, because a reply with another `origin` does not count (1.4)",
     );
     world.now().replies.pop();
     let (synced, _) = world.sync(client.sync());
     check(
         synced == Err(NTPError::NoReply),
-        "sync with a forged reply and one to the request before",
+        "sync with a forged reply and a reply to the previous request",
         &synced,
-        "`NoReply`: no server has replied to this request (1.4)",
+        "`NoReply`, because no server has replied to this request (1.4)",
     );
 }

@@ -40,7 +40,8 @@ impl Machine {
 
     fn look(&self, view: &mut View) {
         let error = self.world.error_of(self.client.synchronized_time());
-        let rule = "the machine's wall time plus the last result (1.4)";
+        let rule = "`synchronized_time` is the machine's wall time plus the offset from the last successful `sync`, if \
+             there was one. (1.4)";
         view.near(
             "synchronized_time() minus the true time, in seconds,",
             error,
@@ -48,16 +49,18 @@ impl Machine {
             rule,
         );
         let bounds = self.client.bounds();
-        let rule = "`None` before the first success; later the last result stays (1.4)";
+        let rule = "`bounds` returns `None` until a `sync` succeeds. After that it returns `Some`, even if a later \
+             `sync` fails. (1.4)";
         view.equal("bounds().is_some()", bounds.is_some(), rule);
         let Some((earliest, latest)) = bounds else {
             let has_passed = self.client.has_passed(self.world.in_seconds(-1e6));
-            let rule = "no time has passed for certain before the first success (1.4)";
+            let rule = "`has_passed` must return false until a `sync` has succeeded, because the client knows no bounds yet. (1.4)";
             view.equal("has_passed() of a time long ago", has_passed, rule);
             return;
         };
         let errors = (self.world.error_of(earliest), self.world.error_of(latest));
-        let rule = "the offsets that a majority allowed at the last success, and 15 ppm of the time since then on both sides (1.3, 1.4)";
+        let rule = "The bounds cover the offsets that a majority allowed at the last successful `sync`, and grow on \
+             both sides by 15 ppm of the time since then. (1.3, 1.4)";
         view.near(
             "bounds().0 minus the true time, in seconds,",
             errors.0,
@@ -71,7 +74,8 @@ impl Machine {
             rule,
         );
 
-        let rule = "true once the earliest possible time is later (1.4)";
+        let rule = "`has_passed(time)` is true if, and only if, the earliest possible time, `bounds().0`, is later than \
+             `time`. (1.4)";
         let moment = Duration::from_millis(2);
         let has_passed = |time| self.client.has_passed(time);
         view.equal(
@@ -92,7 +96,8 @@ impl Machine {
         }
 
         if self.is_majority_right {
-            let rule = "the true time lies within the bounds (1.3, 1.4)";
+            let rule = "The true time must lie within the bounds, even if the clock drifts by up to 15 ppm or a \
+                 minority of the servers is wrong. (1.3, 1.4)";
             let outside = outside(errors, 0.0);
             view.at_most(
                 "how many seconds the true time is outside bounds()",
@@ -115,10 +120,11 @@ impl Side<Call> for Machine {
                     let _ = self.sync();
                 }
                 let (result, requests) = self.sync();
-                let rule = "each server once (1.4)";
+                let rule = "`sync` must ask each server exactly once. (1.4)";
                 view.equal("the servers that sync() asked", requests, rule);
-                let rule = "the middle of the offsets that the best samples of a majority allow, each widened by 15 ppm of its age; \
-                            without a valid reply NoReply, without a majority NoMajority (1.3, 1.4)";
+                let rule = "`sync` widens each server's best sample by 15 ppm of its age, and returns the middle of the \
+                     offsets that a majority allows. It fails with `NoReply` if this request got no valid reply, \
+                     and with `NoMajority` if no majority agrees. (1.3, 1.4)";
                 match result {
                     Ok(offset) => view.near("sync()", offset, GROWTH, rule),
                     Err(error) => view.equal("sync()", error, rule),
@@ -128,7 +134,8 @@ impl Side<Call> for Machine {
                 let found = intersect(intervals);
                 // Not -0.
                 let shown = found.map(|(least, greatest)| (least + 0.0, greatest + 0.0));
-                let rule = "the offsets that more than half of the intervals allow (1.4)";
+                let rule = "`intersect` returns the least and the greatest offset that more than half of the intervals \
+                     contain, or `None` if there is none. An interval includes its ends. (1.4)";
                 view.equal("intersect()", shown, rule);
                 // No interval ends there: whether those that only touch have it in common is another rule.
                 let truth = 0.5;
@@ -138,8 +145,8 @@ impl Side<Call> for Machine {
                 if let Some(found) = found
                     && right.count() > intervals.len() / 2
                 {
-                    let rule =
-                        "a minority of wrong intervals does not exclude the true offset (1.4)";
+                    let rule = "The result of `intersect` must include every offset that more than half of the \
+                         intervals contain. (1.4)";
                     let name = "how far 0.5, which most intervals contain, is outside intersect()";
                     view.at_most(name, outside(found, truth), rule);
                 }

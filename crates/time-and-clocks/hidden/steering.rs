@@ -71,9 +71,9 @@ fn a_steered_clock_agrees_with_the_reference_and_keeps_fractions_of_a_millisecon
     // On Windows a `SystemTime` counts steps of 100 ns, so each rounding in a call may add up to 1 ms in the end.
     check(
         (error + 0.009).abs() < 3e-3,
-        "set_drift_rate(1000) every 0.9 ms for 9 s: the seconds that the clock has gained",
+        "the seconds that the clock has gained after 9 s, with a call of set_drift_rate(1000) every 0.9 ms",
         &error,
-        "-0.009: it compensates (1.5)",
+        "-0.009, because the clock compensates for a source that is said to run 1,000 ppm too fast (1.5)",
     );
 }
 
@@ -85,17 +85,17 @@ fn the_default_clocks_follow_those_of_the_machine() {
     let elapsed = source.monotonic().saturating_sub(start);
     check(
         elapsed >= Duration::from_millis(4),
-        "the time of a `SystemSource` for a sleep of 5 ms",
+        "how far the monotonic time of a `SystemSource` advances during a sleep of 5 ms",
         &elapsed,
-        "at least as long (1.2)",
+        "at least the length of the sleep (1.2)",
     );
     for clock in [PhysicalClock::new(), PhysicalClock::default()] {
         let skew = clock.calculate_skew(SystemTime::now());
         check(
             skew.as_secs() < 600,
-            "the skew of a new clock to the machine's",
+            "the skew between a new `PhysicalClock` and the machine's clock",
             &skew,
-            "next to none (1.2, 1.5)",
+            "almost none, because a new clock starts at the machine's wall time (1.2, 1.5)",
         );
     }
 }
@@ -117,7 +117,8 @@ fn a_small_error_is_made_up_slowly_and_never_backwards() {
                 &done,
                 &now,
                 &format!(
-                    "more than {last:?}, the time a second before: time never goes back (1.5)"
+                    "a time later than {last:?}, the reading of a second earlier, because a gradual correction \
+                     never makes time go back (1.5)"
                 ),
             );
             left = (left - 500e-6).max(0.0);
@@ -127,7 +128,7 @@ fn a_small_error_is_made_up_slowly_and_never_backwards() {
                 right,
                 &format!("the error in seconds of {done}"),
                 &found,
-                &format!("{left:.4}, after a correction at 500 ppm (1.5)"),
+                &format!("{left:.4}, because a small error is corrected at 500 ppm (1.5)"),
             );
             last = now;
         }
@@ -149,7 +150,7 @@ fn a_second_correction_replaces_what_is_left_of_the_first() {
         (found - 0.025).abs() < 1e-5,
         "the error 50 s after a second correction, of 0.05 s",
         &found,
-        "0.025, after a correction at 500 ppm (1.5)",
+        "0.025, because a small error is corrected at 500 ppm (1.5)",
     );
     world.pass(1000.0);
     let found = world.error_of(clock.wall_time());
@@ -157,6 +158,6 @@ fn a_second_correction_replaces_what_is_left_of_the_first() {
         found.abs() < 1e-5,
         "the error 1,050 s after the second correction",
         &found,
-        "0: a new correction replaces the rest of the old one (1.5)",
+        "0, because a new correction replaces what is left of the old one (1.5)",
     );
 }

@@ -34,12 +34,13 @@ impl Machine {
 
 impl Side<Call> for Machine {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        let mut rule = "it advances by the monotonic time less the drift rate, and the last correction is made up at 500 ppm (1.5)";
+        let mut rule = "The clock advances by the source's monotonic time, compensated for the drift rate. It applies the \
+             most recent small correction gradually, at 500 ppm. (1.5)";
         let mut may_go_back = false;
         match call {
             Call::NewClock { ahead } => {
                 *self = Self::new(*ahead);
-                rule = "it starts with the source's wall time (1.5)";
+                rule = "A new `PhysicalClock` starts at the source's wall time. (1.5)";
             }
             Call::Pass(seconds) => {
                 self.world.pass(*seconds);
@@ -47,16 +48,18 @@ impl Side<Call> for Machine {
             }
             Call::SetMachineClock(ahead) => {
                 self.world.now().ahead = *ahead;
-                rule = "setting the machine's clock does not change it (1.5)";
+                rule = "A `PhysicalClock` advances by the monotonic time, so setting the machine's wall clock must \
+                     not change it. (1.5)";
             }
             Call::SetDriftRate(ppm) => {
                 self.clock.set_drift_rate(*ppm);
-                rule = "the clock compensates from now on, not for the past (1.5)";
+                rule = "A new drift rate applies only from now on, so `set_drift_rate` must not change the current time. (1.5)";
             }
             Call::Adjust(seconds) => {
                 self.clock.adjust(*seconds);
                 may_go_back = *seconds < -0.128;
-                rule = "it jumps if it is wrong by more than 0.128 s, and only then (1.5)";
+                rule = "`adjust` makes the clock jump if the error is more than 0.128 s. A smaller error is \
+                     corrected gradually, so the time does not change at once. (1.5)";
             }
         }
         // Whether the rates of drift and correction refer to this clock or to the source is open.
@@ -69,7 +72,7 @@ impl Side<Call> for Machine {
             rule,
         );
         let has_gone_back = time + Duration::from_secs_f64(ROUNDING) < self.last && !may_go_back;
-        let rule = "time never goes back while the clock is corrected gradually (1.5)";
+        let rule = "Time must never go back while the clock is being corrected gradually. (1.5)";
         view.equal("whether wall_time() has gone back", has_gone_back, rule);
         self.last = time;
         for seconds in [-5.0, 5.0] {
@@ -80,12 +83,13 @@ impl Side<Call> for Machine {
                 name,
                 skew,
                 within,
-                "the difference from wall_time(), without a sign (1.5)",
+                "`calculate_skew` returns the absolute difference between `wall_time()` and the remote time. (1.5)",
             );
         }
         for seconds in [0.5, 3600.0, 1e7] {
             let drift = self.clock.estimate_drift(Duration::from_secs_f64(seconds));
-            let rule = "the last drift rate times the duration, without a sign (1.5)";
+            let rule = "`estimate_drift` returns the duration multiplied by the absolute value of the current drift \
+                 rate, which is in millionths. (1.5)";
             view.near(
                 format!("estimate_drift() of {seconds} s"),
                 drift.as_secs_f64(),

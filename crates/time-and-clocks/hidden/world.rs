@@ -53,11 +53,14 @@ impl fmt::Debug for Reply {
             Self::Right => write!(f, "right"),
             Self::Missing => write!(f, "no reply"),
             Self::Slow { there, back } => {
-                write!(f, "right, delayed by {there} s there and {back} s back")
+                write!(
+                    f,
+                    "right, with the request delayed by {there} s and the reply by {back} s"
+                )
             }
             Self::Wrong(ahead) => write!(f, "wrong by {ahead} s"),
             Self::Forged(forgery) => write!(f, "a forged origin ({forgery:?})"),
-            Self::Late => write!(f, "the origin of the request before"),
+            Self::Late => write!(f, "the origin of the previous request"),
         }
     }
 }

@@ -61,7 +61,8 @@ fn a_receipt_is_later_than_the_event_before_it() {
             assert_eq!(
                 (clock.receive(message), clock.now()),
                 (Ok(expected), at(expected.wall_ms, expected.counter + 1)),
-                "after {last:?}, with the wall clock at {wall_ms}: the receipt of {message:?}, and the next event"
+                "the times of receiving {message:?} and of the next event, when the previous event returned \
+                 {last:?} and the wall clock shows {wall_ms}"
             );
         }
     }
@@ -87,13 +88,13 @@ fn setting_the_wall_clock_back_keeps_the_order() {
 #[test]
 fn a_wrong_clock_cannot_drag_this_one_along() {
     let (_, mut clock) = node();
-    clock
-        .receive(at(1400, 0))
-        .expect("1,400 is only 400 ms ahead of the wall clock");
+    clock.receive(at(1400, 0)).expect(
+        "the message should be accepted, because 1,400 is only 400 ms ahead of the wall clock",
+    );
     assert_eq!(
         clock.receive(at(1800, 0)),
         Err(TooFarAhead(at(1800, 0))),
-        "1,800 is 800 ms ahead of the wall clock, and `max_ahead` is 500 ms"
+        "the message should be refused, because 1,800 is 800 ms ahead of the wall clock and `max_ahead` is 500 ms"
     );
     assert!(
         clock.receive(at(1 << 63, 0)).is_err(),

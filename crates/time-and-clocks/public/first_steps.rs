@@ -38,7 +38,10 @@ impl NtpTransport for Late {
 async fn a_client_finds_out_that_its_clock_is_late() {
     let servers = vec!["time-1".to_owned(), "time-2".to_owned()];
     let mut client = NTPClient::new(servers, Arc::new(Late), Arc::new(Late));
-    let offset = client.sync().await.expect("both servers reply");
+    let offset = client
+        .sync()
+        .await
+        .expect("`sync` should succeed, because both servers reply");
     assert!(
         (offset - 7.0).abs() < 0.001,
         "`sync` should return an offset of 7 s, by which the clock is behind the servers; got \

@@ -51,7 +51,10 @@ async fn one_wrong_server_is_outvoted() {
     ] {
         let machine = Machine::new(0);
         let mut client = machine.client(&servers);
-        client.sync().await.expect("two of three servers agree");
+        client
+            .sync()
+            .await
+            .expect("`sync` should succeed, because two of three servers agree");
         assert_bounds_hold(&client, &machine, "with one of three servers an hour off");
 
         machine.disconnect("a");
@@ -60,7 +63,7 @@ async fn one_wrong_server_is_outvoted() {
             client
                 .sync()
                 .await
-                .expect("one server replies, and the samples of the two others still agree");
+                .expect("`sync` should succeed, because one server replies and the earlier samples of the other two still agree");
             assert_bounds_hold(&client, &machine, "after only the wrong server has replied");
         }
     }
@@ -73,7 +76,10 @@ async fn the_bounds_widen_while_the_clock_drifts() {
         let machine = Machine::new(ppm);
         let mut client = machine.client(&[("a", 0), ("b", 0)]);
         machine.disconnect("b");
-        client.sync().await.expect("server a replies");
+        client
+            .sync()
+            .await
+            .expect("`sync` should succeed, because server a replies");
         machine.advance(HOUR);
         assert_bounds_hold(&client, &machine, "an hour after the last `sync`");
 
@@ -81,7 +87,7 @@ async fn the_bounds_widen_while_the_clock_drifts() {
         assert_eq!(
             client.sync().await,
             Err(NTPError::NoReply),
-            "both servers are disconnected"
+            "`sync` should fail with `NoReply`, because both servers are disconnected"
         );
         assert_bounds_hold(&client, &machine, "after a `sync` that measured nothing");
 
@@ -89,7 +95,7 @@ async fn the_bounds_widen_while_the_clock_drifts() {
         assert_eq!(
             client.sync().await,
             Err(NTPError::NoMajority),
-            "b is an hour ahead, and so contradicts the sample of a"
+            "`sync` should fail with `NoMajority`, because b is an hour ahead and contradicts the sample from a"
         );
         assert_bounds_hold(&client, &machine, "after a `sync` without a majority");
 
@@ -109,10 +115,16 @@ async fn an_old_sample_is_less_certain_than_it_was() {
     for ppm in [14, -14] {
         let machine = Machine::new(ppm);
         let mut client = machine.client(&[("a", 0)]);
-        client.sync().await.expect("the server replies");
+        client
+            .sync()
+            .await
+            .expect("`sync` should succeed, because the server replies");
         machine.advance(HOUR);
         machine.set_one_way(Duration::from_millis(200));
-        client.sync().await.expect("the server replies again");
+        client
+            .sync()
+            .await
+            .expect("`sync` should succeed, because the server replies again");
         assert_bounds_hold(&client, &machine, "when the best sample is an hour old");
     }
 }
@@ -122,8 +134,13 @@ async fn an_old_sample_is_less_certain_than_it_was() {
 async fn a_write_waits_out_the_uncertainty() {
     let machine = Machine::new(0);
     let mut client = machine.client(&[("a", 0)]);
-    client.sync().await.expect("the server replies");
-    let (_, latest) = client.bounds().expect("`sync` has succeeded");
+    client
+        .sync()
+        .await
+        .expect("`sync` should succeed, because the server replies");
+    let (_, latest) = client
+        .bounds()
+        .expect("`bounds` should be `Some`, because `sync` has succeeded");
     machine.advance(Duration::from_millis(7));
     assert!(
         !client.has_passed(latest),
