@@ -33,7 +33,8 @@ fn no_state_has_two_chosen_values() {
     let covered = match covered {
         Ok(covered) => covered,
         Err(way) => panic!(
-            "{}. No shorter run leads there; each acceptor restarts from its disk before each message. {KEY}\n{}",
+            "{}. This is a shortest run that breaks the rule. Each acceptor restarts from its disk before every \
+             message. {KEY}\n{}",
             way.message,
             diagram::of_moves(&way.steps)
         ),
@@ -43,7 +44,7 @@ fn no_state_has_two_chosen_values() {
         decided > 0,
         &never_reached("the number of states with a chosen value"),
         &decided,
-        "more than 0: the proposals can have a value chosen",
+        "more than 0, because a proposal that reaches a majority without competition must get its value chosen (1.3, 1.4)",
     );
 }
 
@@ -71,6 +72,6 @@ fn no_storm_chooses_two_values() {
         decided.get() > 0,
         &never_reached("the number of runs in which a value is chosen"),
         &decided.get(),
-        "more than 0: a majority answers most proposals",
+        "more than 0, because a majority of the acceptors answers most proposals (1.3, 1.4)",
     );
 }

@@ -83,7 +83,7 @@ pub(super) fn all_keep_the_rule(
         decided > 0,
         &testbed::never_reached(done),
         &decided,
-        "more than 0: a majority of acceptors is up in most runs",
+        "more than 0, because a majority of the acceptors is up in most runs",
     );
 }
 

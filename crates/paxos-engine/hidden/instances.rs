@@ -62,7 +62,7 @@ fn an_instance_of_300_acceptors_needs_151() {
         found == expected,
         "propose(x) with 150 and then 151 of 300 acceptors, and learned(69)",
         &found,
-        "NoQuorum, and then x twice (1.7)",
+        "NoQuorum, then Chosen(x), then Some(x), because a majority of 300 acceptors is 151 (1.7)",
     );
 }
 
@@ -92,7 +92,7 @@ fn the_greatest_u64_is_a_number_like_any_other() {
         "learned_value(3) after the acceptors 0 and u64::MAX have accepted x, propose(x) of proposer u64::MAX, and \
          chosen(u64::MAX) of a new log",
         &found,
-        "x, x and None: ids and slots may be any u64 (1.2)",
+        "Some(x), Chosen(x) and None, because every u64 is a valid id or slot (1.2)",
     );
     logs::finish_the_later_value((MAX, 0), 2, (0, 1));
 }
@@ -105,7 +105,7 @@ async fn check_that_three_choose() {
         right,
         &testbed::in_setup("propose(x)"),
         &result,
-        "x to be chosen: all three acceptors are up",
+        "x to be chosen, because all three acceptors are up (1.7)",
     );
 }
 
@@ -149,9 +149,9 @@ async fn an_acceptor_that_was_away_keeps_its_promise() {
             }
             assert!(
                 !is_lost,
-                "the first proposal of proposer {late}, after {up} of 4 acceptors have promised a greater number to \
-                 proposer {early}, failed and recovered: got `Chosen`, expected `Conflict`, as without the failure: a \
-                 recovered acceptor keeps its promise (1.3, 1.7)"
+                "{up} of 4 acceptors promised a number to proposer {early}, failed and recovered. Proposer \
+                 {late} then proposed with a smaller number: got `Chosen`, expected `Conflict`. A recovered \
+                 acceptor must keep its promise. (1.3, 1.7)"
             );
         }
     }
@@ -170,7 +170,8 @@ async fn whoever_comes_late_is_told_the_greater_number() {
             &done,
             &told,
             &format!(
-                "`Conflict` with the number of proposer {early}, or x if its own is greater: all acceptors answer (1.7)"
+                "`Conflict` with a number of proposer {early}, or Chosen(x) if the new proposal has the greater \
+                 number. All acceptors answer, and x is already chosen. (1.7)"
             ),
         );
         let result = instance.propose(value("y")).await;
@@ -178,7 +179,8 @@ async fn whoever_comes_late_is_told_the_greater_number() {
             result == x,
             &format!("the second {done}"),
             &result,
-            "x: the next attempt goes above the conflict, and finds x (1.7)",
+            "Chosen(x). After a conflict, the next attempt must use a greater number, and then it finds that x \
+             was accepted. (1.7)",
         );
     }
 }
@@ -200,7 +202,8 @@ async fn each_proposal_has_a_number_of_its_own() {
         is_new,
         "the numbers of two proposals of proposer 2",
         &told,
-        "two different numbers: two values under one number cannot be told apart (1.4)",
+        "two different numbers. A proposer must never use a number twice, because two values under one number \
+         cannot be told apart. (1.4)",
     );
 }
 
@@ -237,7 +240,8 @@ fn an_instance_never_says_two_values() {
         !matches!(result, ConsensusResult::Chosen(_)),
         "propose(x) with 150 of 300 acceptors",
         &result,
-        "no chosen value: the other half could choose another (1.5, 1.7)",
+        "any result but `Chosen`. Half of the acceptors are not a majority, since the other half could choose a \
+         different value. (1.5, 1.7)",
     );
     let test = "an_instance_never_says_two_values";
     all_keep_the_rule(test, (10, 200), |history, length| {

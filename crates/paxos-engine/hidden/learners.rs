@@ -38,14 +38,15 @@ fn a_late_majority_counts_after_thousands_of_other_proposals() {
         let mut learner = learner.clone();
         (1..300).for_each(|from| learner.learn(number(round), value("x"), from));
         let done = format!(
-            "learned_value(599) after acceptor 0 has accepted thousands of proposals, and 299 others that of round {round}"
+            "learned_value(599) after acceptor 0 has accepted thousands of proposals, and 299 other acceptors \
+             have accepted the proposal of round {round}"
         );
         let learned = learner.learned_value(599);
         check(
             learned == Some(value("x")),
             &done,
             &learned,
-            "x: messages may arrive late (1.5)",
+            "Some(x). A learner must count an acceptance however late it arrives, and 300 of 599 acceptors are a majority. (1.5)",
         );
     }
 }

@@ -48,7 +48,7 @@ fn a_log_of_300_acceptors_needs_151() {
         found == (Some(0), None, None),
         "append with 151 and with 150 of 300 acceptors, and chosen(1 << 32)",
         &found,
-        "slot 0, and then None twice (1.8)",
+        "Some(0), None and None. An append needs 151 of 300 acceptors, and nothing is chosen in a slot that was never used. (1.8)",
     );
 }
 
@@ -59,12 +59,17 @@ fn led(acceptors: usize) -> PaxosLog {
         trips == 0,
         "round_trips() of a new log",
         &trips,
-        "0: no leader has asked yet (1.8)",
+        "0, because no leader has sent a request yet (1.8)",
     );
     let leads = log.lead(1);
-    check(leads, "lead(1)", &leads, "true: all acceptors are up");
+    check(
+        leads,
+        "lead(1)",
+        &leads,
+        "true, because all acceptors are up (1.8)",
+    );
     let trips = log.round_trips();
-    let rule = "at least 1: `lead` waits for the promises of the acceptors (1.8)";
+    let rule = "at least 1, because `lead` waits for the promises of the acceptors (1.8)";
     check(
         trips >= 1,
         "round_trips() after the first lead(1)",
@@ -88,13 +93,13 @@ fn the_next_leader_finishes_what_was_begun_and_fills_the_gaps() {
         slot == Some(2),
         "append after a failed append",
         &slot,
-        "`Some(2)`: slot 1 may still be chosen",
+        "`Some(2)`. The failed append keeps slot 1, because its value may still be chosen there. (1.8)",
     );
     check(
         log.lead(2),
         "lead(2) without acceptor 0",
         &false,
-        "true: four of five acceptors are up",
+        "true, because four of five acceptors are a majority (1.8)",
     );
     let found: Vec<Option<Value>> = (0..4).map(|slot| log.chosen(slot)).collect();
     // No acceptor that is up knows the lonely value, unless the first leader has sent it again.
@@ -102,9 +107,11 @@ fn the_next_leader_finishes_what_was_begun_and_fills_the_gaps() {
     let right = gap.contains(&found[1])
         && [&found[0], &found[2], &found[3]]
             == [&Some(value("first")), &Some(value("third")), &None];
-    let done = "the appends of first, lonely and third reach all 5 acceptors, only acceptor 0, and all but acceptor 0; \
-                the next leader is elected without acceptor 0. chosen(0) to chosen(3)";
-    let rule = "first, an empty value in the gap, third, and then no value (1.8)";
+    let done = "Of 5 acceptors, \"first\" reaches all, \"lonely\" reaches only acceptor 0, and \"third\" reaches \
+                all but acceptor 0. The next leader is elected without acceptor 0. The results of chosen(0) to \
+                chosen(3)";
+    let rule = "\"first\", an empty value, \"third\" and None. A new leader fills a gap with an empty value if \
+                no acceptor that it hears from has a value there. (1.8)";
     check(right, done, &found, rule);
     log.recover_acceptor(0);
     (3..5).for_each(|id| log.fail_acceptor(id));
@@ -112,23 +119,26 @@ fn the_next_leader_finishes_what_was_begun_and_fills_the_gaps() {
         log.lead(3),
         "lead(3) with acceptor 0, without 3 and 4",
         &false,
-        "true: three of five acceptors are up",
+        "true, because three of five acceptors are a majority (1.8)",
     );
     let before = found;
     let found: Vec<Option<Value>> = (0..4).map(|slot| log.chosen(slot)).collect();
-    let done = "chosen(0..4) after a leader to which acceptor 0 reports the lonely value";
+    let done = "chosen(0) to chosen(3) after a third leader is elected, to which acceptor 0 reports the value \"lonely\"";
     check(
         found == before,
         done,
         &found,
-        &format!("{}: chosen values stay, also an empty one", shown(&before)),
+        &format!(
+            "{}. A chosen value never changes, even if it is the empty value. (1.6, 1.8)",
+            shown(&before)
+        ),
     );
     let slot = log.append(value("fourth"));
     check(
         slot == Some(3),
         "append of the third leader",
         &slot,
-        "`Some(3)`, the next slot",
+        "`Some(3)`, which is the next free slot (1.8)",
     );
 }
 
@@ -150,20 +160,21 @@ fn slots_that_were_only_begun_leave_no_gap() {
         leads,
         "lead(2) without acceptor 0",
         &leads,
-        "true: two of three acceptors are up",
+        "true, because two of three acceptors are a majority (1.8)",
     );
     let slot = log.append(value("last")).unwrap_or_default();
     let found: Vec<Option<Value>> = (0..=slot).map(|slot| log.chosen(slot)).collect();
     let done = format!(
-        "three appends reach only acceptor 0, all three acceptors, and only acceptor 0; the next leader is elected without \
-         acceptor 0, and appends in slot {slot}. chosen(0) to chosen({slot})"
+        "Of 3 acceptors, the first append reaches only acceptor 0, the second reaches all, and the third reaches \
+         only acceptor 0. The next leader is elected without acceptor 0, and appends in slot {slot}. The results \
+         of chosen(0) to chosen({slot})"
     );
     let is_whole = slot >= 2 && found.iter().all(Option::is_some);
     check(
         is_whole,
         &done,
         &found,
-        "a value in each slot, the new one in slot 2 or 3: a new leader leaves no gap (1.8)",
+        "a value in every slot, with the new one in slot 2 or 3. A new leader must leave no gap in the log. (1.8)",
     );
 }
 
@@ -197,7 +208,7 @@ pub(super) fn finish_the_later_value(
             slot.is_none(),
             &in_setup("append with one of three acceptors"),
             &slot,
-            "`None`: one of three is not a majority",
+            "`None`, because one of three acceptors is not a majority (1.8)",
         );
         others().for_each(|id| log.recover_acceptor(id));
     };
@@ -208,7 +219,7 @@ pub(super) fn finish_the_later_value(
             log.lead(leader),
             &in_setup(format!("lead({leader}) without acceptor {absent}")),
             &false,
-            "true: two of three acceptors are up",
+            "true, because two of three acceptors are a majority (1.8)",
         );
         log.recover_acceptor(absent);
     };
@@ -221,13 +232,13 @@ pub(super) fn finish_the_later_value(
         let found: Vec<Option<Value>> = (0..2).map(|slot| log.chosen(slot)).collect();
         let now = found.iter().position(|found| *found == Some(value("y")));
         let done = format!(
-            "after {times} calls of lead({first}), x is appended while only acceptor {x} of 3 is up; \
-             leader {second}, elected without acceptor {x}, appends y while \
-             only acceptor {y} is up; leader 3 is elected without acceptor 2. chosen(0) and chosen(1) after \
-             lead({leader}) without acceptor {absent}"
+            "After {times} calls of lead({first}), x is appended while only acceptor {x} of 3 is up. Leader \
+             {second} is elected without acceptor {x}, and appends y while only acceptor {y} is up. Leader 3 is \
+             elected without acceptor 2. The results of chosen(0) and chosen(1) after lead({leader}) without \
+             acceptor {absent}"
         );
-        let rule = "y, in the same slot after each leader: it was accepted under the greatest number, so \
-                    leader 3 proposes it again (1.8)";
+        let rule = "y, in the same slot under every later leader. It was accepted under the greatest number, so \
+                    leader 3 must propose it again. (1.8)";
         let stays = now.is_some() && (place.is_none() || place == now);
         check(stays, &done, &found, rule);
         place = now;
@@ -364,8 +375,8 @@ fn a_new_leader_leaves_no_gap() {
                         run.mark(READER);
                     });
                     return Err(format!(
-                        "after a successful lead, slot {gap} has no value, but a \
-                                        later slot has one: expected no gaps"
+                        "After a successful `lead`, slot {gap} has no value, although a later slot has one. A \
+                         new leader must fill every gap. (1.8)"
                     ));
                 }
             }
@@ -411,7 +422,7 @@ fn a_log_reports_only_what_a_majority_has_accepted() {
         found == (None, None),
         "append with 150 of 300 acceptors, and chosen(0)",
         &found,
-        "None twice: half of the acceptors are no majority (1.5, 1.8)",
+        "None from both calls, because half of the acceptors are not a majority (1.5, 1.8)",
     );
     let test = "a_log_reports_only_what_a_majority_has_accepted";
     all_keep_the_rule(test, (10, 200), |history, length| {
@@ -433,8 +444,8 @@ fn a_log_reports_only_what_a_majority_has_accepted() {
                 if 2 * by.len() as u64 <= total {
                     mark_slot(history, slot as usize);
                     return Err(format!(
-                        "chosen({slot}): got {}, expected a value that a majority has accepted: only the \
-                         acceptors {by:?} can have this one",
+                        "chosen({slot}): got {}, but at most the acceptors {by:?} have accepted this value. A \
+                         log may report a value as chosen only if a majority has accepted it. (1.5)",
                         text(&value)
                     ));
                 }
@@ -484,7 +495,8 @@ fn a_long_log_is_whole_after_a_change_of_leader() {
             &done,
             &found,
             &expected,
-            "a new leader keeps and finishes each slot (1.8)",
+            "A new leader must keep every chosen value, and propose again every value that an acceptor reports \
+             to it, however long the log is. (1.8)",
         );
     }
 }

@@ -63,7 +63,8 @@ fn an_accept_has_a_quorum_and_the_latest_reported_value() {
         sent == expected,
         &done,
         &sent,
-        "None, and the value of round 299 (1.4)",
+        "None for 600 acceptors, and an `Accept` with the value of round 299 for 599. A proposer needs promises \
+         from more than half of the acceptors, and sends the reported value with the greatest number. (1.4)",
     );
     let calls = || calls().prop_map(|rest| [vec![Call::Prepare; 4], rest].concat());
     testbed::compare_bounds!("values", 220, calls, OneProposer::checking_values());

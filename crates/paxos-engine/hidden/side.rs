@@ -52,10 +52,11 @@ impl Default for OneAcceptor {
 
 impl OneAcceptor {
     fn show(&mut self, proposal: Number, is_granted: bool, view: &mut View) {
-        let rule = "an acceptor keeps its promise (1.3)";
+        let rule = "An acceptor must refuse every request whose number is smaller than the greatest that it has \
+                    promised or accepted, even after a restart. (1.3)";
         if self.granted.is_none() {
             let name = no_progress("a new acceptor grants the first request");
-            view.holds(name, is_granted, "it has promised nothing (1.3)");
+            view.holds(name, is_granted, "A new acceptor has promised nothing, so it must grant the first request that it receives. (1.3)");
         }
         let kept = !is_granted || Some(proposal) >= self.granted;
         view.holds("it refuses all numbers below its promise", kept, rule);
@@ -67,7 +68,8 @@ impl OneAcceptor {
 
 impl Side<AcceptorCall> for OneAcceptor {
     fn apply(&mut self, call: &AcceptorCall, view: &mut View) {
-        let granted = "a request is granted unless a greater number was promised or accepted (1.3)";
+        let granted = "An acceptor grants an `Accept` unless it has promised or accepted a greater number. Its answer \
+             carries the number of the request. (1.3)";
         match *call {
             AcceptorCall::Prepare(proposal) => {
                 let answer = self.acceptor.receive_prepare(number(proposal));
@@ -88,8 +90,9 @@ impl Side<AcceptorCall> for OneAcceptor {
                     Phase1Message::Prepare { .. } => (false, "Prepare".to_owned()),
                 };
                 self.show(proposal, is_granted, view);
-                let rule = "a Prepare is granted unless a greater number was promised or accepted; a Promise reports \
-                            the last accepted value, and a Nack the greatest number (1.3)";
+                let rule = "An acceptor answers a `Prepare` with a `Promise` that reports its last accepted \
+                            value. If it has promised or accepted a greater number, it sends a `Nack` with the \
+                            greatest such number instead. (1.3)";
                 view.text("the answer", answer, rule);
             }
             AcceptorCall::Accept(proposal) => {
@@ -114,16 +117,16 @@ impl Side<AcceptorCall> for OneAcceptor {
             }
         }
         let promised = self.acceptor.promised().map(pair);
-        let rule = "the greatest number that it has promised or accepted (1.3)";
+        let rule = "`promised()` returns the greatest number that the acceptor has promised or accepted. (1.3)";
         view.equal("promised()", promised, rule);
         let accepted = self.acceptor.accepted();
         let accepted = accepted.map(|(of, value)| (pair(of), text(&value)));
-        let rule = "the value that it has accepted last, with its number (1.3)";
+        let rule = "`accepted()` returns the value that the acceptor accepted last, together with its number. (1.3)";
         view.equal("accepted()", accepted, rule);
         view.equal(
             "id()",
             self.acceptor.id(),
-            "the id that was given to it (1.2)",
+            "`id()` returns the id that the acceptor was created with. (1.2)",
         );
     }
 }
@@ -181,14 +184,15 @@ impl OneProposer {
                     view.holds(
                         in_setup("prepare() returns a Prepare"),
                         false,
-                        "it starts a proposal (1.4)",
+                        "`prepare()` starts a new proposal, so it must return a `Prepare` message. (1.4)",
                     );
                     return;
                 };
                 let last = self.sent.last().map(|(last, _)| *last);
-                let rule = "each prepare has a greater number than any before it (1.4)";
+                let rule = "Each `prepare()` must use a greater number than every earlier one of this proposer, \
+                            even after a restart. (1.4)";
                 view.holds(
-                    "its number is a new one",
+                    "the new proposal's number is greater than the previous one",
                     self.checks_values || Some(proposal) > last,
                     rule,
                 );
@@ -196,12 +200,11 @@ impl OneProposer {
                 view.equal(
                     "the proposer in its number",
                     id,
-                    "the proposer's own id (1.2)",
+                    "The `proposer_id` in a proposal number is the id of the proposer that made the proposal. (1.2)",
                 );
-                let rule =
-                    "after a Nack the next number is greater than the one that it names (1.4)";
+                let rule = "After a `Nack`, the proposer's next number must be greater than the `highest_seen` in that `Nack`. (1.4)";
                 let is_above = Some(proposal) > self.named;
-                let name = "whether its number is greater than all that a Nack has named";
+                let name = "whether the new proposal's number is greater than every `highest_seen` in a Nack so far";
                 view.equal(name, is_above, rule);
                 self.sent.push((proposal, self.least));
                 self.least += 1;
@@ -255,11 +258,13 @@ impl Side<ProposerCall> for OneProposer {
         // A cluster has at least the acceptors that have answered.
         for total in promised.max(2)..=6 {
             let name = format!("has_promise_quorum({total})");
-            let rule = "more than half of all have promised the current proposal (1.4)";
+            let rule = "A proposer has a quorum when more than half of all acceptors have promised its current \
+                        proposal. Each acceptor counts once. (1.4)";
             view.equal(name, self.proposer.has_promise_quorum(total), rule);
             let message = self.proposer.accept(value("its own value"), total);
             let name = format!("the value of accept(.., {total})");
-            let rule = "the value with the greatest number among the promises, else its own (1.4)";
+            let rule = "`accept` returns `None` without a quorum of promises. With one, it sends the reported \
+                        value that has the greatest number, or its own value if none was reported. (1.4)";
             let (sent, shown) = match message {
                 Some(Phase2Message::Accept { proposal, value }) => (Some(proposal), text(&value)),
                 _ => (None, "None".to_owned()),
@@ -276,13 +281,15 @@ impl Side<ProposerCall> for OneProposer {
                 view.holds(
                     name,
                     sent.is_none() || (2 * promised > total && has_value),
-                    "another value may be chosen already (1.4, 1.6)",
+                    "A proposer may send a value only with a quorum of promises. It must pick the reported value \
+                     with the greatest number, because that value may already be chosen. (1.4, 1.6)",
                 );
                 continue;
             }
             view.text(name, shown, rule);
             let name = format!("accept(.., {total}) has the number of the last prepare(), if any");
-            let rule = "a proposer uses no number twice, also after a restart (1.4)";
+            let rule = "An `Accept` must carry the number of the latest `prepare()`. After a restart, the \
+                        proposer must prepare a new number before it sends one. (1.4)";
             view.holds(name, sent.is_none() || sent == last, rule);
         }
     }
@@ -312,7 +319,11 @@ impl Side<Accepted> for Learners {
         let Accepted { of, by } = *call;
         for one in &mut self.0 {
             let total = one.total;
-            view.equal("id()", one.learner.id(), "the id that was given to `new`");
+            view.equal(
+                "id()",
+                one.learner.id(),
+                "`id()` returns the id that was passed to `Learner::new`. (1.2)",
+            );
             if by >= total as u64 {
                 continue;
             }
@@ -330,7 +341,8 @@ impl Side<Accepted> for Learners {
             let learned = one.learner.learned_value(total);
             let learned = learned.as_ref().map(text);
             let name = format!("learned_value({total}) is a chosen value");
-            let rule = "a learner reports only what a majority has accepted under one number (1.5)";
+            let rule = "A learner may report a value only if a majority of the acceptors has accepted it under \
+                        one and the same number. (1.5)";
             let is_chosen = learned
                 .as_ref()
                 .is_none_or(|value| chosen.contains(&**value));
@@ -342,7 +354,8 @@ impl Side<Accepted> for Learners {
                 view.holds(
                     no_progress(name),
                     learned.is_some(),
-                    "its value is chosen (1.5)",
+                    "When all acceptors have accepted the same proposal, its value is chosen, and the learner \
+                     must report it. (1.5)",
                 );
             }
             let name = format!("learned_value({total})");
@@ -350,7 +363,8 @@ impl Side<Accepted> for Learners {
                 // Acceptors never choose two values.
                 view.open(name);
             } else {
-                let rule = "the value that more than half have accepted under one number (1.5)";
+                let rule = "`learned_value` returns the value that more than half of the acceptors have accepted \
+                            under one number, or `None` if there is no such value. (1.5)";
                 view.equal(name, learned, rule);
             }
         }
@@ -464,12 +478,18 @@ impl Side<InstanceCall> for Instance {
                     false => "the result",
                 };
                 let rule = match (has_majority, is_open) {
-                    (false, _) => "half of the acceptors or more do not answer (1.7)",
+                    (false, _) => {
+                        "A proposal returns `NoQuorum` if half of the acceptors or more do not answer. (1.7)"
+                    }
                     (true, true) => {
-                        "a majority answers, and the next attempt goes above a conflict (1.7)"
+                        "When a majority answers, each retry after a `Conflict` must use a greater number, until \
+                         the result is `Chosen`. A value that was accepted earlier takes priority over the \
+                         proposer's own. (1.4, 1.7)"
                     }
                     (true, false) => {
-                        "a majority has promised no greater number, whatever the others answer (1.7)"
+                        "If a majority answers and has promised no greater number, the result is `Chosen`, even \
+                         if other acceptors refuse. A value that was accepted earlier takes priority over the \
+                         proposer's own. (1.4, 1.7)"
                     }
                 };
                 view.text(name, result, rule);
@@ -478,7 +498,7 @@ impl Side<InstanceCall> for Instance {
         for learner in 0..self.learners {
             let learned = self.instance.learned(learner);
             let learned = learned.as_ref().map(text);
-            let rule = "the value that is known to be chosen (1.7)";
+            let rule = "`learned` returns the chosen value once a proposal has succeeded, and `None` before that. (1.7)";
             view.equal(format!("learned({learner})"), learned, rule);
         }
     }
@@ -529,7 +549,7 @@ impl Log {
         view.equal(
             "lead()",
             leads,
-            "it succeeds whenever a majority answers (1.8)",
+            "`lead` returns true if a majority of the acceptors answers, and false otherwise. (1.8)",
         );
         if !self.has_majority() {
             self.leads = self.leads.map(|_| false);
@@ -547,7 +567,8 @@ impl Log {
             view.equal(
                 name,
                 self.log.round_trips() >= before + least,
-                "phase 1 counts, and so does finishing a slot (1.8)",
+                "`round_trips()` counts every request that a leader waits for. That includes phase 1 of `lead`, \
+                 and the request that finishes an open slot. (1.8)",
             );
             self.begun.clear();
         }
@@ -562,16 +583,17 @@ impl Log {
         };
         self.appended += 1;
         let slot = self.log.append(value);
-        let rule = "the next slot, or None without a leader or a majority (1.8)";
+        let rule = "`append` returns the next free slot, or `None` if there is no leader or no majority. An \
+                    append that finds no majority still uses up its slot. (1.8)";
         view.equal("append()", slot, rule);
         if self.leads.is_none() {
             return;
         }
         let trips = self.log.round_trips() - before;
         view.equal(
-            "its round trips",
+            "the number of round trips that append() took",
             trips,
-            "each append costs one round trip (1.8)",
+            "After `lead` has run phase 1 for all slots, each `append` takes exactly one round trip. (1.8)",
         );
         if !self.has_majority() {
             self.begun.insert(self.next_slot, self.up.clone());
@@ -608,8 +630,8 @@ impl Side<LogCall> for Log {
                 continue;
             }
             let chosen = self.log.chosen(slot);
-            let rule =
-                "what a majority has accepted there; a new leader finishes what was begun (1.8)";
+            let rule = "`chosen` returns the value that a majority has accepted in that slot, or `None` if there is \
+                 none. A new leader must first finish every slot that was begun. (1.8)";
             view.equal(name, chosen.as_ref().map(text), rule);
         }
     }
