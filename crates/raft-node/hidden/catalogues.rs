@@ -77,7 +77,9 @@ impl Debug for Call {
                 node,
             ),
             Self::Repeat { node, request } => (
-                format!("change {request} (counted from 0, in a circle) again with its key"),
+                format!(
+                    "a repetition, with the same key, of write number {request} (counted from 0, wrapping around)"
+                ),
                 node,
             ),
             Self::Restart { node } => ("a crash and a restart".to_owned(), node),
@@ -303,8 +305,8 @@ impl<N> Catalogue<N> {
                         tries < 500,
                         "{}",
                         testbed::no_progress(format!(
-                            "GET {path} at node {} is not answered with 200 within 10 s, expected an answer since \
-                             all nodes are running, and a new leader first commits an empty entry (1.4)",
+                            "GET {path} at node {} was not answered with 200 within 10 s, although all nodes are \
+                             running. Check that a new leader first commits an empty entry. (1.4)",
                             node + 1
                         ))
                     );
@@ -449,8 +451,14 @@ impl<N> Side<Call> for Catalogue<N> {
             }
         };
         let rule = match call {
-            Call::Repeat { .. } => "each repetition gets the first answer (1.7)",
-            _ => "the table of routes and answers (1.8)",
+            Call::Repeat { .. } => {
+                "A request that is repeated with the same `Idempotency-Key` must get the same answer as the first time. (1.7)"
+            }
+            _ => {
+                "A node answers a creation with 201, a read or an update with 200, an invalid body with 400, \
+                  and an unknown product with 404. A success returns the current product, or the list with the \
+                  oldest first. (1.4, 1.8)"
+            }
         };
         view.equal("the status", answer.0, rule);
         if matches!(answer.0, 200 | 201) {

@@ -134,7 +134,7 @@ async fn nobody_hears_created_because_of_somebody_elses_product() {
         wrong.is_empty(),
         done,
         &wrong,
-        "none, since a client gets 201 only for its own event, once that is committed",
+        "none, since a client may get 201 only for its own event, and only after that event is committed (1.4)",
     );
 }
 
@@ -209,7 +209,7 @@ async fn without_a_majority_each_client_has_an_answer_and_service_returns_with_i
         wrong.is_empty(),
         "products in the list whose creation was answered with 503",
         &wrong,
-        "none, since 503 means that the request has changed nothing",
+        "none, since 503 promises that the request has changed nothing (1.7, 1.8)",
     );
 }
 
@@ -233,14 +233,14 @@ async fn any_majority_that_returns_serves_again() {
         // A leader without followers may give up its office meanwhile.
         sleep(Duration::from_secs(2)).await;
         cluster.machines.start(others[returns]);
-        let failure = "one of two dead followers was started again";
+        let failure = "one of two crashed followers was restarted";
         cluster.create_in_time(leader, failure).await;
         let names = cluster.acknowledged().await;
         check(
             names.contains(&"at two nodes".to_owned()),
             "the list of products",
             &names,
-            "with the product that was acknowledged before the followers died",
+            "a list that includes the product that was acknowledged before the followers crashed (1.3)",
         );
     }
 }
@@ -285,7 +285,7 @@ async fn a_follower_that_was_cut_off_has_the_snapshot_soon() {
             took <= LIMIT,
             done,
             &took,
-            "at most 2 s, also if a snapshot was lost",
+            "at most 2 s, even if a message with the snapshot was lost (1.4)",
         );
     }
 }
@@ -312,7 +312,7 @@ async fn a_long_log_reaches_a_follower_soon_and_survives_a_restart() {
             })
             .await;
         let done = format!(
-            "the time until a follower has the {} events that it missed in a partition, 22 in a request",
+            "the time until a follower has the {} events that it missed in a partition, with `max_payload_entries` 22",
             numbers.len()
         );
         check(took <= LIMIT, &done, &took, "at most 2 s (1.4)");
@@ -377,7 +377,8 @@ async fn service_returns_each_time_that_the_disks_work_again() {
         done,
         names,
         created,
-        "each event is applied once (1.3, 1.4)",
+        "Every node must apply each acknowledged event exactly once, even if it has to reload its store after a \
+         failed commit. (1.3, 1.4)",
     );
 }
 

@@ -100,7 +100,9 @@ async fn wrong_requests_are_refused_and_change_nothing() {
                 answer.0 == status,
                 &done,
                 &answer,
-                &format!("{status}, by the table of routes (1.8)"),
+                &format!(
+                    "{status}, since an invalid body gets 400 and an unknown product gets 404 (1.8)"
+                ),
             );
         }
     }
@@ -154,7 +156,8 @@ async fn a_request_outlives_its_leader() {
             created >= 4,
             &done,
             &answers,
-            "201 and 200 in at least 4, since a new leader is elected before the request times out",
+            "201 and 200 in at least 4 of them. A new leader is elected before the request times out, and the \
+             node must forward the request to it. (1.8)",
         );
     }
 }
@@ -171,12 +174,12 @@ async fn a_leader_that_hears_no_answer_is_replaced() {
             let network = cluster.machines.network();
             network.cut(address(other), address(leader));
         }
-        let failure = format!("the leader of {nodes} nodes receives no more messages");
+        let failure = format!("the leader of {nodes} nodes stopped receiving messages");
         cluster.create_in_time(others[0], &failure).await;
         cluster.machines.network().heal();
         let (took, _) = cluster.agreement().await;
         let done = "the time until all lists are equal after the leader can be reached again";
-        check(took <= LIMIT, done, &took, "at most 2 s");
+        check(took <= LIMIT, done, &took, "at most 2 s (1.4)");
     }
 }
 
@@ -226,17 +229,19 @@ async fn a_node_without_a_majority_answers_within_the_configured_time() {
                 is_right,
                 done,
                 answers,
-                "503 or 504 twice, then what the node has applied (1.5, 1.8)",
+                "503 or 504 for the PUT and the strong read, which need a majority, and 200 for the eventual \
+                 read, which shows what the node has applied (1.5, 1.8)",
             );
         }
         sleep(Duration::from_millis(900)).await;
     }
-    let done = "the number of leaders after that";
+    let done =
+        "the number of leaders in a cluster of 4 that has been split in halves for about 2 s";
     testbed::check_eq(
         done,
         cluster.leaders().len(),
         0,
-        "a leader steps down when no majority answers (1.8)",
+        "A leader must step down when no majority has answered it for two election timeouts. (1.8)",
     );
 }
 
@@ -257,7 +262,8 @@ async fn a_strong_read_does_not_wait_at_a_deposed_leader() {
             took <= LIMIT * 2,
             done,
             &took,
-            "no wait for the timeout of 8 s: it ends when the node no longer leads (1.10)",
+            "at most 4 s. A strong read must stop waiting as soon as its node no longer leads, and not wait for \
+             the request timeout of 8 s. (1.10)",
         );
     }
 }

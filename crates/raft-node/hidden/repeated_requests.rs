@@ -31,7 +31,7 @@ async fn a_repeated_key_gives_one_product_and_equal_answers() {
                     "one of two concurrent requests with the same key",
                     answer,
                     &again,
-                    "each repetition gets the first answer (1.7)",
+                    "A request that is repeated with the same `Idempotency-Key` must get the same answer as the first time. (1.7)",
                 );
             }
             answers.push(again);
@@ -57,7 +57,7 @@ async fn a_repeated_key_gives_one_product_and_equal_answers() {
             equal && answers[first].0 == 201,
             done,
             &answers,
-            "201, and the same answer to each repetition",
+            "201, and the same answer to each repetition (1.7)",
         );
     }
     cluster.leader().await;
@@ -92,7 +92,7 @@ async fn keys_are_known_after_a_snapshot_too() {
         again == first,
         done,
         &again,
-        &format!("the first answer, {first:?}"),
+        &format!("the same answer as the first time, {first:?} (1.7)"),
     );
     let (_, names) = cluster.agreement().await;
     let teas = names.iter().filter(|name| *name == "tea").count();
@@ -135,7 +135,7 @@ async fn a_node_that_got_a_snapshot_knows_the_keys_too() {
         again == first,
         done,
         &again,
-        &format!("the first answer, {first:?}"),
+        &format!("the same answer as the first time, {first:?} (1.7)"),
     );
 }
 
@@ -169,7 +169,8 @@ async fn a_request_without_a_key_is_executed_once_if_its_leader_dies() {
         names.len() == usize::from(answer.0 == 201) || answer.0 == 504 && names.len() == 1,
         done,
         &(answer, &names),
-        "one product: the next leader has the event already when the request is forwarded again",
+        "one product. When the request is forwarded again, the next leader already has its event, and must not \
+         execute it a second time. (1.7)",
     );
 }
 
@@ -186,7 +187,8 @@ async fn a_forwarded_request_that_may_still_commit_gets_no_503() {
         answer.0 != 503 || names.is_empty(),
         done,
         &answer,
-        "504, since the product is created later: after 503 the client may send a new request, and get two products",
+        "504, since the product is created later. A client that gets 503 may send a new request, and would end \
+         up with two products. (1.8)",
     );
 
     let mut cluster = TestCluster::new(5).await;
@@ -203,7 +205,7 @@ async fn a_forwarded_request_that_may_still_commit_gets_no_503() {
         answer.0 != 503 || names.is_empty(),
         "POST /api/products, forwarded to a leader that appended the event and then stepped down without a majority",
         &answer,
-        "504, since the product is created later: the refusal of a later attempt does not undo the first (1.8)",
+        "504, since the product is created later. The refusal of a later attempt does not undo the first attempt. (1.8)",
     );
 }
 
@@ -217,8 +219,9 @@ async fn a_repetition_does_not_show_later_changes() {
     cluster.set_price(1, &id, 7).await;
     let again = set_five(2).await;
     let done = "PUT …/price 5 with a key, repeated after another request has set the price 7";
-    let expected =
-        format!("200, as the first time ({first:?}): each repetition gets the first answer (1.7)");
+    let expected = format!(
+        "200 with the same body as the first time ({first:?}), since a repeated request gets the first answer (1.7)"
+    );
     check(again.0 == 200 && again == first, done, &again, &expected);
 }
 
@@ -249,12 +252,13 @@ async fn a_key_is_known_after_thousands_of_later_ones() {
         .until(&what, async |_| applied(away) == applied(leader))
         .await;
     let again = cluster.create_once(away, "tea", Some(KEYS[0])).await;
-    let done = format!("a request that is repeated after {others} others");
+    let done = format!("the answer to a request that is repeated after {others} other requests");
     check_eq(
         &done,
         again,
         first,
-        "the last 100,000 keys are remembered (1.7)",
+        "The cluster must remember at least the last 100,000 idempotency keys, and give a repeated request its \
+         first answer. (1.7)",
     );
 }
 
@@ -294,7 +298,7 @@ async fn a_write_that_its_leader_may_still_commit_gets_no_503() {
             answer.0 != 503 || names.is_empty(),
             &format!("POST /api/products at a leader that {fault}"),
             &answer,
-            "504, since the product is created later (1.8)",
+            "504, since the product is created later, and 503 would promise that nothing has changed (1.8)",
         );
     }
 }
@@ -307,13 +311,15 @@ async fn a_request_that_has_failed_can_be_repeated_with_its_key() {
         cluster.agreement().await;
         let again = cluster.create_once(leader, "tea", Some(KEYS[0])).await;
         let done = format!(
-            "POST /api/products at a leader that {fault}, repeated after the repair: the status and the number of products"
+            "the status and the number of products after a POST /api/products at a leader that {fault} is \
+             repeated with the same key once the fault is over"
         );
         check_eq(
             &done,
             (again.0, cluster.acknowledged().await.len()),
             (201, 1),
-            "it is executed once (1.7)",
+            "A client may repeat a failed request with the same key. The request must then succeed, and take \
+             effect exactly once. (1.7)",
         );
     }
 }
@@ -321,7 +327,12 @@ async fn a_request_that_has_failed_can_be_repeated_with_its_key() {
 fn check_at_most_once(names: &[String], name: &str, request: &str) {
     let count = names.iter().filter(|found| *found == name).count();
     let done = format!("the number of products that were created by one request, {request}");
-    check(count <= 1, &done, &count, "at most 1 (1.7)");
+    check(
+        count <= 1,
+        &done,
+        &count,
+        "at most 1, since a request must not take effect twice (1.7)",
+    );
 }
 
 #[tokio::test(start_paused = true)]

@@ -40,7 +40,7 @@ async fn snapshot_and_rest_are_the_whole_at_every_point() {
             done,
             &cluster.get(node, &path).await,
             &first,
-            "a snapshot holds the whole state (1.6)",
+            "A snapshot must hold the whole state, including the price and the stock of every product. (1.6)",
         );
         let mut all = names.clone();
         all.dedup();
@@ -91,7 +91,7 @@ async fn the_log_stays_short_and_its_leader_in_office() {
             entries <= 60,
             &done,
             &entries,
-            "at most 60: not much more than twice the threshold (1.6)",
+            "at most 60, since snapshots must keep the log from growing much beyond twice the threshold (1.6)",
         );
     }
     let leaders = cluster.leaders();
@@ -144,7 +144,7 @@ async fn a_node_that_is_far_behind_gets_the_snapshot() {
     );
     let took = took.await;
     let done = "the time until a node that was down has all events";
-    check(took <= LIMIT, done, &took, "at most 2 s");
+    check(took <= LIMIT, done, &took, "at most 2 s (1.4)");
     cluster.restart(away);
     let lists = async |cluster: &TestCluster| cluster.get(away, "/api/products").await.0 == 200;
     cluster
@@ -179,7 +179,7 @@ async fn a_snapshot_from_the_leader_survives_a_restart() {
     let entries = cluster.log_size(away);
     let done =
         "log_size_entries of a node that got a snapshot and later entries, after its restart";
-    let expected = format!("{had}: a restarted node has the same log (1.6)");
+    let expected = format!("{had}, since a node restarts with the log that it had before (1.6)");
     check(entries > 0 || had == 0, done, &entries, &expected);
     cluster.machines.network().heal();
     let (_, after) = cluster.agreement().await;
@@ -188,7 +188,7 @@ async fn a_snapshot_from_the_leader_survives_a_restart() {
         after == before,
         done,
         &after,
-        &format!("{before:?}, as before it (1.6)"),
+        &format!("{before:?}, the same as before the restart (1.6)"),
     );
 }
 
@@ -216,7 +216,9 @@ async fn a_follower_that_has_the_snapshot_votes_and_leads_like_any_other() {
             read == Some(price as f64),
             &done,
             &read,
-            &format!("{price}"),
+            &format!(
+                "{price}, since an acknowledged change must survive snapshots and a change of leader (1.6)"
+            ),
         );
         cluster.machines.start(leader);
         cluster.agreement().await;
@@ -316,12 +318,13 @@ async fn a_node_stops_when_its_run_is_dropped() {
     sleep(Duration::from_millis(10)).await;
     cluster.probe.take_bodies();
     sleep(LIMIT).await;
-    let done = "the requests that nodes sent after the futures of `run` were dropped";
+    let done = "the number of requests that the nodes sent after the futures of `run` were dropped";
     testbed::check_eq(
         done,
         cluster.probe.take_bodies().len(),
         0,
-        "a node takes part until then (1.2)",
+        "A node takes part in the cluster only until the future of `run` is dropped. After that, it must send no \
+         more requests. (1.2)",
     );
 }
 

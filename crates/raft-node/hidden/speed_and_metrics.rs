@@ -37,7 +37,8 @@ async fn a_hundred_writes_share_a_few_commits_and_a_hundred_reads_are_answered()
     let reads = concurrently((0..100).map(|_| cluster.get(leader, &path)).collect()).await;
     let refused = reads.iter().find(|read| read.0 != 200);
     let done = "the first of 100 concurrent strong reads that is refused";
-    let expected = "none: each waits only until a majority has answered a later message (1.10)";
+    let expected = "none, since a strong read only has to wait until a majority has answered a message that was sent after \
+         it began (1.5, 1.10)";
     check(refused.is_none(), done, &refused, expected);
 }
 
@@ -68,9 +69,9 @@ async fn writes_wait_for_no_heartbeat_and_an_idle_leader_still_sends_heartbeats(
     cluster.probe.take_bodies();
     sleep(Duration::from_secs(4)).await;
     let sent = cluster.probe.take_bodies().len();
-    let done = "the requests between three idle nodes in 4 s, with `heartbeat_interval_ms` 400";
-    let expected =
-        "about 20 or more: that is the longest time between two messages to a follower (1.2)";
+    let done =
+        "the number of requests between three idle nodes in 4 s, with `heartbeat_interval_ms` 400";
+    let expected = "about 20 or more, since a leader must send each follower a message at least once every `heartbeat_interval_ms` (1.2)";
     check(sent >= 16, done, &sent, expected);
 }
 
@@ -117,7 +118,8 @@ async fn the_metrics_say_how_the_cluster_is_doing() {
             && follower.election_count == 0
             && follower.current_leader == metrics.current_leader
             && follower.cluster_size == 3;
-        let expected = "its leader as current_leader and among healthy_nodes, cluster_size 3, election_count 0 (1.2, 1.9)";
+        let expected = "the leader's id as current_leader, healthy_nodes that counts at least the node itself and its \
+             leader, cluster_size 3, and election_count 0 (1.2, 1.9)";
         check(
             right,
             "the metrics of a node that has always followed",
@@ -131,7 +133,8 @@ async fn the_metrics_say_how_the_cluster_is_doing() {
             done,
             cluster.metrics(leader).unwrap_or_default().healthy_nodes,
             healthy,
-            "no further node has been silent for so long (1.9)",
+            "`healthy_nodes` counts the node itself and every node that it has heard from within \
+             `node_reconnect_timeout_ms`, even one that has just crashed. (1.9)",
         );
         sleep(Duration::from_millis(700)).await;
     }
@@ -156,10 +159,10 @@ async fn the_metrics_say_how_the_cluster_is_doing() {
     let right = (1..10).contains(&new.election_count)
         && (20..3_000).contains(&new.last_election_duration_ms)
         && new.last_election_duration_ms != earlier[successor].last_election_duration_ms;
-    let expected = "its election in election_count and last_election_duration_ms (1.2)";
+    let expected = "an election_count from 1 to 9, and a last_election_duration_ms that measures the election that it has just won (1.2)";
     check(
         right,
-        "the metrics of its successor, with 31 ms for a message",
+        "the metrics of the new leader after the old one was cut off, with messages that take 31 ms",
         &new,
         expected,
     );
@@ -229,7 +232,7 @@ async fn the_prometheus_route_has_the_same_metrics_as_the_json_route() {
             &name_there,
             value(&name_there),
             json[name].as_f64(),
-            "GET /metrics has the same values as GET /raft/metrics (1.8)",
+            "`GET /metrics` must report the same values as `GET /raft/metrics`. (1.8)",
         );
     }
 }

@@ -41,8 +41,7 @@ async fn nothing_is_created_while_two_of_three_disks_are_full() {
     let answer = cluster.create(leader, "on broken disks").await;
     let done =
         "POST /api/products while the disks of both followers can neither be written nor read";
-    let expected =
-        "any status but 201: a node does not continue from memory after a failed commit (1.3)";
+    let expected = "any status but 201, since a follower must not confirm an entry that it has failed to store (1.3)";
     check(answer.0 != 201, done, &answer, expected);
 }
 
@@ -185,7 +184,7 @@ async fn a_vote_is_remembered_over_a_crash() {
             !twice,
             &done,
             &Leaders(&leaders),
-            "no second leader in the same term, since the voter has only one vote",
+            "no second leader in the same term, since a node votes only once per term, even across a restart (1.3)",
         );
         sleep(Duration::from_millis(5)).await;
     }
@@ -240,7 +239,7 @@ async fn no_storm_takes_back_what_was_acknowledged() {
             twice.is_empty(),
             &done,
             &twice,
-            "none, since a node votes once per term, restarts included",
+            "none, since a node votes only once per term, even across a restart (1.3)",
         );
     }
 }
@@ -318,8 +317,10 @@ async fn a_store_that_cannot_be_read_is_not_taken_for_an_empty_one() {
             "the term and the size of the log after RaftNode::open, if {step} of its reads fails"
         );
         let found = open(Box::new(move || step.fails())).await;
-        let expected =
-            format!("an error, or {whole:?}: a node continues from its store (1.3, 1.6)");
+        let expected = format!(
+            "an error, or {whole:?}. A node must continue from what its store holds, and must not \
+                     mistake a failed read for an empty store. (1.3, 1.6)"
+        );
         check(found.is_none() || found == whole, &done, &found, &expected);
     }
 }
@@ -353,7 +354,8 @@ async fn a_node_can_restart_after_each_of_its_commits() {
         let done = format!(
             "RaftNode::open after the first {count} commits of a node, with `snapshot_threshold` 4"
         );
-        let expected = "a node with its entries or their snapshot, since it may crash at any moment (1.1, 1.6)";
+        let expected = "a node that still has its entries, or a snapshot of them. A node may crash after any commit, so \
+             each commit must leave the store complete. (1.1, 1.6)";
         let found = metrics_after_open(&cluster, store).await;
         let has_entries = found
             .as_ref()

@@ -80,7 +80,7 @@ async fn a_leader_that_was_cut_off_shows_no_old_price() {
                 !matches!(read.0, 200 | 404),
                 &done,
                 read,
-                "a refusal, since this side cannot know these changes (1.5)",
+                "a refusal, since the nodes on this side cannot know about these changes (1.5)",
             );
         }
     }
@@ -157,7 +157,9 @@ async fn a_follower_that_lacks_a_price_does_not_show_the_old_one() {
             read.is_none_or(|read| read == price as f64),
             &done,
             &read,
-            &format!("{price} or a refusal"),
+            &format!(
+                "{price} or a refusal, since a strong read must show everything that was acknowledged before it began (1.5)"
+            ),
         );
         sleep(far * 5).await;
     }
@@ -258,8 +260,9 @@ async fn look(cluster: &TestCluster, node: usize, most: &mut usize) -> Option<us
     let Answer(status, list) = cluster.get(node, "/api/products").await;
     let length = list.as_array().filter(|_| status == 200)?.len();
     let done = format!("the number of products in the list at node {}", node + 1);
-    let expected =
-        format!("at least {most}, since a node never shows less than before, restarts included");
+    let expected = format!(
+        "at least {most}, since a node must never show less than it has shown before, even after a restart (1.5)"
+    );
     check(length >= *most, &done, &length, &expected);
     *most = length;
     Some(length)
@@ -306,7 +309,12 @@ async fn an_eventual_read_never_goes_back_on_one_node() {
             look(&cluster, victim, &mut most[victim]).await;
             let read = read.await.expect("a request does not panic");
             let done = "GET of a product that the node has listed before a failure";
-            check(read.0 != 404, done, &read, "the product or a refusal (1.5)");
+            check(
+                read.0 != 404,
+                done,
+                &read,
+                "the product or a refusal, since a node must never show less than it has shown before (1.5)",
+            );
             sleep(Duration::from_millis(pause)).await;
         }
         cluster.machines.machine(victim).store().fill_up(false);

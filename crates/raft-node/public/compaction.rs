@@ -162,7 +162,7 @@ async fn a_received_snapshot_brings_the_keys() {
     assert_eq!(
         cluster.create_with_key(away, "cocoa", 7).await,
         first,
-        "a repetition should get the first answer, also from a node that got its key in a snapshot"
+        "a repeated request should get the first answer, even from a node that learned its key from a snapshot"
     );
 }
 

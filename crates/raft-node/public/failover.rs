@@ -178,7 +178,8 @@ async fn overwritten_entries_leave_the_store_too() {
     let names = cluster.names(third).await;
     assert!(
         status != 201 || names.contains(&"coffee".to_owned()),
-        "coffee was created, but the list is {names:?}; if overwritten entries return in a restart, \
-         the log ends in an old term, and the node votes for a candidate that lacks coffee"
+        "coffee was created, but the list is {names:?}. Overwritten entries must be removed from the store too. \
+         If they come back after a restart, the node's log ends in an old term, and it votes for a candidate \
+         that lacks coffee."
     );
 }

@@ -45,8 +45,8 @@ async fn a_request_keeps_its_key_when_it_is_forwarded() {
     let names = cluster.names(others[0]).await;
     assert!(
         names == ["tea", "coffee"] || names == ["tea"],
-        "the list is {names:?}; expected no product twice: a follower passes on the client's key, \
-         or else one key of its own for all attempts"
+        "the list is {names:?}, but no product should appear twice. A follower must forward the client's key. If \
+         the client sent none, the follower must use the same new key for every attempt."
     );
 }
 
