@@ -19,7 +19,12 @@ fn giving_up_after(max_delivery_attempts: u32) -> BrokerConfig {
 #[track_caller]
 fn check_dead(bench: &mut Bench, want: &str, rule: &str) {
     let dead = bench.dead_letters();
-    bench.check("ids in t.dlq", dead.join(", "), want, rule);
+    bench.check(
+        "the ids of the messages in t.dlq",
+        dead.join(", "),
+        want,
+        rule,
+    );
 }
 
 #[test]
@@ -37,7 +42,8 @@ fn a_message_that_fails_too_often_is_kept_as_a_dead_letter() {
         check_dead(
             &mut bench,
             "",
-            "max_delivery_attempts is 3, and it has failed less often.",
+            "A message becomes a dead letter only after `max_delivery_attempts` failures, here 3. This message \
+             has failed fewer times. (1.11)",
         );
         bench.run(Poll("c", 10));
         bench.run(Nack("c", &[(&at, 0)]));
@@ -45,12 +51,12 @@ fn a_message_that_fails_too_often_is_kept_as_a_dead_letter() {
     check_dead(
         &mut bench,
         "bad",
-        "max_delivery_attempts is 3, and it has failed three times.",
+        "A message becomes a dead letter once it has failed `max_delivery_attempts` times, here 3. (1.11)",
     );
     let got = bench.polled.first().map(|letter| letter.message.clone());
     let got = got.unwrap_or_else(|| message("nothing"));
     bench.check(
-        "key, payload and own headers of the dead letter",
+        "the key, payload and original headers of the dead letter",
         format!(
             "{:?}, {:?}, {:?}",
             got.key,
@@ -63,17 +69,17 @@ fn a_message_that_fails_too_often_is_kept_as_a_dead_letter() {
             sent.payload,
             ["own", "empty"].map(|name| sent.headers.get(name))
         ),
-        "A dead letter keeps the key, payload and headers of its message.",
+        "A dead letter keeps the key, payload and headers of the original message. (1.11)",
     );
     let origin = ["topic", "partition", "offset"].map(|name| {
         let value = got.headers.get(&format!("dead-letter-{name}"));
         value.cloned().unwrap_or_default()
     });
     bench.check(
-        "its headers dead-letter-topic, dead-letter-partition and dead-letter-offset",
+        "the dead letter's headers dead-letter-topic, dead-letter-partition and dead-letter-offset",
         origin.join(", "),
         format!("t, {}, 0", place.partition),
-        "These headers name the topic, partition and offset of the message.",
+        "A dead letter gets three headers that name the topic, partition and offset of the original message. (1.11)",
     );
     bench.run(Join("c", &["t.dlq"]));
     let letter = bench.run(Poll("c", 10));
@@ -82,7 +88,8 @@ fn a_message_that_fails_too_often_is_kept_as_a_dead_letter() {
         bench.expect(
             Poll("c", 10),
             expected,
-            "The copy comes again until it has failed three times in its own topic, which it must not block either (1.11).",
+            "A message in a dead letter topic is treated like any other: it is redelivered until it has failed \
+             three times there, and is then skipped. (1.11)",
         );
     }
 }
@@ -104,13 +111,14 @@ fn a_partition_moves_on_behind_dead_letters() {
         "offsets delivered after the last nack",
         delivered,
         "t:0 [5]",
-        "1, 2 and 4 have failed twice and are dead letters: the partition continues behind them.",
+        "Offsets 1, 2 and 4 have failed twice and are dead letters, so the broker must skip them and deliver the \
+         messages after them. (1.11)",
     );
     bench.run(Publish("t", 2));
     bench.expect(
         Poll("c", 10),
         "t:0 [6, 7]",
-        "Dead letters count as acknowledged, so fewer than max_unacked_messages, here 10, are in flight.",
+        "Dead letters count as acknowledged, so they do not count towards `max_unacked_messages`, here 10. (1.11)",
     );
     bench.run(Join("c", &["t"]));
     let delivered = bench.drain("c", 10);
@@ -118,10 +126,14 @@ fn a_partition_moves_on_behind_dead_letters() {
         "offsets delivered after c has joined again",
         delivered,
         "t:0 [0, 3, 5, 6, 7]",
-        "1, 2 and 4 are dead letters and are not delivered again; nothing else was acknowledged.",
+        "A new generation redelivers all unacknowledged messages, but must still skip the dead letters 1, 2 and 4. (1.11)",
     );
     bench.run(Acknowledge("c", &[("t:0", 7)]));
-    check_dead(&mut bench, "m1, m2, m4", "Each dead letter is kept there.");
+    check_dead(
+        &mut bench,
+        "m1, m2, m4",
+        "The broker must store a copy of each dead letter in the dead letter topic. (1.11)",
+    );
 }
 
 #[test]
@@ -132,14 +144,14 @@ fn a_limit_of_zero_gives_nothing_up() {
         bench.expect(
             Poll("c", 10),
             "t:0 [0]",
-            "max_delivery_attempts is 0: there is no limit.",
+            "When `max_delivery_attempts` is 0, there is no limit, so a nacked message is always delivered again. (1.2)",
         );
         bench.run(Nack("c", &[("t:0", 0)]));
     }
 }
 
-const RULE: &str = "a message fails by a nack, or as the first in flight when it times out or its owner dies. With its \
-                    second failure in a group it becomes a dead letter, and is skipped from then on (1.11)";
+const RULE: &str = "A message fails when it is nacked, or when it is first in flight and times out or its owner dies. After two \
+     failures in a group, it is copied to the dead letter topic and skipped. (1.11)";
 
 #[test]
 fn nacks_and_timeouts_make_the_dead_letters_of_the_reference() {
@@ -213,18 +225,19 @@ fn failures_and_dead_letters_are_remembered_however_many_there_are() {
             bench.run(Join("c", &["t"]));
             let stored = bench.broker.stats().messages_per_topic.remove("t-failed");
             bench.check(
-                &format!("messages in t-failed when {count} have failed {failures} times each"),
+                &format!("the number of messages in t-failed, after {count} messages have failed {failures} times each"),
                 stored.unwrap_or(0),
                 if failures == limit { count } else { 0 },
                 &format!(
-                    "max_delivery_attempts is {limit}, and dead_letter_suffix is -failed (1.11)."
+                    "A message is copied to the dead letter topic after `max_delivery_attempts` failures, here \
+                     {limit}, counted over all generations. The topic's suffix here is -failed. (1.11)"
                 ),
             );
         }
         bench.expect(
             Poll("c", 2),
             &format!("t:0 [0, {}]", count + 1),
-            "Dead letters are skipped, in later generations too (1.11).",
+            "The broker must skip dead letters in later generations too. (1.11)",
         );
     }
 }

@@ -207,12 +207,13 @@ impl World {
         view.holds(
             "the call is refused",
             is_refused,
-            "the caller does not own the partition, so it settles nothing there (1.7)",
+            "Only the owner of a partition may acknowledge, commit, nack or seek in it. The broker must refuse \
+             any other consumer, including a dead owner. (1.7)",
         );
         view.holds(
             "the committed offset stays as it was",
             self.broker.committed("g", &[place]) == before,
-            "a consumer that does not own the partition changes nothing there (1.7)",
+            "A call from a consumer that does not own the partition must not change its committed offset. (1.7)",
         );
     }
 
@@ -233,7 +234,7 @@ impl World {
         view.holds(
             "each message is delivered to the owner of its partition",
             is_served_alone,
-            "each partition belongs to one member (1.7)",
+            "The broker must deliver the messages of a partition only to the member that owns it. (1.7)",
         );
         for (place, committed) in PLACES.into_iter().zip(committed) {
             let first = first.get(&place).copied().unwrap_or(self.end);
@@ -244,14 +245,16 @@ impl World {
                 Some(next) => view.holds(
                     format!("the owner of {place:?} continues at its position"),
                     first == next,
-                    "calls of consumers that do not own a partition do not move its position (1.7)",
+                    "A call from a consumer that does not own the partition must not move the position from \
+                     which its owner reads. (1.7)",
                 ),
                 None => view.equal(
                     format!(
-                        "the first offset of {place:?} delivered in this generation, minus the committed one,"
+                        "the first offset of {place:?} delivered in this generation, minus the committed offset,"
                     ),
                     i128::from(first) - i128::from(committed),
-                    "a new generation starts at the committed offset, with nothing in flight (1.7)",
+                    "A new generation must start each partition at its committed offset, with nothing in flight, \
+                     even if the owner stays the same. (1.7)",
                 ),
             }
         }
@@ -278,9 +281,10 @@ impl Side<Call> for World {
                 let _ = self.broker.report(consumer(owner), call, &[(place, last)]);
                 if delivered.is_none() {
                     view.equal(
-                        "whether the committed offset is as before",
+                        "whether the committed offset is unchanged",
                         self.broker.committed("g", &[place]) == before,
-                        "messages of an earlier generation can no longer be acknowledged or committed (1.7)",
+                        "Messages that were delivered in an earlier generation cannot be acknowledged or \
+                         committed until they are delivered again. (1.7)",
                     );
                 }
             }

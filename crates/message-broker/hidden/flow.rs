@@ -23,8 +23,8 @@ const OTHER: Consumer = Consumer {
 };
 /// Three partitions, of one consumer.
 const PLACES: [Place; 3] = [Place("t", 0), Place("t", 1), Place("u", 0)];
-const RULE: &str = "as many as there are, up to max_messages and to the max_unacked_messages of the consumer, here 5; \
-                    at this limit it is refused (1.10)";
+const RULE: &str = "A poll delivers as many waiting messages as `max_messages` and `max_unacked_messages` (here 5) allow. A \
+     consumer at that limit gets `TooManyUnacked`. (1.10)";
 
 #[derive(Clone)]
 enum Call {
@@ -151,7 +151,8 @@ impl World {
         view.equal(
             "the list of partitions whose messages have waited through three polls",
             starving,
-            "of three partitions with messages waiting, each is served within three polls (1.10)",
+            "No partition may starve: if a consumer has three partitions with messages waiting, each must be \
+             served within three polls. (1.10)",
         );
     }
 
@@ -228,10 +229,10 @@ fn a_poll_never_waits() {
             .broker
             .poll(&super::id("g"), &super::id("c"), 10, timeout);
         bench.check(
-            &format!("messages that a poll with a timeout of {timeout:?} delivers"),
+            &format!("the number of messages that a poll with a timeout of {timeout:?} delivers"),
             polled.map_or(0, |polled| polled.len()),
             want,
-            "A poll never waits, whatever its timeout: the first delivers the 3 messages, the second finds none.",
+            "A poll never waits, whatever its timeout. The first poll delivers the 3 messages, and the second finds none. (1.5)",
         );
     }
 }
@@ -260,10 +261,11 @@ fn messages_that_are_no_longer_in_flight_make_room() {
         bench.run(call);
         bench.run(Poll("c", 10));
         bench.check(
-            "messages of the last poll",
+            "the number of messages that the last poll delivered",
             bench.polled.len(),
             3,
-            "Nothing was in flight any more, and max_unacked_messages is 3 (1.10).",
+            "The earlier messages are no longer in flight, so the poll has room for `max_unacked_messages` \
+             messages, here 3. (1.10)",
         );
     }
 }
@@ -281,8 +283,16 @@ fn a_poll_has_no_limit_but_the_configured_ones() {
         );
         bench.run(Publish("t", limit + 1));
         bench.attempt(Poll("c", 2 * MANY));
-        let rule = format!("max_unacked_messages is {limit} (1.10).");
-        bench.check("messages of the poll", bench.polled.len(), limit, &rule);
+        let rule = format!(
+            "A consumer may have up to `max_unacked_messages` messages in flight, here {limit}. At that limit, a \
+             poll is refused. (1.10)"
+        );
+        bench.check(
+            "the number of messages that the poll delivered",
+            bench.polled.len(),
+            limit,
+            &rule,
+        );
         bench.expect(Poll("c", 1), "TooManyUnacked", &rule);
     }
     let mut bench = Bench::with(config(), 300, &["c"]);
@@ -291,10 +301,10 @@ fn a_poll_has_no_limit_but_the_configured_ones() {
         bench.run(Poll("c", 1));
         let offset = format!("{:?}", bench.polled.first().map(|it| it.offset));
         bench.check(
-            "offset of the last poll",
+            "the offset that the last poll delivered",
             offset,
             "Some(0)",
-            "Each of 300 partitions is served within 300 polls (1.10).",
+            "No partition may starve: each of 300 partitions with messages waiting must be served within 300 polls. (1.10)",
         );
     }
 }

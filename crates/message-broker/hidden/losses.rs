@@ -31,7 +31,7 @@ fn check_delivered(bench: &mut Bench, numbers: Range<usize>, rule: &str) {
         }
     }
     bench.check(
-        "messages that the last polls left out",
+        "the number of messages that the final polls did not deliver",
         missing.len(),
         0,
         rule,
@@ -49,7 +49,8 @@ fn a_long_backlog_is_kept_and_delivered_again() {
         check_delivered(
             &mut bench,
             0..count + 1,
-            "Only cleanup_expired drops messages, and unacknowledged ones come again (1.9, 1.12).",
+            "The broker must redeliver every unacknowledged message, however many or old they are. Only \
+             `cleanup_expired` drops messages. (1.9, 1.12)",
         );
     }
 }
@@ -81,11 +82,12 @@ fn a_consumer_that_keeps_polling_gets_its_overdue_messages() {
                 deliveries += bench.polled.iter().filter(|it| it.offset == 1).count();
             }
             bench.check(
-                &testbed::no_progress("whether t:0 [1] came again at least twice"),
+                &testbed::no_progress("whether t:0 [1] was redelivered at least twice"),
                 deliveries >= 2,
                 true,
                 &format!(
-                    "It is overdue after 30,000 ms, also with {semantics:?} and a max_unacked_messages of {max_unacked_messages} (1.9)."
+                    "A message that is not acknowledged within 30,000 ms must be redelivered, even with \
+                     {semantics:?} and a `max_unacked_messages` of {max_unacked_messages}. (1.9)"
                 )
             );
         }
@@ -121,7 +123,8 @@ fn a_new_topic_of_an_old_name_loses_nothing() {
         check_delivered(
             &mut bench,
             0..4,
-            "The same ids were published again: ids, offsets and dead letters end with their topic (1.3).",
+            "Deleting a topic removes its ids, offsets and dead letter marks, so a new topic of that name must \
+             store and deliver the same ids again. (1.3)",
         );
     }
 }
@@ -143,13 +146,15 @@ fn a_cleanup_loses_nothing_that_is_kept() {
         check_delivered(
             &mut bench,
             2..5,
-            "2 to 4 have only just arrived, and were not acknowledged (1.12).",
+            "A message's age counts from its arrival at the broker. Offsets 2 to 4 have just arrived and are \
+             unacknowledged, so they must be delivered. (1.12)",
         );
         bench.publish("t", message("m0"));
         check_delivered(
             &mut bench,
             0..1,
-            "m0 was dropped, so its id is free, and it was published again (1.12).",
+            "A cleanup forgets the ids of the messages that it drops, so the second publish of m0 must be stored \
+             and delivered. (1.12)",
         );
     }
 }
@@ -176,7 +181,7 @@ fn a_refused_call_and_a_seek_lose_nothing() {
             "whether m0 was delivered",
             has_m0,
             false,
-            "Its batch was refused (1.4).",
+            "The batch that contained m0 was refused, so none of its messages may be stored. (1.4)",
         );
         bench.run(Join("c", &["t"]));
     }
@@ -186,7 +191,7 @@ fn a_refused_call_and_a_seek_lose_nothing() {
     check_delivered(
         &mut bench,
         0..3,
-        "m0 to m2 were published again, and a call that must be refused changes nothing (1.15).",
+        "A refused call must change nothing, so m0 to m2 must be stored and delivered when they are published again. (1.15)",
     );
     bench.run(Publish("t", 3));
     bench.run(Poll("c", 1));
@@ -195,7 +200,11 @@ fn a_refused_call_and_a_seek_lose_nothing() {
     bench.record("c: seek_to_end(t:0)", "done");
     bench.run(Leave("c"));
     bench.run(Join("c", &["t"]));
-    check_delivered(&mut bench, 3..6, "A seek commits nothing (1.13).");
+    check_delivered(
+        &mut bench,
+        3..6,
+        "A seek commits nothing, so the next generation must deliver the messages that the seek skipped. (1.13)",
+    );
 }
 
 #[test]
@@ -216,10 +225,11 @@ fn a_message_that_is_given_up_is_stored_whatever_its_size_and_id() {
         let is_back = bench.polled.iter().any(|it| it.offset == offset);
         let is_stored = bench.dead_letters().len() >= expected;
         bench.check(
-            "whether the nacked message came again or was added to t.dlq",
+            "whether the nacked message was redelivered or added to t.dlq",
             is_back || is_stored,
             true,
-            "A dead letter is stored even if it is too large, its id is taken or its topic was deleted (1.11)."
+            "The broker must store a dead letter even if it is too large, its id is taken, or the dead letter \
+             topic was deleted. (1.11)"
         );
         bench.attempt(Delete("t.dlq"));
     }
@@ -254,7 +264,7 @@ fn timeouts_deaths_and_later_joins_lose_nothing() {
             "messages that are neither delivered nor in t.dlq",
             Vec::from_iter(lost).join(", "),
             "",
-            "None was acknowledged (1.11, 1.14).",
+            "A message that was never acknowledged must either be delivered again or become a dead letter. (1.11, 1.14)",
         );
     }
 
@@ -267,6 +277,7 @@ fn timeouts_deaths_and_later_joins_lose_nothing() {
     check_delivered(
         &mut bench,
         0..2,
-        "The first join was for AtLeastOnce, and a later one for AtMostOnce does not change that (1.6).",
+        "The first join sets a group's semantics, here `AtLeastOnce`, so unacknowledged messages are redelivered \
+         even after a join with `AtMostOnce`. (1.6)",
     );
 }

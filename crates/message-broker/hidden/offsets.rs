@@ -72,10 +72,10 @@ fn what_is_committed_never_goes_back() {
                     None => bench.pass(WEEKS),
                 }
                 bench.check(
-                    &format!("committed offset of t:0 with {semantics:?}"),
+                    &format!("the committed offset of t:0 with {semantics:?}"),
                     bench.committed(0).min(before),
                     before,
-                    "It never goes back (1.8).",
+                    "The committed offset must never decrease. (1.8)",
                 );
             }
         }
@@ -109,18 +109,23 @@ fn a_place_that_does_not_exist_is_named() {
         "InvalidOffset",
     ];
     for (place, offset, errors, why) in [
-        ("x:0", 0, &errors[..], "Topic x does not exist (1.15)."),
+        (
+            "x:0",
+            0,
+            &errors[..],
+            "Topic x does not exist, so the broker must refuse the call. (1.15)",
+        ),
         (
             "t:2",
             0,
             &errors[1..],
-            "Partition t:2 does not exist (1.15).",
+            "Partition t:2 does not exist, so the broker must refuse the call. (1.15)",
         ),
         (
             "t:0",
             7,
             &errors[3..],
-            "t:0 [7] was not delivered (1.8, 1.9).",
+            "A message that was not delivered, such as t:0 [7], cannot be acknowledged, committed or nacked. (1.8, 1.9)",
         ),
     ] {
         bench.expect_one_of(Acknowledge("c", &[(place, offset)]), errors, why);
@@ -134,12 +139,12 @@ fn a_place_that_does_not_exist_is_named() {
 
 #[test]
 fn every_report_is_answered_and_committed_as_by_the_reference() {
-    let rule = "an acknowledgement names the last message that is done, a commit the next one to read, \
-                both cover all earlier ones, and the committed offset never goes back (1.8)";
+    let rule = "`acknowledge` names the last finished message, and `commit_offsets` names the next one to read. \
+                Both cover all earlier messages, and the committed offset never decreases. (1.8)";
     let scene = Scene {
         answers: Some(
-            "a late or repeated call is Ok; a message that was not delivered, or a partition of another consumer, is \
-             refused (1.7, 1.8)",
+            "A late or repeated acknowledgement or commit returns `Ok`. The broker refuses one for an \
+             undelivered message or for another consumer's partition. (1.7, 1.8)",
         ),
         committed: Some(rule),
         ..Scene::new(config(), rule)

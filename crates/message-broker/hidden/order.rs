@@ -38,8 +38,8 @@ fn find_gap(
         let new = next.entry(partition).or_insert(0);
         if offset > *new {
             return Err(format!(
-                "A poll delivered t:{partition} [{offset}], expected [{new}] or an earlier offset: a partition is \
-                 delivered in order, without gaps."
+                "A poll delivered t:{partition} [{offset}], expected [{new}] or an earlier offset. A partition \
+                 must be delivered in order, without gaps. (1.5)"
             ));
         }
         *new = (*new).max(offset + 1);
@@ -47,8 +47,8 @@ fn find_gap(
             && offset != before + 1
         {
             return Err(format!(
-                "One poll delivered t:{partition} [{offset}] right after [{before}], expected [{}]: a partition is \
-                 delivered in order, without gaps.",
+                "One poll delivered t:{partition} [{offset}] right after [{before}], expected [{}]. A partition \
+                 must be delivered in order, without gaps. (1.5)",
                 before + 1
             ));
         }

@@ -374,8 +374,8 @@ pub(super) fn keeps(
     let committed = submission.broker.committed(ann.group, &[place])[0];
     assert!(
         polled > 0 && committed > 0,
-        "{} ({}): {polled} messages were delivered, and \
-         the committed offset is {committed}, expected 3 of each: a group goes through its partitions",
+        "{} ({}): {polled} messages were delivered, and the committed offset is {committed}, expected 3 for \
+         both. A poll must deliver waiting messages, and an acknowledgement must commit them.",
         testbed::no_progress("after three messages, a poll and an acknowledgement of offset 2"),
         text_of(done)
     );
@@ -580,7 +580,8 @@ impl World {
                         "the poll by {by:?} delivers {place:?} in order, and leaves out no message"
                     ),
                     is_in_order,
-                    "no message overtakes another one of its partition, also after a nack (1.5)",
+                    "Each partition must be delivered in order, without gaps. After a nack, the nacked message \
+                     is delivered again before any later one. (1.5)",
                 );
             }
             (*next, *end) = (last + 1, (*end).max(last + 1));
@@ -597,7 +598,7 @@ impl World {
                     view.holds(
                         format!("the committed offset of {place:?} in {group} does not go back"),
                         now >= before,
-                        "finished work would be repeated (1.8)",
+                        "The committed offset must never decrease, or finished work would be repeated. (1.8)",
                     );
                 } else {
                     let end = self.ahead.get(&(group, place)).map_or(0, |ahead| ahead.1);
@@ -605,7 +606,8 @@ impl World {
                             "the committed offset of {place:?} in {group} covers only what was delivered"
                         ),
                         now <= end,
-                        "a message that was not delivered would be lost (1.8)",
+                        "The committed offset must never move past a message that has not been delivered, or \
+                         that message would be lost. (1.8)",
                     );
                 }
             }

@@ -64,13 +64,14 @@ fn at_most_once_repeats_nothing() {
                 .find(|m| !seen.insert(m.message.id.clone()));
             if let Some(again) = again {
                 return Err(format!(
-                    "{} was delivered twice: at-most-once repeats no message.",
+                    "{} was delivered twice, but at-most-once must never repeat a message. (1.14)",
                     again.message.id
                 ));
             }
             match world.published().iter().find(|id| !seen.contains(*id)) {
                 Some(missing) => Err(format!(
-                    "{missing} was never delivered: at-most-once loses only what was delivered before a crash."
+                    "{missing} was never delivered. At-most-once may lose a message only after delivering it to \
+                     a consumer that crashes. (1.14)"
                 )),
                 None => Ok(()),
             }
@@ -94,8 +95,8 @@ fn exactly_once_is_delivered_at_least_once() {
         "offsets delivered after c has crashed and joined again",
         delivered,
         "t:0 [0, 1, 2]",
-        "Exactly-once delivers unacknowledged messages again; the consumer ensures that the effects \
-         happen once.",
+        "With `ExactlyOnce`, the broker redelivers unacknowledged messages. It is the consumer that makes their \
+         effects happen once. (1.14)",
     );
 }
 
@@ -136,8 +137,8 @@ impl Transactional {
         let next = self.store.next.entry(partition).or_default();
         if offset > *next {
             return Err(format!(
-                "t:{partition} [{offset}] was delivered, expected [{next}] or an earlier offset: a partition is \
-                 delivered without gaps."
+                "t:{partition} [{offset}] was delivered, expected [{next}] or an earlier offset. A partition \
+                 must be delivered without gaps. (1.5)"
             ));
         }
         if offset == *next {
@@ -272,12 +273,13 @@ fn each_guarantee_commits_when_the_reference_does() {
             DeliverySemantics::ExactlyOnce,
         ],
         committed: Some(
-            "AtMostOnce, here g, commits by the poll that delivers, and ExactlyOnce, here h, does not (1.14)",
+            "With `AtMostOnce` (group g), a poll commits the messages that it delivers. With `ExactlyOnce` \
+             (group h), a poll commits nothing. (1.14)",
         ),
         ..Scene::new(
             config(),
-            "AtMostOnce, here g, repeats no message after a crash, and ExactlyOnce, here h, all that are not \
-             acknowledged (1.14)",
+            "In a new generation, `AtMostOnce` (group g) repeats no message, while `ExactlyOnce` (group h) \
+             redelivers every unacknowledged message. (1.14)",
         )
     };
     progress::compare(

@@ -42,19 +42,20 @@ fn a_key_chooses_its_partition_by_its_hash() {
         let seven = bench.publish("seven", keyed(&name, key)).partition;
         let many = bench.publish("many", keyed(&name, key)).partition;
         bench.check(
-            &format!("partition of {name} among 7 and among 64"),
+            &format!("the partition of {name} in a topic with 7 partitions and in one with 64"),
             format!("{seven}, {many}"),
             format!("{of_seven}, {of_many}"),
-            "The partition is the 64-bit FNV-1a hash of the key modulo the number of partitions.",
+            "A message with a key goes to the partition given by the key's 64-bit FNV-1a hash, modulo the number \
+             of partitions. (1.4)",
         );
     }
     bench.run(Create("wide", 1_000));
     let partition = bench.publish("wide", keyed("m", b"foobar")).partition;
     bench.check(
-        "partition of key foobar among 1,000",
+        "the partition of key foobar in a topic with 1,000 partitions",
         partition,
         0x8594_4171_f739_67e8_u64 % 1_000,
-        "It is the hash modulo the number of partitions (1.4).",
+        "A message with a key goes to the partition given by the key's 64-bit FNV-1a hash, modulo the number of partitions. (1.4)",
     );
 }
 
@@ -237,14 +238,21 @@ impl World {
 
     /// In the topic for messages without keys, the first partition and the order of the turns are open.
     fn show(&mut self, topic: &str, (partition, offset): (PartitionId, Offset), view: &mut View) {
-        let rule = "in each partition the offsets are 0, 1, 2, ..., and an id is stored once (1.4)";
+        let rule = "Each partition numbers its messages 0, 1, 2 and so on. Publishing a known id again returns \
+                    the offset of the first copy. (1.4)";
         view.equal("`offset` of the result", offset, rule);
         if topic == IN_TURN {
             let is_new = self.in_turn.entry(offset).or_default().insert(partition);
-            let rule = "messages without a key go to each partition in turn (1.4)";
-            view.holds("it is the turn of this partition", is_new, rule);
+            let rule =
+                "Messages without a key must go to each partition in turn (round-robin). (1.4)";
+            view.holds(
+                "the message went to a partition whose turn it was",
+                is_new,
+                rule,
+            );
         } else {
-            let rule = "it is the FNV-1a hash of the key, modulo the number of partitions (1.4)";
+            let rule = "A message goes to the partition given by its key's FNV-1a hash, modulo the number of \
+                        partitions. A known id returns the partition of the first copy. (1.4)";
             view.equal("`partition` of the result", partition, rule);
         }
     }
@@ -274,15 +282,15 @@ impl World {
             })
             .collect();
         messages.sort_unstable();
-        let rule = "each id is stored once, and the broker changes nothing about a message (1.4)";
+        let rule = "The broker stores each id once per topic, and must deliver each message exactly as it was published. (1.4)";
         view.text("the list of messages", messages.join("; "), rule);
     }
 }
 
 impl Side<Action> for World {
     fn apply(&mut self, action: &Action, view: &mut View) {
-        let limits = "the limit for key, payload and headers is that of the topic, here 10 for small and 100 for \
-                      large, or else that of the broker, here 40 (1.4)";
+        let limits = "A message is refused if its key, payload and headers together exceed the topic's size \
+                      limit (10 for small, 100 for large), or the broker's (40) if the topic has none. (1.4)";
         match action {
             Action::Publish(topic, draft) => {
                 let message = self.message(draft);
@@ -298,14 +306,14 @@ impl Side<Action> for World {
                 let stored = self.broker.publish_batch(topic, batch);
                 view.text("the result", text_of(stored.clone().map(drop)), limits);
                 for (id, partition, offset) in stored.unwrap_or_default() {
-                    let rule = "there is a result for each message of the batch, in order (1.4)";
+                    let rule = "`publish_batch` must return one result for each message of the batch, in the same order. (1.4)";
                     view.equal("`message_id` of a result", id, rule);
                     self.show(topic, (partition, offset), view);
                 }
             }
             Action::Read(topic) => self.read(topic, view),
         }
-        let rule = "a batch is stored whole or not at all, and an id once (1.4)";
+        let rule = "The broker stores a batch either whole or not at all, and stores each id only once per topic. (1.4)";
         view.equal(
             "stats().total_messages",
             self.broker.stats().total_messages,
@@ -350,7 +358,7 @@ fn a_large_batch_is_stored_whole_and_once() {
         .publish_batch(&id("t"), [&batch[..], &[large]].concat());
     bench.check(
         &format!(
-            "error and total_messages after a batch of {MANY} messages and one that is too large"
+            "the error and total_messages after a batch of {MANY} valid messages and one that is too large"
         ),
         format!(
             "{:?}, {}",
@@ -358,7 +366,7 @@ fn a_large_batch_is_stored_whole_and_once() {
             bench.broker.stats().total_messages
         ),
         "Some(\"Message too large: 1048579 > 1048576\"), 0",
-        "A batch is stored whole or not at all (1.4).",
+        "The broker must store a batch either whole or not at all. (1.4)",
     );
     let stored = bench
         .broker
@@ -367,10 +375,11 @@ fn a_large_batch_is_stored_whole_and_once() {
     let offsets: Vec<Offset> = stored.iter().map(|it| it.offset).collect();
     let expected: Vec<Offset> = (0..MANY as Offset).map(|number| number / 3).collect();
     check_items(
-        "offsets of a batch with long ids and no keys, in 3 partitions",
+        "the offsets of a batch with long ids and no keys, in a topic with 3 partitions",
         &offsets,
         &expected,
-        "each partition gets a message in turn (1.4)",
+        "Messages without a key must go to each partition in turn (round-robin), and each partition numbers its \
+         messages from 0. (1.4)",
     );
     bench.record(&format!("publish_batch() of {MANY} messages"), "Ok");
     bench.run(Poll("c", MANY));
@@ -379,10 +388,10 @@ fn a_large_batch_is_stored_whole_and_once() {
     for number in [0, MANY / 2, MANY - 1] {
         let (first, again) = (&stored[number], bench.publish("t", batch[number].clone()));
         bench.check(
-            &format!("place of message {number}, published again"),
+            &format!("the partition and offset returned when message {number} is published again"),
             format!("{}:{} [{}]", again.topic, again.partition, again.offset),
             format!("t:{} [{}]", first.partition, first.offset),
-            "An id is stored once, as long as its message is kept (1.4).",
+            "As long as a message is kept, publishing its id again must return the partition and offset of the first copy. (1.4)",
         );
     }
 }
@@ -413,12 +422,15 @@ fn a_size_limit_may_be_zero_or_large() {
             .collect();
         testbed::check_eq(
             &format!(
-                "payload sizes of a poll, after publishing {limit}, {} and {limit} bytes",
+                "the payload sizes that a poll delivers, after publishing {limit}, {} and {limit} bytes",
                 limit + 1
             ),
             sizes,
             vec![limit; 2],
-            &format!("the topic's max_message_size is {limit} (1.4)"),
+            &format!(
+                "The broker must accept messages up to the topic's `max_message_size`, here {limit}, and \
+                      refuse larger ones. (1.4)"
+            ),
         );
     }
 }

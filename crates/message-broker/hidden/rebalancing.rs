@@ -167,8 +167,8 @@ impl World {
         let mut shares = Vec::new();
         for name in NAMES {
             let assigned = self.broker.assignment(consumer(name));
-            let rule = "a member that has not called for session_timeout_ms, here 300, is dead, and each call renews \
-                        its session (1.6)";
+            let rule = "A consumer is a member until it leaves or makes no call for `session_timeout_ms`, here \
+                        300. Every call renews its session, even a refused one. (1.6)";
             view.equal(
                 format!("whether assignment() knows {name} as a member"),
                 assigned.is_ok(),
@@ -193,8 +193,8 @@ impl World {
                     view.holds(
                         format!("{topic}:{partition} is in the assignment() of exactly one member, who is alive"),
                         owners.len() == 1 && owners.iter().all(is_alive),
-                        "each partition has exactly one owner; after a leave, or session_timeout_ms without a call, all \
-                         partitions are assigned anew (1.6)",
+                        "Each partition must have exactly one live owner. When a member leaves or makes no call \
+                         for `session_timeout_ms`, all partitions are reassigned. (1.6)",
                     );
                 }
                 let is_stranger = |owner: &&&str| {
@@ -207,7 +207,7 @@ impl World {
                         "the list of owners of {topic}:{partition} that have not joined for {topic}"
                     ),
                     strangers,
-                    "the owner of a partition joined for its topic, in its latest join (1.6)",
+                    "A member may own only partitions of the topics that it named in its latest join. (1.6)",
                 );
             }
         }
@@ -221,15 +221,15 @@ impl World {
         view.text(
             "the pair of members with the same topics and uneven shares",
             uneven.unwrap_or_else(|| "none".to_owned()),
-            "members that joined for the same topics own equally many partitions, give or take one, counted over all \
-             topics (1.6)",
+            "Members that joined for the same topics must own the same number of partitions, give or take one, \
+             counted over all topics. (1.6)",
         );
         let generation = self.broker.generation("g").unwrap_or(0);
         if is_new {
             view.equal(
                 "whether generation() has grown",
                 generation > self.generation,
-                "every join, leave, death and rebalance_group begins a new generation (1.6)",
+                "Every join, leave, death of a member and call of `rebalance_group` must increase the group's generation. (1.6)",
             );
         }
         self.generation = generation;
@@ -298,7 +298,7 @@ fn each_partition_has_exactly_one_owner() {
     all.sort_unstable();
     let mut owned: Vec<String> = names.iter().flat_map(|name| bench.owned(name)).collect();
     owned.sort_unstable();
-    let rule = "each partition has exactly one owner (1.6)";
+    let rule = "Each partition must be owned by exactly one live member of the group. (1.6)";
     testbed::check_items("the assignments of 70 members", &owned, &all, rule);
     bench.pass(2 * SESSION_MS);
     bench.run(Join("z", &["t"]));
@@ -344,13 +344,18 @@ fn who_and_what_is_unknown_is_refused() {
     bench.expect(
         Join("b", &["t", "x"]),
         "TopicNotFound",
-        "A join for an unknown topic is refused: a misspelt name would never deliver anything.",
+        "The broker must refuse a join that names an unknown topic. (1.15)",
     );
-    bench.expect(Poll("b", 1), "ConsumerNotRegistered", "b is not a member.");
+    bench.expect(Poll("b", 1), "ConsumerNotRegistered", "The broker must refuse a poll from b, which is not a member because its join was refused. (1.15)");
     bench.run(Leave("a"));
-    bench.expect(Poll("a", 1), "ConsumerNotRegistered", "a has left.");
+    bench.expect(
+        Poll("a", 1),
+        "ConsumerNotRegistered",
+        "The broker must refuse a poll from a consumer that has left the group. (1.15)",
+    );
     bench.group = "h";
-    let rule = "No consumer has joined group h.";
+    let rule = "A group exists only from its first join on. No consumer has joined group h, so calls that name \
+                it must be refused. (1.15)";
     bench.expect(Rebalance, "GroupNotFound", rule);
     bench.expect_one_of(
         Poll("a", 1),
@@ -381,10 +386,11 @@ fn the_first_to_join_decides_what_the_group_is_promised() {
     bench.run(Poll("a", 10));
     bench.run(Poll("b", 10));
     bench.check(
-        "committed offsets of t:0 and t:1",
+        "the committed offsets of t:0 and t:1",
         format!("{}, {}", bench.committed(0), bench.committed(1)),
         "1, 1",
-        "The first member determines the semantics: a joined for at-most-once, which holds for b too.",
+        "The first member sets the semantics of the whole group. Member a joined with `AtMostOnce`, so the polls \
+         of b commit too. (1.6)",
     );
     for call in [
         Leave("a"),
@@ -395,10 +401,10 @@ fn the_first_to_join_decides_what_the_group_is_promised() {
         bench.run(call);
     }
     bench.check(
-        "committed offset of t:0",
+        "the committed offset of t:0",
         bench.committed(0),
         2,
-        "The group stays at-most-once when its first member has left (1.6).",
+        "A group keeps the semantics of its first member, here `AtMostOnce`, even after that member has left. (1.6)",
     );
 }
 
@@ -419,7 +425,7 @@ fn a_refused_call_renews_the_session_and_changes_nothing_else() {
             "whether generation() has grown",
             bench.generation() > before,
             true,
-            "Every rebalance begins a new generation (1.6).",
+            "Every call of `rebalance_group` must increase the group's generation. (1.6)",
         );
     }
     bench.run(Publish("t", 3));
@@ -439,11 +445,11 @@ fn a_refused_call_renews_the_session_and_changes_nothing_else() {
         for refused in [call, Leave("b"), Create("t", 2), Delete("x")] {
             let is_ok = bench.attempt(refused) == "Ok";
             bench.check(
-                "whether the last call succeeded, generation and committed offset",
+                "whether the last call succeeded, then the generation and the committed offset",
                 format!("{is_ok}, {}, {}", bench.generation(), bench.committed(0)),
                 format!("false, {generation}, 0"),
                 &format!(
-                    "A refused call renews the session, here of {WEEKS} ms, and changes nothing else (1.6, 1.15)."
+                    "A refused call must renew the caller's session, here {WEEKS} ms long, and change nothing else. (1.6, 1.15)"
                 )
             );
         }
@@ -451,6 +457,6 @@ fn a_refused_call_renews_the_session_and_changes_nothing_else() {
     bench.expect(
         Poll("a", 1),
         "TooManyUnacked",
-        "0 and 1 are still in flight, and the limit is 2 (1.15).",
+        "Refused calls change nothing, so offsets 0 and 1 are still in flight, and the consumer is at its limit of 2. (1.15)",
     );
 }

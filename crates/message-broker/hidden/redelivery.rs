@@ -28,8 +28,7 @@ fn what_is_not_acknowledged_in_time_is_delivered_again() {
             &testbed::no_progress("offsets delivered after 110 ms"),
             again,
             "t:0 [0, 1]",
-            "Messages that are not acknowledged within ack_timeout_ms, here 100, are delivered again: \
-             the consumer may have dropped them.",
+            "The broker must redeliver messages that are not acknowledged within `ack_timeout_ms`, here 100. (1.9)",
         );
     }
 }
@@ -51,8 +50,8 @@ fn the_time_counts_from_the_latest_delivery() {
             Poll("c", 10),
             want,
             &format!(
-                "ack_timeout_ms, here 100, counts from the latest delivery of the oldest unacknowledged message: \
-                 that of 1 was {age} ms ago."
+                "`ack_timeout_ms`, here 100, counts from the latest delivery of the oldest unacknowledged \
+                 message. Offset 1 was last delivered {age} ms ago. (1.9)"
             ),
         );
     }
@@ -66,7 +65,10 @@ fn the_time_counts_from_the_latest_delivery() {
             1,
             &["c"],
         );
-        let rule = format!("ack_timeout_ms is {ack_timeout_ms} (1.9).");
+        let rule = format!(
+            "An unacknowledged message must be redelivered once `ack_timeout_ms`, here {ack_timeout_ms}, has \
+             passed, and not before. (1.9)"
+        );
         bench.run(Publish("t", 1));
         bench.run(Poll("c", 10));
         if early > 0 {
@@ -92,11 +94,13 @@ fn a_manual_clock_moves_only_when_it_is_told_to() {
     let moved = clock.now() - start;
     assert!(
         moved == 2 * hour,
-        "a ManualClock moved by {moved:?} after two calls of advance(1 h), expected 2 h: only advance moves it"
+        "a ManualClock moved by {moved:?} after two calls of advance(1 h), expected 2 h. Only `advance` may move \
+         a manual clock. (1.2)"
     );
     let (clock, step) = (Arc::new(clock), Duration::new(600, 1));
     let shared = Arc::clone(&clock);
-    let rule = "a Clock is Send and Sync, and each advance moves it (1.2)";
+    let rule = "Threads may share a `ManualClock`, and every call of `advance` must move it, even when two calls \
+                run at the same time. (1.2)";
     let [first, second] = testbed::race("advance()", 2_000, rule, move |_, _| shared.advance(step));
     testbed::check_eq(
         &format!(
@@ -111,12 +115,12 @@ fn a_manual_clock_moves_only_when_it_is_told_to() {
 
 #[test]
 fn what_comes_back_is_what_the_reference_delivers_again() {
-    let rule = "ack_timeout_ms, here 100, counts from the latest delivery of the oldest unacknowledged message, \
-                a nack brings back one message, and what is behind them comes again too (1.9)";
+    let rule = "After a nack or a timeout, that message and all later ones are redelivered. `ack_timeout_ms`, \
+                here 100, counts from the latest delivery of the oldest unacknowledged message. (1.9)";
     let scene = Scene {
         answers: Some(
-            "only a message in flight can be nacked, and only a delivered one acknowledged; a late acknowledgement \
-             is Ok (1.8, 1.9)",
+            "Only a message in flight can be nacked, and only a delivered message can be acknowledged or \
+             committed. A late acknowledgement returns `Ok`. (1.8, 1.9)",
         ),
         ..Scene::new(settings(), rule)
     };

@@ -30,16 +30,16 @@ fn a_dead_letter_is_as_old_as_its_arrival_in_its_own_topic() {
     bench.run(Cleanup);
     let kept = bench.broker.stats().messages_per_topic;
     bench.check(
-        "messages kept in t.dlq",
+        "the number of messages kept in t.dlq",
         kept.get(&id("t.dlq")).copied().unwrap_or(0),
         1,
-        "The age of a dead letter counts from its arrival in the dead letter topic.",
+        "The age of a dead letter counts from its arrival in the dead letter topic. (1.11)",
     );
     bench.pass(1_100);
     bench.expect(
         Cleanup,
         "1 dropped",
-        "A dead letter expires like any other message (1.12).",
+        "`cleanup_expired` drops an old dead letter like any other message. (1.12)",
     );
 }
 
@@ -70,7 +70,8 @@ fn every_group_goes_on_at_the_first_message_that_is_kept() {
     bench.expect(
         Cleanup,
         "4 dropped",
-        "Two messages of each partition are too old; the fifth is not.",
+        "A cleanup drops only messages that are older than the retention time. Here, these are the first two \
+         messages of each partition. (1.12)",
     );
     bench.run(Publish("t", 1));
     for group in ["g", "h", "i"] {
@@ -78,8 +79,8 @@ fn every_group_goes_on_at_the_first_message_that_is_kept() {
         bench.expect(
             Poll("c", 10),
             "t:0 [2], t:1 [2]",
-            "0 and 1 were dropped: every group continues at the first message that is kept, and offsets are never \
-             used again.",
+            "After a cleanup has dropped offsets 0 and 1, every group must continue at the first message that is \
+             kept. Offsets are never reused. (1.12)",
         );
     }
 }
@@ -88,12 +89,13 @@ fn every_group_goes_on_at_the_first_message_that_is_kept() {
 fn what_is_dropped_and_what_comes_next_is_as_for_the_reference() {
     let scene = Scene {
         stored: Some(
-            "what arrived longer ago than its retention, here 500 ms and 1,900 for u, is dropped: its id is \
-             forgotten, and its offset never used again (1.12)",
+            "A cleanup drops messages older than the retention time (here 500 ms, or 1,900 ms for u). Their ids \
+             are forgotten, and their offsets are never reused. (1.12)",
         ),
         ..Scene::new(
             keeping(500),
-            "every group continues at the first message that is kept, or behind it where it was (1.12)",
+            "After a cleanup, a group continues at the first message that is kept, or at its own position if \
+             that is further on. (1.12)",
         )
     };
     progress::compare(
@@ -122,7 +124,9 @@ fn one_cleanup_drops_all_that_is_too_old_with_its_ids() {
             retention_ms: Some(retention),
             ..topic("t", 1)
         });
-        let rule = format!("The retention_ms of t is {retention} (1.12).");
+        let rule = format!(
+            "A cleanup must drop exactly the messages that are older than the topic's `retention_ms`, here {retention}. (1.12)"
+        );
         bench.run(Publish("t", count));
         if retention > 0 {
             bench.pass(retention - 10);
@@ -133,7 +137,7 @@ fn one_cleanup_drops_all_that_is_too_old_with_its_ids() {
         bench.expect(
             Poll("c", 2),
             "t:0 [0, 1]",
-            "Only a cleanup drops messages (1.12).",
+            "Old messages are still delivered until `cleanup_expired` is called, since nothing else drops messages. (1.12)",
         );
         bench.expect(Cleanup, &format!("{count} dropped"), &rule);
         let offset = bench
@@ -147,7 +151,8 @@ fn one_cleanup_drops_all_that_is_too_old_with_its_ids() {
                 stats.total_messages, stats.messages_per_topic
             ),
             format!("{count}, 1, {{\"t\": 1}}"),
-            "Dropped messages do not count, and their ids are forgotten (1.3, 1.12).",
+            "A cleanup forgets the ids of the messages that it drops, and their offsets are never reused. \
+             `stats` counts only messages that are kept. (1.3, 1.12)",
         );
     }
 }

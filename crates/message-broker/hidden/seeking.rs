@@ -28,15 +28,15 @@ fn a_seek_out_of_range_is_refused() {
         bench.expect(
             Seek("c", "t:0", to),
             "InvalidOffset",
-            "A seek may name only messages that are kept, here 3 to 6, or the end, here 7.",
+            "A seek may name only a message that is kept, here 3 to 6, or the end of the partition, here 7. (1.13)",
         );
     }
     let delivered = bench.drain("c", 100);
     bench.check(
-        "offsets delivered after that",
+        "offsets delivered after the refused seeks",
         delivered,
         "t:0 [3, 4, 5, 6], t:1 [3, 4, 5, 6]",
-        "A refused seek changes nothing: a jump to the end would skip every message.",
+        "A refused seek must leave the position unchanged. (1.13)",
     );
     let [group, consumer, topic] = ["g", "c", "t"].map(super::id);
     let first = bench.broker.seek_to_beginning(&group, &consumer, &topic, 0);
@@ -49,9 +49,13 @@ fn a_seek_out_of_range_is_refused() {
     bench.expect(
         Poll("c", 100),
         "t:0 [3, 4, 5, 6, 7], t:1 [7]",
-        "The range begins at the first kept message (1.13).",
+        "`seek_to_beginning` moves to the first message that is kept, and `seek_to_end` moves to the end of the partition. (1.13)",
     );
-    bench.expect(Seek("c", "t:0", 8), "Ok", "8 is the end (1.13).");
+    bench.expect(
+        Seek("c", "t:0", 8),
+        "Ok",
+        "A seek may name the end of the partition, which is now offset 8. (1.13)",
+    );
 }
 
 #[test]
@@ -61,10 +65,11 @@ fn a_seek_concerns_one_partition_and_starts_afresh_there() {
     bench.run(Seek("c", "t:0", 6));
     bench.run(Acknowledge("c", &[("t:1", 5)]));
     bench.check(
-        "committed offset of t:1",
+        "the committed offset of t:1",
         bench.committed(1),
         6,
-        "The seek was in t:0, so the messages of t:1 are still in flight and can be acknowledged.",
+        "A seek affects only one partition. The seek was in t:0, so the messages of t:1 are still in flight and \
+         can be acknowledged. (1.13)",
     );
     bench.pass(1_000_000);
     let delivered = bench.drain("c", 100);
@@ -72,7 +77,7 @@ fn a_seek_concerns_one_partition_and_starts_afresh_there() {
         "offsets delivered after ack_timeout_ms",
         delivered,
         "t:0 [6], t:1 [6]",
-        "After a seek nothing of the partition is in flight, so 3 to 5 of t:0 do not time out.",
+        "After a seek, no message of that partition is in flight, so offsets 3 to 5 of t:0 must not time out. (1.13)",
     );
 }
 
@@ -90,23 +95,26 @@ fn what_is_read_again_after_a_seek_back_is_acknowledged_like_anything_else() {
         "offsets delivered after ack_timeout_ms",
         delivered,
         "t:0 [5, 6]",
-        "Messages that are read again after a seek back are acknowledged as usual, so 3 and 4 do not time out.",
+        "Messages that are read again after a seek back are acknowledged as usual, so offsets 3 and 4 must not time out. (1.13)",
     );
 }
 
 #[test]
 fn every_seek_ends_where_that_of_the_reference_ends() {
-    let rule = "the message at the offset of the seek comes next, and nothing of that partition is in flight (1.13)";
+    let rule = "After a seek to an offset, the message at that offset is delivered next, and no earlier delivery \
+                from that partition is still in flight. (1.13)";
     let settings = BrokerConfig {
         ack_timeout_ms: 100,
         ..config()
     };
     let scene = Scene {
         answers: Some(
-            "a seek may name any kept message or the end, and nothing of the partition is in flight after it; \
-             commit_offsets may name its offset, and what is read again is acknowledged as usual (1.8, 1.13)",
+            "A seek may name any kept message or the end, and leaves nothing in flight in its partition. The \
+             owner may then commit that offset, and acknowledges reread messages as usual. (1.8, 1.13)",
         ),
-        committed: Some("a seek commits nothing, but a commit after it does (1.13)"),
+        committed: Some(
+            "A seek does not change the committed offset. Only a later commit or acknowledgement does. (1.13)",
+        ),
         ..Scene::new(settings, rule)
     };
     progress::compare(

@@ -39,7 +39,7 @@ fn a_deleted_topic_leaves_nothing_behind_in_any_group() {
                 bench.expect(
                     Poll("c", 100),
                     "u:0 [0]",
-                    "c is still a member: after t is deleted, its polls deliver the messages of u.",
+                    "Deleting topic t does not remove c from the group, so its polls must still deliver the messages of u. (1.3)",
                 );
             }
         }
@@ -51,8 +51,8 @@ fn a_deleted_topic_leaves_nothing_behind_in_any_group() {
             bench.expect(
                 Poll("c", 100),
                 "t:0 [0, 1, 2], t:1 [0, 1, 2]",
-                "Committed offsets and dead letters of a deleted topic do not apply to a new topic of the \
-                 same name.",
+                "The committed offsets and dead letters of a deleted topic must not apply to a new topic with \
+                 the same name. (1.3)",
             );
         }
     }
@@ -148,7 +148,7 @@ impl Side<Change> for World {
                 view.text(
                     "the result",
                     answer,
-                    "a name that is taken is refused (1.3)",
+                    "`create_topic` returns `TopicAlreadyExists` if the name is taken, and succeeds otherwise. (1.3)",
                 );
             }
             Change::Delete { topic } => {
@@ -156,7 +156,7 @@ impl Side<Change> for World {
                 view.text(
                     "the result",
                     answer,
-                    "a topic that exists can be deleted (1.3)",
+                    "`delete_topic` succeeds if the topic exists, and returns `TopicNotFound` otherwise. (1.3)",
                 );
             }
             Change::Publish { topic } => {
@@ -167,7 +167,8 @@ impl Side<Change> for World {
                     view.text(
                         "the result",
                         answer,
-                        "a topic exists until it is deleted (1.3)",
+                        "A publish succeeds while its topic exists. Before the topic is created and after it is \
+                         deleted, the result is `TopicNotFound`. (1.3)",
                     );
                 }
             }
@@ -180,7 +181,8 @@ impl Side<Change> for World {
                 let joined = broker.join(by, &[topic], DeliverySemantics::AtMostOnce);
                 let polled = joined.and_then(|()| broker.poll(by, 10_000));
                 let shown = polled.map_or_else(str::to_owned, |polled| offsets_of(&polled));
-                let rule = "what a group has stored about a topic is removed with the topic (1.3)";
+                let rule = "A group continues where it left off in a topic. Deleting the topic removes its \
+                            messages and everything that groups have stored about it. (1.3)";
                 view.text("the result of poll()", shown, rule);
                 if leaves {
                     let _ = broker.leave(by);
@@ -191,13 +193,15 @@ impl Side<Change> for World {
         let partitions: BTreeMap<_, _> = topics
             .map(|topic| (topic.clone(), partitions_of(broker, &topic).unwrap_or(0)))
             .collect();
-        let rule = "a topic exists until it is deleted; one that asks for 0 partitions gets default_partitions (1.3)";
+        let rule = "A topic is listed from its creation until it is deleted. A topic that asks for 0 partitions \
+                    gets `default_partitions`. (1.3)";
         view.equal(
             "list_topics(), with the partitions of get_topic_config(),",
             partitions,
             rule,
         );
-        let rule = "it counts messages that are kept, read or not, and groups from their first join on (1.3)";
+        let rule = "`stats` counts the existing topics and partitions, all kept messages (read or not), and \
+                    every group that has ever been joined. (1.3)";
         view.equal("stats()", broker.stats(), rule);
     }
 }
@@ -238,7 +242,8 @@ fn defaults_topics_and_counts_are_those_of_the_reference_even_with_many_topics()
     );
     assert!(
         found == right,
-        "BrokerConfig::default() is {found:?} in the order of its fields, expected {right:?}: the defaults are in brackets (1.2)"
+        "BrokerConfig::default() is {found:?} in the order of its fields, expected {right:?}. The prototype \
+         gives each field's default in brackets. (1.2)"
     );
     let settings = BrokerConfig {
         default_partitions: DEFAULT_PARTITIONS,
@@ -263,18 +268,19 @@ fn defaults_topics_and_counts_are_those_of_the_reference_even_with_many_topics()
     }
     let last = bench.broker.get_topic_config(&super::id("1099"));
     testbed::check_eq(
-        "the length of list_topics() with 1,100 topics, and name, retention and size limit of the last",
+        "the length of list_topics() with 1,100 topics, and the name, retention and size limit of the last topic",
         (
             bench.broker.list_topics().len(),
             last.map(|it| (it.name, it.retention_ms, it.max_message_size)),
         ),
         (1_100, Some((super::id("1099"), Some(5), Some(7)))),
-        "a topic exists as it was created (1.3)",
+        "The broker must list every topic, and `get_topic_config` must return the settings with which the topic \
+         was created. (1.3)",
     );
     testbed::check_eq(
-        "their total_partitions",
+        "stats().total_partitions with 1,100 topics",
         bench.broker.stats().total_partitions,
         1_100,
-        "each asked for 0, and default_partitions is 1 (1.3)",
+        "A topic that asks for 0 partitions, as all of these did, gets `default_partitions`, here 1. (1.3)",
     );
 }

@@ -56,7 +56,7 @@ fn a_retried_order_is_stored_once() {
     let places = [order.clone(), make_message("green tea"), order].map(|message| {
         let stored = broker.publish(&id("t"), message);
         stored
-            .expect("publishing should succeed, also for a known id")
+            .expect("publishing should succeed, even for a known id")
             .offset
     });
     assert_eq!(
