@@ -20,7 +20,8 @@ fn a_write_has_the_time_of_its_clock_or_one_past_the_last_time() {
         "the list of times of writes while the clock shows 0, 50, 50, 10, 52, 53, 1000",
         times.join(", "),
         "1, 50, 51, 52, 53, 54, 1000",
-        "a write gets the time max(clock.now(), last + 1) (1.8)",
+        "A write gets the time `max(clock.now(), last + 1)`, where `last` is the greatest time that the replica \
+         has written or merged. (1.8)",
     );
 
     let minute_ago = SystemClock.now() - 60_000_000_000;
@@ -29,7 +30,7 @@ fn a_write_has_the_time_of_its_clock_or_one_past_the_last_time() {
     map.insert(7, 2);
     let (what, rule) = (
         "a write of 2 after `new`, and a write of 1 a minute ago",
-        "`new` uses `SystemClock` (1.2)",
+        "A register or map made with `new` must take its times from `SystemClock`, so the write made just now wins. (1.2)",
     );
     check_both_ways(
         what,
@@ -51,8 +52,7 @@ fn value(register: &LWWRegister<u32>) -> String {
     register.get().map_or("nothing".to_owned(), u32::to_string)
 }
 
-const SEEN: &str =
-    "a replica that has seen a write and overwrites it must win, whatever its clock shows (1.8)";
+const SEEN: &str = "A write must win against every write that its replica has already seen, whatever the replica's clock shows. (1.8)";
 
 #[test]
 fn a_write_wins_against_all_that_its_replica_had_merged() {
@@ -61,7 +61,8 @@ fn a_write_wins_against_all_that_its_replica_had_merged() {
     slow.set(3);
     for theirs in &theirs {
         check_both_ways(
-            "a's write of 3 at clock 3, after it merged 1 written at 800 and 2 written at 500, and one of these writes",
+            "a, which merged 1 (written at 800) and 2 (written at 500) and then wrote 3 at clock 3, and one of \
+             those two earlier writes",
             [&slow, theirs],
             value,
             "3",
@@ -72,8 +73,7 @@ fn a_write_wins_against_all_that_its_replica_had_merged() {
 
 #[test]
 fn what_was_merged_counts_after_the_clock_is_set_back_too() {
-    let what = "a's write of 2 at clock 10, after it merged 1 written at 80 when its clock showed 100, and \
-                that write";
+    let what = "a, which merged b's write of 1 (time 80) at clock 100 and then wrote 2 at clock 10, and b's write";
     let clock = Arc::new(ManualClock::new(100));
     let mut a = LWWRegister::with_clock(id("a"), clock.clone());
     let theirs = written("b", 80, 1);
@@ -98,7 +98,7 @@ fn a_write_to_a_map_wins_against_all_that_its_replica_had_merged() {
     slow.remove(&8);
     slow.insert(7, 71);
     check_both_ways(
-        "{7:70, 8:80} of b at 800, and a, which merged it, removed 8 and inserted 7:71 at clock 3",
+        "b, which wrote {7:70, 8:80} at 800, and a, which merged b and then removed 8 and inserted 7:71 at clock 3",
         [&ahead, &slow],
         pairs,
         "{7:71}",
@@ -126,18 +126,18 @@ fn a_write_to_a_map_is_later_than_what_it_has_merged_under_other_keys() {
     let mut slow = merged(&map("a", 1_000), &filled("b", 5_000, &[(7, 70)]));
     slow.insert(8, 1);
     check_both_ways(
-        "8:1 of a at clock 1000, which had merged 7:70 of b at 5000, and 8:2 of c at 3000",
+        "a, which merged b's 7:70 (time 5000) and then inserted 8:1 at clock 1000, and c, which inserted 8:2 at 3000",
         [&slow, &filled("c", 3_000, &[(8, 2)])],
         pairs,
         "{7:70, 8:1}",
-        "the last time is that of the whole map, not of one key (1.8)",
+        "A write to a map must get a later time than everything the map has written or merged, under any key and \
+         not only under the same one. (1.8)",
     );
 }
 
 #[test]
 fn who_lost_its_memory_wins_against_its_own_old_writes() {
-    let what = "a's write at clock 50, after it lost its state and merged its own write at 100, \
-                and that write";
+    let what = "a's old write at time 100, and a, which lost its state, merged that write and then wrote again at clock 50";
     let old = merged(&register("b", 5), &written("a", 100, 1));
     let mut back = merged(&register("a", 50), &old);
     back.set(2);
@@ -149,8 +149,8 @@ fn who_lost_its_memory_wins_against_its_own_old_writes() {
     check_both_ways(what, [&old, &back], pairs, "{7:71}", SEEN);
 }
 
-const CLONES: &str = "clones share the times that they give out: two writes with the same time and \
-                      replica cannot be told apart, and the replicas stay different (1.8)";
+const CLONES: &str = "Clones of a replica must share the last time that they wrote at, so that each write gets a later time than \
+     the one before it. (1.8)";
 
 fn check_clones_at_random(kind: Kind) {
     holds("clocks::clones", 60, true, &|_, steps| {

@@ -22,7 +22,7 @@ fn converges(test: &str, kind: Kind, clones: bool) {
     });
 }
 
-const SEEN: &str = "a replica shows the result of the changes that it has seen (1.3)";
+const SEEN: &str = "A replica must show the result of all the changes that it has seen, whether it made them itself or merged them. (1.3)";
 
 /// Names that differ little, in ascending order.
 fn similar_names() -> Vec<String> {
@@ -75,7 +75,8 @@ fn counters_both_ways_show_the_changes_that_they_have_seen() {
     large.increment_by(&id("y"), (1 << 61) + 1);
     large.decrement_by(&id("z"), 1 << 62);
     check_both_ways(
-        "one decrement by each of 1,100 replicas, and 2^61 + 1 up and 2^62 down by others",
+        "a counter that 1,100 replicas each decremented once, and one that other replicas incremented by 2^61 + \
+         1 and decremented by 2^62",
         [&small, &large],
         |counter| counter.value().to_string(),
         &(-(1_i64 << 61) - 1_099).to_string(),
@@ -93,7 +94,7 @@ fn registers_show_the_last_of_the_writes_that_they_have_seen() {
             [&written(&pair[0], 5, 1), &written(&pair[1], 5, 2)],
             content,
             &format!("2 written at 5 by {}", pair[1]),
-            "at equal times the greater replica wins (1.6, 1.7)",
+            "If two writes have the same time, the write of the replica with the greater name wins. (1.6, 1.7)",
         );
     }
 }
@@ -173,7 +174,7 @@ fn maps_show_the_last_write_to_each_key_that_they_have_seen() {
             ],
             pairs,
             "{7:2}",
-            "at equal times the greater replica wins (1.6, 1.12)",
+            "If two writes to a key have the same time, the write of the replica with the greater name wins. (1.6, 1.12)",
         );
     }
 
@@ -186,7 +187,8 @@ fn maps_show_the_last_write_to_each_key_that_they_have_seen() {
         [&first, &filled("b", 5, &[(7, 1)])],
         pairs,
         "{}",
-        "at equal times the greater replica wins, also between two removals (1.6, 1.12)",
+        "If two writes to a key have the same time, the write of the replica with the greater name wins. This \
+         also holds when both writes are removals. (1.6, 1.12)",
     );
 
     let old = filled(
@@ -195,7 +197,7 @@ fn maps_show_the_last_write_to_each_key_that_they_have_seen() {
         &Vec::from_iter((0..MANY as u32).map(|key| (key, 1))),
     );
     check_eq(
-        "the number of `keys` after merging a map with 4,200",
+        "the number of `keys` after merging a map with 4,200 keys",
         merged(&map("c", 0), &old).keys().len(),
         MANY,
         SEEN,
@@ -208,11 +210,12 @@ fn maps_show_the_last_write_to_each_key_that_they_have_seen() {
     remover.remove(&1);
     remover.merge(&map("c", 0));
     check_both_ways(
-        "4,200 keys, and a map that removed all but 7 of them, and one more 36 years later (the number of `keys`)",
+        "a map with 4,200 keys, and a map that removed all but 7 of them and then, 36 years later, one more (the \
+         number of `keys`)",
         [&old, &remover],
         |map| map.keys().len().to_string(),
         "6",
-        "a map remembers each removal (1.12)",
+        "A map must remember every removal, however old, so that an older insertion cannot bring the key back. (1.12)",
     );
 }
 
@@ -229,7 +232,7 @@ fn sets_converge_when_clones_of_a_replica_go_their_own_ways() {
     let mut remover = merged(&set("b", &[]), &even);
     (0..1_100).for_each(|value| _ = remover.remove(&(2 * value)));
     check_both_ways(
-        "the 1,100 values each that two clones inserted by turns, and a set that removed those of one clone (`len`)",
+        "the merge of two clones that took turns to insert 1,100 values each, and a set that removed one clone's values (`len`)",
         [&merged(&even, &odd), &remover],
         |set| set.len().to_string(),
         "1100",

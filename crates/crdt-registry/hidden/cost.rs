@@ -60,7 +60,7 @@ fn check_linear(what: &str, calls: Calls) {
         ),
         &many,
         &format!(
-            "fewer than {most}, since 250 items each take {few}: a merge takes linear time (1.15)"
+            "fewer than {most}, because a merge must take linear time, and with 250 items each it made {few} calls (1.15)"
         ),
     );
 }
@@ -91,7 +91,8 @@ fn a_merge_of_sets_takes_linear_time() {
             ),
             ours.len(),
             want,
-            "one set has removed two in five of the shared values (1.10)",
+            "A merge must keep the values of both sets, except for those that were removed. Here one set has \
+             removed two fifths of the shared values. (1.10)",
         );
         calls
     });
@@ -121,7 +122,8 @@ fn a_merge_of_maps_takes_linear_time() {
             &format!("the number of keys after merging two maps with {size} keys each"),
             ours.keys().len(),
             want,
-            "half of their keys are the same (1.12)",
+            "A merge must keep the latest write to each key of either map. Here the two maps have half of their \
+             keys in common. (1.12)",
         );
         calls
     });

@@ -17,8 +17,9 @@ fn law(test: &str, law: &str, ways: Ways) {
             if left != right {
                 let (a, c, e) = (a.shows(), c.shows(), e.shows());
                 return Err(format!(
-                    "{kind:?}: after \"{}\" the replicas show a = [{a}], c = [{c}], e = [{e}]; {law} show [{left}] and \
-                     [{right}], expected the same (1.3)",
+                    "{kind:?}: after \"{}\" the replicas show a = [{a}], c = [{c}], e = [{e}]; {law} show \
+                     [{left}] and [{right}]. They must be the same, because merging must be commutative, \
+                     associative and idempotent. (1.3)",
                     world.told()
                 ));
             }
@@ -33,7 +34,7 @@ fn merging_is_commutative() {
     law("laws::commutative", says, |[a, c, _]| {
         [a.merged(c), c.merged(a)]
     });
-    let says = "a merged with c and then e, and with e and then c,";
+    let says = "a merged with c and then e, and a merged with e and then c,";
     law("laws::order", says, |[a, c, e]| {
         [a.merged(c).merged(e), a.merged(e).merged(c)]
     });
@@ -41,7 +42,7 @@ fn merging_is_commutative() {
 
 #[test]
 fn merging_is_associative() {
-    let says = "(a with c) with e, and a with (c with e),";
+    let says = "(a merged with c) merged with e, and a merged with (c merged with e),";
     law("laws::associative", says, |[a, c, e]| {
         [a.merged(c).merged(e), a.merged(&c.merged(e))]
     });
@@ -49,10 +50,12 @@ fn merging_is_associative() {
 
 #[test]
 fn merging_is_idempotent() {
-    law("laws::itself", "a merged with a, and a,", |[a, _, _]| {
-        [a.merged(a), a.clone()]
-    });
-    let says = "a merged with c twice, and once,";
+    law(
+        "laws::itself",
+        "a merged with itself, and a alone,",
+        |[a, _, _]| [a.merged(a), a.clone()],
+    );
+    let says = "a merged with c twice, and a merged with c once,";
     law("laws::twice", says, |[a, c, _]| {
         [a.merged(c).merged(c), a.merged(c)]
     });

@@ -8,13 +8,18 @@ const SIZE_MAX: usize = 2_000;
 
 #[track_caller]
 fn check_size(what: &str, set: &ORSet<u32>) {
-    check(what, values(set), "{7}", "all other values were removed");
+    check(
+        what,
+        values(set),
+        "{7}",
+        "A set must contain exactly the values that were inserted and not removed afterwards. Here that is only 7. (1.9)",
+    );
     let size = format!("{set:?}").len();
     testbed::check(
         size <= SIZE_MAX,
-        &format!("the characters of the debug text of {what}"),
+        &format!("the number of characters in the debug text of {what}"),
         &size,
-        "at most 2,000: the size of a set must not grow with its removals and repeated insertions (1.13)",
+        "at most 2,000, because a set must not grow with the number of removals and repeated insertions (1.13)",
     );
 }
 

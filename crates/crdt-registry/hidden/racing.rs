@@ -70,7 +70,7 @@ impl Drop for Release<'_> {
 
 #[test]
 fn a_clone_may_write_while_another_asks_the_clock() {
-    let rule = "two clones never write at the same time, even in two threads (1.8)";
+    let rule = "two clones must never write at the same time, even from two threads (1.8)";
     for _ in 0..ROUNDS {
         let clock = Arc::new(Handover::default());
         let mut left: LWWRegister<u32> = LWWRegister::with_clock(id("a"), clock.clone());
@@ -81,7 +81,7 @@ fn a_clone_may_write_while_another_asks_the_clock() {
             one != two,
             "the times of two clones of a register, of which one wrote while the other was in `Clock::now`",
             &[one, two],
-            &format!("different times: {rule}"),
+            &format!("different times, because {rule}"),
         );
 
         let clock = Arc::new(Handover::default());
@@ -93,7 +93,7 @@ fn a_clone_may_write_while_another_asks_the_clock() {
             one == two,
             "two clones of a map merged both ways, after one inserted 1:20 while the other was in `Clock::now` to insert 1:10",
             &format_args!("{one} and {two}"),
-            &format!("the same content: {rule}"),
+            &format!("the same content, because {rule}"),
         );
     }
 }
@@ -146,7 +146,7 @@ fn drawn_too_late(draw: &(dyn Fn(&mut Vec<u64>) + Sync)) -> Option<(u64, u64)> {
 fn check_never(what: &str, wrong: Option<(u64, u64)>, rule: &str) {
     if let Some((late, before)) = wrong {
         panic!(
-            "{what} got the time {late} after {before} was given out, expected a greater one: {rule}"
+            "{what} got the time {late}, although {before} had already been used, so it should have got a greater one. {rule}"
         );
     }
 }
@@ -167,7 +167,7 @@ fn clones_of_a_register_in_two_threads_never_write_at_the_same_time() {
     check_never(
         "while two threads write to clones of one register, a write",
         wrong,
-        "clones share the last time, even in two threads (1.8)",
+        "Clones must share the last time that they wrote at, even across threads. (1.8)",
     );
 }
 
@@ -189,6 +189,7 @@ fn clones_of_a_set_in_two_threads_never_give_out_the_same_tag() {
     check_never(
         "while two threads insert into clones of one set, a tag",
         wrong,
-        "clones share one counter, also in two threads, and each insertion takes its next number (1.11, 1.16)",
+        "Clones must share one tag counter, even across threads, and each insertion must take the counter's next \
+         number. (1.11, 1.16)",
     );
 }

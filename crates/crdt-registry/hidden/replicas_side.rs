@@ -28,14 +28,15 @@ impl Side<Call> for Growing {
             Act::Merge { from } => merge(&mut self.0, replica, from),
             Act::Take(_) | Act::SetClock(_) | Act::Copy { .. } => {}
         }
-        let rule = "the sum of the greatest count that is known of each replica (1.4)";
+        let rule = "A counter's value is the sum of its counts for all replicas. A merge keeps the greater count for each replica. (1.4)";
         for (counter, at) in self.0.iter().zip(NAMES) {
             view.equal(format!("{at}.value()"), counter.value(), rule);
             let counts = NAMES.map(|of| counter.replica_value(&of.to_owned()));
             view.equal(
                 format!("{at}.replica_value() of a, b and c"),
                 counts,
-                "a merge keeps the greater count of each replica (1.4)",
+                "An increment raises only the count of the named replica, and a merge keeps the greater count \
+                 for each replica. (1.4)",
             );
         }
     }
@@ -55,7 +56,7 @@ impl Side<Call> for BothWays {
             Act::SetClock(_) | Act::Copy { .. } => {}
         }
         for (counter, at) in self.0.iter().zip(NAMES) {
-            let rule = "all that was counted up, less all that was counted down (1.5)";
+            let rule = "A counter's value is the sum of all increments minus the sum of all decrements that it has seen. (1.5)";
             view.equal(format!("{at}.value()"), counter.value(), rule);
         }
     }
@@ -94,8 +95,8 @@ impl Side<Call> for Registers {
                     timestamp.time, timestamp.replica
                 )
             });
-            let rule = "the write with the greatest timestamp (1.7), at max(clock, last + 1) (1.8); \
-                the clocks of a, b and c begin at 100, 105 and 90";
+            let rule = "A register keeps the write with the greatest timestamp, and a write gets the time \
+                 `max(clock.now(), last + 1)`. The clocks of a, b and c start at 100, 105 and 90. (1.7, 1.8)";
             view.text(
                 format!("the content of {at}"),
                 written.unwrap_or("nothing".to_owned()),
@@ -119,7 +120,11 @@ impl Side<Call> for Sets {
             Act::Add(value) => self.0[replica].insert(value % KEYS),
             Act::Take(value) => {
                 let was_there = self.0[replica].remove(&(value % KEYS));
-                view.equal("remove()", was_there, "whether the value was there (1.9)");
+                view.equal(
+                    "remove()",
+                    was_there,
+                    "`remove` must return whether the value was in the set. (1.9)",
+                );
             }
             Act::Merge { from } => merge(&mut self.0, replica, from),
             Act::Copy { from } => self.0[replica] = self.0[from].clone(),
@@ -128,8 +133,8 @@ impl Side<Call> for Sets {
         for (set, at) in self.0.iter().zip(NAMES) {
             let mut values: Vec<u32> = set.values().into_iter().collect();
             values.sort_unstable();
-            let rule =
-                "each value with an insertion whose removal the set has not seen (1.9, 1.10)";
+            let rule = "A value is in the set as long as the set has seen an insertion of it and has not seen that \
+                 insertion removed. (1.9, 1.10)";
             view.equal(format!("{at}.values()"), &values, rule);
             let found: Vec<u32> = (0..KEYS).filter(|value| set.contains(value)).collect();
             view.equal(
@@ -141,7 +146,7 @@ impl Side<Call> for Sets {
             view.equal(
                 format!("({at}.len(), {at}.is_empty())"),
                 counts,
-                "a value counts once (1.9)",
+                "`len` and `is_empty` must count each value in the set once, however many times it was inserted. (1.9)",
             );
             let mut tagged: Vec<u32> = set
                 .tagged()
@@ -153,7 +158,7 @@ impl Side<Call> for Sets {
             view.equal(
                 format!("the list of values in {at}.tagged()"),
                 tagged,
-                "each value has a tag (1.11)",
+                "`tagged` must list every value in the set with at least one tag, and no other values. (1.11)",
             );
         }
     }
@@ -187,8 +192,8 @@ impl Side<Call> for Maps {
         for (map, at) in self.states.iter().zip(NAMES) {
             let mut keys: Vec<u32> = map.keys().into_iter().copied().collect();
             keys.sort_unstable();
-            let rule = "for each key the write with the greatest timestamp, removals too (1.12); \
-                the clocks of a, b and c begin at 100, 105 and 90";
+            let rule = "For each key, the write with the greatest timestamp wins, and a removal counts as a write. The \
+                 clocks of a, b and c start at 100, 105 and 90. (1.12)";
             view.equal(format!("{at}.keys()"), keys, rule);
             for key in 0..KEYS {
                 view.equal(format!("{at}.get({key})"), map.get(&key), rule);

@@ -17,7 +17,7 @@ fn an_old_state_does_not_bring_back_what_was_removed() {
         [&a, &old],
         values,
         "{2, 3}",
-        "the old state has nothing new",
+        "Merging an old state must not bring back an insertion that has since been removed. (1.10)",
     );
     let what = "b, which removed 1, and a's old state {1, 2}";
     check_both_ways(
@@ -25,7 +25,7 @@ fn an_old_state_does_not_bring_back_what_was_removed() {
         [&b, &old],
         values,
         "{2}",
-        "the old state has nothing new",
+        "Merging an old state must not bring back an insertion that has since been removed. (1.10)",
     );
 }
 
@@ -38,12 +38,13 @@ fn a_carrier_of_old_insertions_does_not_bring_them_back() {
     a.merge(&b);
     b.remove(&1);
     check_both_ways(
-        "b, which removed its own 1, and a, which removed its own, had merged b's and then merged c, \
-         which still had a's",
+        "b, which removed its own 1, and a, which removed its own 1, merged b before b's removal, and then \
+         merged c, which still had a's 1",
         [&b, &merged(&a, &c)],
         values,
         "{2}",
-        "both insertions of 1 were removed",
+        "Both insertions of 1 were removed, and a merge must not bring back a removed insertion, even from a \
+         third replica. (1.10)",
     );
 }
 
@@ -60,14 +61,15 @@ fn a_value_goes_if_each_side_has_removed_the_insertion_of_the_other() {
         "the set that removed a's 1 and merged b's",
         values(&left),
         "{1}",
-        "b's is still there",
+        "A removal takes away only the insertions that its replica has seen, so b's insertion of 1 stays. (1.9, 1.10)",
     );
     check_both_ways(
         "a set that removed a's 1 and merged b's, and one that removed b's 1 and merged a's",
         [&left, &right],
         values,
         "{}",
-        "both have the value, but each by an insertion that the other has removed",
+        "A merge decides about each insertion separately. Both sets have the value, but each has it through an \
+         insertion that the other has removed, so it goes. (1.10)",
     );
 }
 
@@ -84,7 +86,8 @@ fn changes_pass_through_replicas_that_had_no_part_in_them() {
         [&far, &carrier],
         values,
         "{2, 4, 9}",
-        "a state carries all that its replica has seen",
+        "A merge must pass on all the insertions and removals that a replica has seen, including those that it \
+         learned from other replicas. (1.10)",
     );
 }
 
@@ -102,12 +105,25 @@ fn two_removals_that_each_saw_one_insertion_take_both() {
         [&both, &c],
         values,
         "{1}",
-        "b's insertion is still there",
+        "A value stays in the set as long as one of its insertions does. Only a's insertion was removed, so b's \
+         remains. (1.9, 1.10)",
     );
     let what = "the insertions of 1 by a and b, and the removals of both";
-    check_both_ways(what, [&both, &merged(&c, &d)], values, "{}", "none is left");
+    check_both_ways(
+        what,
+        [&both, &merged(&c, &d)],
+        values,
+        "{}",
+        "A value leaves the set once all its insertions have been removed, even if different replicas removed them. (1.9, 1.10)",
+    );
     let what = "the insertions of 1 by a and b with the removal of a's, and the removal of b's";
-    check_both_ways(what, [&merged(&both, &c), &d], values, "{}", "none is left");
+    check_both_ways(
+        what,
+        [&merged(&both, &c), &d],
+        values,
+        "{}",
+        "A value leaves the set once all its insertions have been removed, even if different replicas removed them. (1.9, 1.10)",
+    );
 }
 
 #[test]
@@ -128,13 +144,15 @@ fn a_removal_counts_among_insertions_of_a_clone_that_were_not_seen() {
         [&a, &b],
         values,
         "{1}",
-        "what a's clone inserted in between makes no difference",
+        "A merge must drop the insertions that the other set has seen and removed, even if a clone used the tags \
+         in between them. (1.10, 1.11)",
     );
     check_both_ways(
         "b, and the clone, which has {10, 20, 30, 40, 50}",
         [&b, &clone],
         values,
         "{1, 10, 20, 30, 40, 50}",
-        "b has not seen the insertions of the clone",
+        "A merge must keep the insertions that the other set has never seen. Replica b has seen a's tags, but \
+         not the clone's tags in between them. (1.10, 1.11)",
     );
 }

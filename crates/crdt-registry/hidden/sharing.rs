@@ -26,7 +26,7 @@ fn threads_work_on_the_one_state_behind_their_handles() {
         "the counter after 250 updates by each of four threads",
         shared.read(|counter| counter.value()),
         1_000,
-        "a clone of a handle is another handle to the same state, and no update is lost",
+        "A clone of a `Shared` is another handle to the same state, and no update through any handle may be lost. (1.14)",
     );
 }
 
@@ -35,7 +35,7 @@ fn handles_are_merged_like_what_is_behind_them() {
     let mut left = Shared::new(set("a", &[1]));
     let right = Shared::new(set("b", &[2]));
     left.merge(&right);
-    let rule = "`merge` merges the state behind `other` into the state behind `self` (1.14)";
+    let rule = "`merge` must merge the state behind `other` into the state behind `self`. (1.14)";
     check(
         "a handle to {1} after it merged a handle to {2}",
         left.read(values),
@@ -46,7 +46,7 @@ fn handles_are_merged_like_what_is_behind_them() {
         "a handle to {2} after a handle to {1} merged it",
         right.read(values),
         "{2}",
-        "`merge` does not change `other` (1.3)",
+        "`merge` must not change `other`. (1.3)",
     );
     right.update(|set| set.insert(3));
     // A handle may be merged into another handle to the same state.
@@ -91,8 +91,9 @@ fn a_merge_does_not_hold_the_lock_of_the_other_handle() {
         |busy| (0..2 * ROUNDS).any(|round| holds_a_lock_while_it_waits(&handles, round % 2, busy));
     assert!(
         !(is_awaited(0) && is_awaited(1)),
-        "`a.merge(&b)` and `b.merge(&a)` each hold the lock of one handle while they wait for that of the other, so two \
-         threads that call them deadlock; expected one lock at a time, or both in a fixed order (1.14)"
+        "`a.merge(&b)` and `b.merge(&a)` each hold one handle's lock while they wait for the other's, so two \
+         threads that call them can deadlock. A merge must take one lock at a time, or take both in a fixed \
+         order. (1.14)"
     );
     handles[1].update(|counter| counter.increment(&id("b")));
     handles[0].clone().merge(&handles[1]);
@@ -100,7 +101,7 @@ fn a_merge_does_not_hold_the_lock_of_the_other_handle() {
         "an empty counter behind a handle, after it merged a handle to a counter at 1",
         handles[0].read(GCounter::value),
         1,
-        "`merge` merges the state behind `other` into the state behind `self` (1.14)",
+        "`merge` must merge the state behind `other` into the state behind `self`. (1.14)",
     );
 }
 
@@ -137,7 +138,8 @@ fn merge_during_an_update(busy: usize) {
             ),
             handles[0].read(values),
             "{1, 2, 3}",
-            "`update` holds the lock, and a merge waits for it (1.14)",
+            "`update` must hold the lock while its closure runs, and a merge must wait for that lock, so that no \
+             update is lost. (1.14)",
         );
     }
 }
@@ -162,7 +164,8 @@ fn an_update_during_a_merge_is_not_lost() {
             "a state that a merge changed by 1 while another thread changed it by 10",
             left.read(|state| state.changes),
             11,
-            "another thread may change the state before or after the merge, but not in between (1.14)",
+            "A merge must not lose an update. Another thread may change the state before or after the merge, but \
+             not during it. (1.14)",
         );
     }
 }

@@ -16,8 +16,7 @@ fn check_distinct(what: &str, mut tags: Vec<String>, want: usize) {
     let shown = braces(&tags);
     tags.sort();
     tags.dedup();
-    let rule =
-        "each insertion has a tag of its own, also at a clone, and a merge keeps it (1.10, 1.11)";
+    let rule = "Each insertion must get a tag of its own, even if a clone makes it, and a merge must keep that tag. (1.10, 1.11)";
     check(
         &format!("the number of different tags {what}, {shown}"),
         tags.len(),
@@ -38,7 +37,7 @@ fn every_insertion_has_a_tag_of_its_own() {
         "the number of tags with the name of a",
         by_a,
         3,
-        "a tag names the replica that inserted",
+        "A tag must carry the name of the replica that made the insertion. (1.11)",
     );
 }
 
@@ -70,7 +69,8 @@ fn what_a_clone_has_not_seen_of_another_is_not_taken_for_removed() {
     clone.insert(3);
     a.insert(4);
     clone.insert(5);
-    let rule = "the clone has later tags, but has not seen the earlier ones of a";
+    let rule = "A clone has not seen what another clone inserted, even if its own tags are later. A merge must keep \
+         those insertions. (1.10, 1.11)";
     let what = "a with {1, 2, 4} and its clone with {1, 3, 5}";
     check_both_ways(what, [&a, &clone], values, "{1, 2, 3, 4, 5}", rule);
     let b = merged(&set("b", &[]), &clone);
@@ -91,7 +91,8 @@ fn a_removal_at_one_clone_leaves_what_the_other_inserted() {
         [&left, &right],
         values,
         "{1, 2}",
-        "these were two insertions",
+        "Insertions at two clones are separate insertions with different tags, so removing one of them must \
+         leave the other. (1.9, 1.11)",
     );
 
     let mut left = set("a", &[1]);
@@ -103,7 +104,8 @@ fn a_removal_at_one_clone_leaves_what_the_other_inserted() {
         [&left, &right],
         values,
         "{2}",
-        "the removal has seen the insertion of 1 (1.10)",
+        "A removal takes away the insertions that it has seen, and merging a clone that still has them must not \
+         bring them back. (1.10)",
     );
 }
 
@@ -120,7 +122,8 @@ fn a_replica_that_comes_back_empty_goes_on_after_its_old_tags() {
         [&peer, &back],
         values,
         "{1, 2, 4, 5}",
-        "with its old tags again the new insertions would be taken for removed ones",
+        "A replica that lost its state must continue after the old tags that it has merged. If it reuses a tag, \
+         a merge mistakes the new insertion for a removed one. (1.11)",
     );
 
     let old = set("a", &[1]);
@@ -142,6 +145,7 @@ fn a_replica_that_comes_back_empty_goes_on_after_its_old_tags() {
         [&merged(&peer, &lost), &merged(&back, &clone)],
         values,
         "{2, 4, 5}",
-        "a merge raises the counter, which clones share, to the greatest tag of its name (1.11, 1.16)",
+        "A merge must raise the tag counter, which clones share, to the greatest tag with this replica's name \
+         that the other state has seen. (1.11, 1.16)",
     );
 }

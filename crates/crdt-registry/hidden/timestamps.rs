@@ -11,7 +11,7 @@ fn a_timestamp_starts_at_zero_and_goes_up_by_one() {
         "a new timestamp of a",
         shown(&timestamp),
         "0 of a",
-        "nothing has happened yet",
+        "A new timestamp has the time 0 and the name of the given replica. (1.6)",
     );
     timestamp.increment();
     timestamp.increment();
@@ -19,7 +19,7 @@ fn a_timestamp_starts_at_zero_and_goes_up_by_one() {
         "a new timestamp of a after two increments",
         shown(&timestamp),
         "2 of a",
-        "one more each time",
+        "`increment` must add 1 to the time and leave the replica unchanged. (1.6)",
     );
     timestamp.time = 1 << 63;
     timestamp.increment();
@@ -27,7 +27,7 @@ fn a_timestamp_starts_at_zero_and_goes_up_by_one() {
         "the time after an increment at 2^63",
         timestamp.time,
         (1_u64 << 63) + 1,
-        "`increment` adds 1 (1.6)",
+        "`increment` must add 1 to the time, even if the time is very large. (1.6)",
     );
 }
 
@@ -45,6 +45,6 @@ fn timestamps_are_ordered_by_time_and_then_by_replica() {
         "the order of timestamps",
         order.join(", "),
         "1 of a, 1 of b, 2 of a, 10 of a",
-        "the smaller time first, at equal times the smaller replica",
+        "Timestamps are ordered by time. If the times are equal, the one with the smaller replica name comes first. (1.6)",
     );
 }

@@ -243,8 +243,9 @@ impl World {
                 let (left, right) = (one.merged(other).shows(), other.merged(one).shows());
                 if left != right {
                     return Err(format!(
-                        "{:?}: after \"{}\" two of the states, merged both ways, show [{left}] and [{right}], expected the \
-                         same: two clones never write at the same time (1.8)",
+                        "{:?}: after \"{}\" two of the states show [{left}] when merged one way, and [{right}] \
+                         when merged the other way. They must be the same, so two clones must never write at the \
+                         same time. (1.8)",
                         self.kind,
                         self.told()
                     ));
@@ -370,8 +371,8 @@ impl World {
             return Ok(());
         }
         Err(format!(
-            "{:?}: after \"{}\" replica {} shows [{shown}], expected [{expected}]: the result of the changes \
-             that it has seen (1.3)",
+            "{:?}: after \"{}\" replica {} shows [{shown}], expected [{expected}]. A replica must show the \
+             result of all the changes that it has seen. (1.3)",
             self.kind,
             self.told(),
             label(&self.nodes, at),

@@ -36,8 +36,9 @@ fn every_replica_counts_once_in_any_order() {
         assert_eq!(
             [&up, &down, &merged].map(|it| (it.value(), it.replica_value(&names[0]))),
             [(replicas, 1), (2 * replicas, 2), (2 * replicas, 2)],
-            "the sum and the count of R0, where one state has 1 for each of {replicas} replicas, \
-             one has 2 (counted in reverse order), and a third has merged both twice"
+            "one counter has 1 for each of {replicas} replicas, a second has 2 for each (counted in reverse \
+             order), and a third has merged both twice and should equal the second; each pair shows a counter's \
+             value and its count for R0"
         );
     }
 }
@@ -57,6 +58,6 @@ fn a_merge_carries_both_directions() {
     assert_eq!(
         [a.value(), b.value()],
         [-2; 2],
-        "A and B have both seen 10 up and 4 down by A, and 8 down by B"
+        "A and B should both show -2: both have seen A add 10 and subtract 4, and B subtract 8"
     );
 }

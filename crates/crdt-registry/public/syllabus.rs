@@ -25,7 +25,7 @@ fn test_gcounter_increment() {
     assert_eq!(
         counter.replica_value(&id("A")),
         2,
-        "the count of A should have only the two increments of A"
+        "the count for A should include only A's two increments"
     );
 }
 
@@ -197,6 +197,6 @@ fn test_crdt_commutativity() {
     assert_eq!(
         b_first.len(),
         3,
-        "the merged set should have three values, one of each replica"
+        "the merged set should have three values, one from each replica"
     );
 }

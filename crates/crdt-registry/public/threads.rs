@@ -54,8 +54,8 @@ fn clones_in_threads_write_at_different_times() {
         });
         assert_eq!(
             repeated, 0,
-            "repeated times when eight clones write at once with {clock:?}: reading and raising \
-             the last time should be one step"
+            "no time should repeat when eight clones write at once with {clock:?}: reading and raising the last \
+             time should be one atomic step"
         );
     }
 }
@@ -72,8 +72,7 @@ fn clones_in_threads_use_different_tags() {
     assert_eq!(
         repeats(|| (0..200).flat_map(batch).collect()),
         0,
-        "repeated tags when clones insert in eight threads: reading and raising the counter should \
-         be one step"
+        "no tag should repeat when clones insert from eight threads: reading and raising the counter should be one atomic step"
     );
 }
 
