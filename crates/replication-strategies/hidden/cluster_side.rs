@@ -86,8 +86,8 @@ impl Cluster {
         let put = self.cluster.put(key, value, &context, at);
         let result = block_on(put);
         self.is_acknowledged = result.is_ok();
-        let rule = "`Ok` once W home nodes have the write, or with a sloppy quorum W home nodes and stand-ins; else \
-                    `QuorumNotReached` (1.6, 1.7)";
+        let rule = "`put` returns `Ok` if W home nodes have the write, and `QuorumNotReached` otherwise. With a sloppy \
+             quorum, stand-ins that keep a hint count too. (1.6, 1.7)";
         view.equal("its result", result, rule);
     }
 
@@ -107,14 +107,14 @@ impl Cluster {
             Call::Get { client, key } => {
                 let record = block_on(self.cluster.get(key));
                 self.got = record.clone().ok();
-                let rule = "`QuorumNotReached` if fewer than R home nodes answer (1.6)";
+                let rule = "`get` must fail with `QuorumNotReached` if fewer than R home nodes answer, and succeed otherwise. (1.6)";
                 view.equal(
                     "its result, without the record,",
                     record.as_ref().map(drop),
                     rule,
                 );
                 if let Ok(record) = record {
-                    let rule = "it merges the records of all home nodes that answer (1.3, 1.6)";
+                    let rule = "`get` must return the merged records of all home nodes that answer. (1.3, 1.6)";
                     view.equal("the list of values that it returns", texts(&record), rule);
                     self.contexts.insert((client, key), record.seen);
                 }
@@ -132,8 +132,9 @@ impl Cluster {
                 self.written_now.insert(value.clone());
                 let result = block_on(self.cluster.write(key.to_owned(), value.clone()));
                 self.is_acknowledged = result.is_ok();
-                let rule = "`ConflictDetected` if the answering home nodes have siblings; else as `put`: `Ok` once enough \
-                            nodes have the write (1.6, 1.7)";
+                let rule = "`write` fails with `ConflictDetected` if the home nodes that answer have siblings. \
+                     Otherwise it acts like `put`, and returns `Ok` only if a write quorum has the write. (1.6, \
+                     1.7)";
                 view.equal("its result", result, rule);
             }
             Call::Read(key) => {
@@ -143,7 +144,8 @@ impl Cluster {
                     merged.merge(&record);
                 }
                 if self.is_clear(&merged.values) {
-                    let rule = "the value with the latest timestamp; `None` if `get` finds none, or fails (1.6)";
+                    let rule = "`read` returns the value with the latest timestamp among those that `get` finds. It \
+                         returns `None` if `get` finds no value or fails. (1.6)";
                     view.equal("its result", &self.read, rule);
                 } else {
                     view.open("its result");
@@ -152,8 +154,8 @@ impl Cluster {
             Call::DeliverHints => block_on(self.cluster.deliver_hints()),
             Call::AntiEntropy => block_on(self.cluster.anti_entropy()),
             Call::Purge => {
-                let rule = "a deleted key is forgotten if all nodes answer, the home nodes have equal records of it, and no \
-                            node has a hint for it (1.9)";
+                let rule = "`purge` returns how many deleted keys it forgot. It forgets a key when all nodes answer, \
+                     the home nodes have equal records of it, and no node has a hint for it. (1.9)";
                 view.equal("its result", block_on(self.cluster.purge()), rule);
             }
         }
@@ -187,25 +189,35 @@ impl Cluster {
 fn rule_of_values(call: &Call) -> &'static str {
     match call {
         Call::New(_) | Call::SetAvailable(..) | Call::OnlyThisAnswers(_) | Call::AllAnswer => {
-            "a node keeps what it has stored (1.2)"
+            "A node starts empty, and keeps what it has stored whether it answers or not. (1.2)"
         }
-        Call::AddFirstNodeAgain => "adding an id again changes nothing (1.11)",
+        Call::AddFirstNodeAgain => {
+            "Adding a node with an id that the cluster already has must change nothing. (1.11)"
+        }
         Call::Get { .. } | Call::Read(_) => {
-            "a read stores the merged record at all home nodes that answer, unless these are fewer than R (1.3, 1.6)"
+            "A read must store the merged record at every home node that answers. If fewer than R home nodes \
+             answer, it must change nothing. (1.3, 1.6)"
         }
         Call::Put { .. } | Call::Delete { .. } => {
-            "a write replaces what its client has seen, at all home nodes that answer (1.3, 1.6)"
+            "A write must reach every home node that answers. It replaces the values that its client had seen, \
+             and the other values stay as siblings. (1.3, 1.6)"
         }
         Call::Write(..) => {
-            "`write` replaces all that the answering home nodes have seen, at each of them, unless it finds siblings (1.6)"
+            "`write` must replace everything that the answering home nodes have seen, at each of those nodes. If \
+             it finds siblings, it must change nothing. (1.6)"
         }
         Call::DeliverHints => {
-            "a target that answers merges the hints of the stand-ins that answer (1.7)"
+            "`deliver_hints` must send each hint from a stand-in that answers to its target, if the target \
+             answers too. The target merges the hint into its record. (1.7)"
         }
         Call::AntiEntropy => {
-            "`anti_entropy` gives each home node that answers the merged records of all of them (1.3, 1.8)"
+            "After `anti_entropy`, every home node that answers must have the merged records of all the home \
+             nodes that answer. (1.3, 1.8)"
         }
-        Call::Purge => "a purge forgets deleted keys, and nothing else (1.9)",
+        Call::Purge => {
+            "`purge` must forget a deleted key when all nodes answer, the home nodes agree on it and no hint for \
+             it is left. It must change nothing else. (1.9)"
+        }
     }
 }
 
@@ -265,8 +277,8 @@ impl Side<Call> for Cluster {
                     rule_of_values(call),
                 );
             }
-            let rule = "the first stand-in that answers keeps a hint for the first home node that does not, and so on, \
-                        until `deliver_hints` has brought it there (1.7)";
+            let rule = "The first stand-in that answers keeps a hint for the first home node that missed the write, the \
+                 second for the second, and so on. A hint stays until it is delivered. (1.7)";
             let hints = self.cluster.inspect(node, hints_text);
             view.text(
                 format!("the list of hints at node {node}"),

@@ -47,7 +47,8 @@ fn purges_agree_with_the_reference_and_forget_any_number_of_keys() {
         let done = format!(
             "home node a, stand-in b: delete {MANY} keys, then purge() three times; now b {state}"
         );
-        let rule = "a purge waits for all stand-ins: they may have hints. Then it forgets each deleted key (1.9)";
+        let rule = "`purge` must forget nothing while a stand-in does not answer, because it may hold hints. Once all \
+             nodes answer, `purge` must forget every deleted key. (1.9)";
         check_eq(&done, block_on(cluster.purge()), forgotten, rule);
     }
     a_purge_waits_for_the_hint_of_a_delete();
@@ -69,7 +70,7 @@ fn a_purge_waits_for_the_hint_of_a_delete() {
     if cluster.inspect("c", |node| node.hints.is_empty()) == Some(false) {
         let done =
             "home node b misses a delete, stand-in c keeps the hint, and `get` repairs b: purge()";
-        let rule = "a key stays while a node has a hint for it, also one without values (1.9)";
+        let rule = "`purge` must keep a key while any node has a hint for it, even a hint without values. (1.9)";
         check_eq(done, block_on(cluster.purge()), 0, rule);
     }
 }
@@ -152,11 +153,11 @@ fn what_was_deleted_does_not_come_back() {
                  then `get` from b and c",
                 events.join(", ").replace("{node}", failing)
             );
-            let rule = "what was deleted does not come back (1.3, 1.9)";
+            let rule = "A value that was deleted must not come back, whichever old copies or hints arrive later. (1.3, 1.9)";
             check_eq(&done, values, vec![], rule);
         }
     }
-    let some = "more than 0: enough nodes answer (1.6)";
+    let some = "more than 0, because enough nodes answer for the delete to succeed (1.6)";
     check(
         deleted > 0,
         &never_reached("the number of orders in which the value is deleted"),
@@ -182,7 +183,7 @@ fn an_old_context_does_not_delete_what_was_written_after_a_purge() {
     let values: Vec<_> = get().values.into_iter().map(|value| value.value).collect();
     let has_it = values.iter().any(|value| value == "2");
     let done = "put \"1\", delete it, purge, put \"2\", then put \"3\" with the context of \"1\": the values";
-    let rule = "\"2\" among them: the client had not seen it, and no number is used twice (1.3)";
+    let rule = "values that include \"2\", because the last client had not seen it, and a node must never reuse a write number (1.3)";
     check(has_it, done, &values, rule);
 }
 
@@ -205,7 +206,8 @@ fn a_purge_waits_for_the_last_home_node() {
             &done,
             get().values,
             vec![],
-            "what was deleted does not come back (1.9)",
+            "A deleted value must not come back, so `purge` must keep the tombstone while any home node still \
+             has the old value. (1.9)",
         );
     }
 }

@@ -37,7 +37,7 @@ fn stand_ins_agree_with_the_reference_and_deliver_any_number_of_hints() {
         done,
         cluster.inspect("d", |node| node.hints.len()),
         Some(0),
-        "a hint ends when its target has merged it (1.7, 1.10)",
+        "A stand-in must drop a hint once the target has merged it. (1.7, 1.10)",
     );
 
     let weights = Weights {
@@ -105,7 +105,7 @@ fn an_acknowledged_write_reaches_its_home_nodes() {
                     names(away),
                     names(back)
                 );
-                let rule = "[\"1\"]: a hint is kept until its target has the write (1.7)";
+                let rule = "[\"1\"], because a stand-in must keep a hint until its target has the write (1.7)";
                 check(found == ["1"], &done, &found, rule);
             }
         }
@@ -136,7 +136,7 @@ fn hints_outlast_a_long_absence(count: usize, attempts: usize) {
     let done = format!(
         "c misses the delete of tea, {count} writes and {attempts} deliver_hints(), then gets its hints"
     );
-    let rule = "a hint is kept until its target has the write (1.7)";
+    let rule = "A stand-in must keep a hint until its target has the write. (1.7)";
     check_eq(
         &format!("{done}: its tea"),
         values(&cluster, "c", "tea"),
@@ -183,7 +183,7 @@ fn each_of_several_hints_reaches_its_target() {
                  deliver_hints() while all answer: the values of {checked} at {node}"
             );
             let rule = format!(
-                "{value:?} among them: a hint is kept until its target has the write (1.7)"
+                "values that include {value:?}, because a stand-in must keep a hint until its target has the write (1.7)"
             );
             check(
                 found.iter().any(|found| found == value),
@@ -201,7 +201,7 @@ fn a_read_can_miss_a_sloppy_write_until_its_hint_arrives() {
     cluster.set_available("b", false);
     cluster.set_available("c", false);
     let written = block_on(cluster.write("tea".to_owned(), "1".to_owned()));
-    let rule = "a sloppy quorum counts stand-ins (1.7)";
+    let rule = "With a sloppy quorum, stand-ins that keep a hint count towards W. (1.7)";
     check_eq(
         "`write` with one home node and two stand-ins",
         written,
@@ -211,7 +211,8 @@ fn a_read_can_miss_a_sloppy_write_until_its_hint_arrives() {
     cluster.set_available("a", false);
     cluster.set_available("b", true);
     cluster.set_available("c", true);
-    let rule = "a read asks home nodes only (1.7)";
+    let rule = "A read asks only home nodes, so it misses a write that they have not received yet, even if a stand-in \
+         has a hint for it. (1.7)";
     check_eq(
         "a sloppy `write` that misses b and c, then `read` from b and c",
         block_on(cluster.read("tea")),
@@ -228,11 +229,11 @@ fn a_read_can_miss_a_sloppy_write_until_its_hint_arrives() {
         "a sloppy `write` that misses b and c, `deliver_hints` while no stand-in answers, then `read` from b and c",
         block_on(cluster.read("tea")),
         None,
-        "only nodes that answer send their hints (1.7)",
+        "A stand-in that does not answer cannot deliver its hints. (1.7)",
     );
     deliver(true);
     let read = block_on(cluster.read("tea"));
-    let rule = "the hints have arrived (1.7)";
+    let rule = "`deliver_hints` must bring the write to the home nodes that missed it, so that a read from them finds it. (1.7)";
     check_eq(
         "a sloppy `write` that misses b and c, `deliver_hints`, then `read` from b and c",
         read.as_deref(),

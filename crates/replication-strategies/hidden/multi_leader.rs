@@ -87,7 +87,7 @@ fn leaders_agree_with_the_reference_and_exchange_any_number_of_keys() {
             &done,
             paris.get(key).map(|found| &found.value),
             Some(key),
-            "both have all writes of both (1.5)",
+            "After `exchange`, each of the two leaders must have all the writes of both. (1.5)",
         );
     }
 }
@@ -101,9 +101,10 @@ fn merging_cluster() -> MultiLeaderCluster {
 }
 
 /// Makes random calls with a resolver that shows all siblings, and then lets all leaders exchange. `is_wrong` gets
-/// whether a value is left, and whether a leader that had it has accepted a write of its key.
+/// whether a value is left, and whether a leader that had it has accepted a write of its key. The random calls are
+/// seeded from `name`.
 #[track_caller]
-fn check_final_values(rule: &'static str, is_wrong: fn(bool, bool) -> bool) {
+fn check_final_values(name: &str, rule: &'static str, is_wrong: fn(bool, bool) -> bool) {
     let mut three_siblings = vec![Call::New { is_merged: true }];
     three_siblings.extend(LEADERS.map(|leader| Call::Write {
         leader,
@@ -111,7 +112,7 @@ fn check_final_values(rule: &'static str, is_wrong: fn(bool, bool) -> bool) {
         at: time(0),
     }));
     testbed::compare(
-        rule,
+        name,
         80,
         || edge::or(calls(&[true]), vec![three_siblings]),
         move |calls| {
@@ -155,7 +156,8 @@ fn check_final_values(rule: &'static str, is_wrong: fn(bool, bool) -> bool) {
                 if is_wrong(is_left, replaced.contains(&value)) {
                     let expected = if is_left { "without" } else { "with" };
                     let message = format!(
-                        "after all leaders have exchanged, they have {found:?} under {key}, expected values {expected} {value}: {rule}"
+                        "after all leaders have exchanged their writes, they have {found:?} under {key}, \
+                         expected values {expected} {value}. {rule}"
                     );
                     return Err(Difference {
                         after: calls.len(),
@@ -176,20 +178,22 @@ fn check_final_values(rule: &'static str, is_wrong: fn(bool, bool) -> bool) {
         &in_setup("write(paris, tea): whether a leader has tea"),
         stored,
         true,
-        "each leader accepts writes (1.5)",
+        "Every leader must accept and store writes. (1.5)",
     );
 }
 
 #[test]
 fn leaders_lose_no_concurrent_write() {
-    let rule = "a value is lost only if a leader that has it accepts a write (1.3, 1.5)";
-    check_final_values(rule, |is_left, is_replaced| !is_left && !is_replaced);
+    let rule = "A value may disappear only when a leader that has it accepts a new write to the same key. (1.3, 1.5)";
+    let name = "a value is lost only if a leader that has it accepts a write (1.3, 1.5)";
+    check_final_values(name, rule, |is_left, is_replaced| !is_left && !is_replaced);
 }
 
 #[test]
 fn leaders_bring_back_no_replaced_value() {
-    let rule = "a write replaces all that its leader has under the key, for good (1.3, 1.5)";
-    check_final_values(rule, |is_left, is_replaced| is_left && is_replaced);
+    let rule = "A write replaces everything that its leader has under the key, and the replaced values must never come back. (1.3, 1.5)";
+    let name = "a write replaces all that its leader has under the key, for good (1.3, 1.5)";
+    check_final_values(name, rule, |is_left, is_replaced| is_left && is_replaced);
 }
 
 /// Both sets of words in one, in order.
@@ -236,12 +240,12 @@ fn a_conflict_has_one_result_in_whatever_order_it_is_resolved() {
                     "{name}, with the input [x, y, z] below: resolve_conflict(x, y) is {found:?}, expected {expected:?} (1.5)"
                 ));
             }
-            let rule = "the result must not depend on the order (1.5)";
+            let rule = "The result must not depend on the order of the values. (1.5)";
             if resolve(one, two) != resolve(two, one) {
                 let (found, other) = (resolve(one, two), resolve(two, one));
                 return Err(format!(
                     "{name}, with the input [x, y, z] below: resolve_conflict(x, y) is {found:?}, but \
-                     resolve_conflict(y, x) is {other:?}: {rule}"
+                     resolve_conflict(y, x) is {other:?}. {rule}"
                 ));
             }
             let (left, right) = (
@@ -250,8 +254,8 @@ fn a_conflict_has_one_result_in_whatever_order_it_is_resolved() {
             );
             if left != right {
                 return Err(format!(
-                    "{name}, with the input [x, y, z] below: resolving x and y first, then z, gives {left:?}; y and z \
-                     first, then x, gives {right:?}: {rule}"
+                    "{name}, with the input [x, y, z] below: resolving x and y first, then z, gives {left:?}; \
+                     resolving y and z first, then x, gives {right:?}. {rule}"
                 ));
             }
         }

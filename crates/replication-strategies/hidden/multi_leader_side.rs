@@ -33,7 +33,7 @@ impl Cluster {
 
 impl Side<Call> for Cluster {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        let unknown = "`NoLeader` for an unknown leader (1.10)";
+        let unknown = "`write` and `exchange` must fail with `NoLeader` if they name an unknown leader, and succeed otherwise. (1.10)";
         match *call {
             Call::New { is_merged } => *self = Self::new(is_merged),
             Call::Write { leader, key, at } => {
@@ -58,8 +58,8 @@ impl Side<Call> for Cluster {
                 .into_iter()
                 .map(|(key, value)| (key, value.value, value.timestamp, value.origin))
                 .collect();
-            let rule = "a write replaces all that its leader had, `exchange` gives both leaders all writes of both, \
-                        and only siblings are resolved (1.5)";
+            let rule = "A write replaces everything that its leader had under the key, and `exchange` gives each leader \
+                 the writes of both. The resolver is applied only to siblings. (1.5)";
             view.equal(
                 format!(
                     "the data of {} as (key, value, timestamp, origin)",
@@ -71,7 +71,7 @@ impl Side<Call> for Cluster {
             view.equal(
                 format!("the region of {}", leader.id),
                 leader.region,
-                "the one that was given (1.5)",
+                "A leader keeps the region that it was first added with. Adding its id again changes nothing. (1.5)",
             );
         }
     }

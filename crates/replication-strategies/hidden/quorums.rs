@@ -103,7 +103,7 @@ fn a_sloppy_write_needs_w_nodes() {
                 "a sloppy quorum with n = 3, w = {w} and the nodes {NODES:?}: `put` while only [{}] answer",
                 names(answering)
             );
-            let rule = "an error: W nodes must have the write or a hint for it (1.6, 1.7)";
+            let rule = "an error, because a write succeeds only if W nodes have it or a hint for it (1.6, 1.7)";
             check(written.is_err(), &done, &written, rule);
         }
     }
@@ -129,7 +129,7 @@ fn a_large_cluster_repairs_what_it_reads() {
         done,
         read(0..36),
         first,
-        "no read returns an older value than the first (1.6)",
+        "After a read that W home nodes have answered, no later read may return an older value. (1.6)",
     );
     if block_on(cluster.write("tea".to_owned(), long)).is_ok() {
         let done = "n = 71, r = w = 36: `write` at nodes 0 to 35, `read` from 35 to 70: the value's length";
@@ -137,7 +137,7 @@ fn a_large_cluster_repairs_what_it_reads() {
             done,
             read(35..71),
             Some(80_000),
-            "a read finds each acknowledged write (1.6)",
+            "A read must find every acknowledged write, or one that replaced it. (1.6)",
         );
     }
 }
@@ -163,13 +163,14 @@ fn read_twice((n, r, w): (usize, usize, usize), value: Option<&str>, writer: u32
         names(writer),
         names(reader)
     );
-    let rule = format!("{expected:?}: a read finds each acknowledged write (1.6)");
+    let rule = format!("{expected:?}, because a read must find every acknowledged write (1.6)");
     check(finds_it(&first) || written.is_err(), &read, &first, &rule);
     if !finds_it(&first) {
         return;
     }
     let rule = format!(
-        "{expected:?}: the first read has stored its result at W home nodes, so no later read returns anything older (1.6)"
+        "{expected:?}, because the first read must store its result at W home nodes, so that no later read \
+         returns anything older (1.6)"
     );
     for last in (1..1_u32 << n).filter(|set| set.count_ones() as usize == r) {
         only(&cluster, n, last);
@@ -202,7 +203,7 @@ fn quorums_that_do_not_overlap_are_refused() {
             &action,
             made,
             false,
-            "it panics unless R + W > N, both from 1 to N (1.6)",
+            "`new` must panic unless R + W > N, and both R and W are between 1 and N. (1.6)",
         );
     }
     let cluster = LeaderlessCluster::new(3, 2, 2);
@@ -212,6 +213,6 @@ fn quorums_that_do_not_overlap_are_refused() {
         "`write` without nodes",
         written,
         refused,
-        "too few nodes answer (1.6)",
+        "A write must fail with `QuorumNotReached` if fewer than W nodes answer. (1.6)",
     );
 }

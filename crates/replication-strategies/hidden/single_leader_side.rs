@@ -57,8 +57,8 @@ impl Cluster {
                 .write(key.to_owned(), format!("v{}", self.writes)),
         );
         set_available(true);
-        let rule = "`NoLeader` unless the leader answers; `Ok` once as many followers as the mode says have the write, \
-                    else `QuorumNotReached` (1.4, 1.10)";
+        let rule = "A write fails with `NoLeader` unless there is a leader that answers. It returns `Ok` if as many \
+             followers as the mode requires have stored it, and `QuorumNotReached` otherwise. (1.4, 1.10)";
         view.equal("its result", result, rule);
     }
 }
@@ -79,8 +79,8 @@ impl Side<Call> for Cluster {
             Call::AddAgain(node) => self.cluster.add_node(node),
             Call::Elect => {
                 self.leader = block_on(self.cluster.elect_leader());
-                let rule =
-                    "the first node among those that answer and have the newest last write (1.4)";
+                let rule = "Among the nodes that answer, `elect_leader` chooses the one whose last write is the newest. \
+                     In a tie, it chooses the one that was added first. (1.4)";
                 view.equal("its result", &self.leader, rule);
             }
             Call::Write(key) => self.write(key, view),
@@ -88,7 +88,8 @@ impl Side<Call> for Cluster {
         }
         for key in ["tea", "milk"] {
             let value = block_on(self.cluster.read_from_leader(key));
-            let rule = "the newest value of a leader that answers (1.4)";
+            let rule = "`read_from_leader` returns the leader's newest value for the key, or `None` if there is no such \
+                 value or no leader that answers. (1.4)";
             view.equal(format!("read_from_leader({key:?})"), value, rule);
         }
         let later = Utc::now() + Duration::days(100);
@@ -107,8 +108,8 @@ impl Side<Call> for Cluster {
                 .into_iter()
                 .map(|(key, value)| (key, value.value, value.version));
             let data: Vec<_> = data.collect();
-            let rule = "a write reaches as many followers as the mode says, `replicate` all that answer; a follower \
-                        then has the leader's data, and nothing else (1.4)";
+            let rule = "A write reaches as many followers as the mode requires, and `replicate` reaches all that \
+                 answer. A follower that is reached then has exactly the leader's data. (1.4)";
             view.equal(
                 format!("the data of node {} as (key, value, version)", node.id),
                 data,
@@ -118,7 +119,8 @@ impl Side<Call> for Cluster {
             view.equal(
                 is_leader,
                 node.is_leader,
-                "the node that was elected last (1.4)",
+                "Only the node that won the latest election is the leader. If that election found no node, there \
+                 is no leader. (1.4)",
             );
             let name = format!(
                 "replication_lag of node {} in nodes(100 days from now)",
@@ -132,7 +134,8 @@ impl Side<Call> for Cluster {
             if is_ahead {
                 view.open(name);
             } else {
-                let rule = "the age of the oldest value that the leader has and the node lacks, or 0 (1.4)";
+                let rule = "A node's lag is the age of the oldest value that the leader has and the node lacks, or 0 if \
+                     it lacks none. (1.4)";
                 view.text(name, lag, rule);
             }
         }

@@ -57,7 +57,7 @@ fn one_round_makes_all_home_nodes_equal() {
                 !record.seen.is_empty(),
                 &format!("put({key:?}, {value:?}): the record"),
                 &record,
-                "the write in `seen` (1.3, 1.9)",
+                "a record whose `seen` includes this write (1.3, 1.9)",
             );
             written.push(record);
         }
@@ -74,7 +74,7 @@ fn one_round_makes_all_home_nodes_equal() {
                     &done,
                     &record(node, key),
                     expected,
-                    "it makes all home nodes that answer equal (1.8)",
+                    "After `anti_entropy`, all home nodes that answer must have the same records. (1.8)",
                 );
             }
         }
@@ -88,12 +88,13 @@ fn hashes_follow_the_records_and_not_their_history() {
     cluster.add_node("a");
     let _ = block_on(cluster.put("tea", None, &nothing, time(0)));
     block_on(cluster.purge());
-    let done = "a node's only key is deleted and purged: its hash(1), beside that of a new node";
+    let done =
+        "a node's only key is deleted and purged: its hash(1), compared with that of a new node";
     check_eq(
         done,
         cluster.inspect("a", |node| node.hash(1)),
         Some(empty.hash(1)),
-        "equal records have equal hashes (1.8)",
+        "Nodes with equal records must have equal hashes, so a purged key must leave no trace in the hash tree. (1.8)",
     );
 
     for numbers in [
@@ -119,7 +120,8 @@ fn hashes_follow_the_records_and_not_their_history() {
             &done,
             compare(&one, &other).0,
             vec!["tea".to_owned()],
-            "the records differ (1.8)",
+            "Two records differ if their `seen` differs, even if neither has values, and the hash tree must \
+             reveal that difference. (1.8)",
         );
     }
 
@@ -139,7 +141,7 @@ fn hashes_follow_the_records_and_not_their_history() {
         (30..=60).contains(&leaves),
         done,
         &leaves,
-        "30 to 60: keys are spread evenly over the leaves (1.8)",
+        "30 to 60, because keys must be spread evenly over the leaves (1.8)",
     );
 }
 
@@ -180,7 +182,8 @@ fn compare(one: &QuorumNode, other: &QuorumNode) -> (Vec<String>, usize) {
 fn one_difference_among_16384_keys_costs_29_hashes() {
     let [mut one, mut other] = twins();
     let (keys, asked) = compare(&one, &other);
-    let rule = "equal nodes have equal roots (1.8)";
+    let rule = "Nodes with equal records have equal root hashes, so `differing_leaves` must ask only for the root and \
+         return no leaves. (1.8)";
     let done = "`differing_leaves` between two nodes with equal records";
     let what = format!("{done}: the number of keys in the leaves that it returns");
     check_eq(&what, keys.len(), 0, rule);
@@ -215,16 +218,17 @@ fn one_difference_among_16384_keys_costs_29_hashes() {
             keys.contains(&key),
             &format!("{done}: the keys to send"),
             &keys,
-            "the changed key (1.8)",
+            "a list that includes the changed key (1.8)",
         );
-        let few = "at most 20: the keys of one leaf of 16,384 (1.8)";
+        let few = "at most 20, because only one of the 16,384 leaves differs, and keys are spread evenly over them (1.8)";
         check(
             keys.len() <= 20,
             &format!("{done}: the number of keys to send"),
             &keys.len(),
             few,
         );
-        let few = "at most 29: the root, and two children on each of 14 levels (1.8)";
+        let few =
+            "at most 29, which covers the root and two children on each of the 14 levels (1.8)";
         check(
             asked <= 29,
             &format!("{done}: the hashes asked for"),
@@ -239,7 +243,7 @@ fn one_difference_among_16384_keys_costs_29_hashes() {
             &format!("{done}, exchanged: the keys to send"),
             keys,
             vec![],
-            "equal records have equal hashes, whatever the order of their values (1.8)",
+            "Equal records must have equal hashes, whatever the order of their values. (1.8)",
         );
     }
 }

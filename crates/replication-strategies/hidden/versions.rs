@@ -21,8 +21,8 @@ fn explore(rule: &str, wrong: impl Fn(Writes, Writes) -> Writes) {
             if wrong(found, expected) != 0 {
                 let (found, expected) = (names(found), names(expected));
                 return Err(format!(
-                    "the values at node {name}: got {found}, expected {expected}: {rule}. (The test \
-                     makes each write on a new node that has merged the record of this one.)"
+                    "the values at node {name}: got {found}, expected {expected}. {rule} (The test makes each \
+                     write on a new node that has merged this node's record.)"
                 ));
             }
         }
@@ -30,7 +30,7 @@ fn explore(rule: &str, wrong: impl Fn(Writes, Writes) -> Writes) {
         Ok(())
     });
     println!("{covered}");
-    let some = "more than 0: a node keeps what it has accepted (1.3)";
+    let some = "more than 0, because a node must keep the writes that it has accepted (1.3)";
     check(
         with_values > 0,
         &never_reached("the number of states in which a node has values"),
@@ -62,7 +62,7 @@ fn siblings(origins: usize) -> Record {
 
 #[test]
 fn no_value_is_lost_that_no_writer_had_seen() {
-    let rule = "a value stays until a write replaces it whose client had seen it (1.3)";
+    let rule = "A value must stay until it is replaced by a write whose client had seen it. (1.3)";
     explore(rule, |found, expected| expected & !found);
     check_histories(Rule::NothingIsLost);
     for origins in [1, SIBLINGS] {
@@ -76,14 +76,14 @@ fn no_value_is_lost_that_no_writer_had_seen() {
             record.values.len() > SIBLINGS,
             &done,
             &record.values.len(),
-            &format!("one more: {rule}"),
+            &format!("one more than were merged. {rule}"),
         );
     }
 }
 
 #[test]
 fn no_replaced_value_returns() {
-    let rule = "a value that a write has replaced does not return (1.3)";
+    let rule = "A value that a write has replaced must never come back. (1.3)";
     explore(rule, |found, expected| found & !expected);
     let (mut node, mut other, old) = (
         QuorumNode::new("a"),
@@ -112,8 +112,8 @@ fn a_node_that_lost_its_disk_uses_no_number_again() {
         let values: Vec<_> = values.map(|value| value.value).collect();
         let done = "a node writes tea \"1\", then writes or deletes milk. It loses its disk, and gets milk back, but not tea, which was deleted \
                 and purged. It writes tea \"2\", then tea \"3\" for a client that has seen only \"1\": the values of tea";
-        let rule = "\"2\" among them: a new number is greater than all that the node has found under its name, whatever the \
-                key was (1.3)";
+        let rule = "values that include \"2\", because a node must give each write a greater number than any that it \
+             has found under its own name, for any key (1.3)";
         check(values.iter().any(|value| value == "2"), done, &values, rule);
     }
 }
@@ -152,7 +152,9 @@ fn a_new_number_is_above_all_that_the_node_has_found() {
                     number > last,
                     &done,
                     &number,
-                    &format!("more than {last}: no number is used twice, for whatever key (1.3)"),
+                    &format!(
+                        "more than {last}, because a node must never reuse a write number, even for another key (1.3)"
+                    ),
                 );
                 last = number;
             }
