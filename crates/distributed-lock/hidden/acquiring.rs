@@ -20,9 +20,9 @@ fn a_lock_is_granted_for_the_lease_that_was_asked_or_the_default() {
             &format!("whether {done} is granted"),
             granted,
             true,
-            "the lock is free",
+            "`try_acquire` must grant a lock that no client holds. (1.6)",
         );
-        let rule = "expires_at is now + the lease, by default 30,000 ms";
+        let rule = "A lease ends at the time of the grant plus the requested duration, which is 30,000 ms by default. (1.6)";
         check(
             &format!("get_lock_info after {done}"),
             desk.info(lock),
@@ -42,13 +42,14 @@ fn who_asks_for_a_held_lock_is_told_the_holder_and_changes_nothing() {
             &format!("{client} asks for the door, which alice holds until 30,000 ms"),
             desk.refusal("door", client, 90_000),
             "AlreadyHeld by alice until 30000 ms",
-            "AlreadyHeld names the holder and the end of its lease; asking again is no renewal",
+            "A request for a held lock gets `AlreadyHeld`, with the holder and the end of its lease. It does not \
+             renew the lease, even if the holder asks. (1.6)",
         );
     }
     check(
         "get_lock_info after that",
         desk.info("door"),
         "door: alice from 0 ms until 30000 ms",
-        "a refusal changes nothing",
+        "A request that is refused must not change any lease. (1.6)",
     );
 }

@@ -94,7 +94,7 @@ impl Scene {
             &in_setup("is_valid of a guard for 10,000 ms, 9,000 ms later"),
             valid(&service, guard.fencing_token()),
             "true",
-            "the lease has not ended yet",
+            "A lease is valid until its `expires_at`, even if the guard's alarm is late. (1.3)",
         );
         Scene {
             clock,
@@ -126,9 +126,8 @@ fn overtake(
     })
 }
 
-const RULE: &str = "a lease that was seen to have ended never becomes valid again; lock the state, \
-                    then read the clock, since a time read before waiting for the lock may be \
-                    outdated";
+const RULE: &str = "A lease that has ended must never become valid again. Lock the state before you read the clock, because \
+     time may pass while a thread waits for the mutex. (1.3)";
 
 fn valid(service: &LockService, token: FencingToken) -> String {
     let valid = service.is_valid(&"door".to_string(), token);
@@ -146,9 +145,8 @@ fn a_delayed_alarm_does_not_bring_back_a_lease_that_was_seen_to_be_over() {
         let story = [seen, valid(service, token)].join(", then ");
         check(
             &format!(
-                "whether an ended lease became valid again: a guard's alarm read the clock at \
-                 9,000 ms and was delayed, the lease ended at 10,000 ms; is_valid was {story} \
-                 after the alarm"
+                "whether an ended lease became valid again (a guard's alarm read the clock at 9,000 ms and was \
+                 delayed; the lease ended at 10,000 ms; is_valid was {story} after the alarm finished)"
             ),
             (story == "false, then true").to_string(),
             "false",
@@ -171,9 +169,8 @@ fn a_delayed_renewal_does_not_bring_back_a_lease_that_was_seen_to_be_over() {
         let later = left();
         check(
             &format!(
-                "whether an ended lease became valid again: renew read the clock at 9,000 ms and \
-                 was delayed, the lease ended at 10,000 ms; time_remaining was {seen}, and {later} \
-                 after the renewal"
+                "whether an ended lease became valid again (renew read the clock at 9,000 ms and was delayed; \
+                 the lease ended at 10,000 ms; time_remaining was {seen} then, and {later} after renew finished)"
             ),
             (seen == "0 ms" && later != "0 ms").to_string(),
             "false",
@@ -208,13 +205,14 @@ fn a_guard_waits_for_a_busy_service() {
         let what = if is_dropped {
             "its guard was dropped"
         } else {
-            "the end of the first lease; its alarm ran"
+            "the guard's first lease would have ended, when its alarm ran"
         };
         check(
             &format!("is_valid after {what} during a tick on another thread"),
             valid(&service, token),
             !is_dropped,
-            "guards are dropped, and alarms run, on any thread (1.3, 1.5)",
+            "Dropping a guard must release its lock, and an alarm must renew it, even while another thread is \
+             using the service. (1.3, 1.5)",
         );
     }
 }

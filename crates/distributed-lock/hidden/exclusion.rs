@@ -22,8 +22,8 @@ fn a_held_lock_is_refused_to_everybody() {
             &format!("whether {client} is granted {lock}; alice holds door, bob holds gate"),
             granted,
             false,
-            "a held lock is granted to no client, not even to its holder: two threads of one \
-             client would hold it at once",
+            "A lock that is held must not be granted to any client, not even to its holder, because two threads \
+             of one client would then hold it at once. (1.3)",
         );
     }
     for (lock, token) in [("door", door), ("gate", gate)] {
@@ -34,7 +34,7 @@ fn a_held_lock_is_refused_to_everybody() {
             &done,
             desk.valid(lock, token),
             true,
-            "a refusal changes nothing",
+            "A request that is refused must not change any lease. (1.6)",
         );
     }
     let promised = desk.renew("gate", "bob", gate, Some(60_000));
@@ -46,7 +46,8 @@ fn a_held_lock_is_refused_to_everybody() {
              an older renewal of his by 1,000 ms has arrived",
             desk.ask("gate", "alice", 10_000).is_ok(),
             false,
-            "the holder relies on the end that it was told, so no renewal ends a lease earlier (1.3)",
+            "A renewal must never make a lease end earlier, because the holder relies on the `expires_at` that \
+             it was told. (1.3)",
         );
     }
     check_random_requests(Rule::OneHolder);
@@ -58,7 +59,7 @@ fn a_held_lock_is_refused_to_everybody() {
         &format!("how many of alice's {LOCK_COUNT} locks bob is granted"),
         locks.len(),
         0,
-        "a held lock is granted to no client (1.3)",
+        "A lock that is held must not be granted to any other client, however many locks are held. (1.3)",
     );
 
     let mut desk = Desk::open();
@@ -76,7 +77,7 @@ fn a_held_lock_is_refused_to_everybody() {
             &format!("whether bob is granted door 1 s after alice's renewal {round} by 10 s"),
             desk.ask("door", "bob", 1_000).is_ok(),
             false,
-            "no clean-up ends a valid lease (1.3)",
+            "A clean-up must never end a lease that is still valid. (1.3)",
         );
     }
 }
@@ -89,7 +90,7 @@ fn a_lease_ends_at_expires_at_and_needs_nobody_for_that() {
     for (lock, lease) in [("door", 10_000), ("gate", 7_000)] {
         let token = desk.acquire(lock, "alice", lease);
         desk.clock.pass(ms(lease) - NANOSECOND);
-        let rule = "a lease is valid while now < expires_at";
+        let rule = "A lease is valid, and its lock is held, as long as the time is before `expires_at`. (1.3)";
         let done = format!("a nanosecond before alice's lease of {lock} ends");
         check(
             &format!("is_valid {done}"),
@@ -109,7 +110,7 @@ fn a_lease_ends_at_expires_at_and_needs_nobody_for_that() {
             &format!("is_valid at expires_at of alice's lease of {lock}"),
             desk.valid(lock, token),
             false,
-            "a lease has expired from expires_at on, whether or not a clean-up has run",
+            "A lease has expired as soon as the time reaches `expires_at`, whether or not a clean-up has run. (1.3)",
         );
         let next = desk.ask(lock, "bob", 1_000);
         check(
@@ -118,15 +119,15 @@ fn a_lease_ends_at_expires_at_and_needs_nobody_for_that() {
             ),
             next.is_ok_and(|token| desk.valid(lock, token)),
             true,
-            "the next client gets the lock as soon as the previous lease has ended",
+            "The next client must get the lock as soon as the previous lease has reached its `expires_at`. (1.3)",
         );
     }
 }
 
 #[test]
 fn a_lease_that_has_ended_is_never_renewed() {
-    let rule = "a lease that has expired or was released never becomes valid again: another client \
-                may already hold the lock";
+    let rule = "A lease that has expired or was released must never become valid again, and renewing it must not affect \
+         the next holder. (1.3)";
     for (ended, late) in [("expired", 0), ("expired", 60_000), ("released", 0)] {
         let mut desk = Desk::open();
         let token = desk.acquire("door", "alice", 10_000);
@@ -171,8 +172,8 @@ fn a_lease_that_has_ended_is_never_renewed() {
 #[test]
 fn only_the_holder_with_the_token_of_its_own_grant_ends_a_lease() {
     let mut desk = Desk::open();
-    let rule = "only the holder with the token of its own grant can release or renew a lock: a \
-                message of an earlier grant, or of another client, changes nothing";
+    let rule = "Only the holder can release or renew a lock, and only with the token of its current grant. Any other \
+         request must change nothing. (1.3)";
     let first = desk.acquire("door", "alice", 10_000);
     desk.release("door", "bob", first);
     check(
@@ -198,8 +199,7 @@ fn only_the_holder_with_the_token_of_its_own_grant_ends_a_lease() {
     desk.renew("door", "alice", first, Some(90_000));
     desk.renew("door", "bob", third, Some(90_000));
     desk.pass(10_000);
-    let done = "the locks held at the end of a lease that was renewed with an old token and by \
-                another client";
+    let done = "the locks held at the original end of a lease, after attempts to renew it with an old token and by another client";
     check(done, desk.held(), "", rule);
     check_random_requests(Rule::OnlyTheHolder);
 }
@@ -209,7 +209,8 @@ fn who_renews_in_time_keeps_the_lock() {
     let mut desk = Desk::open();
     let leases = [("door", "alice"), ("gate", "bob")];
     let tokens = leases.map(|(lock, client)| desk.acquire(lock, client, 10_000));
-    let rule = "a renewal in time extends the lease under the same token, and no clean-up ends it";
+    let rule = "A renewal that arrives in time extends the lease under the same token, and no clean-up may end the \
+         lease before its new end. (1.3)";
     for round in 1..=5 {
         desk.pass(9_000);
         for ((lock, client), token) in leases.into_iter().zip(tokens) {
@@ -240,7 +241,8 @@ fn a_guard_does_not_bring_back_a_lease_that_expired_while_the_process_stood_stil
         let guard = desk.guard("door", "alice", 10_000);
         desk.stall(10_000 + late);
         let done = format!("when the process resumes {late} ms after the end of its guard's lease");
-        let rule = "a guard never renews an expired lease, and shows that the lock is lost";
+        let rule = "A guard must not renew a lease that has expired. Its lock is then lost for good, and \
+             `time_remaining` is 0. (1.3, 1.5)";
         check(&format!("the locks held {done}"), desk.held(), "", rule);
         let left = guard.time_remaining().as_millis();
         check(&format!("time_remaining in ms {done}"), left, 0, rule);
@@ -257,8 +259,8 @@ fn a_guard_does_not_bring_back_a_lease_that_expired_while_the_process_stood_stil
 
 #[test]
 fn a_guard_that_lost_its_lock_leaves_the_next_holder_alone() {
-    let rule = "a guard acts only on its own grant, which its token identifies: it does not affect \
-                the next holder, even if that is the same client";
+    let rule = "A guard acts only on its own grant. Once it has lost the lock, it has no time left and no handle, and \
+         must not renew or release the next lease, even of the same client. (1.5)";
     for next in ["bob", "alice"] {
         let mut desk = Desk::open();
         let guard = desk.guard("door", "alice", 10_000);

@@ -28,8 +28,8 @@ fn each_grant_has_a_greater_token_than_all_before_it() {
             &format!("whether token {token} of {done} is greater than {last}, the token before it"),
             token > last,
             true,
-            "all locks share one counter that is never reset: messages with old tokens may still \
-             arrive",
+            "Each grant must have a greater token than all earlier grants of any lock, so the counter must never \
+             be reset. (1.4)",
         );
         last = token;
     };
@@ -97,7 +97,7 @@ fn each_grant_has_a_greater_token_than_all_before_it() {
 fn a_store_refuses_the_stale_writer_and_takes_every_write_of_the_holder() {
     let (mut desk, mut store) = (Desk::open(), Store::default());
     let alice = desk.guard("file", "alice", 10_000);
-    let rule = "a guard keeps the token of its grant through all renewals";
+    let rule = "A guard keeps the token of its grant through all renewals, so a store keeps accepting its writes. (1.3, 1.5)";
     check(
         "alice's first write",
         store.write(alice.fencing_token().0),
@@ -117,13 +117,14 @@ fn a_store_refuses_the_stale_writer_and_takes_every_write_of_the_holder() {
         "the write of bob, who got the lock while alice was paused",
         store.write(bob.fencing_token().0),
         "written",
-        "a later grant has a greater token",
+        "A later grant must have a greater token, so that a store accepts the new holder's writes. (1.4)",
     );
     check(
         "alice's late write",
         store.write(alice.fencing_token().0),
         "refused",
-        "a guard that lost its lock keeps its token, which is smaller than that of the next grant",
+        "A guard that has lost its lock keeps its old token. That token is smaller than the next holder's, so a \
+         store refuses it. (1.4, 1.5)",
     );
 }
 
@@ -142,7 +143,8 @@ fn only_the_last_holder_of_a_lock_gets_through_to_its_store() {
                 &format!("the first write of the new holder of lock {lock}, token {token}"),
                 stores[lock].write(token),
                 "written",
-                "the token of a new grant is greater than all before it",
+                "A new grant must have a greater token than all earlier grants, so that a store accepts the new \
+                 holder's writes. (1.4)",
             );
         }
         if !grants.is_empty() {
@@ -153,8 +155,8 @@ fn only_the_last_holder_of_a_lock_gets_through_to_its_store() {
                 &format!("a write to the store of lock {lock} with token {token}"),
                 stores[lock].write(token),
                 if is_last { "written" } else { "refused" },
-                "a store accepts the writes of the last holder, and refuses those of all earlier \
-                 holders",
+                "Tokens must increase with every grant, so that a store accepts the writes of the latest holder \
+                 and refuses those of all earlier holders. (1.4)",
             );
         }
         desk.pass(random.below(20) as u64);
@@ -168,11 +170,17 @@ fn only_the_last_holder_of_a_lock_gets_through_to_its_store() {
 fn only_the_token_of_the_last_grant_is_taken() {
     let mut desk = Desk::open();
     let old = desk.acquire("door", "alice", 10_000);
-    check("the first token", old, 1, "tokens start at 1 (1.4)");
+    check(
+        "the first token",
+        old,
+        1,
+        "The first grant of a service has the token 1. (1.4)",
+    );
     desk.release("door", "alice", old);
     let door = desk.acquire("door", "alice", 10_000);
     let gate = desk.acquire("gate", "alice", 10_000);
-    let rule = "the service knows the last grant of each lock, so it accepts exactly that token";
+    let rule = "`is_valid`, `renew` and `release` accept only the exact token of the lock's last grant, and neither a \
+         smaller nor a greater one. (1.4)";
     for (token, whose) in [
         (old, "alice's previous grant of door"),
         (gate, "alice's grant of gate"),
@@ -180,7 +188,8 @@ fn only_the_token_of_the_last_grant_is_taken() {
         (door + (1 << 32), "no grant"),
         (u64::MAX, "no grant"),
     ] {
-        let done = format!("with token {token} of {whose}; the token of door is {door}");
+        let done =
+            format!("with token {token}, which belongs to {whose} (the token of door is {door})");
         check(
             &format!("is_valid of door {done}"),
             desk.valid("door", token),

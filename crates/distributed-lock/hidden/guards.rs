@@ -7,8 +7,7 @@ fn guards_keep_their_locks_for_as_long_as_they_live() {
     let mut desk = Desk::open();
     let guards = [("door", 10_000), ("gate", 1_000), ("attic", 100_000)]
         .map(|(lock, lease)| desk.guard(lock, "alice", lease));
-    let rule = "a guard renews its lease until it is dropped, independently of other guards, and \
-                without a tick or any other call";
+    let rule = "Each guard must keep renewing its lease until it is dropped, without needing a tick or any other call. (1.5)";
     for minute in 1..=60 {
         desk.pass(60_000);
         for guard in &guards {
@@ -33,7 +32,7 @@ fn a_dropped_guard_releases_its_own_lock_and_no_other() {
     let _gate = desk.guard("gate", "alice", 10_000);
     desk.pass(7_000);
     drop(door);
-    let rule = "dropping a guard releases its lock and no other";
+    let rule = "Dropping a guard must release its own lock, and no other. (1.5)";
     check(
         "the locks held when the guard of door is dropped",
         desk.held(),
@@ -47,7 +46,7 @@ fn a_dropped_guard_releases_its_own_lock_and_no_other() {
         done,
         desk.held(),
         "gate of alice",
-        "a lease without a guard is not renewed",
+        "Only a guard renews a lease automatically. A dropped guard must not renew the lease of the next holder. (1.5)",
     );
 }
 
@@ -62,7 +61,7 @@ fn a_late_alarm_renews_what_is_still_valid() {
             &format!("the locks held after pause {pause} of 6,000 ms; each lease is 10,000 ms"),
             desk.held(),
             "door of alice, gate of alice",
-            "an alarm that runs late renews a lease that is still valid",
+            "An alarm that runs late must still renew the lease, as long as the lease has not expired. (1.5)",
         );
     }
     drop(guards);
@@ -73,10 +72,10 @@ fn a_late_alarm_renews_what_is_still_valid() {
     desk.stall(9_999);
     desk.pass(2);
     check(
-        "how many of 300 guards hold their locks after alarms 1 ms before the end",
+        "how many of 300 guards still hold their locks after their alarms ran 1 ms before the leases would have ended",
         desk.service.list_locks().len(),
         guards.len(),
-        "a late alarm renews a valid lease (1.5)",
+        "An alarm that runs late must still renew the lease, as long as the lease has not expired. (1.5)",
     );
 }
 
@@ -88,7 +87,7 @@ fn a_panic_gives_the_lock_back() {
         "the locks held before the panic",
         desk.held(),
         "door of alice",
-        "the guard holds it",
+        "A guard holds its lock until it is dropped. (1.5)",
     );
     let worker = std::thread::spawn(move || {
         let _guard = guard;
@@ -100,7 +99,7 @@ fn a_panic_gives_the_lock_back() {
         "the locks held after the thread with the guard has panicked",
         desk.held(),
         "",
-        "a guard that is dropped while its thread unwinds releases its lock",
+        "A guard must release its lock when it is dropped, even while its thread is unwinding from a panic. (1.5)",
     );
 }
 
@@ -115,11 +114,13 @@ fn a_guard_renews_by_its_own_lease() {
             &format!("whether time_remaining is from 1 to 1,000 ms; it is {left:?}"),
             left > ms(0) && left <= ms(1_000),
             true,
-            "a guard for 1,000 ms is renewed by 1,000 ms: if its process crashes, other clients \
-             wait no longer than that",
+            "A guard renews its lease by its own `lease_duration` (here 1,000 ms), so that other clients wait no \
+             longer than that if its process crashes. (1.5)",
         );
     }
-    let handle = guard.handle().expect("the lock is held");
+    let handle = guard
+        .handle()
+        .expect("the guard should have a handle, because it holds the lock");
     let shown = (
         handle.lock_id,
         handle.fencing_token,
@@ -128,9 +129,9 @@ fn a_guard_renews_by_its_own_lease() {
     let info = desk
         .service
         .get_lock_info(guard.lock_id())
-        .expect("the lock is held");
+        .expect("get_lock_info should return the lock, because the guard holds it");
     let known = (info.lock_id, info.fencing_token, desk.at(info.expires_at));
-    let rule = "the handle contains the lock, its token and the current end of the lease";
+    let rule = "A guard's handle contains the lock's id, the token of the grant, and the current end of the lease. (1.5)";
     check("handle()", format!("{shown:?}"), format!("{known:?}"), rule);
 }
 
@@ -146,14 +147,14 @@ fn nobody_waits_for_a_guard() {
             &done,
             refused,
             "Timeout",
-            "the result for a held lock is Timeout, without waiting",
+            "If any client holds the lock, `acquire_with_auto_renew` must return `Timeout` at once. (1.5)",
         );
     }
     check(
         "the locks held after that",
         desk.held(),
         "door of alice",
-        "a refusal changes nothing",
+        "A request that is refused must not change any lease. (1.6)",
     );
     drop(guard);
 }
@@ -171,7 +172,7 @@ fn when_the_last_guard_is_gone_no_alarm_sets_another() {
         "the number of alarms set in an hour without guards",
         desk.clock.set() - set,
         0,
-        "when no guard is left, alarms set no new ones: timers must not accumulate",
+        "When no guard is left, pending alarms may still run but must not set new ones, or timers would accumulate. (1.5)",
     );
     let guard = desk.guard("door", "alice", 10_000);
     desk.pass(60_000);
@@ -180,7 +181,7 @@ fn when_the_last_guard_is_gone_no_alarm_sets_another() {
         "is_valid of a later guard after 60,000 ms",
         held,
         true,
-        "a later guard is renewed like the first",
+        "A new guard must renew its lease, even if all earlier guards were dropped and their alarms have stopped. (1.5)",
     );
 }
 
@@ -201,7 +202,8 @@ fn a_guard_is_renewed_when_its_margin_is_left() {
             let done = format!(
                 "time_remaining of a guard for 10,000 ms after {at} ms, with a margin of {margin}"
             );
-            let rule = "a guard is renewed when renewal_margin of its lease is left";
+            let rule = "A guard renews its lease by `lease_duration` at the moment when only the fraction \
+                 `renewal_margin` of it is left. (1.5)";
             // The result may be slightly off because of rounding.
             let found = found.as_secs_f64().mul_add(1_000.0, 0.5) as u64;
             check(&done, found, left, rule);
@@ -224,8 +226,8 @@ fn a_guard_goes_on_whatever_else_happens_to_its_lock() {
             &format!("is_valid of bob's guard {minute} minutes after he called renew once"),
             desk.valid("door", token),
             true,
-            "a guard continues to renew after a manual renewal, whatever happened to earlier \
-             grants",
+            "A guard must keep renewing its lease, even after a manual `renew`, and even if an earlier grant of \
+             the lock was released. (1.5)",
         );
     }
 }
@@ -241,7 +243,7 @@ fn a_guard_that_has_lost_its_lock_sets_no_alarms() {
         done,
         desk.valid("door", token),
         true,
-        "a guard renews its lease",
+        "A guard must renew its lease before the lease expires. (1.5)",
     );
     desk.stall(60_000);
     desk.pass(20_000);
@@ -251,7 +253,7 @@ fn a_guard_that_has_lost_its_lock_sets_no_alarms() {
         "the number of alarms set in an hour by a guard whose lease has expired",
         desk.clock.set() - set,
         0,
-        "a guard that has lost its lock sets no alarms",
+        "A guard that has lost its lock must not set any more alarms. (1.5, 1.11)",
     );
 }
 
@@ -272,11 +274,11 @@ fn dropped_guards_leave_no_alarms_beside_those_of_others() {
     let (alone, after_others) = (alarms(0), alarms(100));
     check(
         &format!(
-            "whether one guard needs at most twice as many alarms in 100 s after 100 others were dropped; \
-             alone {alone}, after them {after_others}"
+            "whether one guard sets at most twice as many alarms in 100 s after 100 other guards were dropped \
+             ({alone} without them, {after_others} after them)"
         ),
         alone > 0 && after_others <= 2 * alone,
         true,
-        "the alarm of a guard ends with the guard: timers must not accumulate",
+        "A dropped guard must stop setting alarms, even while other guards exist, or timers would accumulate. (1.5, 1.11)",
     );
 }

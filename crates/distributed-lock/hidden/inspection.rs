@@ -13,14 +13,15 @@ fn the_information_is_that_of_the_present_grant() {
         "get_lock_info of alice's door",
         desk.info("door"),
         "door: alice from 250 ms until 1000 ms host=n7 job=backup é=",
-        "the information is the holder, the times and the metadata of the grant",
+        "`get_lock_info` shows the holder of the current grant, when it was granted, when it ends, and the \
+         metadata that was given with it. (1.8)",
     );
     desk.pass(750);
     check(
         "get_lock_info when her lease is over",
         desk.info("door"),
         "nothing",
-        "an expired lock is not held",
+        "`get_lock_info` shows only a lock that is held now, so it returns `None` once the lease has expired. (1.8)",
     );
     desk.ask_with("door", "bob", Some(ms(500)), &[("job", "restore")])
         .expect("try_acquire of door by bob must be granted: alice's lease has expired");
@@ -28,7 +29,7 @@ fn the_information_is_that_of_the_present_grant() {
         "get_lock_info of bob's door",
         desk.info("door"),
         "door: bob from 1000 ms until 1500 ms job=restore",
-        "the information contains nothing from an earlier grant",
+        "`get_lock_info` describes only the current grant, without any metadata or times from earlier grants. (1.8)",
     );
 }
 
@@ -44,7 +45,8 @@ fn the_lists_show_what_is_held_now() {
     desk.pass(1_000);
     desk.acquire("a", "bob", 3_000);
     desk.pass(1_000);
-    let rule = "expired and released locks are not held, whether or not a clean-up has run";
+    let rule = "The lists show only locks that are held now. An expired or released lock is not held, whether or not a \
+         clean-up has run. (1.8)";
     check(
         "list_locks",
         desk.held(),

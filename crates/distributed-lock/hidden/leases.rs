@@ -7,8 +7,8 @@ use crate::{LockService, LockServiceConfig};
 fn no_lease_or_renewal_is_longer_than_the_maximum() {
     let mut desk = Desk::open();
     let token = desk.acquire("door", "alice", 300_000);
-    let rule = "max_lease_duration, 300,000 ms, limits acquisitions, renewals and guards: a longer \
-                lease is refused with LeaseTooLong";
+    let rule = "A lease, renewal or guard that is longer than `max_lease_duration` (here 300,000 ms) must be refused \
+         with `LeaseTooLong`. (1.6)";
     let asked = desk.refusal("gate", "bob", 300_001);
     check(
         "bob asks for gate for 300,001 ms",
@@ -35,7 +35,7 @@ fn no_lease_or_renewal_is_longer_than_the_maximum() {
         "the locks held after that",
         desk.held(),
         "door of alice",
-        "a refusal changes nothing",
+        "A request that is refused must not change any lease. (1.6)",
     );
     let requested = (1 << 32) + 1;
     let refused = desk.service.try_acquire(
@@ -57,9 +57,9 @@ fn no_lease_or_renewal_is_longer_than_the_maximum() {
     desk.service = LockService::with_clock(config, desk.clock.clone());
     desk.acquire("gate", "bob", requested);
     check(
-        "the same with a maximum of 2^33 ms",
+        "get_lock_info after bob asks for 2^32 + 1 ms, with a max_lease_duration of 2^33 ms",
         desk.info("gate"),
         format!("gate: bob from 0 ms until {requested} ms"),
-        "expires_at is now + the lease (1.6)",
+        "A lease ends at the time of the grant plus the requested duration, however long that is. (1.6)",
     );
 }

@@ -87,12 +87,12 @@ impl Ledger {
             self.check(
                 Rule::OneHolder,
                 old.lock != lock || old.end <= self.now(),
-                "a lock was granted before its lease had ended, expected a refusal (1.3)",
+                "a lock was granted although its previous lease had not ended (1.3)",
             );
             self.check(
                 Rule::TokensRise,
                 old.token < token,
-                "the last token is not greater than all before it (1.4)",
+                "the token of the last grant is not greater than all earlier tokens (1.4)",
             );
         }
         let end = self
@@ -159,7 +159,7 @@ impl Ledger {
             self.check(
                 Rule::OnlyTheHolder,
                 is_own || after == before,
-                "the last call has changed the lease of another grant (1.3)",
+                "the last call changed the lease of a grant that it does not belong to (1.3)",
             );
             if is_own {
                 let unlisted = if kind == Renew { grant.end } else { 0 };

@@ -117,8 +117,9 @@ impl Side<Call> for Desk {
                 let end = end.map_or("an error".to_owned(), |end| {
                     format!("Ok({} ms)", self.ms(end))
                 });
-                let rule = "the valid grant is renewed until now + extension, never earlier than before, and by at most \
-                            max_lease_duration (1.6, 1.7)";
+                let rule = "Only the holder of a valid lease can renew it, with that grant's token and by at most \
+                     `max_lease_duration`. The lease then ends at now + `extension`, but never earlier than \
+                     before. (1.6, 1.7)";
                 view.text("the result", end, rule);
             }
             Call::EndSession(client) => {
@@ -136,7 +137,7 @@ impl Side<Call> for Desk {
                 view.equal(
                     "the result",
                     released,
-                    "end_session returns all locks that the client holds (1.9)",
+                    "`end_session` releases and returns all locks that the client holds now. (1.9)",
                 );
             }
             Call::CleanUp => {
@@ -149,7 +150,8 @@ impl Side<Call> for Desk {
                 }
                 self.note_clean_up();
                 expired.sort();
-                let rule = "the locks whose leases have expired since the last clean-up, without those that are held again (1.10)";
+                let rule = "`cleanup_expired` returns the locks whose leases have expired since the last clean-up, \
+                     except those that are held again. (1.10)";
                 view.equal("the result", expired, rule);
             }
             // The report of an expiry may wait for a tick that cleans up.
@@ -169,7 +171,8 @@ impl Side<Call> for Desk {
                 });
                 let events = list(events.collect());
                 self.note_clean_up();
-                let rule = "each expiry once, and each lease once between two renewals when half of it is left (1.10)";
+                let rule = "`tick` reports each expiry exactly once. It warns about a lease once between two renewals, \
+                     when half of the lease or less is left. (1.10)";
                 view.text("the result", events, rule);
             }
             Call::Pass { ms } => self.clock.pass(Duration::from_millis(*ms)),
@@ -207,9 +210,10 @@ impl Desk {
                 expires_at,
             }) => {
                 view.holds(
-                    "the token is greater than all before it",
+                    "the token is greater than all earlier tokens",
                     fencing_token > self.last_token,
-                    "so that stores refuse late writes (1.4)",
+                    "Each grant must have a greater token than all earlier grants of any lock, so that stores \
+                     can refuse late writes. (1.4)",
                 );
                 self.last_token = fencing_token;
                 self.recent_grants[lock] += 1;
@@ -233,8 +237,8 @@ impl Desk {
         view.text(
             "the result",
             shown,
-            "a lock that is not held is granted, for at most max_lease_duration; else nothing \
-             changes (1.3, 1.6)",
+            "`try_acquire` grants a lock if it is not held and the lease is at most `max_lease_duration`. For a \
+             held lock it returns `AlreadyHeld`, and changes nothing. (1.3, 1.6)",
         );
     }
 
@@ -262,7 +266,7 @@ impl Desk {
         view.equal(
             "the number of times that the lock is granted and released",
             granted,
-            "a released lock is free at once (1.3)",
+            "A lock is free as soon as it has been released, so it can be granted again at once. (1.3)",
         );
     }
 
@@ -273,13 +277,15 @@ impl Desk {
         view.equal(
             "whether the result is a guard",
             guard.is_ok(),
-            "a lock that is not held is granted, for at most max_lease_duration (1.5, 1.6)",
+            "`acquire_with_auto_renew` returns a guard if, and only if, the lock is not held and the lease is at \
+             most `max_lease_duration`. (1.5, 1.6)",
         );
         if let Ok(guard) = guard {
             view.holds(
-                "the token is greater than all before it",
+                "the token is greater than all earlier tokens",
                 guard.fencing_token() > self.last_token,
-                "so that stores refuse late writes (1.4)",
+                "Each grant must have a greater token than all earlier grants of any lock, so that stores can \
+                 refuse late writes. (1.4)",
             );
             self.last_token = guard.fencing_token();
             self.recent_grants[lock] += 1;
@@ -302,8 +308,8 @@ impl Desk {
         view.equal(
             "whether the result is Ok",
             is_ok,
-            "the holder can release with the token of its valid grant, and repeat the last \
-             release of a lock (1.7)",
+            "`release` succeeds only for the holder of a valid lease with that grant's token, or if it repeats \
+             the last release of the lock. (1.7)",
         );
         if is_ok && let Some(held) = self.grant(lock, grant) {
             held.is_released = true;
@@ -329,8 +335,8 @@ impl Desk {
             });
             format!("{id} of {holder} from {from} until {until} ms{metadata}")
         });
-        let rule = "each lock that is held now, with its current grant; a guard renews its lease when half of it is \
-                    left (1.3, 1.5, 1.8)";
+        let rule = "`list_locks` shows the current grant of every lock that is held now. A guard renews its lease when \
+             half of it is left. (1.3, 1.5, 1.8)";
         view.text("list_locks()", list(held.collect()), rule);
         for lock in LOCKS {
             let info = self.service.get_lock_info(&lock.to_owned());
@@ -338,7 +344,7 @@ impl Desk {
             view.equal(
                 format!("the holder in get_lock_info({lock})"),
                 holder,
-                "the client with the valid lease (1.3)",
+                "The holder of a lock is the client whose lease has neither expired nor been released. (1.3)",
             );
         }
         for client in CLIENTS {
@@ -352,13 +358,13 @@ impl Desk {
             view.equal(
                 format!("list_client_locks({client})"),
                 locks,
-                "the locks that the client holds now (1.8)",
+                "`list_client_locks` shows exactly the locks that the client holds now. (1.8)",
             );
         }
         for guard in &self.guards {
             let name = format!("the guard of {}", guard.lock_id());
-            let rule = "a guard renews its lease when half of it is left; once it has lost the lock, it has no time and no \
-                        handle (1.5)";
+            let rule = "A guard renews its lease when half of it is left. Once it has lost the lock, `time_remaining` \
+                 is 0 and `handle` is `None`. (1.5)";
             view.equal(
                 format!("time_remaining() of {name}"),
                 guard.time_remaining(),

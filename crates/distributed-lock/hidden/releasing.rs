@@ -6,7 +6,8 @@ use crate::FencingToken;
 #[test]
 fn a_released_lock_is_free_at_once() {
     let mut desk = Desk::open();
-    let rule = "a released lock is free";
+    let rule =
+        "After a release, the lock is no longer held and its token is no longer valid. (1.3, 1.7)";
     for (lock, client) in [("door", "alice"), ("gate", "bob")] {
         let token = desk.acquire(lock, client, 10_000);
         let done = format!("release of {lock} by {client}");
@@ -14,7 +15,7 @@ fn a_released_lock_is_free_at_once() {
             &done,
             desk.release(lock, client, token),
             "ok",
-            "the holder can release its lock",
+            "The holder can release its lock with the token of its grant. (1.7)",
         );
         check(
             &format!("is_valid after {done}"),
@@ -36,8 +37,8 @@ fn a_released_lock_is_free_at_once() {
 fn the_last_release_may_be_repeated() {
     let mut desk = Desk::open();
     let token = desk.acquire("door", "alice", 10_000);
-    let rule = "the answer may have been lost: the last release of a lock may be repeated, even if \
-                another client holds the lock by then";
+    let rule = "A release by the holder succeeds, and so does a repeat of the lock's last release, even if another \
+         client holds the lock by then. The first response may have been lost. (1.7)";
     check(
         "alice releases",
         desk.release("door", "alice", token),
@@ -51,8 +52,14 @@ fn the_last_release_may_be_repeated() {
         rule,
     );
     let said = desk.release("door", "bob", token);
-    let done = "whether bob's release with alice's token, which she has released, is ok";
-    check(done, said == "ok", false, "the token was never his");
+    let done = "whether bob's release succeeds with the token that alice has already released";
+    check(
+        done,
+        said == "ok",
+        false,
+        "Only the client that released a lock may repeat that release. Another client must get an error, even \
+         with the same token. (1.7)",
+    );
     desk.pass(20_000);
     desk.clean_up();
     let done = "alice releases again, 20,000 ms and a clean-up later";
@@ -66,7 +73,7 @@ fn the_last_release_may_be_repeated() {
             &done,
             desk.valid("door", theirs),
             true,
-            "a repeated release changes nothing",
+            "A repeated release must change nothing, so the new holder keeps the lock. (1.7)",
         );
         desk.pass(10_000);
     }
@@ -83,10 +90,13 @@ fn the_last_release_may_be_repeated() {
     desk.pass(299_999);
     desk.clean_up();
     check(
-        &format!("a release again, after 299,999 ms and {LOCK_COUNT} releases of other locks"),
+        &format!(
+            "a repeated release, 299,999 ms after the first one and after {LOCK_COUNT} releases of other locks"
+        ),
         desk.release("gate", "alice", token),
         "ok",
-        "it is remembered for max_lease_duration (1.7)",
+        "The service must remember the last release of each lock for at least `max_lease_duration`, so that the \
+         client can repeat it. (1.7)",
     );
 }
 
@@ -95,7 +105,8 @@ fn a_refusal_says_why() {
     let mut desk = Desk::open();
     let token = desk.acquire("door", "alice", 10_000);
     let other = desk.acquire("gate", "alice", 10_000);
-    let rule = "the error names what is wrong with the request";
+    let rule = "`release` and `renew` fail with `NotFound` for a lock that was never granted, `NotHolder` for another \
+         client's lock, `InvalidFencingToken` for a wrong token, and `Expired` for an expired lease. (1.7)";
     let releases = |desk: &mut Desk, done: &str, (lock, client, token), want: &str| {
         check(done, desk.release(lock, client, token), want, rule);
     };
@@ -135,7 +146,7 @@ fn a_refusal_says_why() {
         "whether alice's release is ok when her lease has expired and bob holds the lock",
         desk.release("door", "alice", token) == "ok",
         false,
-        "an expiry is not a release: the holder must learn that its work was not protected to the \
-         end",
+        "Releasing a lease that has expired must fail, so that the client learns that its work was not protected \
+         to the end. (1.7)",
     );
 }

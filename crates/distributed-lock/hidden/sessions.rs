@@ -13,22 +13,22 @@ fn the_end_of_a_session_releases_all_that_the_client_holds() {
         "end_session of alice",
         ended,
         "door, gate",
-        "end_session returns the ids of the locks that the client held",
+        "`end_session` releases all locks that the client holds, and returns their ids. (1.9)",
     );
     check(
         "the locks held after it",
         desk.held(),
         "attic of bob",
-        "other clients keep their locks",
+        "`end_session` releases all of this client's locks, and other clients keep theirs. (1.9)",
     );
     desk.acquire("door", "bob", 60_000);
     desk.pass(10_000);
     let events = desk.tick();
     check(
-        "tick at 10,000 ms, when the leases would end; alice has ended her session before, bob has not",
+        "the events of a tick at 10,000 ms, when the leases would end; alice has ended her session by then, and bob has not",
         events,
         "attic of bob expired",
-        "a released lock does not expire",
+        "A lock that `end_session` has released must not be reported as expired later. (1.9, 1.10)",
     );
     for lock in names(LOCK_COUNT) {
         desk.acquire(&lock, "carol", 1_000);
@@ -44,10 +44,12 @@ fn the_end_of_a_session_releases_all_that_the_client_holds() {
         ("end_session", service.end_session(&carol).len(), LOCK_COUNT),
     ] {
         check(
-            &format!("bob holds a lock and carol {LOCK_COUNT}: the length of {method}"),
+            &format!(
+                "the length of the result of {method}, when bob holds one lock and carol holds {LOCK_COUNT}"
+            ),
             count,
             expected,
-            "all that are held (1.8, 1.9)",
+            "The lists and `end_session` must include every lock that they apply to, however many are held. (1.8, 1.9)",
         );
     }
 }
@@ -60,7 +62,8 @@ fn the_end_of_a_session_does_not_hide_what_the_client_lost() {
     desk.acquire("kept", "alice", 10_000);
     desk.pass(1_000);
     desk.acquire("taken", "bob", 60_000);
-    let rule = "end_session does not release an expired lease, and its expiry is still reported";
+    let rule = "`end_session` releases only the locks that the client still holds. Its expired leases are not returned, \
+         and `tick` must still report them. (1.9)";
     check(
         "end_session of alice, who lost two of three locks",
         desk.end_session("alice"),

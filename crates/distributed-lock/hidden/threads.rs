@@ -57,7 +57,8 @@ fn of_many_threads_that_ask_at_once_one_gets_the_lock() {
             },
             winners.len(),
             1,
-            "exactly one thread gets the lock, even if all belong to one client",
+            "When several threads ask for a free lock at once, exactly one must get it, even if they all belong \
+             to the same client. (1.3)",
         );
         for (client, token) in winners {
             let released = lock(&service).release(&"door".to_string(), &client, token);
@@ -65,7 +66,7 @@ fn of_many_threads_that_ask_at_once_one_gets_the_lock() {
                 &in_setup("the winner releases the lock"),
                 format!("{released:?}"),
                 "Ok(())",
-                "the holder can release (1.7)",
+                "The holder can release its lock with the token of its grant. (1.7)",
             );
         }
     }
@@ -143,27 +144,27 @@ fn guards_on_many_threads_never_overlap() {
         "how often two guards were held at once",
         bench.overlaps.load(Ordering::SeqCst),
         0,
-        "at most one guard of a lock is held at any instant",
+        "At most one guard may hold a lock at any instant. (1.3)",
     );
     check(
         &no_progress("whether any of 240 requests got a guard after the first was dropped"),
         bench.grants.load(Ordering::SeqCst) > 1,
         true,
-        "a dropped guard releases its lock, so that other threads can get it",
+        "Dropping a guard must release its lock, so that other threads can acquire it. (1.5)",
     );
     check(
         &no_progress("how many locks are held when all guards are dropped"),
         lock(&bench.service).list_locks().len(),
         0,
-        "a guard releases its lock on whichever thread it is dropped",
+        "A guard must release its lock when it is dropped, on whichever thread that happens. (1.3, 1.5)",
     );
 
     // Alarms and calls of a guard need no mutex, so they meet requests.
     let guard = bench.first_guard();
     race(
-        "alarms and calls of a guard, beside requests,",
+        "running a guard's alarms and methods while the service handles requests",
         100,
-        "guards and alarms work on any thread (1.3)",
+        "Guards and alarms must work on any thread, even while another thread is using the service. (1.3)",
         move |thread, round| {
             if thread == 0 {
                 bench.clock.pass(ms(5_000));
