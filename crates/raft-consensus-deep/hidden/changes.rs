@@ -29,9 +29,11 @@ fn no_schedule_of_a_change_elects_two_leaders() {
     println!("{covered}; in {electing} of them a server can win an election");
     check(
         electing > 0,
-        &testbed::never_reached("the states of a change in which a server can win an election"),
+        &testbed::never_reached(
+            "the number of states during a change in which a server can win an election",
+        ),
         &electing,
-        "more than 0: the old members can at the beginning",
+        "more than 0, because the old members can still elect a leader when the change begins (1.10)",
     );
 }
 
@@ -113,7 +115,8 @@ fn a_configuration_goes_with_its_entry() {
             cluster.settle(members)?;
             Ok((during, cluster.node(1).member.members().clone()))
         }));
-        let rule = "a configuration counts as long as its entry is in the log, and then the one before it (1.10)";
+        let rule = "A member uses the last configuration in its log, even if it is not committed. If that entry \
+                    is overwritten, the member goes back to the configuration before it. (1.10)";
         let pending = Some(HashSet::from([1, 4, 5]));
         check_eq(
             "pending_config of a leader that has appended it",
@@ -162,7 +165,8 @@ fn a_new_leader_finishes_the_change() {
     }));
     let found = (members.current_config, members.joint_consensus);
     let action = "current_config and joint_consensus 1 s after the leader of a change to {2, 3, 4} has crashed, and another one was elected";
-    let rule = "the joint configuration is committed, and the final one follows (1.10)";
+    let rule = "A new leader must finish a change that an earlier leader began. Once the joint configuration is \
+                committed, it appends the final one. (1.10)";
     check_eq(action, found, (HashSet::from([2, 3, 4]), false), rule);
 }
 
@@ -181,9 +185,10 @@ fn a_removed_leader_leaves_once_the_others_can_do_without_it() {
     }));
     let action =
         "the role of server 1 while only one of the new members {2, 3} has the final configuration";
-    let rule = "it leads until that is committed, and does not count itself (1.10)";
+    let rule = "A leader that is not in the final configuration keeps leading until that configuration is \
+                committed, and does not count itself in the majority. (1.10)";
     check_eq(action, before, RaftState::Leader, rule);
-    let rule = "server 2 or 3 as the leader: server 1 leaves once the final configuration is committed (1.10)";
+    let rule = "server 2 or 3 as the leader, because server 1 must step down once the final configuration is committed (1.10)";
     check(
         roles[0] != RaftState::Leader && roles[1..].contains(&RaftState::Leader),
         "the roles of servers 1, 2 and 3 after the removal of server 1",
@@ -204,8 +209,7 @@ fn append_final(cluster: &mut Cluster) -> Result<(), Broken> {
             }
         }
     }
-    let message =
-        "the leader of a change got all answers for 1 s: expected the final configuration";
+    let message = "the leader of a change received all answers for 1 s, but did not append the final configuration (1.10)";
     Err((Rule::Progress, message.to_owned()))
 }
 
@@ -251,8 +255,8 @@ pub(super) fn deposed_leader_catches_up(rule: Rule) {
                 "entries"
             };
             panic!(
-                "only server 1 has {lost} commands and a change to {{1, 4, 5}}. The next leader replaces them by {by}, and \
-                 server 1 takes a snapshot and restarts: {message}"
+                "only server 1 has {lost} commands and a change to {{1, 4, 5}}. The next leader replaces them \
+                 with {by}, and server 1 takes a snapshot and restarts: {message}"
             );
         }
     }

@@ -18,7 +18,7 @@ pub(super) fn at_every_effect(
         effects > 0,
         "the number of effects in the history without a crash",
         &effects,
-        "some: the members elect a leader, and do what it is asked",
+        "more than 0, because the members must elect a leader and handle its requests",
     );
     for effect in 0..effects {
         let mut cluster = start();

@@ -35,13 +35,16 @@ fn a_vote_counts_only_in_its_term() {
         term,
         vote_granted: true,
     };
-    let rule = "another candidate may have the votes of this term (1.4)";
+    let rule = "A candidate counts only the votes of its current term. A member that voted for it in an earlier \
+                term may now vote for another candidate. (1.4)";
     candidate.handle_vote_response(2, &vote(1));
     let action = "the role of a candidate of term 2, in a cluster of 3, after a vote of term 1";
     check_eq(action, candidate.state, RaftState::Candidate, rule);
     candidate.handle_vote_response(2, &vote(2));
     check_eq(
-        &testbed::no_progress("its role after a vote of term 2"),
+        &testbed::no_progress(
+            "the role of a candidate of term 2, in a cluster of 3, after a vote of term 2",
+        ),
         candidate.state,
         RaftState::Leader,
         rule,
@@ -68,7 +71,8 @@ fn a_log_that_is_behind_gets_no_vote() {
         let action = format!(
             "vote_granted of a voter with 3 entries, the last one of term 4, for a candidate whose last index and term are {last:?}"
         );
-        let rule = "the later last term wins, then the longer log (1.4)";
+        let rule = "A member votes only for a candidate whose log is not behind its own. The later last term \
+                    wins, and if the terms are equal, the longer log wins. (1.4)";
         // To refuse a vote breaks no guarantee.
         let action = testbed::no_progress_if(granted, action);
         check_eq(&action, response.vote_granted, granted, rule);
@@ -106,17 +110,18 @@ fn a_refused_vote_does_not_put_off_an_election() {
         };
         let effects = member.receive(2, Message::RequestVote(request));
         let action = "a member with an entry is asked for its vote by a server without entries: vote_granted";
-        let rule = "a member compares its own log, as it is now (1.4)";
+        let rule = "A member must compare the candidate's log with its own current log, and refuse the vote if \
+                    the candidate's is behind. (1.4)";
         check_eq(action, granted(&effects).unwrap_or(false), false, rule);
     }
     let action = "the role of a member after 400 ms, in which a server without entries has asked it for its vote every 50 ms";
-    let rule =
-        "without a leader and a granted vote, its own election starts after 150 to 300 ms (1.3)";
+    let rule = "A member that hears from no leader and grants no vote starts an election after 150 to 300 ms. A refused \
+         vote does not restart that timeout. (1.3)";
     check_eq(action, member.state(), RaftState::Candidate, rule);
 
     member.receive(3, heartbeat(member.current_term(), 3));
-    let action = "its role after a message from the leader of its term";
-    let rule = "a candidate follows the leader of its term (1.4)";
+    let action = "the role of a candidate after a message from the leader of its term";
+    let rule = "A candidate that hears from the leader of its own term becomes a follower. (1.4)";
     check_eq(action, member.state(), RaftState::Follower, rule);
 }
 
@@ -149,7 +154,8 @@ fn the_leader_of_an_earlier_term_keeps_no_vote_back() {
     };
     let effects = member.receive(3, Message::RequestVote(request));
     let action = "a member hears from the leader of term 1, gets a refused vote of term 2, and is asked for its vote in term 2: vote_granted, if it answers";
-    let rule = "with a newer term, its leader is no longer known (1.12)";
+    let rule = "A member that adopts a newer term forgets the leader of the old term, so it must answer requests \
+                for votes again. (1.11, 1.12)";
     check_eq(action, granted(&effects), Some(true), rule);
 }
 
@@ -211,12 +217,12 @@ fn election_timeout(member: &mut RaftMember, since: &str, stale: Option<&Message
         member.tick();
         member.current_term() > term
     });
-    let action = format!("ticks until a member starts an election, {since}");
+    let action = format!("the number of ticks until a member starts an election, {since}");
     check(
         matches!(ticks, Some(15..=31)),
         &action,
         &ticks,
-        "150 to 300 ms (1.3)",
+        "15 to 31 ticks, because an election timeout is 150 to 300 ms and a tick is 10 ms (1.3)",
     );
     ticks
 }
@@ -233,7 +239,7 @@ fn an_election_starts_150_to_300_ms_after_the_last_leader_or_vote() {
         differ,
         "the election timeouts of two members",
         &timeouts[..2],
-        "different ones for members and terms (1.3)",
+        "timeouts that differ between members and from term to term (1.3)",
     );
     for term in 5..12 {
         for message in from_leader(term).into_iter().chain([vote_request(term, 2)]) {
@@ -276,7 +282,7 @@ fn a_member_follows_a_newer_term_and_refuses_an_older_one() {
         for message in messages {
             let mut member = member.clone();
             let action = format!(
-                "a {:?} of term {} gets {}: role, term, and effects of propose",
+                "a {:?} of term {} gets {}: its role, its term, and the number of effects that propose then returns",
                 member.state(),
                 member.current_term(),
                 label(message)
@@ -291,7 +297,8 @@ fn a_member_follows_a_newer_term_and_refuses_an_older_one() {
                 &action,
                 found,
                 (RaftState::Follower, term, 0),
-                "it follows a newer term, and the leader of its own (1.3, 1.4)",
+                "A member becomes a follower when it sees a newer term, or hears from the leader of its own \
+                 term. A follower accepts no commands. (1.3, 1.4)",
             );
         }
     }
@@ -309,7 +316,7 @@ fn a_member_follows_a_newer_term_and_refuses_an_older_one() {
             !effects.is_empty() && effects.iter().all(is_harmless),
             &action,
             &effects,
-            "a refusal of term 5 (1.5, 1.12)",
+            "only a refusal that carries term 5, because the request is from an older term (1.5, 1.12)",
         );
     }
 }

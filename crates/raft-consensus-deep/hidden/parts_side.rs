@@ -32,10 +32,11 @@ impl Side<Vote> for RaftElection {
                 view.equal(
                     "term and candidate_id of the request",
                     sent,
-                    "the next term (1.4)",
+                    "`start_election` moves to the next term, and asks for votes with that term and the member's own id. (1.4)",
                 );
                 let last = (request.last_log_index, request.last_log_term);
-                let rule = "what `set_last_log` was told last (1.4)";
+                let rule = "A candidate's request carries the index and term from the latest `set_last_log`, or \
+                            0 and 0 if there has been none. (1.4)";
                 view.equal("last_log_index and last_log_term", last, rule);
             }
             Vote::Request {
@@ -55,7 +56,8 @@ impl Side<Vote> for RaftElection {
                     last_log_index: last.0,
                     last_log_term: last.1,
                 });
-                let rule = "one vote in a term, for a log that is not behind (1.4)";
+                let rule = "A member votes at most once in a term. It refuses a candidate of an older term, and \
+                            one whose log is behind its own. (1.4)";
                 match is_repeated {
                     true => view.open("vote_granted"),
                     false => view.equal("vote_granted", response.vote_granted, rule),
@@ -63,7 +65,7 @@ impl Side<Vote> for RaftElection {
                 view.equal(
                     "the term of the answer",
                     response.term,
-                    "the term after the request (1.4)",
+                    "A response carries the term that the member has after it has handled the request. (1.4)",
                 );
             }
             Vote::Response {
@@ -79,21 +81,24 @@ impl Side<Vote> for RaftElection {
                 view.equal(
                     "handle_vote_response()",
                     wins,
-                    "whether this vote wins the election (1.4)",
+                    "`handle_vote_response` returns true only for the vote that completes a quorum in the \
+                     candidate's current term. (1.4)",
                 );
             }
         }
-        let rule = "a newer term makes a follower, and a quorum makes a leader (1.4)";
+        let rule = "A member becomes a candidate when it starts an election, a leader when a quorum has voted \
+                    for it, and a follower when it sees a newer term. (1.4)";
         view.equal("state", self.state, rule);
         view.equal(
             "current_term",
             self.current_term,
-            "the newest term that it has seen (1.4)",
+            "`current_term` is the newest term that the member has seen in a message or started itself. (1.4)",
         );
         view.equal(
             "voted_for",
             self.voted_for,
-            "only a newer term frees the vote (1.4)",
+            "`voted_for` holds the member's vote in the current term, and a candidate votes for itself. Only a \
+             newer term clears the vote. (1.4)",
         );
     }
 }
@@ -152,15 +157,18 @@ impl Storage {
             .term_at(previous)
             .is_some_and(|held| held != request.prev_log_term);
         let response = self.log.handle_append_entries(&request, self.term);
-        let rule = "entries fit behind an entry that both logs have (1.5)";
+        let rule = "A follower accepts entries if the request is not from an older term, and its log has an \
+                    entry of `prev_log_term` at `prev_log_index`. An entry in its snapshot always matches. (1.5, \
+                    1.7)";
         view.equal("success", response.success, rule);
         view.equal(
             "the term of the answer",
             response.term,
-            "`current_term` (1.5)",
+            "The response carries the `current_term` that was passed to `handle_append_entries`. (1.5)",
         );
         if response.success || term < self.term {
-            let rule = "the last index of the message, or nothing for an older term (1.5)";
+            let rule = "In a success, `match_index` is the index of the request's last entry. If the request is \
+                        from an older term, it is `None`. (1.5)";
             view.equal("match_index", response.match_index, rule);
         } else {
             let next = response.match_index;
@@ -171,7 +179,8 @@ impl Storage {
                 last.min(previous.saturating_sub(1))
             );
             let shown = if fits { allowed } else { format!("{next:?}") };
-            let rule = "smaller than prev_log_index, not after the end of the log, and not below commit_index (1.5)";
+            let rule = "A refusal names the next `prev_log_index` to try. It must be smaller than the refused \
+                        one, not beyond the end of the log, and not below `commit_index`. (1.5)";
             view.text("match_index of the refusal", shown, rule);
             self.has_removed_conflict = fits && conflicts && self.log.last_index() + 1 == previous;
         }
@@ -191,7 +200,7 @@ impl Side<Store> for Storage {
             Store::Append => {
                 self.term = self.term.max(6);
                 let index = self.log.append(self.term, b"own".to_vec());
-                view.equal("append()", index, "one more than the last index (1.5)");
+                view.equal("append()", index, "`append` returns the index of the new entry, which is the last index plus 1, even after a snapshot. (1.5)");
             }
             Store::Apply(count) => {
                 let applied = self.log.last_applied + count;
@@ -210,7 +219,7 @@ impl Side<Store> for Storage {
                 let kept = self.alone.snapshot.as_ref();
                 let kept = kept.map(|snapshot| snapshot.last_included_index);
                 let name = "the end of the snapshot that install_snapshot() has kept";
-                view.equal(name, kept, "the newer one stays (1.7)");
+                view.equal(name, kept, "`install_snapshot` keeps the newer of two snapshots, which is the one with the greater last index. (1.7)");
             }
             Store::Install { leader, index } => {
                 let snapshot = Snapshot {
@@ -221,8 +230,8 @@ impl Side<Store> for Storage {
                 // The message with the snapshot is of this term, and ends the older ones.
                 self.term = self.term.max(LEADERS[leader][LEADERS[leader].len() - 1]);
                 let installed = self.snapshots.install(snapshot, &mut self.log);
-                let rule =
-                    "only a snapshot with more than what is committed changes anything (1.7)";
+                let rule = "`install` accepts a snapshot, and returns true, only if it ends after `commit_index`. \
+                     Otherwise it changes nothing. (1.7)";
                 view.equal("install()", installed, rule);
             }
         }
@@ -230,9 +239,13 @@ impl Side<Store> for Storage {
         let entries = log.entries.iter().map(|entry| (entry.index, entry.term));
         let rule = match call {
             Store::Create => {
-                "all applied entries go, if there is at least one, and at least `threshold` (1.7)"
+                "`create_snapshot` removes all applied entries and no others, but only if there is at least one, \
+                 and at least `threshold` of them. (1.7)"
             }
-            _ => "only what conflicts is removed, and what a snapshot replaces (1.5, 1.7)",
+            _ => {
+                "A log drops entries only from the first conflict onward, or for an installed snapshot. The \
+                  entries after a snapshot stay only if the log has the snapshot's last entry. (1.5, 1.7)"
+            }
         };
         view.equal(
             "index and term of the entries",
@@ -240,13 +253,17 @@ impl Side<Store> for Storage {
             rule,
         );
         let known = (log.commit_index, log.last_applied);
-        let rule = "no further than the last index of the message (1.5), and they never fall (1.7)";
+        let rule = "`commit_index` follows `leader_commit`, but not beyond the request's last entry. Installing \
+                    a snapshot moves it and `last_applied` to the snapshot's end. Neither ever decreases. (1.5, \
+                    1.7)";
         view.equal("commit_index and last_applied", known, rule);
         let range = (log.first_index(), log.last_index());
-        let rule = "a snapshot moves the first index, and keeps the last one (1.7)";
+        let rule = "`first_index()` is the index right after the snapshot, or 1 without one. `last_index()` is \
+                    the index of the last entry, even if that entry is in the snapshot. (1.7)";
         view.equal("first_index() and last_index()", range, rule);
         let terms = (1..10).filter_map(|index| Some((index, log.term_at(index)?)));
-        let rule = "known for each entry, and for the last one in the snapshot (1.7)";
+        let rule = "`term_at` returns the term of every entry in the log and of the snapshot's last entry. For \
+                    any other index above 0, it returns `None`. (1.7)";
         view.equal(
             "the list of (index, term) that term_at() knows",
             Vec::from_iter(terms),
@@ -260,7 +277,8 @@ impl Side<Store> for Storage {
                 data,
             )
         });
-        let rule = "it ends at last_applied, and the newest one stays (1.7)";
+        let rule = "The manager keeps the newest snapshot that it has created or installed. A snapshot that it \
+                    creates ends at `last_applied`. (1.7)";
         view.equal(
             "the snapshot's last index, last term and data",
             snapshot,
@@ -275,7 +293,8 @@ fn sorted(ids: &HashSet<u64>) -> BTreeSet<u64> {
 
 impl Side<Change> for MembershipManager {
     fn apply(&mut self, call: &Change, view: &mut View) {
-        let starts = "one change at a time, to other members and not to none (1.9)";
+        let starts = "A change is accepted only if no other change is in progress, and the new set of members is \
+                      neither empty nor the same as the current one. (1.9)";
         match call {
             Change::Add(id) => {
                 let started = self.start_change(ConfigChange::AddServer(*id));
@@ -291,7 +310,8 @@ impl Side<Change> for MembershipManager {
             }
             Change::Commit => self.commit_change(),
             Change::Count { votes, matched } => {
-                let rule = "a majority of the members, and of the new ones too (1.9)";
+                let rule = "A quorum is a majority of `current_config` and, during a change, also a majority of \
+                            `pending_config`. `committed_index` is the last index that a quorum has. (1.9)";
                 let votes = votes.iter().copied().collect();
                 let name = format!(
                     "has_quorum() of the members {:?}",
@@ -306,7 +326,8 @@ impl Side<Change> for MembershipManager {
                 view.equal(name, self.committed_index(&matched), rule);
             }
         }
-        let rule = "a change keeps both sets until it is committed (1.9)";
+        let rule = "During a change, `joint_consensus` is true and `pending_config` holds the new members. \
+                    `commit_change` moves them to `current_config`, and ends the change. (1.9)";
         view.equal("current_config", sorted(&self.current_config), rule);
         view.equal(
             "pending_config",

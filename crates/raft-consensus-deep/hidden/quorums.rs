@@ -40,13 +40,15 @@ fn elections_agree_with_the_reference_and_need_a_majority_of_each_configuration(
         } else {
             ""
         };
-        let action =
-            format!("the servers 0..600 vote for server 0 in turn{change}: the vote that wins");
+        let action = format!(
+            "the servers 0..600 vote for server 0 in turn{change}: the server whose vote wins the election"
+        );
         check_eq(
             &action,
             winning,
             Some(last),
-            "a majority of each set (1.4, 1.9)",
+            "A candidate wins with the vote that completes a majority of the members. During a change, it needs \
+             a majority of both the old and the new members. (1.4, 1.9)",
         );
     }
     testbed::compare(
@@ -83,7 +85,8 @@ fn an_index_is_committed_when_both_majorities_have_it() {
         let action = format!(
             "committed_index() with the members {old:?}, the new members {new:?} and the confirmed indexes {matched:?}"
         );
-        let rule = "the last index that a majority of each set has (1.9)";
+        let rule = "`committed_index` is the last index that a majority of the members has. During a change, a \
+                    majority of the new members must have it too. (1.9)";
         check_eq(&action, members.committed_index(&confirmed), expected, rule);
     }
 }
@@ -103,7 +106,8 @@ fn nothing_is_decided_without_a_quorum() {
         let action = format!(
             "the role of a candidate in a cluster of {size} with the votes of {voters} members, which arrive twice"
         );
-        let rule = "only a majority elects (1.4)";
+        let rule = "A candidate needs the votes of more than half of the members. A vote counts once, however \
+                    often it arrives. (1.4)";
         check_eq(&action, candidate.state, RaftState::Candidate, rule);
     }
     // The first case is about unusual ids.
@@ -113,12 +117,13 @@ fn nothing_is_decided_without_a_quorum() {
         let index = members.committed_index(&matched.iter().copied().collect());
         let action =
             format!("committed_index() with {sets}, and the confirmed indexes {matched:?}");
-        let expected = format!("at most {most}: no quorum has a later index (1.9)");
+        let expected = format!("at most {most}, because no quorum has a later index (1.9)");
         check(index <= most, &action, &index, &expected);
         let ahead = matched.iter().filter(|it| it.1 > most);
         let votes = HashSet::from_iter(ahead.map(|it| it.0));
         let action = format!("has_quorum({votes:?}) with {sets}");
-        let rule = "a quorum is a majority of each set (1.9)";
+        let rule = "A quorum needs a majority of the current members and, during a change, also a majority of \
+                    the new members. (1.9)";
         check_eq(&action, members.has_quorum(&votes), false, rule);
     }
 }

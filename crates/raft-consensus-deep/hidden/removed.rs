@@ -28,7 +28,8 @@ fn a_removed_member_does_not_unseat_the_leader() {
         Ok((before, now(&cluster)))
     }));
     let action = "role and term of a leader after a removed member has started elections for 2 s";
-    let rule = "a server that has a leader ignores requests for votes (1.11)";
+    let rule = "A leader ignores requests for votes, and so does a follower that has just heard from it. This \
+                keeps a removed server from deposing the leader. (1.11)";
     check_eq(action, after, before, rule);
 }
 
@@ -45,7 +46,8 @@ fn one_change_at_a_time_and_only_at_the_leader() {
         ])
     }));
     let action = "which changes are taken: at a follower, to no members, to the same ones, to two of three, and a second one";
-    let rule = "one at a time, at the leader, to other members (1.9, 1.10)";
+    let rule = "Only the leader accepts a change, and only one at a time. The new set of members must be neither \
+                empty nor the same as the current one. (1.9, 1.10)";
     check_eq(action, taken, [false, false, false, true, false], rule);
     let mut cluster = story(led_by_1());
     for members in [&[1, 2][..], &[1, 2, 3], &[1], &[1, 4, 5]] {
@@ -56,7 +58,7 @@ fn one_change_at_a_time_and_only_at_the_leader() {
             "the members 1.5 s after one of several changes in a row",
             found,
             members.iter().collect(),
-            "the next change may begin once the last one is committed (1.10)",
+            "Once the previous change is committed, the leader must accept the next one and complete it. (1.10)",
         );
     }
 }
@@ -70,8 +72,10 @@ fn a_server_outside_the_cluster_starts_no_elections() {
         };
         Ok((outside(4, 72_000)?, outside(3, 200)? > 1))
     }));
-    let action = "the term of a server that was never a member after 12 minutes alone, and whether a member has a newer one after 2 s";
-    let rule = "only members of the last configuration start elections (1.11)";
+    let action = "the term of a server that was never a member, after 12 minutes without messages, and whether a \
+                  member has started an election after 2 s without messages";
+    let rule = "A server starts no elections if its last configuration is committed and does not contain it. A \
+                member that hears from no leader does start one. (1.3, 1.11)";
     check_eq(action, terms, (0, true), rule);
 }
 
@@ -89,7 +93,7 @@ fn a_follower_ignores_candidates_for_15_ticks_after_its_leader() {
         "the vote in term 9 of a follower that has just become a candidate",
         vote,
         Some(true),
-        "it no longer has a leader (1.12)",
+        "A member that starts an election forgets its old leader, so it must answer requests for votes again. (1.11, 1.12)",
     );
     for message in from_leader(5) {
         for (ticks, expected) in [(0, false), (14, false), (15, true), (32, true)] {
@@ -107,7 +111,8 @@ fn a_follower_ignores_candidates_for_15_ticks_after_its_leader() {
                 &action,
                 found,
                 (expected, expected),
-                "requests are ignored for fewer than 15 ticks (1.11)",
+                "A follower ignores requests for votes if it heard from its leader fewer than 15 ticks ago. \
+                 After that, it handles them, even from a server that it does not know. (1.11)",
             );
         }
     }

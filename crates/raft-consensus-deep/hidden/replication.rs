@@ -45,9 +45,9 @@ fn an_entry_of_an_older_term_is_not_committed_by_count() {
         cluster.inject(3, 2, answer)?;
         Ok(cluster.node(2).machine.len())
     }));
-    let action =
-        "commands that a new leader applies when a majority has an entry of the term before";
-    let rule = "another leader can still overwrite it (1.5)";
+    let action = "the number of commands that a new leader applies when a majority has only an entry of the previous term";
+    let rule = "A leader must not commit an entry of an older term just because a majority has it, since another \
+                leader can still overwrite it. (1.5)";
     check_eq(action, applied, 0, rule);
 }
 
@@ -57,8 +57,10 @@ fn a_new_leader_commits_older_entries_with_one_of_its_own() {
         cluster.settle(&[2, 3])?;
         Ok(cluster.node(2).machine.len())
     }));
-    let action = "commands of the leader before it that a new leader has applied after 300 ms";
-    let rule = "it begins its term with an entry of its own (1.5)";
+    let action =
+        "the number of the previous leader's commands that a new leader has applied after 300 ms";
+    let rule = "A new leader appends an empty entry of its own term. Committing that entry also commits the \
+                older entries before it. (1.5)";
     check_eq(action, applied, 1, rule);
 }
 
@@ -89,9 +91,11 @@ fn only_answers_of_its_own_term_count_for_a_leader() {
         (0..12).try_for_each(|_| cluster.tick(&[1, 4]))?;
         Ok(cluster.node(1).machine.len())
     };
-    let action = "server 1 of 5 leads again, and proposes a command with index 4. Server 4 has confirmed it, and server 2 \
-                  confirmed index 4 only in the earlier term: commands that server 1 applies";
-    let rule = "what was confirmed in an earlier term may have been replaced (1.5)";
+    let action = "server 1 of 5 leads again, and proposes a command with index 4. Server 4 has confirmed it, and \
+                  server 2 confirmed index 4 only in the earlier term. The number of commands that server 1 \
+                  applies";
+    let rule = "A leader counts only confirmations from its current term, because an entry that was confirmed in \
+                an earlier term may have been replaced since. (1.5)";
     check_eq(action, story(play()), 0, rule);
 }
 
@@ -102,8 +106,9 @@ fn entries_of_an_old_leader_are_neither_applied_nor_confirmed() {
     let applied = applied.filter(|effect| matches!(effect, Effect::Apply { .. }));
     let history = "server 1 has the entries 2 and 3 of an old leader. The new one has committed other entries up to \
                    index 3, and sends a message without entries, with prev_log_index 1";
-    let rule = "the message says nothing about later entries (1.5)";
-    let action = format!("{history}: commands that server 1 applies");
+    let rule = "A follower confirms and commits only up to the last index of the request, because its later \
+                entries may be left over from an old leader. (1.5)";
+    let action = format!("{history}. The number of commands that server 1 applies");
     check_eq(&action, applied.count(), 0, rule);
     let confirmed = effects.iter().find_map(|effect| match effect {
         Effect::Send {
@@ -112,8 +117,8 @@ fn entries_of_an_old_leader_are_neither_applied_nor_confirmed() {
         } if response.success => response.match_index,
         _ => None,
     });
-    let action = format!("{history}: match_index of the answer");
-    let expected = format!("Some(1): {rule}");
+    let action = format!("{history}. The match_index of the answer");
+    let expected = format!("Some(1). {rule}");
     check(confirmed <= Some(1), &action, &confirmed, &expected);
 }
 
@@ -165,18 +170,18 @@ fn commands_are_applied_as_they_were_proposed() {
         });
         let applied = Vec::from_iter(applied);
         let action = format!(
-            "a member alone leads, and a command of {} bytes is proposed",
+            "a command of {} bytes is proposed to the leader of a cluster of one",
             command.len()
         );
-        let rule = "each committed command once, as it was proposed (1.3)";
+        let rule = "A member must apply each committed command exactly once, with the same bytes that were proposed. (1.3)";
         check(
             !applied.is_empty(),
             &testbed::no_progress(&action),
             &applied,
-            "an applied command (1.3)",
+            "an `Apply` effect, because a leader without other members commits a command on its own (1.3)",
         );
         check_eq(
-            &format!("{action}: commands that it applies"),
+            &format!("{action}: the number of commands that it applies"),
             applied.len(),
             1,
             rule,
@@ -236,8 +241,8 @@ pub(super) fn replicate_long_log() -> Result<(), Broken> {
         let applied = cluster.node(3).machine.len() as u64;
         if applied + 1 < last {
             let message = format!(
-                "a follower has {last} committed entries. Commands that it applies {when} a restart: got {applied}, \
-                 expected all (1.7)"
+                "a follower has {last} committed entries. The number of commands that it applies {when} a \
+                 restart: got {applied}, expected all of them (1.7)"
             );
             return Err((Rule::Commands, testbed::no_progress(message)));
         }
@@ -275,13 +280,14 @@ fn a_leader_sends_to_every_member_every_50_ms() {
             }
             for (id, last) in last.iter().enumerate().skip(2) {
                 let action = format!(
-                    "ticks in a row in which a leader of five sends nothing to server {id}"
+                    "the number of ticks in a row in which a leader of five sends nothing to server {id}"
                 );
                 check(
                     tick - last < 5,
                     &action,
                     &(tick - last),
-                    "at most 4, even if it is busy or gets no answer (1.3)",
+                    "at most 4. A leader must send something to every member at least every 50 ms, even if it is \
+                     busy or gets no answer. (1.3)",
                 );
             }
             if is_busy && tick < 40 {

@@ -90,8 +90,9 @@ impl History {
         }
         self.mark = Some(*step);
         let message = format!(
-            "current_config and pending_config of server {id}, whose log ends with entry {index} of term {term}: got \
-             {found:?}, expected {expected:?}, as before with this log: their quorums can elect two leaders (1.10)"
+            "current_config and pending_config of server {id}, whose log ends with entry {index} of term {term}: \
+             got {found:?}, expected {expected:?}, which an identical log gave earlier. Equal logs must give the \
+             same configuration, or their quorums could elect two leaders. (1.10)"
         );
         Err((Rule::Leaders, message))
     }
@@ -173,7 +174,8 @@ impl History {
             _ => return Ok(()),
         };
         let message = format!(
-            "in term {}, server {id} has {found}: expected the disk to keep what the server has said (1.6)",
+            "in term {}, server {id} has {found}. A server's disk must keep every vote and every entry that the \
+             server has confirmed. (1.6)",
             key.1
         );
         Err((Rule::Disks, message))

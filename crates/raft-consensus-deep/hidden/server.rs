@@ -139,7 +139,8 @@ impl Server {
             Effect::Send { to, message } => {
                 if let Some(missing) = not_on_disk(&self.disk, to, &message) {
                     let message = format!(
-                        "server {id} sends {} to server {to}, but {missing}: expected the write before the message (1.6)",
+                        "server {id} sends {} to server {to}, but {missing}. The `Write` must come before the \
+                         message that depends on it. (1.6)",
                         label(&message)
                     );
                     return Err((Rule::Disks, message));
@@ -164,7 +165,8 @@ impl Server {
                 let before = std::mem::replace(&mut self.machine, machine(&data)).len();
                 if self.machine.len() < before {
                     let message = format!(
-                        "server {id} has applied {before} commands, and loads a snapshot with {}: expected no step back (1.7)",
+                        "server {id} has applied {before} commands, and then loads a snapshot with only {}. A \
+                         snapshot must never undo commands that were already applied. (1.7)",
                         self.machine.len()
                     );
                     return Err((Rule::Commands, message));
@@ -188,8 +190,9 @@ impl Server {
             _ => return Ok(()),
         };
         let message = format!(
-            "server {id}, whose last term and index are {own:?}, {verb} for a log that ends with {end:?}: expected no \
-             vote for a log that is behind (1.4)"
+            "server {id}, whose last term and index are {own:?}, {verb} for a log that ends with {end:?}. A \
+             voter must refuse a log that is behind its own, and a candidate must report where its log really \
+             ends. (1.4)"
         );
         Err((Rule::Commands, message))
     }

@@ -41,11 +41,13 @@ fn a_snapshot_at_any_point_and_the_rest_of_the_log_are_the_whole_log() {
         let action = format!(
             "the commands of a member that took a snapshot after {point} of {COMMANDS}, and then restarted"
         );
-        let rule = "the snapshot and the entries after it hold each command once (1.7)";
+        let rule = "After a restart, the snapshot and the entries after it must together give every command \
+                    exactly once, in order. (1.7)";
         match replay(point) {
             Ok(machine) => check_eq(&action, machine, expected.clone(), rule),
             Err((_, message)) => panic!(
-                "a member alone takes a snapshot after {point} of {COMMANDS} commands, and restarts after the last one: {message}"
+                "the only member of a cluster takes a snapshot after {point} of {COMMANDS} commands, and \
+                 restarts after the last one: {message}"
             ),
         }
     }
@@ -68,7 +70,8 @@ fn entries_stay_behind_an_installed_snapshot_only_if_they_continue_it() {
         let action = format!(
             "the number of entries in a log with 4 entries of term 1, after a snapshot up to index 2, whose last entry is of term {term}"
         );
-        let rule = "they stay if the log has the snapshot's last entry, else another leader wrote them (1.7)";
+        let rule = "The entries after an installed snapshot stay if the log has the snapshot's last entry, with \
+                    the same term. Otherwise all entries are removed. (1.7)";
         check_eq(&action, log.entries.len(), stay, rule);
     }
 }
@@ -99,7 +102,8 @@ fn a_voter_without_entries_compares_the_end_of_its_snapshot() {
             "vote_granted of a voter whose log is a snapshot up to index 6, for a candidate with {last_log_index} entries \
              of the same last term"
         );
-        let rule = "the log ends where the snapshot does (1.7)";
+        let rule = "A log with no entries after its snapshot ends at the snapshot's last index and term. Voters \
+                    and candidates must use these in an election. (1.7)";
         let action = testbed::no_progress_if(expected, action);
         check_eq(&action, granted(&effects), Some(expected), rule);
     }
@@ -117,7 +121,8 @@ fn a_candidate_without_entries_shows_the_end_of_its_snapshot() {
         _ => None,
     });
     let action = "last_log_index and last_log_term of a candidate whose log is a snapshot up to index 6, of term 2";
-    let rule = "the log ends where the snapshot does (1.7)";
+    let rule = "A log with no entries after its snapshot ends at the snapshot's last index and term. Voters and \
+                candidates must use these in an election. (1.7)";
     check_eq(action, ends.next(), Some((6, 2)), rule);
 }
 
@@ -133,7 +138,8 @@ fn a_snapshot_is_taken_whenever_last_applied_has_grown() {
             &action,
             taken,
             [true, false],
-            "`last_applied` also passes entries without a command (1.8)",
+            "`take_snapshot` makes a snapshot only if `last_applied` has grown since the previous one. An entry \
+             without a command also advances `last_applied`. (1.8)",
         );
     }
 }

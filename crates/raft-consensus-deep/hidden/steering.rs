@@ -104,8 +104,8 @@ impl Cluster {
             return Ok(());
         }
         let message = format!(
-            "server {id} leads term {term}, and commits index {index}. Servers with an entry of that term there: got {:?}, \
-             expected a quorum of {members:?} (1.5)",
+            "server {id} leads term {term}, and commits index {index}. The servers that have an entry of that \
+             term at that index on disk: got {:?}, expected a quorum of {members:?} (1.5)",
             Vec::from_iter(self.world.ids().filter(|id| has_it(*id)))
         );
         Err((Rule::Commands, message))

@@ -153,10 +153,10 @@ pub(super) fn all_keep(test: &str, rule: Rule, weather: Weather, runs: usize) {
     testbed::check(
         applied > 0,
         &testbed::never_reached(format!(
-            "the commands that are applied in {runs} random histories"
+            "the number of commands that are applied in {runs} random histories"
         )),
         &applied,
-        "more than 0: most of them have a leader for some time",
+        "more than 0, because most histories have a leader for some time",
     );
 }
 

@@ -87,7 +87,7 @@ fn a_snapshot_of_entries_that_a_member_has_brings_their_commands() {
         is_loaded,
         "the effects of a new snapshot with empty data",
         &effects,
-        "a Load: the state may be empty (1.7)",
+        "a `Load` effect, because empty data is a valid state too (1.7)",
     );
     let mut cluster = story(far_behind());
     let late = whole_log(&cluster, cluster.node(1).disk.entries.clone());
@@ -129,7 +129,8 @@ fn a_member_confirms_a_snapshot_that_it_has_already() {
     let action = format!(
         "success and match_index of a member that has applied {end} entries, and gets a snapshot of them"
     );
-    let rule = "otherwise the leader sends it again and again (1.8)";
+    let rule = "A member must confirm a snapshot with its last index, even if it already has those entries. \
+                Otherwise the leader keeps sending the snapshot. (1.8)";
     check_eq(&action, answer, Some((true, Some(end))), rule);
 }
 
@@ -155,19 +156,20 @@ fn a_leader_sends_the_snapshot_only_in_place_of_entries_that_it_lacks() {
     let (sent, machine) = story(played);
     check(
         sent[0] > 0,
-        "snapshots for a member without a log, after the leader has replaced 5 commands by one",
+        "the number of snapshots sent to a member with an empty log, after the leader has replaced 5 commands with a snapshot",
         &sent[0],
-        "at least 1 (1.8)",
+        "at least 1, because the leader no longer has the entries that this member needs (1.8)",
     );
-    let rule = "the entries after the snapshot are there (1.8)";
+    let rule = "A leader sends its snapshot only while a member needs entries that the snapshot has replaced. \
+                After that, it sends the later commands as ordinary entries. (1.8)";
     check_eq(
-        "snapshots for the same member with the next command",
+        "the number of further snapshots sent to a member that has installed the snapshot, when the next command is proposed",
         sent[1],
         0,
         rule,
     );
     check_eq(
-        "the commands that it has then",
+        "the commands that a member has applied after a snapshot of 5 commands and one more command",
         machine,
         (1..=6).collect(),
         rule,
@@ -187,7 +189,8 @@ fn a_snapshot_holds_the_configuration_at_its_end() {
         Ok((snapshot, sent, cluster.node(1).member.members().clone()))
     });
     let (snapshot, sent, restarted) = story(played);
-    let rule = "the configuration after the last applied entry (1.8)";
+    let rule = "A snapshot carries the configuration that was in effect at its last entry, and not a later one \
+                that may still be overwritten. (1.8)";
     let expected = (HashSet::from([1, 2, 3]), false);
     for (members, place) in [(snapshot, "on disk"), (sent, "in its message")] {
         let action = format!(
@@ -196,7 +199,7 @@ fn a_snapshot_holds_the_configuration_at_its_end() {
         let found = (members.current_config, members.joint_consensus);
         check_eq(&action, found, expected.clone(), rule);
     }
-    let rule = "the last configuration in the log counts, also after a restart (1.10)";
+    let rule = "A member uses the last configuration in its log, committed or not, even after a restart. (1.10)";
     let expected = Some(HashSet::from([1, 2]));
     check_eq(
         "the new members after the leader's restart",
@@ -221,7 +224,8 @@ fn an_installed_snapshot_brings_its_configuration() {
     let members = story(played);
     let action = "the members that server 3 knows after a snapshot, which has replaced the entry that added server 4, \
                   before and after a restart";
-    let rule = "the configuration at the end of the snapshot (1.8)";
+    let rule = "A member that installs a snapshot must adopt the configuration that comes with it, and write \
+                that configuration to disk. (1.8)";
     let expected = HashSet::from([1, 2, 3, 4]);
     check_eq(action, members, [expected.clone(), expected], rule);
 
@@ -233,7 +237,8 @@ fn an_installed_snapshot_brings_its_configuration() {
         members.iter().all(holds_founders),
         action,
         &members,
-        "the servers 1, 2 and 3: they are the configuration at the end of that snapshot (1.8)",
+        "a set that includes the servers 1, 2 and 3. If a snapshot names no members, the receiver keeps its own \
+         first configuration. (1.8)",
     );
 }
 
@@ -291,8 +296,8 @@ fn a_configuration_after_an_installed_snapshot_counts() {
     });
     let action = "server 3 gets entries, the last one with the new members {1, 2}, and then a snapshot of those before it: \
                   pending_config after each message";
-    let rule =
-        "the last configuration in the log counts (1.10), and entries after a snapshot stay (1.7)";
+    let rule = "A member uses the last configuration in its log. Entries that continue a snapshot stay in the log, so a \
+         configuration among them still counts. (1.7, 1.10)";
     check_eq(
         action,
         story(played),
