@@ -51,7 +51,7 @@ async fn unacknowledged_messages_come_again(broker: Broker) {
     take_all_of(
         &mut successor,
         &["1", "2"],
-        "a worker took 0 to 3, acknowledged only 0 and 3, and was dropped (1.9)",
+        "A worker took messages 0 to 3, acknowledged only 0 and 3, and was dropped. The others must be delivered again. (1.9)",
     )
     .await;
 }
@@ -90,7 +90,7 @@ async fn on_redis_unacknowledged_messages_come_again() {
             }
         };
         soon(
-            "a worker's own message again after CLAIM_AFTER, while new ones keep coming (1.9)",
+            "a worker's own unacknowledged message to be redelivered after CLAIM_AFTER, while new messages keep arriving (1.9)",
             again,
         )
         .await;
@@ -110,10 +110,10 @@ async fn acknowledged_messages_do_not_come_again() {
             .await,
         );
         check_eq(
-            "next after a failed worker has acknowledged 2, 1, 1 again and 0",
+            "`next` after a failed worker has acknowledged 2, 1, 1 again and 0",
             message.as_str(),
             "3",
-            "acknowledged messages do not come again (1.9)",
+            "A message that was acknowledged must not be delivered again. (1.9)",
         );
     }
 }
@@ -149,10 +149,12 @@ async fn an_ack_from_before_a_restart_removes_no_other_message() {
     })
     .await;
     check_eq(
-        "messages in the queue after 1 was acknowledged, 2 with its deliveries from before and after a restart, and 3 never",
+        "the number of messages in the queue, after 1 was acknowledged, 2 was acknowledged for its deliveries \
+         before and after a restart, and 3 was not",
         broker.ready().min(1),
         1,
-        "message 3 is stored until it is acknowledged (1.9)",
+        "Message 3 must stay in the queue until it is acknowledged. An `ack` from before a reconnection must not \
+         acknowledge a different message. (1.9)",
     );
 }
 
@@ -163,19 +165,19 @@ async fn an_entry_is_claimed_when_it_is_idle_for_long_enough_and_not_before() {
     let mut slow = worker(&queue, "a", Guarantee::AtLeastOnce).await;
     publish(&queue, &["1"]).await;
     check_eq(
-        "redelivered of a new entry",
+        "`redelivered` of a new entry",
         take(&mut slow, "the entry").await.redelivered,
         false,
-        "it comes for the first time",
+        "A message that is delivered for the first time must not be marked as `redelivered`. (1.9)",
     );
     broker.advance(IDLE_LIMIT - Duration::from_millis(1));
     let mut other = worker(&queue, "b", Guarantee::AtLeastOnce).await;
     let early = payload_of(other.next(MOMENT).await);
     check(
         matches!(early, Ok(None)),
-        "next of another worker just before CLAIM_AFTER",
+        "`next` of another worker just before CLAIM_AFTER",
         &early,
-        "Ok(None): the entry still belongs to the first worker (1.9)",
+        "Ok(None). A worker may claim an entry only after it has been pending for `CLAIM_AFTER`. (1.9)",
     );
     // The entry becomes due while a long `next` is waiting already.
     broker.hold("XREADGROUP");
@@ -191,10 +193,11 @@ async fn an_entry_is_claimed_when_it_is_idle_for_long_enough_and_not_before() {
         .unwrap_or(Ok(None))
         .map(|next| next.map(|message| (text(&message), message.redelivered)));
     check_ok(
-        "payload and `redelivered` from a `next` during which the entry becomes idle for CLAIM_AFTER",
+        "the payload and `redelivered` from a `next` that is already waiting when the entry has been pending for CLAIM_AFTER",
         claimed,
         Some(("1".into(), true)),
-        "it looks for idle entries at least once a second (1.9)",
+        "While it waits, `next` must look at least once a second for entries to claim, and mark a claimed entry \
+         as `redelivered`. (1.9)",
     );
 }
 
@@ -214,7 +217,8 @@ async fn idle_entries_behind_thousands_of_others_are_claimed() {
     take_all_of(
         &mut worker,
         &idle,
-        "it is pending for CLAIM_AFTER, behind 4,200 pending entries that are younger (1.9)",
+        "It has been pending for `CLAIM_AFTER`, so `next` must claim it, even though 4,200 younger pending \
+         entries come before it. (1.9)",
     )
     .await;
 }
@@ -232,6 +236,6 @@ async fn nats_does_not_promise_at_least_once() {
         subscribed.is_err(),
         "subscribe with AtLeastOnce",
         &subscribed,
-        "an error: NATS stores nothing, so no message would come again (1.8, 1.9)",
+        "an error. NATS stores nothing, so it cannot deliver a message again. (1.8, 1.9)",
     );
 }

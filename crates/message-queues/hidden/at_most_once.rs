@@ -13,7 +13,7 @@ use super::waits::{LIMIT, MOMENT, publish_until_taken, soon, take, try_take, unt
 use super::{check, check_eq};
 use crate::{FutureProducer, Guarantee, Message, MessageQueue, QueueError};
 
-const RULE: &str = "with AtMostOnce no message is returned twice (1.10)";
+const RULE: &str = "With `AtMostOnce`, `next` must never return the same message twice. (1.10)";
 
 #[tokio::test]
 async fn the_message_of_a_failed_worker_does_not_come_again() {
@@ -27,7 +27,7 @@ async fn the_message_of_a_failed_worker_does_not_come_again() {
         let mut second = worker(&queue, "b", Guarantee::AtMostOnce).await;
         let message = publish_until_taken(&queue, "new", &mut second).await;
         check_eq(
-            "next of the successor of a failed worker",
+            "`next` of the worker that replaces a failed one",
             text(&message).as_str(),
             "new",
             RULE,
@@ -47,7 +47,8 @@ async fn next_acknowledges_and_a_further_ack_does_nothing() {
                 "the next payload",
                 text(&message),
                 payload,
-                "without a failure nothing is lost",
+                "As long as nothing fails, `AtMostOnce` must deliver every message in order, whether or not the \
+                 subscriber calls `ack`. (1.10)",
             );
             if position % 10 == 0 {
                 ack(&mut worker, &message).await;
@@ -73,7 +74,7 @@ fn check_not_twice(first: &Result<Option<Message>, QueueError>, second: &Message
         !(matches!(first, Ok(Some(message)) if is_old(message)) && is_old(second)),
         &format!("`next` after an earlier `next` has returned \"old\", and {between}"),
         &text(second),
-        &format!("another message: {RULE}"),
+        &format!("a different message. {RULE}"),
     );
 }
 
@@ -138,10 +139,10 @@ async fn a_skipped_message_does_not_end_the_wait() {
     };
     let (next, ()) = tokio::join!(second.next(LIMIT), later);
     check_ok(
-        "next while \"old\" is redelivered and \"new\" is published",
+        "`next` while \"old\" is redelivered and \"new\" is published",
         payload_of(next),
         Some("new".into()),
-        "it skips the first and goes on waiting (1.10)",
+        "With `AtMostOnce`, `next` must acknowledge and skip a redelivered message, and then keep waiting for a new one. (1.10)",
     );
     let Broker::Redis(redis) = &broker else {
         unreachable!()
@@ -172,13 +173,13 @@ async fn a_skipped_message_does_not_end_the_wait() {
                 next.is_err(),
                 "`next` when Redis crashes before its XACK",
                 &next,
-                "the error (1.10)",
+                "an error. With `AtMostOnce`, `next` may return a message only after it has acknowledged it. (1.10)",
             );
         } else if !matches!(next, Ok(Some(_))) {
             take(
                 &mut second,
                 &format!(
-                    "the entry whose {command} took longer than `wait`: nothing has failed (1.8)"
+                    "the entry whose {command} took longer than `wait`. Nothing has failed, so the entry must not be lost. (1.8)"
                 ),
             )
             .await;

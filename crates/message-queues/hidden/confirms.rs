@@ -17,7 +17,7 @@ async fn is_refused(queue: &MessageQueue, message: &Message, action: &str) {
         published.is_err(),
         action,
         &published,
-        "an error: the broker does not have the message (1.7)",
+        "an error. `publish` may return `Ok` only if the broker has stored the message. (1.7)",
     );
 }
 
@@ -36,7 +36,7 @@ async fn crash_before_the_answer<P: Protocol>(broker: &MockBroker<P>, queue: &Me
         published.is_err(),
         "publish to a broker that crashes before it answers",
         &published,
-        "an error: only an answer shows that the message is stored (1.7)",
+        "an error. `publish` may return `Ok` only after the broker has confirmed the message. (1.7)",
     );
 }
 
@@ -53,7 +53,7 @@ async fn never_answer<P: Protocol>(broker: &MockBroker<P>, queue: &MessageQueue)
         !matches!(published, Some(Ok(()))),
         "publish that the broker never answers",
         &published,
-        "an error: only an answer shows that the message is stored (1.7)",
+        "an error. `publish` may return `Ok` only after the broker has confirmed the message. (1.7)",
     );
 }
 
@@ -127,14 +127,15 @@ async fn among_simultaneous_publishes_none_without_a_queue_is_ok() {
             .count()
     };
     check_eq(
-        "publishes without a queue that returned Ok, among 90 at once",
+        "the number of publishes that returned Ok although they reached no queue, out of 90 simultaneous ones",
         confirmed("unbound"),
         0,
-        "they are not stored (1.7)",
+        "A message that reaches no queue is not stored, so its publish must return an error, even while other \
+         publishes are in flight. (1.7)",
     );
     check(
         confirmed("jobs") > 0,
-        "publishes with a queue that returned Ok, among 90 at once",
+        "the number of publishes that reached a queue and returned Ok, out of 90 simultaneous ones",
         &0,
         "some",
     );
@@ -148,10 +149,11 @@ async fn confirmed_messages_survive_a_crash_of_rabbitmq() {
     publish(&queue, &["1", "", &"x".repeat(200_000)]).await;
     broker.crash();
     check_eq(
-        "messages on the broker's disk after three publishes",
+        "the number of messages on the broker's disk after three publishes and a crash",
         broker.ready(),
         3,
-        "queues are durable, messages persistent and kept until they are acknowledged",
+        "Queues must be durable and messages persistent, so that a confirmed message survives a crash until it \
+         is acknowledged. (1.5, 1.7)",
     );
 }
 
@@ -174,7 +176,7 @@ async fn a_publish_that_rabbitmq_does_not_answer_is_an_error() {
         }
         tokio::time::resume();
         let unbound = Message::new("unbound", Vec::new());
-        let action = "publish without a queue, while the confirmations of seven that have timed out come late";
+        let action = "publish to a topic without a queue, while the confirmations of seven timed-out publishes arrive late";
         tokio::join!(is_refused(&queue, &unbound, action), async {
             sleep(MOMENT).await;
             broker.restart();
@@ -198,7 +200,7 @@ async fn a_publish_that_redis_refuses_or_does_not_answer_is_an_error() {
         "the entries of the stream",
         broker.values("jobs"),
         vec!["answered".into()],
-        "a confirmed message is stored",
+        "If `publish` returns `Ok`, the message must be stored in the stream. (1.7)",
     );
 
     let broker = MockBroker::start();
@@ -219,7 +221,7 @@ async fn a_publish_that_redis_refuses_or_does_not_answer_is_an_error() {
         "the length of a stream of 12,001 entries after one message was published twice",
         broker.values("jobs").len(),
         12_003,
-        "each stays stored (1.7)",
+        "Every publish that returns `Ok` must add an entry, and must not remove older entries from the stream. (1.7)",
     );
     never_answer(&broker, &queue).await;
 }

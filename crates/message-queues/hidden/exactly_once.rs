@@ -38,13 +38,14 @@ async fn each_input_has_one_output_in_each_group() {
             },
             forwarded,
             expected,
-            "only the first finds it pending",
+            "`forward` returns `true` only if its input is still pending, so the first call returns `true` and \
+             the second `false`. (1.11)",
         );
         check_eq(
-            "pending inputs after forward",
+            "the number of pending inputs after forward",
             broker.pending("jobs"),
             0,
-            "forward acknowledges its input",
+            "`forward` must acknowledge its input. (1.11)",
         );
     }
     let listener = queue
@@ -61,7 +62,7 @@ async fn each_input_has_one_output_in_each_group() {
         "forward of the same entry in another group",
         listener.forward(&copy, &output("audit")).await,
         true,
-        "groups are independent",
+        "Each group has its own pending entries, so each group can forward the same entry once. (1.11)",
     );
     publish(&queue, &["open", "acknowledged", "next"]).await;
     take(&mut first, "a job that stays pending").await;
@@ -74,13 +75,13 @@ async fn each_input_has_one_output_in_each_group() {
         "forward after ack",
         first.forward(&done, &output("late")).await,
         false,
-        "the input is not pending",
+        "An input that has been acknowledged is no longer pending, so `forward` must do nothing and return `false`. (1.11)",
     );
     check_ok(
         "forward of a further input",
         first.forward(&next, &output("next")).await,
         true,
-        "it is pending",
+        "The input is still pending, so `forward` must publish the output and return `true`. (1.11)",
     );
     let mail = queue
         .subscribe(
@@ -99,13 +100,14 @@ async fn each_input_has_one_output_in_each_group() {
         "the payload of the first output at a subscriber",
         &read.payload[..],
         b"first",
-        "an output is a message like any other",
+        "`forward` must publish its output in the same form as `publish`, so that subscribers can read it. (1.11)",
     );
     check_eq(
         "all outputs",
         broker.values("mail").join(" ").as_str(),
         "first audit next",
-        "one for each forward that returned true",
+        "Each `forward` that returns `true` must publish exactly one output, and one that returns `false` must \
+         publish nothing. (1.11)",
     );
 
     for _ in 0..12_000 {
@@ -124,27 +126,27 @@ async fn each_input_has_one_output_in_each_group() {
             "forward to its own topic, behind 140 pending inputs",
             forwarded,
             true,
-            "it is pending (1.11)",
+            "The input is still pending, so `forward` must publish the output and return `true`. (1.11)",
         );
         last = take(&mut first, "the output").await;
         check_eq(
             "the payload of the output",
             &last.payload,
             &payload,
-            "it is unchanged (1.8)",
+            "A payload must arrive unchanged, even if it is empty or not valid UTF-8. (1.8)",
         );
     }
     check_ok(
         "forward to a long stream",
         first.forward(&last, &output("")).await,
         true,
-        "it is pending (1.11)",
+        "The input is still pending, so `forward` must publish the output and return `true`. (1.11)",
     );
     check_eq(
-        "its length, 12,003 before",
+        "the length of that stream, which was 12,003 before the forward",
         broker.values("mail").len(),
         12_004,
-        "each output stays stored (1.7)",
+        "`forward` must add its output to the stream without removing older entries. (1.7)",
     );
 }
 
@@ -173,9 +175,10 @@ async fn of_two_workers_with_the_same_input_one_publishes() {
         "the outputs after two simultaneous forwards",
         [broker.values("mail"), broker.values("other")].concat(),
         vec!["fast".into()],
-        "an input has one output",
+        "When two workers forward the same input at the same time, only one output may be published. (1.11)",
     );
-    let rule = "of two workers with the same input, one publishes (1.11)";
+    let rule = "When two workers forward the same input at the same time, the one that finishes first publishes \
+                and gets `true`. The other gets `false`. (1.11)";
     check_ok(
         "forward of a claimed input, while the first worker's XADD is delayed",
         won,
@@ -215,10 +218,11 @@ async fn a_crash_during_forward_leaves_both_effects_or_neither() {
         );
         let state = (broker.pending("jobs"), broker.values("mail").len());
         check_eq(
-            &format!("pending inputs and outputs after a crash before {command}"),
+            &format!("the numbers of pending inputs and of outputs after a crash before {command}"),
             state,
             (1, 0),
-            "both commands are in one transaction",
+            "`forward` must acknowledge and publish in one transaction, so that a crash before `EXEC` leaves the \
+             input pending and no output. (1.11)",
         );
         broker.release();
         broker.restart();
@@ -235,10 +239,10 @@ async fn a_crash_during_forward_leaves_both_effects_or_neither() {
             broker.values("mail").len(),
         );
         check_eq(
-            "the same forward after the restart, and the outputs",
+            "the result of the same forward after the restart, and the number of outputs",
             got,
             (true, 1),
-            "the input was still pending (1.11)",
+            "The crash left the input pending, so repeating `forward` must publish one output and return `true`. (1.11)",
         );
     }
 }
@@ -259,10 +263,10 @@ async fn an_output_that_cannot_be_stored_leaves_the_input_pending() {
             "an error",
         );
         check_eq(
-            &format!("pending inputs after a forward to {topic:?} has failed"),
+            &format!("the number of pending inputs after a forward to {topic:?} has failed"),
             broker.pending("jobs"),
             1,
-            "an input without an output is not acknowledged",
+            "If the output cannot be stored, `forward` must leave the input pending. (1.11)",
         );
     }
 }
@@ -333,12 +337,13 @@ async fn two_groups_forward_the_same_entry_at_once() {
         "forward while a worker of its group forwards another entry",
         third,
         true,
-        "it is pending (1.11)",
+        "The input is still pending, so `forward` must publish the output and return `true`. (1.11)",
     );
     publish(&queue, &["new"]).await;
     broker.release();
     let second = soon("forward to return", call).await;
-    let rule = "the entry is pending in each group (1.11)";
+    let rule = "The entry is pending in each group separately, so `forward` must succeed in each. Forwards of \
+                other groups or other entries must not interfere. (1.11)";
     check_ok(
         "forward while another group forwards the same entry",
         first,
@@ -375,7 +380,7 @@ async fn a_failed_forward_does_not_affect_the_next_input() {
         "forward of a claimed input",
         forwarded,
         true,
-        "it is pending",
+        "The input is still pending, so `forward` must publish the output and return `true`. (1.11)",
     );
     publish(&queue, &["next"]).await;
     let next = take(&mut first, "the next job").await;
@@ -387,7 +392,8 @@ async fn a_failed_forward_does_not_affect_the_next_input() {
         "forward of a new input, after another worker has forwarded the one that failed",
         forwarded,
         true,
-        "it is pending, whichever worker has claimed it and whatever an earlier call has watched",
+        "The input is pending, so `forward` must return `true`, even if another worker has claimed it. A `WATCH` \
+         left by an earlier failed call must not interfere. (1.11)",
     );
 }
 
@@ -404,9 +410,9 @@ async fn no_forward_loses_its_input_or_repeats_its_output() {
         let state = (broker.pending("jobs"), broker.values("mail").len());
         check(
             state == (1, 0) || state == (0, 1),
-            &format!("pending inputs and outputs of one job after {after}"),
+            &format!("the numbers of pending inputs and of outputs for one job, after {after}"),
             &state,
-            "(1, 0) or (0, 1): the acknowledgement and one output happen together, or not at all (1.11)",
+            "(1, 0) or (0, 1). `forward` must either acknowledge the input and publish one output, or do neither. (1.11)",
         );
     };
     for (command, crashes) in [("XADD", true), ("XACK", true), ("XADD", false)] {
@@ -438,5 +444,5 @@ async fn no_forward_loses_its_input_or_repeats_its_output() {
     let (_queue, mut worker, input) = working(&broker).await;
     broker.set("mail", "no stream");
     soon("forward to return", try_forward(&mut worker, &input)).await;
-    check_one(&broker, "a forward to a key that is no stream");
+    check_one(&broker, "a forward to a key that is not a stream");
 }

@@ -110,7 +110,7 @@ async fn clients_outlive_failed_attempts_to_reconnect() {
         take_all_of(
             &mut worker,
             &["stored"],
-            "it was not acknowledged before the outage",
+            "It was not acknowledged before the outage, so it must be delivered again. (1.9, 1.12)",
         )
         .await;
         publish_until_taken(&queue, "after", &mut worker).await;
@@ -144,7 +144,7 @@ async fn gives_up<P: Protocol, E: Debug>(
         took > ALMOST_TIMEOUT || !is_request,
         &format!("the time until {action} fails without an answer"),
         &took,
-        "TIMEOUT, and not less (1.12)",
+        "at least `TIMEOUT`. A request without an answer must not fail any sooner. (1.12)",
     );
     let action = format!("{action}, to which the broker never answers");
     match result {
@@ -239,7 +239,7 @@ async fn an_answer_of_redis_that_is_late_by_a_second_counts() {
             false,
             "publish after 1 s without an answer",
             &result,
-            "it to wait for TIMEOUT (1.12)",
+            "a call that is still waiting. A request without an answer must not fail before `TIMEOUT`. (1.12)",
         );
     }
     broker.restart();
@@ -349,7 +349,7 @@ async fn clients_outlive_an_outage_of_an_hour() {
             arrived,
             "whether a message arrives after the broker was away for over an hour",
             &arrived,
-            "true: a client never stops reconnecting (1.12)",
+            "true. A client must keep trying to reconnect, however long the broker is away. (1.12)",
         );
     }
 }
@@ -397,6 +397,6 @@ async fn a_commit_that_kafka_answers_too_late_is_an_error() {
         acked.0.is_err() && acked.1 > ALMOST_TIMEOUT,
         "ack whose answer takes 8 s",
         &acked,
-        "an error after TIMEOUT",
+        "an error after TIMEOUT (1.12)",
     );
 }

@@ -34,10 +34,10 @@ async fn each_group_gets_each_message(broker: Broker) {
         for payload in numbers(6) {
             let message = take(subscription, &format!("message {payload:?} at the {who}")).await;
             check_eq(
-                &format!("next of the {who}"),
+                &format!("`next` of the {who}"),
                 text(&message),
                 payload,
-                "each group gets each message, in order",
+                "Every group must get every message of its topic, in the order of publishing. (1.8)",
             );
             let _ = subscription.ack(&message).await;
         }
@@ -85,10 +85,10 @@ async fn two_workers_share_the_messages() {
             soon("two workers to get ten messages", take_all).await;
             taken.sort();
             check_eq(
-                &format!("what the {pattern:?} subscribers a and {second} got"),
+                &format!("the messages that the {pattern:?} subscribers a and {second} received"),
                 taken,
                 numbers(10),
-                "each message goes to one of them",
+                "These two subscribers form one group, so each message must go to exactly one of them. (1.8)",
             );
         }
     }
@@ -109,9 +109,9 @@ async fn on_kafka_workers_with_different_names_are_one_group() {
     let message = text(&publish_until_taken(&queue, "4", &mut second).await);
     check(
         message != "1",
-        "next of worker b after worker a has acknowledged 1 and 2",
+        "`next` of worker b after worker a has acknowledged 1 and 2",
         &message,
-        "a later message",
+        "a later message. All `PointToPoint` subscribers of a topic form one group, whatever their names. (1.8)",
     );
 }
 
@@ -141,7 +141,7 @@ async fn a_listener_that_returns_gets_what_it_has_missed() {
         take_all_of(
             &mut listener,
             &["missed"],
-            "it was published while the group had no member (1.8)",
+            "It was published while the group had no members, but a group outlives its members and must still get it. (1.8)",
         )
         .await;
     }
@@ -184,7 +184,7 @@ async fn topics_are_separate_and_payloads_are_any_bytes() {
                     "the topic of a message",
                     message.topic.as_str(),
                     topic,
-                    "a subscriber gets its topic alone",
+                    "A subscriber must get only the messages of its own topic, with the topic's name unchanged. (1.8)",
                 );
                 let start = &message.payload[..message.payload.len().min(8)];
                 check(
@@ -220,7 +220,7 @@ async fn a_new_group_of_kafka_or_redis_starts_at_the_oldest_message() {
             "the first message of a new group",
             text(&message).as_str(),
             "old",
-            "it starts at the oldest one",
+            "On Redis, and on Kafka with `earliest`, a new group must start at the oldest stored message. (1.8)",
         );
         check(
             key.is_none() || message.key == key,
@@ -254,7 +254,7 @@ async fn next_waits_for_as_long_as_it_is_told() {
                 waited + Duration::from_millis(5) >= wait,
                 &format!("the duration of next({wait:?})"),
                 &waited,
-                "the whole wait",
+                "at least that long. `next` may return `Ok(None)` only after `wait` has passed. (1.8)",
             );
         }
         let later = async {
@@ -268,10 +268,10 @@ async fn next_waits_for_as_long_as_it_is_told() {
         };
         let (next, ()) = tokio::join!(worker.next(5 * LIMIT), later);
         check_ok(
-            "next while \"late\" is published",
+            "`next` while \"late\" is published",
             payload_of(next),
             Some("late".into()),
-            "it ends the wait",
+            "If a message arrives while `next` is waiting, `next` must return it. (1.8)",
         );
         publish(&queue, &["polled"]).await;
         let poll = async {
@@ -307,7 +307,7 @@ async fn a_waiting_subscriber_does_not_hold_up_other_commands_to_redis() {
         published.is_ok(),
         "publish while a subscriber waits",
         &published,
-        "Ok: the subscriber has its own connection",
+        "Ok. Each Redis subscription needs its own connection, so that its blocking read does not hold up other commands. (1.8)",
     );
 }
 
@@ -404,10 +404,10 @@ async fn no_choice_of_names_joins_two_groups() {
             )
             .await;
             check_eq(
-                &format!("next of {who}"),
+                &format!("`next` of {who}"),
                 text(&message).as_str(),
                 topic,
-                "groups of different topics are different",
+                "Topics never share a group, so a subscriber must get only the messages of its own topic. (1.8)",
             );
         }
     }

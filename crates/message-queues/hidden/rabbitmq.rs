@@ -47,9 +47,9 @@ fn check_prefetch(broker: &MockBroker<Rabbit>, situation: &str) {
     let held = broker.unacked();
     check(
         (1..=16).contains(&held),
-        &format!("the unacknowledged messages of a consumer {situation}"),
+        &format!("the number of unacknowledged messages held by a consumer {situation}"),
         &held,
-        "1 to 16: a consumer holds PREFETCH of them at most (1.5)",
+        "1 to 16. A consumer may hold at most `PREFETCH` unacknowledged messages. (1.5)",
     );
 }
 
@@ -70,7 +70,7 @@ async fn a_consumer_holds_no_more_than_the_prefetch() {
             "the next payload",
             &text(&message),
             payload,
-            "a queue keeps the order",
+            "A consumer must return the messages of a queue in the order in which they were published. (1.5)",
         );
     }
 }
@@ -81,23 +81,23 @@ async fn a_dropped_consumer_returns_its_messages_marked_as_redelivered() {
     let (_connection, channel) = filled(&broker, 1).await;
     let first = consume(&channel, "first").await;
     check_eq(
-        "redelivered of a new message",
+        "`redelivered` of a new message",
         next(&first).await.redelivered,
         false,
-        "it comes for the first time",
+        "A message that is delivered for the first time must not be marked as `redelivered`. (1.5)",
     );
     drop(first);
     until(
-        "the message to return to its queue, though the RabbitChannel lives",
+        "the dropped consumer's message to return to its queue, although the RabbitChannel is still open",
         || broker.ready() == 1,
     )
     .await;
     let second = consume(&channel, "second").await;
     check_eq(
-        "redelivered at the second consumer",
+        "`redelivered` at the second consumer",
         next(&second).await.redelivered,
         true,
-        "the broker has marked it",
+        "The broker marks a message that it delivers again, and the consumer must pass that mark on as `redelivered`. (1.5)",
     );
 }
 
@@ -162,7 +162,7 @@ async fn an_error_harms_neither_the_channel_nor_its_consumers() {
         published.is_ok(),
         "basic_publish after these errors",
         &published,
-        "Ok: the channel stays usable",
+        "Ok. An error affects only the call that caused it, so the `RabbitChannel` must stay usable. (1.5)",
     );
     consumer
         .basic_ack(&first)
@@ -172,7 +172,7 @@ async fn an_error_harms_neither_the_channel_nor_its_consumers() {
         "the consumer's next payload",
         text(&next(&consumer).await).as_str(),
         "after",
-        "its AMQP channel is not affected",
+        "An error in another call must not affect a consumer, which needs an AMQP channel of its own. (1.5)",
     );
 }
 
@@ -190,15 +190,17 @@ async fn simultaneous_publishes_each_get_their_own_result() {
                 result.is_ok() == (*key == "jobs"),
                 &action,
                 &result,
-                &format!("{expected}: only \"jobs\" is a queue (1.7)"),
+                &format!(
+                    "{expected}. Only \"jobs\" is a queue, and each simultaneous publish must get its own result. (1.7)"
+                ),
             );
         }
     }
     check_eq(
-        "messages in the queue",
+        "the number of messages in the queue",
         broker.ready(),
         120,
-        "each publish adds one",
+        "Each publish that returns `Ok` must add exactly one message to the queue. (1.7)",
     );
 }
 

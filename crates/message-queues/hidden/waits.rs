@@ -37,7 +37,7 @@ pub(super) async fn drive_until<T: Debug>(
     tokio::select! {
         biased;
         result = call => panic!(
-            "{} returned {result:?} without an answer of the broker, expected {expected} first",
+            "{} returned {result:?} without waiting for the broker's answer, expected {expected} first",
             in_context(name)
         ),
         () = until(expected, holds) => {}
@@ -112,7 +112,7 @@ pub(super) async fn take_all_of(
 ) {
     let mut missing: Vec<&str> = expected.iter().map(AsRef::as_ref).collect();
     while let Some(first) = missing.first() {
-        let message = take(subscription, &format!("message {first:?}: {why}")).await;
+        let message = take(subscription, &format!("message {first:?}. {why}")).await;
         missing.retain(|&wanted| wanted != text(&message));
         // It fails for a delivery from before a restart.
         let _ = subscription.ack(&message).await;

@@ -125,7 +125,7 @@ async fn rabbitmq_redelivers_what_a_consumer_leaves() {
             .expect("expected the message");
         assert_eq!(
             message.redelivered, redelivered,
-            "expected only the second delivery to be marked"
+            "expected only the second delivery to be marked as redelivered"
         );
     }
 }
@@ -149,13 +149,13 @@ async fn redis_gives_an_entry_to_one_member() {
         assert_eq!(
             entries.len(),
             expected,
-            "expected the entry at the first member alone"
+            "expected only the first member to get the entry"
         );
     }
     assert_eq!(
         redis.xack("jobs", "workers", &[&id]).await.ok(),
         Some(1),
-        "expected one pending entry"
+        "expected xack to return 1, because one entry was pending"
     );
 }
 

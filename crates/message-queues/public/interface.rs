@@ -103,7 +103,10 @@ async fn at_least_once_repeats_a_message() {
     take(&mut subscribe(&queue, "a", PointToPoint, AtLeastOnce).await).await;
     broker.advance(CLAIM_AFTER);
     let again = take(&mut subscribe(&queue, "b", PointToPoint, AtLeastOnce).await).await;
-    assert!(again.redelivered, "expected a claimed entry to be marked");
+    assert!(
+        again.redelivered,
+        "expected a claimed entry to be marked as redelivered"
+    );
 }
 
 /// Section 1.10. `next` has acknowledged a message when it returns it.
@@ -126,7 +129,11 @@ async fn exactly_once_publishes_one_output() {
         let forwarded = worker
             .forward(&input, &Message::new("mail", b"done".into()))
             .await;
-        assert_eq!(forwarded.ok(), Some(expected), "expected true, then false");
+        assert_eq!(
+            forwarded.ok(),
+            Some(expected),
+            "expected the first forward of an input to return true, and the second false"
+        );
     }
     assert_eq!(broker.values("mail"), ["done"], "expected one output");
 }

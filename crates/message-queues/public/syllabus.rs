@@ -65,7 +65,10 @@ async fn a_kafka_partition_keeps_the_order() {
         sent.expect("expected send to succeed");
     }
     let polled = first_records(config, "ordered", payloads.len()).await;
-    assert_eq!(polled, payloads, "expected the order of the sends");
+    assert_eq!(
+        polled, payloads,
+        "expected the records in the order in which they were sent"
+    );
 }
 
 /// Section 1.4. A client gets its own message.
@@ -142,7 +145,11 @@ async fn a_redis_group_reads_and_acknowledges_older_entries() {
     let ids: Vec<&str> = entries.iter().map(|entry| entry.id.as_str()).collect();
     assert_eq!(ids, [first, second], "expected both entries");
     let acked = redis.xack("stream1", "mygroup", &ids).await;
-    assert_eq!(acked.ok(), Some(2), "expected that both were pending");
+    assert_eq!(
+        acked.ok(),
+        Some(2),
+        "expected xack to return 2, because both entries were pending"
+    );
 }
 
 /// Section 1.8. There are two patterns.
