@@ -151,7 +151,8 @@ fn data_that_was_handed_over_is_deleted_whatever_step_fails() {
         plan.ask(0, 1, large_write(6 * row, 1_000));
     }
     plan.move_shards(0, 1, &[(0, 2)]);
-    let rule = "data that was handed over is deleted (1.8)";
+    let rule = "Within five seconds after the last answer and the last fault, every group except a shard's owner must \
+         have deleted that shard's data. (1.8)";
     let mut plans = sweep(&plan, ms(120));
     // Without the answer to the move, the test would not know the owner.
     plans.retain(|plan| {
@@ -194,7 +195,7 @@ fn states_do_not_grow_with_the_number_of_transactions() {
         run.run_for(CLEANUP)?;
         let before = total(run);
         transact(run, 200..600)?;
-        let rule = "states do not grow with the number of transactions (1.8)";
+        let rule = "The groups' states must not grow with the number of transactions. (1.8)";
         clean_up(run, rule, |run| {
             let after = total(run);
             (after >= before + 400).then(|| format!(
@@ -252,7 +253,7 @@ fn a_transaction_stays_within_its_budget() {
         let (messages, commands) = (10 * shards, 8 * shards);
         testbed::check(
             cost.messages <= messages as f64 && cost.entries <= commands as f64,
-            &format!("the average cost of a write to {shards} shard(s), each in another group"),
+            &format!("the average cost of a write to {shards} shard(s), each in a different group"),
             &format_args!(
                 "{:.1} messages and {:.1} log entries",
                 cost.messages, cost.entries
@@ -270,6 +271,6 @@ fn a_move_stays_within_its_budget() {
         cost.sent <= 5.0 && cost.logged <= 5.0,
         "the average cost of moving a shard of 16,000 bytes between groups that have larger shards too",
         &format_args!("{:.1} bytes sent and {:.1} logged", cost.sent, cost.logged),
-        "at most 5 bytes sent and 5 logged for each byte (1.8)",
+        "at most 5 bytes sent and 5 bytes logged for each byte of the shard (1.8)",
     );
 }

@@ -17,7 +17,7 @@ fn a_transaction_writes_in_all_its_groups_or_in_none() {
     assert_eq!(
         store.ask(3, read(&[0, 1, 2])),
         found(&[(0, 1, "a"), (1, 1, "b"), (2, 0, "")]),
-        "the first transaction should have written in both its groups, and the second in none"
+        "the first transaction should have written in both of its groups, and the refused one in neither"
     );
 }
 

@@ -74,7 +74,7 @@ fn old_messages_do_no_harm_to_a_shard_that_has_returned() {
     assert_eq!(
         store.ask(3, read(&[0])),
         found(&[(0, 2, "b")]),
-        "all messages and proposals have arrived a second time; the key should be as it was"
+        "every message and proposal was delivered a second time, which should not have changed the key"
     );
 }
 

@@ -53,7 +53,7 @@ fn a_retry_after_a_lost_answer_does_not_write_again() {
     assert_eq!(
         store.ask(2, read(&[0])),
         found(&[(0, 1, "a")]),
-        "the key should have been written once"
+        "the key should have been written only once, despite the retries"
     );
 }
 

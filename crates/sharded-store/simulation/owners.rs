@@ -21,8 +21,8 @@ pub(crate) fn check(operations: &[Operation], first_owners: &[GroupId]) -> Outco
     }
     let names = Vec::from_iter(questions.iter().map(|place| label(*place))).join(", ");
     let text = format!(
-        "the first owners are {first_owners:?}, and no order of the moves explains the answers to {names}\n\
-         a move takes effect for all its shards at once, between its start and its answer"
+        "the shards began with the owners {first_owners:?}, and no order of the moves explains the answers to \
+         {names}\na move must take effect for all its shards at a single moment between its start and its answer"
     );
     Err(Violation::new(OWNERS, text, &questions))
 }

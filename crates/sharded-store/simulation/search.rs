@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
+use base64::prelude::{BASE64_STANDARD, Engine};
 use spacetime::failure::{Kind, Record, details_follow};
 use testbed::rerun::{self, Task};
 use testbed::{World, minimise};
@@ -69,7 +70,7 @@ fn of_panic(panic: &(dyn std::any::Any + Send)) -> Violation {
 
 /// One run, whose steps are added to `steps`.
 fn try_plan<P: Host>(plan: &Plan, judge: Judge<'_, P>, steps: &mut u64) -> Option<Failed> {
-    rerun::start_run(&|| format!("{:?}", encode(plan)));
+    rerun::start_run(&|| BASE64_STANDARD.encode(encode(plan)));
     let mut world = P::cluster(&plan.layout).steer(plan.seed);
     let failed = attempt(&mut world, plan, judge);
     *steps += world.steps();
@@ -83,9 +84,8 @@ pub(crate) fn search<P: Host>(plans: &[Plan], judge: Judge<'_, P>) -> Result<(),
     let failure = match search.task() {
         Task::Skip => None,
         Task::Only(run) => {
-            let numbers = run.trim_matches(['[', ']']).split(", ");
-            let bytes = Vec::from_iter(numbers.filter_map(|byte| byte.parse().ok()));
-            let plan: Option<Plan> = postcard::from_bytes(&bytes).ok();
+            let bytes = BASE64_STANDARD.decode(run).ok();
+            let plan = bytes.and_then(|bytes| postcard::from_bytes::<Plan>(&bytes).ok());
             let failed = plan.and_then(|plan| {
                 let names = Vec::from_iter((1..=plan.layout.size()).map(|id| plan.layout.name(id)));
                 rerun::name_nodes(&names);
@@ -139,7 +139,7 @@ fn shrink<P: Host>(failed: &Failed, judge: Judge<'_, P>) -> (Plan, Record) {
 
 /// Runs the plan once more, this time with a record of its steps.
 fn explain<P: Host>((plan, first): &(Plan, Record), judge: Judge<'_, P>) -> String {
-    rerun::start_run(&|| format!("{:?}", encode(plan)));
+    rerun::start_run(&|| BASE64_STANDARD.encode(encode(plan)));
     let last = RefCell::new(None);
     let failure = P::cluster(&plan.layout).replay(plan.seed, |world| {
         let failed = attempt(world, plan, judge);
@@ -156,7 +156,8 @@ fn explain<P: Host>((plan, first): &(Plan, Record), judge: Judge<'_, P>) -> Stri
             format!("{}\n{}{picture}", failed.record, details_follow())
         }
         _ => format!(
-            "{first}\n{}A second run passed. Does your code iterate over a `HashMap`?\n",
+            "{first}\n{}The same run passed when it was repeated, so your code is not deterministic. Does it \
+             iterate over a `HashMap`?\n",
             details_follow()
         ),
     }
