@@ -20,21 +20,22 @@ fn a_death_in_a_list_is_only_a_suspicion() {
         .collect();
     node.handle_message(address(2), GossipMessage::Sync { members });
     check_eq(
-        "m1's records of m3 to m5 after a list of m2 in which they are Dead@0, Dead@0 (a suspect already) and Dead@1",
+        "m1's records of m3, m4 and m5 after m2 sends a list in which they are Dead@0, Dead@0 and Dead@1 (m4 was \
+         already a suspect)",
         [3, 4, 5].map(|n| belief(&node, n)),
         ["Suspect@0", "Suspect@0", "Suspect@1"].map(String::from),
-        "A Dead in a list counts only as Suspect: m2 may have been cut off, and the suspects need \
-         time to refute",
+        "A `Dead` in a list counts only as `Suspect`, because the sender may have been cut off and the accused \
+         members need time to refute it. (1.11)",
     );
     let mut node = member(5);
     hears(&mut node, 3, Dead, 0);
     let members = (1..=5).map(|n| record(n, Alive, 0)).collect();
     let actions = node.handle_message(address(2), GossipMessage::Sync { members });
     check_eq(
-        "Whether m1, which has m3 Dead@0, answers m2's list with m3 Alive@0 by `m3 Dead@0`",
+        "Whether m1, which lists m3 as Dead@0, sends `m3 Dead@0` in reply to a list from m2 in which m3 is Alive@0",
         told(&actions).contains(&"m3 Dead@0".to_string()),
         false,
-        "What a list lacks is sent as Suspect too, not as Dead",
+        "When a member tells the sender of a list what that list lacks, it must send a `Dead` as `Suspect`. (1.11)",
     );
 }
 
@@ -54,7 +55,7 @@ fn whole_lists_are_sent_as_by_the_reference_and_dead_members_are_asked() {
         "The length of m1's Sync in a large cluster",
         length,
         Some(LARGE.into()),
-        "It has the whole list (1.11)",
+        "A `SyncRequest` must be answered with the whole member list, however long it is. (1.11)",
     );
     let members = vec![record(1, Alive, 0), record(2, Alive, 0)];
     let said = told(&node.handle_message(address(2), GossipMessage::Sync { members }));
@@ -63,7 +64,7 @@ fn whole_lists_are_sent_as_by_the_reference_and_dead_members_are_asked() {
         "The first member that is missing in the answer to a list of only m1 and m2",
         missing,
         None,
-        "The sender gets what its list lacks (1.11)",
+        "The sender of a `Sync` must be told about every live member that is missing from its list. (1.11)",
     );
 
     for size in [3, 4] {
@@ -77,7 +78,7 @@ fn whole_lists_are_sent_as_by_the_reference_and_dead_members_are_asked() {
                 "The receivers of a SyncRequest in 900 ticks, with m2 and m3 Dead among {size} members"
             ),
             &asked,
-            "both: every 30th tick asks a random Dead member (1.11)",
+            "both m2 and m3, because every 30th tick sends a SyncRequest to a random Dead member (1.11)",
         );
     }
 }
@@ -95,14 +96,15 @@ fn only_bad_news_of_a_list_are_passed_on() {
         "Whether a list with three new claims causes no action",
         lines(&actions).is_empty(),
         false,
-        "m1 accepts the claims, and reports the changes",
+        "A member must accept the new claims in a list that it receives, and report the changes. (1.11)",
     );
     let said = told(&ticks_answered(&mut node, 5));
     check_eq(
-        "Whether m1 passes on, from a list, the suspicion of m3 and the newcomers m11 and m12",
+        "Whether m1 passes on each of three claims from a list: that m3 is Suspect, and that the new members m11 \
+         and m12 are Alive",
         ["m3 Suspect@0", "m11 Alive@0", "m12 Alive@0"].map(|news| said.contains(&news.to_string())),
         [true, false, false],
-        "Only claims that are not Alive are passed on: the suspect has to hear of them, but a \
-         newcomer would repeat the whole list to all members",
+        "Of the claims in a list, a member passes on only those that are not `Alive`. Otherwise every newcomer \
+         would repeat the whole list to everyone. (1.11)",
     );
 }

@@ -55,7 +55,7 @@ fn what_is_heard_is_passed_on() {
                 ),
                 heard.len() >= 3,
                 true,
-                "Every member that hears news passes it on to some others",
+                "A member that hears a claim which changes its list must pass that claim on to several other members. (1.9)",
             );
         }
     }
@@ -80,10 +80,10 @@ fn what_is_heard_is_passed_on() {
         actions = tick_answered(&mut node);
     }
     check_eq(
-        "An update, of more than 1,000 that m1 hears at once, that it has not sent 1,000 ticks later",
+        "The first update that m1 has still not sent 1,000 ticks after it heard more than 1,000 updates at once",
         unsent.first(),
         None,
-        "News reaches every member (1.9)",
+        "A member must pass on every piece of news, however many updates are waiting to be sent. (1.9)",
     );
 
     let mut node = member(6);
@@ -100,11 +100,13 @@ fn what_is_heard_is_passed_on() {
             .any(|(to, updates)| *to != 3 && updates.iter().any(|update| is_news(update, news)));
         check_eq(
             &format!(
-                "m3 fails a probe, dies and returns, and m9 joins: whether m1 tells others `{news}`"
+                "Whether m1 sends `{news}` to other members, in a run where m3 fails a probe, dies and returns, \
+                 and then m9 joins"
             ),
             is_sent,
             true,
-            "What a member hears or finds out is news (1.9)",
+            "A member must pass on every claim that changes its list, whether it heard the claim by gossip or \
+             found it out itself. (1.9)",
         );
     }
 }
@@ -133,7 +135,7 @@ fn a_tick_contacts_a_few_random_members() {
                  member and fanout {fanout}"
             ),
             &most,
-            "at least 1 and at most fanout, those that get a Ping or a SyncRequest included (1.9, 1.11)",
+            "at least 1 and at most fanout, including the members that get a Ping or a SyncRequest (1.9, 1.11)",
         );
     }
     let with_fanout = |fanout| {
@@ -151,7 +153,7 @@ fn a_tick_contacts_a_few_random_members() {
         "The number of members that a tick with news contacts, with fanout 1",
         contacts(&tick_answered(&mut node)).len(),
         1,
-        "A tick contacts at most fanout members, the pinged one included (1.9)",
+        "A tick may contact at most `fanout` members, including the one that it pings. (1.9)",
     );
     let mut node = with_fanout(2);
     let mut receivers = HashSet::new();
@@ -170,7 +172,7 @@ fn a_tick_contacts_a_few_random_members() {
         ),
         receivers.len() >= 15,
         true,
-        "Each tick sends news to other random live members too, not always to the same ones",
+        "Each tick sends news to the member that it pings and to other live members, which must be chosen at random. (1.9)",
     );
 }
 
@@ -194,7 +196,7 @@ fn an_update_is_told_more_often_in_a_larger_cluster_and_then_no_more() {
             ),
             told(&ticks_answered(&mut node, 10)),
             vec![],
-            "By then all members know the news, and the space is needed for newer updates",
+            "An update is sent about 3 x log2 n times among n members, and must then be forgotten. (1.9)",
         );
         times
     });
@@ -205,8 +207,8 @@ fn an_update_is_told_more_often_in_a_larger_cluster_and_then_no_more() {
         ),
         0 < small && small < large,
         true,
-        "It is sent about 3 x log2 n times: with a fixed number, members of a large cluster miss \
-         it",
+        "An update is sent about 3 x log2 n times among n members. With a fixed number of sends, some members of \
+         a large cluster would miss it. (1.9)",
     );
     testbed::check(
         large >= 12,
@@ -226,7 +228,7 @@ fn a_newer_update_replaces_the_older_one() {
         "How often m1 sends `m3 Alive@1` after it has heard `m3 Alive@2`",
         times_told(&actions, "m3 Alive@1"),
         0,
-        "A newer update about a member replaces the older one (1.9)",
+        "A newer update about a member replaces the older one, which must not be sent any more. (1.9)",
     );
     let copies = gossips(&actions).into_iter().map(|(_, updates)| {
         let about_m3 = updates.iter().filter(|update| update.id.0 == "m3");
@@ -236,7 +238,8 @@ fn a_newer_update_replaces_the_older_one() {
         "The greatest number of updates about m3 in one Gossip after m1 has heard `m3 Alive@2`",
         copies.max().unwrap_or_default(),
         1,
-        "A newer update about a member replaces the older one, and is not queued beside it (1.9)",
+        "A newer update about a member replaces the older one in the queue, so a `Gossip` has only one update \
+         about that member. (1.9)",
     );
     let new = times_told(&actions, "m3 Alive@2");
     testbed::check(
@@ -245,7 +248,10 @@ fn a_newer_update_replaces_the_older_one() {
             "How often m1 sends `m3 Alive@2`, which replaces an update that it has sent {before} times"
         ),
         &new,
-        &format!("about {whole}, and more than 0: it is sent as often as any other update (1.9)"),
+        &format!(
+            "about {whole}, and more than 0, because an update that replaces another is sent as often as any \
+             other update (1.9)"
+        ),
     );
 }
 
@@ -276,11 +282,12 @@ fn updates_sent_least_often_go_first() {
     testbed::check(
         found.0 > 0 && found.1 <= found.0.saturating_sub(2),
         &format!(
-            "How often m1, up to the next tick, sends the new `m4 Alive@1`, and `m3 Alive@1`, which m1 has sent {old} \
-             times, with fanout 2 and max_piggyback 1"
+            "How often m1 sends the new `m4 Alive@1` and the old `m3 Alive@1` (already sent {old} times) up to \
+             the end of the next tick, with fanout 2 and max_piggyback 1"
         ),
         &found,
-        "the new one, at least twice before the other: the updates sent least often go first (1.9)",
+        "the new update to be sent at least two more times than the old one, because the updates that have been \
+         sent least often go first (1.9)",
     );
 
     let mut node = member_of(100, config);
@@ -293,7 +300,7 @@ fn updates_sent_least_often_go_first() {
         "How often m1 sends each of two updates from one Gossip in 6 ticks, with fanout 2 and \
          max_piggyback 1",
         &times,
-        "numbers that differ by at most 5: the updates sent least often go first (1.9)",
+        "numbers that differ by at most 5, because the updates that have been sent least often go first (1.9)",
     );
 }
 
@@ -328,14 +335,15 @@ fn a_selector_chooses_targets_and_helpers() {
                  (Dead) and m7"
             ),
             &receivers,
-            "6, 7 or both: the selector proposes members, and those that are not suitable are left out (1.9)",
+            "6, 7 or both, because m1 must use the members that the selector proposes, and leave out those that \
+             are not suitable (1.9)",
         );
     }
     check_eq(
         "The number of members that the next tick pings",
         pings(&node.tick()).len(),
         1,
-        "The selector does not choose whom a tick pings",
+        "The selector proposes only gossip targets and helpers. Each tick must still ping the member whose turn it is. (1.9)",
     );
 }
 
@@ -355,10 +363,10 @@ fn news_agrees_with_the_reference_and_carries_all_metadata() {
         .filter_map(|update| update.metadata.as_ref())
         .any(|sent| sent.len() == 71 && sent.get("long") == Some(&value));
     check_eq(
-        "Whether m1 announces all of 71 entries of metadata, one of 70,000 bytes",
+        "Whether m1 announces all 71 entries of its metadata, one of which has 70,000 bytes",
         is_whole,
         true,
-        "An Alive carries the metadata (1.9, 1.10)",
+        "An `Alive` update must carry all of the member's metadata, however large it is. (1.9, 1.10)",
     );
 }
 
@@ -382,12 +390,12 @@ fn a_suspect_hears_of_its_suspicion() {
         let mut told = to_m3.flat_map(|(_, updates)| updates);
         check_eq(
             &format!(
-                "Whether m1 sends `{news}` to m3 beside its Ping or Ack, 60 ticks after that was \
-                 news"
+                "Whether m1 sends `{news}` to m3 along with its Ping or Ack, 60 ticks after that claim was news"
             ),
             told.any(|update| is_news(update, &news)),
             true,
-            "A member can only refute a claim that it has heard",
+            "A member that is not `Alive` in your list must be told so with every `Ping` and `Ack` that you send \
+             it, because it can only refute a claim that it has heard. (1.9)",
         );
     }
     let config = GossipConfig {
@@ -404,6 +412,6 @@ fn a_suspect_hears_of_its_suspicion() {
          removed it",
         pings(&node.tick()).len(),
         1,
-        "A member that has been removed is forgotten, and the others are pinged as before",
+        "After a dead member has been removed from the list, each tick must still ping one of the live members. (1.4, 1.6)",
     );
 }

@@ -41,7 +41,7 @@ impl Step<'_> {
             let own = self.state.get("m1").map(|member| member.state);
             ensure!(
                 self.topic != Topic::Leaving || own != Some(Word::Alive),
-                "m1 is Alive again in its own list: a member that has left refutes nothing (1.10)"
+                "m1 is Alive again in its own list, but a member that has left must not refute anything (1.10)"
             );
             return Ok(false);
         }
@@ -61,7 +61,7 @@ impl Step<'_> {
             let rule = self.rule_of_records();
             ensure!(
                 found == expected,
-                "m1's record of {id} is `{found}`, expected `{expected}`: {rule}"
+                "m1's record of {id} is `{found}`, expected `{expected}`. {rule}"
             );
             is_changed = true;
         }
@@ -75,8 +75,8 @@ impl Step<'_> {
             let (alive, size) = (&self.state.alive, self.state.size);
             ensure!(
                 *alive == live && size == live.len(),
-                "alive_members() is {alive:?} and cluster_size() is {size}, expected {live:?} and {}: the \
-                 Alive and Suspect members, m1 included (1.2)",
+                "alive_members() is {alive:?} and cluster_size() is {size}, expected {live:?} and {}. Both must \
+                 cover all members that are Alive or Suspect, including m1. (1.2)",
                 live.len()
             );
         }
@@ -132,37 +132,44 @@ impl Step<'_> {
     fn rule_of_records(&self) -> &'static str {
         match (self.topic, self.input) {
             (Topic::Joining, _) => {
-                "only an Alive with an address adds a member, reported as Left -> Alive (1.3)"
+                "Only an Alive claim with an address adds a new member, and the change is reported as Left -> Alive. (1.3)"
             }
             (Topic::Probes, _) => {
-                "only an Ack with the seq of the Ping, from the member that was pinged, ends a probe (1.4)"
+                "An Ack ends a probe only if it has the seq of the Ping and is from the member that was pinged. (1.4)"
             }
             (Topic::IndirectProbes, _) => {
-                "a member becomes Suspect when indirect_timeout_<id> of its open probe fires, or at \
-                 probe_timeout_<id> if there is no helper (1.5)"
+                "A member becomes Suspect when indirect_timeout_<id> fires while its probe is open, or already \
+                 at probe_timeout_<id> if there is no helper to ask. (1.5)"
             }
             (Topic::Suspicion, Input::Timer(name)) if name.starts_with("reap_") => {
-                "reap_<id> removes a member that is still Dead or Left, and no other (1.6)"
+                "When reap_<id> fires, the member is removed if, and only if, it is still Dead or Left. (1.6)"
             }
             (Topic::Suspicion, Input::Timer(name)) if name.starts_with("suspicion_") => {
-                "suspicion_<id> makes a member Dead that is still Suspect, and no other (1.6)"
+                "When suspicion_<id> fires, the member becomes Dead if, and only if, it is still Suspect. (1.6)"
             }
             (Topic::Suspicion, Input::Timer(_)) => {
-                "a failed probe suspects only the incarnation that was pinged (1.6)"
+                "A failed probe makes only the incarnation that was pinged a suspect. If the member has \
+                 announced a newer one since, nothing happens. (1.6)"
             }
             (Topic::Suspicion | Topic::News, _) => {
-                "only claims and timers change a record; an Ack ends a probe, never a suspicion (1.6)"
+                "Only claims and timers change a record. An Ack ends a probe, but never a suspicion. (1.6)"
             }
             (Topic::Precedence, _) => {
-                "the greater incarnation counts, then the state; what counts replaces what it states (1.7)"
+                "The claim with the greater incarnation wins, and at equal incarnations Alive < Suspect < Dead < \
+                 Left. The winning claim replaces the address and metadata if it has them. (1.7)"
             }
             (Topic::Refutation, _) => {
-                "a claim with m1's incarnation or a greater one is overruled by its incarnation + 1, unless \
-                 m1 made it; a smaller one is refuted already (1.8)"
+                "If m1 hears a claim about itself that it did not make, with its own incarnation or a greater \
+                 one, it must take the claim's incarnation + 1. A claim with a smaller incarnation changes \
+                 nothing. (1.8)"
             }
-            (Topic::Leaving, Input::Leave) => "leave makes m1 Left, and reports that (1.10)",
-            (Topic::Leaving, _) => "update_metadata raises the incarnation by one (1.10)",
-            (Topic::AntiEntropy, _) => "a Dead in a list counts only as Suspect (1.11)",
+            (Topic::Leaving, Input::Leave) => {
+                "`leave` must make m1 Left in its own list, and report that change. (1.10)"
+            }
+            (Topic::Leaving, _) => {
+                "`update_metadata` must store the entry and raise m1's own incarnation by one. (1.10)"
+            }
+            (Topic::AntiEntropy, _) => "A Dead in a list counts only as Suspect. (1.11)",
         }
     }
 
@@ -190,11 +197,11 @@ impl Step<'_> {
         let (holds, expected) = match self.input {
             Input::Bootstrap(_) => (
                 seeds.iter().all(is_asked),
-                "each seed: bootstrap asks all of them",
+                "one to each seed, because bootstrap must ask all of them",
             ),
             Input::Ping { from, port, .. } if self.before.get(from).is_none() => (
                 is_asked(port),
-                "the sender of the Ping: an unknown member that pings is asked for its list",
+                "one to the sender of the Ping, because an unknown member that sends a Ping must be asked for its list",
             ),
             Input::Ping { from, port, .. }
                 if self
@@ -204,14 +211,14 @@ impl Step<'_> {
             {
                 ensure!(
                     !is_asked(port),
-                    "m1 answers the Ping of {from}, which it knows, with a SyncRequest: only an unknown member \
-                     is asked for its list (1.3, 1.13)"
+                    "m1 answers a Ping from {from} with a SyncRequest, although it knows {from}. Only an unknown \
+                     member is asked for its list. (1.3, 1.13)"
                 );
                 return Ok(false);
             }
             Input::Tick if self.before.live_others().count() == 0 && !seeds.is_empty() => (
                 seeds.iter().any(is_asked),
-                "a seed: a member that knows no other live one asks a seed in each tick",
+                "one to a seed, because a member that knows no other live member must ask a seed on every tick",
             ),
             _ => return Ok(false),
         };
@@ -226,7 +233,8 @@ impl Step<'_> {
         match self.input {
             Input::Tick => self.ping_of_tick(),
             Input::Ping { .. } => {
-                self.acks("a Ping is answered with its seq, to where it came from (1.4)")
+                self.acks("A Ping must be answered with an Ack that has the same seq, sent to the address that the \
+                     Ping came from. (1.4)")
             }
             _ => Ok(false),
         }
@@ -242,8 +250,8 @@ impl Step<'_> {
         let pinged: Vec<u16> = self.outputs.pinged().collect();
         ensure!(
             pinged.len() == due.len().min(1) && pinged.iter().all(|to| due.contains(to)),
-            "m1 pings the ports {pinged:?}, expected {}: a tick pings one live member whose probe is not \
-             open (1.4); the probes of {open:?} are open",
+            "m1 pings the ports {pinged:?}, expected {}. Each tick must ping one live member that has no open \
+             probe (1.4). The probes of {open:?} are open.",
             match due.is_empty() {
                 true => "none".to_owned(),
                 false => format!("one of {due:?}"),
@@ -259,8 +267,8 @@ impl Step<'_> {
         let delay = self.past.settings.probe_timeout;
         ensure!(
             timers.get(&timer) == Some(&delay.into()),
-            "m1 sets the timers {timers:?} (in ms), expected {timer} after {delay} ms: the Ping of a tick has \
-             probe_timeout for its answer (1.4, 1.13)"
+            "m1 sets the timers {timers:?} (in ms), expected {timer} after {delay} ms. A tick that pings a \
+             member must set this timer to probe_timeout. (1.4, 1.13)"
         );
         self.fields_of_pings()
     }
@@ -270,11 +278,11 @@ impl Step<'_> {
             if let Message::Ping { from, has_new_seq } = message {
                 ensure!(
                     from == "m1",
-                    "m1's Ping has {from} as `from`, expected m1: its sender (1.2)"
+                    "m1's Ping has {from} as `from`, expected m1. The `from` of a Ping is its sender. (1.2)"
                 );
                 ensure!(
                     *has_new_seq,
-                    "m1's Ping has the seq of an earlier one: every Ping has a seq of its own (1.4, 1.5)"
+                    "m1's Ping has the same seq as an earlier one, but every Ping must have a seq of its own (1.4, 1.5)"
                 );
             }
         }
@@ -296,7 +304,7 @@ impl Step<'_> {
         });
         ensure!(
             found == expected,
-            "m1 sends {found}, expected {expected}: {rule}"
+            "m1 sends {found}, expected {expected}. {rule}"
         );
         Ok(found != "no Ack")
     }
@@ -312,14 +320,15 @@ impl Step<'_> {
                 let expected: Vec<u16> = self.reference_outputs.pinged().collect();
                 ensure!(
                     pinged == expected,
-                    "m1 pings the ports {pinged:?}, expected {expected:?}: a helper pings the target, {target} (1.5)"
+                    "m1 pings the ports {pinged:?}, expected {expected:?}. A helper must ping the target of the \
+                     PingReq, which is {target}. (1.5)"
                 );
-                self.acks("a helper reports only an answer that it has received (1.5)")?;
+                self.acks("A helper must not send an Ack before the target has answered its Ping. (1.5)")?;
                 self.fields_of_pings()
             }
             Input::Ack { .. } => self.acks(
-                "when the target answers its Ping, a helper sends an Ack with the seq of the PingReq and the \
-                 target as `from`; it keeps a request for at least one tick (1.5)",
+                "When the target answers a helper's Ping, and only then, the helper sends an Ack with the seq of \
+                 the PingReq and the target as `from`. It must remember a request for at least one tick. (1.5)",
             ),
             _ => Ok(false),
         }
@@ -340,7 +349,7 @@ impl Step<'_> {
                 );
                 ensure!(
                     *has_seq_of_ping,
-                    "m1's PingReq has another seq than its Ping to {about}, expected the same (1.5)"
+                    "m1's PingReq must have the same seq as its Ping to {about}, but it has a different one (1.5)"
                 );
                 asked.insert(*to);
             }
@@ -348,7 +357,7 @@ impl Step<'_> {
         if !self.past.silent.contains_key(about) {
             ensure!(
                 asked.is_empty(),
-                "m1 sends a PingReq to the ports {asked:?}, expected none: the probe of {about} is over (1.4)"
+                "m1 sends a PingReq to the ports {asked:?}, expected none, because the probe of {about} is already over (1.4)"
             );
             return Ok(false);
         }
@@ -358,8 +367,8 @@ impl Step<'_> {
         let (least, most) = (helpers.len().min(1), self.past.settings.indirect_probes);
         ensure!(
             asked.is_subset(&helpers) && (least..=most).contains(&asked.len()),
-            "m1 sends a PingReq to the ports {asked:?}, expected {least} to {most} of {helpers:?}: the \
-             helpers are other members that are Alive (1.5)"
+            "m1 sends a PingReq to the ports {asked:?}, expected {least} to {most} of {helpers:?}. It must ask \
+             up to indirect_probes other members that are Alive. (1.5)"
         );
         let (timer, timers) = (format!("indirect_timeout_{about}"), &self.outputs.timers);
         let settings = &self.past.settings;
@@ -395,9 +404,9 @@ impl Step<'_> {
         });
         ensure!(
             found == expected,
-            "for suspicions and removals, m1 sets {found}, expected {expected}: each change of state or \
-             incarnation sets the timer for the new state, and a repeated claim does not; a suspicion lasts \
-             suspicion_multiplier x digits of cluster_size() x probe_interval (1.6)"
+            "for suspicions and removals, m1 sets {found}, expected {expected}. Each change of state or \
+             incarnation sets the timer for the new state, but a repeated claim does not. A suspicion lasts \
+             suspicion_multiplier x probe_interval for each decimal digit of cluster_size(). (1.6)"
         );
         Ok(found != "no timer")
     }
@@ -415,8 +424,8 @@ impl Step<'_> {
         {
             ensure!(
                 told.contains(&own),
-                "about itself, m1 sends {told:?} to port {from}, expected [{own:?}]: the sender of the claim \
-                 gets the new Alive at once (1.8)"
+                "m1 sends {told:?} about itself to port {from}, expected [{own:?}]. A member that refutes a \
+                 claim must send its new Alive to the sender of the claim at once. (1.8)"
             );
             return Ok(true);
         }
@@ -428,8 +437,8 @@ impl Step<'_> {
         let tells_only_sender = self.outputs.gossips().all(|(to, _)| to == *from);
         ensure!(
             !is_settled || told.is_empty() || claim.state != Word::Alive && tells_only_sender,
-            "m1 spreads {told:?} again, expected no answer, or for an accusation one to its sender alone: the \
-             claim is refuted already, or m1 made it (1.8)"
+            "m1 spreads {told:?} again, although it made this claim itself or has already refuted it. It may \
+             answer an outdated accusation, but only to the sender. (1.8)"
         );
         Ok(false)
     }
@@ -439,7 +448,7 @@ impl Step<'_> {
         for (to, claims) in self.outputs.gossips() {
             ensure!(
                 (1..=most).contains(&claims.len()),
-                "m1's Gossip to port {to} has {} updates, expected 1 to {most}: max_piggyback (1.9)",
+                "m1's Gossip to port {to} has {} updates, but it must have between 1 and max_piggyback, which is {most} (1.9)",
                 claims.len()
             );
         }
@@ -450,8 +459,8 @@ impl Step<'_> {
                 let fanout = self.past.settings.fanout;
                 ensure!(
                     contacts.len() <= fanout,
-                    "the tick sends to the ports {contacts:?}, expected at most {fanout}: fanout, the pinged \
-                     member included (1.9)"
+                    "the tick sends to the ports {contacts:?}, but it may contact at most fanout ({fanout}) \
+                     members, including the one that it pings (1.9)"
                 );
                 self.outputs.pinged().next().map(|to| (to, "Ping"))
             }
@@ -467,8 +476,8 @@ impl Step<'_> {
         if let Some(record) = self.state.get(&id).filter(|it| it.state != Word::Alive) {
             ensure!(
                 told.iter().any(|claim| claim.id == id),
-                "beside its {message} to {id}, m1 sends {told:?}, expected `{record:?}` too: a member that is \
-                 not Alive in the list is told so (1.9)"
+                "along with its {message} to {id}, m1 sends {told:?}, expected `{record:?}` too. A member that \
+                 is not Alive in m1's list must be told so with every Ping and Ack. (1.9)"
             );
         }
         // A member that is alone may keep its news.
@@ -477,8 +486,8 @@ impl Step<'_> {
         if let Some(news) = unsent {
             ensure!(
                 !told.is_empty(),
-                "m1 sends no Gossip beside its {message} to {id}, although it has never sent `{news:?}`: the \
-                 Ping of a tick and each Ack have news beside them (1.9)"
+                "m1 sends no Gossip along with its {message} to {id}, although it has never sent `{news:?}`. \
+                 News must be sent with the Ping of each tick and with each Ack. (1.9)"
             );
         }
         Ok(unsent.is_some())
@@ -499,16 +508,18 @@ impl Step<'_> {
         for claim in claims.filter(|claim| is_one_change && !self.past.is_unclear(&claim.id)) {
             let Some(record) = self.state.get(&claim.id) else {
                 return Err(format!(
-                    "m1 sends `{claim:?}` about a member that is not in its list: only a claim that counts is news (1.9)"
+                    "m1 sends `{claim:?}` about a member that is not in its list. A member must pass on only \
+                     claims that have changed its list. (1.9)"
                 ));
             };
             ensure!(
                 claim.passes_on(record),
-                "m1 sends `{claim:?}`, expected `{record:?}`: a newer update replaces the older one (1.9)"
+                "m1 sends `{claim:?}`, expected `{record:?}`. A newer update about a member must replace the older one. (1.9)"
             );
             ensure!(
                 claim.state != Word::Alive || claim == record,
-                "m1 sends `{claim:?}`, expected `{record:?}`: an Alive carries address and metadata (1.9)"
+                "m1 sends `{claim:?}`, expected `{record:?}`. An Alive update must carry the member's address \
+                 and metadata. (1.9)"
             );
         }
         Ok(false)
@@ -526,8 +537,8 @@ impl Step<'_> {
                 self.unsent().find(is_left_out),
             ) {
                 return Err(format!(
-                    "m1 sends `{old:?}` again, and leaves out `{new:?}`, which it has never sent: the updates \
-                     sent least often go first (1.9)"
+                    "m1 sends `{old:?}` again, and leaves out `{new:?}`, which it has never sent. The updates \
+                     that have been sent least often must go first. (1.9)"
                 ));
             }
         }
@@ -548,7 +559,8 @@ impl Step<'_> {
         ensure!(
             told.iter()
                 .any(|claim| *claim == own || own.state == Word::Left && claim.has_rank_of(own)),
-            "about itself, m1 sends {told:?}, expected [{own:?}]: the call tells some others at once (1.10)"
+            "m1 sends {told:?} about itself, expected [{own:?}]. update_metadata and leave must tell some other \
+             members at once. (1.10)"
         );
         Ok(true)
     }
@@ -558,13 +570,13 @@ impl Step<'_> {
         let pinged: Vec<u16> = self.outputs.pinged().collect();
         ensure!(
             pinged.is_empty(),
-            "m1 pings the ports {pinged:?}: a member that has left sends no Ping, not even for others (1.10)"
+            "m1 pings the ports {pinged:?}, but a member that has left must not send a Ping, even as a helper (1.10)"
         );
         for claim in self.outputs.gossips().flat_map(|(_, claims)| claims) {
             ensure!(
                 claim.id != "m1" || claim.state != Word::Alive,
-                "m1 sends `{claim:?}`: a member that has left refutes nothing, and its Left replaces older \
-                 updates (1.9, 1.10)"
+                "m1 sends `{claim:?}` after it has left. Its Left must replace its older updates, and it must \
+                 not refute anything. (1.9, 1.10)"
             );
         }
         match self.input {
@@ -587,8 +599,8 @@ impl Step<'_> {
                 let (list, whole) = (lists.next(), &self.state.members);
                 ensure!(
                     list == Some(whole),
-                    "m1 sends {} to port {port}, expected a Sync of {whole:?}: the whole list, the sender and the \
-                     dead included (1.11)",
+                    "m1 sends {} to port {port}, expected a Sync of {whole:?}. A SyncRequest must be answered \
+                     with the whole list, including m1 itself and the dead members. (1.11)",
                     list.map_or("no Sync".to_owned(), |list| format!("a Sync of {list:?}"))
                 );
                 Ok(true)
@@ -619,15 +631,15 @@ impl Step<'_> {
             };
             ensure!(
                 !is_lacking || told.iter().any(is_it),
-                "m1 answers the list with {told:?}, expected `{id} {state:?}@{incarnation}` too: the sender of \
-                 a Sync gets back what its list lacks, with Dead as Suspect (1.11)"
+                "m1 answers the list with {told:?}, expected `{id} {state:?}@{incarnation}` too. The sender of a \
+                 Sync must be told what its list lacks, with a Dead sent as Suspect. (1.11)"
             );
         }
         // A refutation may be sent with other news.
         if self.before.get("m1") == self.state.get("m1") {
             ensure!(
                 told.iter().all(|claim| claim.state != Word::Dead),
-                "m1 answers the list with {told:?}: what a list lacks is sent as Suspect, not as Dead (1.11)"
+                "m1 answers the list with {told:?}. In the answer to a list, a Dead must be sent as Suspect. (1.11)"
             );
         }
         Ok(!told.is_empty())
@@ -639,18 +651,18 @@ impl Step<'_> {
             self.outputs.asked_for_list(),
             self.past.ticks_since_sync + 1,
         );
-        let rule =
-            "every 30th tick asks the pinged member and one Dead member for their lists (1.11)";
+        let rule = "Every 30th tick must send a SyncRequest to the member that it pings, and to one Dead member if \
+             there is one. (1.11)";
         if asked.is_empty() {
             ensure!(
                 gap < SYNC_TICKS,
-                "m1 has sent no SyncRequest in {gap} ticks: {rule}"
+                "m1 has sent no SyncRequest in {gap} ticks. {rule}"
             );
             return Ok(false);
         }
         ensure!(
             !self.past.has_synced || gap == SYNC_TICKS,
-            "m1 sends a SyncRequest {gap} tick(s) after the last one, expected 30: {rule}"
+            "m1 sends a SyncRequest {gap} tick(s) after the last one, expected 30. {rule}"
         );
         let dead = self
             .before
@@ -663,8 +675,8 @@ impl Step<'_> {
             asked.contains(&pinged)
                 && asked.iter().all(is_fit)
                 && asked.len() == 1 + dead.len().min(1),
-            "m1 sends a SyncRequest to the ports {asked:?}; it pings port {pinged}, and has Dead members at \
-             the ports {dead:?}: {rule}"
+            "m1 sends a SyncRequest to the ports {asked:?}; it pings port {pinged}, and has Dead members at the \
+             ports {dead:?}. {rule}"
         );
         Ok(true)
     }

@@ -81,8 +81,8 @@ fn the_load_of_a_member_does_not_depend_on_the_size() {
                 ),
                 load > 0.5 && load < most,
                 true,
-                "A member sends a Ping, an Ack and a few Gossips per round, whatever the size of \
-                 the cluster",
+                "In each round, a member sends about one `Ping`, one `Ack` and a few `Gossip` messages, however \
+                 large the cluster is. (1.4, 1.9)",
             );
         }
     }
@@ -109,8 +109,8 @@ fn a_longer_suspicion_means_fewer_false_deaths() {
         deaths * 3 < suspicions,
         "The changes to Suspect and to Dead that 12 running members report in 35 rounds with 25% loss",
         &(suspicions, deaths),
-        "some suspicions, and less than a third as many deaths: a probe fails if its messages are lost, and the \
-         suspect refutes the suspicion in time (1.5, 1.8)",
+        "some suspicions, and less than a third as many deaths, because lost messages make probes fail but a \
+         running suspect refutes the suspicion in time (1.5, 1.8)",
     );
 }
 

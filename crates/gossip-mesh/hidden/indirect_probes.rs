@@ -19,15 +19,14 @@ fn asked_to_ping(node: &mut GossipProtocol, asker: u16, seq: u64, target: u16) -
     let actions = node.handle_message(address(asker), request);
     check_eq(
         &format!(
-            "The members that m1 pings for a PingReq of m{asker} about m{target}, and the Acks \
-             that it sends"
+            "The members that m1 pings for a PingReq from m{asker} about m{target}, and the Acks that it sends"
         ),
         (
             pings(&actions).iter().map(|&(to, _)| to).collect(),
             acks(&actions),
         ),
         (vec![target], vec![]),
-        "A helper pings the target, and sends no Ack before the target has answered",
+        "A helper must ping the target, and must not send an `Ack` before the target has answered. (1.5)",
     );
     pings(&actions)[0].1
 }
@@ -43,12 +42,12 @@ fn an_answer_by_any_way_ends_the_probe() {
         node.handle_timer("indirect_timeout_m7");
         check_eq(
             &format!(
-                "m1's record of m7 after indirect_timeout_m7, before which an Ack of m7 came from \
-                 m{from}"
+                "m1's record of m7 after an Ack for m7 arrived from m{from}, and then indirect_timeout_m7 fired"
             ),
             belief(&node, 7),
             "Alive@0".to_string(),
-            "m7 has answered in time, directly or through a helper",
+            "A member that answers before `indirect_timeout_<id>` fires, directly or through a helper, must not \
+             be suspected. (1.5)",
         );
     }
 
@@ -74,7 +73,8 @@ fn an_answer_by_any_way_ends_the_probe() {
             ),
             belief(&node, 3),
             "Alive@0".to_owned(),
-            "A member is suspected at once only if there is no member to ask (1.5)",
+            "A member must not be suspected at `probe_timeout_<id>` if any other member is `Alive` and can be \
+             asked to help. (1.5)",
         );
     }
 
@@ -97,7 +97,7 @@ fn an_answer_by_any_way_ends_the_probe() {
             "The changes when the timers of 300 probes fire after their Acks",
             changes(&actions),
             vec![],
-            "A member that answers in time is not suspected (1.5)",
+            "A member that answers in time must not be suspected, however many probes are open at once. (1.5)",
         );
     }
 
@@ -131,11 +131,13 @@ fn an_answer_by_any_way_ends_the_probe() {
         .find(|ack| !sent.contains(ack));
     check_eq(
         &format!(
-            "The first of {LARGE} requests (asker, seq, target) whose answer, a tick later, m1 does not pass on"
+            "The first of {LARGE} requests (asker, seq, target) for which m1 does not pass on the target's \
+             answer, which arrives a tick later"
         ),
         lost,
         None,
-        "A member that answers through a helper is not suspected (1.5)",
+        "A helper must remember every request for at least one tick, and pass the target's answer on to each \
+         member that asked. (1.5)",
     );
 }
 
@@ -150,7 +152,8 @@ fn a_silent_member_is_suspected() {
             &format!("The changes that m1 reports when neither it nor its helpers reach m{silent}"),
             changes(&actions),
             vec![format!("m{silent} Alive->Suspect")],
-            "The probe has failed, so the member is suspected",
+            "If `indirect_timeout_<id>` fires before any `Ack` has arrived, the target becomes `Suspect`, and \
+             the change is reported. (1.5)",
         );
     }
 
@@ -162,11 +165,12 @@ fn a_silent_member_is_suspected() {
             node.handle_timer(&format!("indirect_timeout_m{target}"));
             check_eq(
                 &format!(
-                    "m1's record of m{target} after its probe's timers, if no other of {size} members answers"
+                    "m1's record of m{target} after the timers of its probe have fired, in a cluster of {size} \
+                     where no member answers"
                 ),
                 belief(&node, target),
                 "Suspect@0".to_owned(),
-                "Each failed probe is a suspicion, also without a helper (1.5)",
+                "Every probe that fails must make its target `Suspect`, even if there is no helper to ask. (1.5)",
             );
         }
     }
@@ -194,14 +198,15 @@ fn a_helper_never_answers_for_a_silent_member() {
             &format!("The Acks for m{target} that m1 sends when m6 answers in its place"),
             sent,
             vec![],
-            "A helper reports only an answer that it has received (1.5)",
+            "A helper may report only an answer that came from the target itself. (1.5)",
         );
     }
     check_eq(
         "The Acks that m1 sends in the tick after m4 asked about m5 and m3, which do not answer",
         acks(&ticks_answered(&mut node, 1)),
         vec![],
-        "A helper sends an Ack only when the target has answered, not because its list says Alive",
+        "A helper may send an `Ack` only when the target has answered this request, and not because its own list \
+         says `Alive`. (1.5)",
     );
 }
 
@@ -221,7 +226,7 @@ fn a_timer_of_an_earlier_probe_is_ignored() {
             .iter()
             .any(|timer| timer.starts_with("indirect_timeout_m7 ")),
         true,
-        "That timer ends the probe if no answer comes",
+        "A member that asks helpers must set `indirect_timeout_<id>`, which ends the probe if no answer comes. (1.5, 1.13)",
     );
     node.handle_message(address(7), GossipMessage::Ack { seq, from: id(7) });
     tick_until_ping_of(&mut node, 7, 16);
@@ -231,6 +236,7 @@ fn a_timer_of_an_earlier_probe_is_ignored() {
          fired",
         belief(&node, 7),
         "Alive@0".to_string(),
-        "The timer belongs to the earlier probe: no helper has been asked about the new Ping yet",
+        "An `indirect_timeout_<id>` that is left over from an earlier probe must be ignored, since no helper has \
+         been asked about the new `Ping` yet. (1.5)",
     );
 }

@@ -21,7 +21,7 @@ fn a_member_that_is_alone_goes_on_ticking() {
         "The number of Pings in the tick after m1 was alone for 40 ticks and then heard of m2",
         pings(&tick_answered(&mut node)).len(),
         1,
-        "A tick returns even if there is no member to ping, and later ticks ping again",
+        "`tick` must return even if there is no member to ping, and must ping a member as soon as it knows one. (1.3, 1.4)",
     );
     hears(&mut node, 2, MemberState::Dead, 0);
     for _ in 0..40 {
@@ -32,7 +32,7 @@ fn a_member_that_is_alone_goes_on_ticking() {
         "The number of Pings in the tick after m2 was dead for 40 ticks and then came back",
         pings(&tick_answered(&mut node)).len(),
         1,
-        "A tick returns even if all others are dead, and later ticks ping again",
+        "`tick` must return even if all other members are dead, and must ping again once one of them is back. (1.3, 1.4)",
     );
 }
 
@@ -44,15 +44,15 @@ fn a_member_asks_its_seeds_until_it_knows_somebody() {
         "The members that get a SyncRequest from bootstrap with the seeds m5 and m7",
         sync_requests(&actions),
         vec![5, 7],
-        "Every seed is asked for its list",
+        "`bootstrap` must send a `SyncRequest` to every seed. (1.3)",
     );
     for tick in 1..=2 {
         check_eq(
             &format!("Whether tick {tick} sends no SyncRequest, although no seed has answered"),
             sync_requests(&node.tick()).is_empty(),
             false,
-            "A member asks its seeds in each tick until it knows another live member: requests may \
-             be lost",
+            "As long as a member knows no other live member, every tick must ask a seed again, because requests \
+             may be lost. (1.3)",
         );
     }
 
@@ -63,14 +63,14 @@ fn a_member_asks_its_seeds_until_it_knows_somebody() {
         "The receivers of bootstrap with 300 seeds",
         &asked,
         &seeds,
-        "Every seed is asked (1.3)",
+        "`bootstrap` must send a `SyncRequest` to every seed, however many there are. (1.3)",
     );
     let silent = (1..MANY).find(|_| sync_requests(&node.tick()).is_empty());
     check_eq(
-        "The first tick of a member that is alone without a SyncRequest",
+        "The first tick on which a member that is still alone sends no SyncRequest",
         silent,
         None,
-        "Each tick asks a seed again (1.3)",
+        "As long as a member knows no other live member, every tick must ask a seed again. (1.3)",
     );
 }
 
@@ -91,7 +91,8 @@ fn a_newcomer_and_its_seed_learn_of_each_other() {
         "cluster_size of the newcomer m9 and of its seed m1, which knew m2 to m4",
         (newcomer.cluster_size(), seed.cluster_size()),
         (5, 5),
-        "The newcomer takes over the list, sees that it is not in it, and tells the seed",
+        "A newcomer must adopt the list that its seed sends. Since it is not in that list, it must then tell the \
+         seed about itself. (1.3, 1.11)",
     );
 }
 

@@ -16,7 +16,7 @@ fn a_member_that_is_alone_keeps_its_news() {
         "Whether m1 sends m2, within 3 ticks, the metadata that it set before it knew any other member",
         told(&actions).contains(&"m1 Alive@1".to_string()),
         true,
-        "A member that is alone keeps its news until it knows another member",
+        "A member that is alone must keep its news until it knows another member to send it to. (1.10)",
     );
 }
 
@@ -29,19 +29,19 @@ fn a_member_that_leaves_says_so() {
         "The changes that leave reports",
         changes(&actions),
         vec!["m1 Alive->Left".to_string()],
-        "The application hears of each change of state (1.10)",
+        "`leave` must report the member's own change from `Alive` to `Left`. (1.10)",
     );
     check_eq(
         "Whether leave sends `m1 Left` at once",
         left(&actions),
         true,
-        "Otherwise the other members take it for a failure (1.10)",
+        "`leave` must tell some other members at once, or they will think that the member has failed. (1.10)",
     );
     check_eq(
         "Whether one of the next two ticks sends `m1 Left` too",
         left(&ticks_answered(&mut node, 2)),
         true,
-        "The next ticks repeat it, since the first messages may be lost (1.10)",
+        "The ticks after `leave` must repeat the announcement, because the first messages may be lost. (1.10)",
     );
 }
 

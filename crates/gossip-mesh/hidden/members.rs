@@ -334,8 +334,8 @@ impl World {
             Ok(())
         } else if self.topic == Topic::Probes {
             Err(End::BrokenRule(format!(
-                "m1 has not pinged {target} in the last {} ticks: with {others} other live members, each is \
-                 pinged at least that often (1.4)",
+                "m1 has not pinged {target} in the last {} ticks. With {others} other live members, it must ping \
+                 each of them at least that often. (1.4)",
                 2 * others
             )))
         } else {
@@ -527,7 +527,7 @@ impl World {
                 return Ok(());
             };
         Err(End::BrokenRule(format!(
-            "{call}({id}) is {result}, although {id} is {}: it looks the member up in the list (1.2)",
+            "{call}({id}) is {result}, although {id} is {}. The result must agree with the member list. (1.2)",
             shown()
         )))
     }
@@ -559,8 +559,8 @@ impl World {
             };
             if ticks == NEWS_TICKS {
                 return Err(End::BrokenRule(format!(
-                    "m1 has never sent `{news:?}`: news is each claim heard by Gossip that counts, each \
-                     claim of a list that counts and is not Alive, and what m1 finds out (1.9, 1.11)"
+                    "m1 has never sent `{news:?}`. It must pass on every change to its list that it heard by \
+                     Gossip or found out itself, and every change from a Sync that is not an Alive. (1.9, 1.11)"
                 )));
             }
             self.tick()?;
@@ -574,7 +574,7 @@ impl fmt::Display for World {
         let settings = &self.past.settings;
         let config = format!("{settings:?}");
         let config = config.split_once(", ").map_or("", |(_, rest)| rest);
-        write!(out, "m1 has GossipConfig {{ {config}, and at first ")?;
+        write!(out, "m1 has GossipConfig {{ {config}, and starts with ")?;
         match settings.size {
             1 => out.write_str("the seeds at the ports 2 and 3")?,
             size => write!(
@@ -622,8 +622,8 @@ pub(super) fn agree(name: &str, topic: Topic) {
         seen > 0,
         "{}",
         testbed::never_reached(
-            "this criterion could not be checked: in each history, m1's list was wrong before the first step that the \
-             criterion is about. Correct the member list first (1.3, 1.7)"
+            "this criterion could not be checked, because in every run m1's list was already wrong before the \
+             first step that the criterion is about. Fix the member list first (1.3, 1.7)"
         )
     );
 }

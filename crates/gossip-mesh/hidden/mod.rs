@@ -251,7 +251,7 @@ fn tick_until_ping_of(
         }
     }
     let message = format!(
-        "m1 did not ping m{target} in {limit} ticks, although every live member has its turn"
+        "m1 did not ping m{target} in {limit} ticks, although it must ping all live members in turn (1.4)"
     );
     panic!("{}", testbed::no_progress(message));
 }

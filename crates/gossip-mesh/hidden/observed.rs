@@ -136,23 +136,23 @@ impl fmt::Display for Input {
             Input::Leave => return out.write_str("leave()"),
             Input::Gossip { from, claims } => (from, format!("Gossip {claims:?}")),
             Input::Sync { from, claims } => (from, format!("Sync {claims:?}")),
-            Input::SyncRequest { port, from } => (port, format!("SyncRequest of {from}")),
-            Input::Ping { port, from, seq } => (port, format!("Ping {seq} of {from}")),
+            Input::SyncRequest { port, from } => (port, format!("SyncRequest from {from}")),
+            Input::Ping { port, from, seq } => (port, format!("Ping {seq} from {from}")),
             Input::PingReq {
                 port,
                 from,
                 seq,
                 target,
-            } => (port, format!("PingReq {seq} of {from} about {target}")),
+            } => (port, format!("PingReq {seq} from {from} about {target}")),
             Input::Ack { port, from, to } => {
                 let ping = match to {
                     Question::Probe { target, back: 0 } => format!("last probe of {target}"),
                     Question::Probe { target, .. } => {
-                        format!("probe of {target} before the last, if there is one")
+                        format!("second to last probe of {target}, if there is one")
                     }
                     Question::Relayed(number) => format!("Ping for request number {}", number + 1),
                 };
-                (port, format!("Ack of {from} with the seq of m1's {ping}"))
+                (port, format!("Ack from {from} with the seq of m1's {ping}"))
             }
         };
         write!(out, "from port {port}: {message}")

@@ -37,7 +37,7 @@ fn the_greater_incarnation_counts() {
             ),
             [6, 4].map(|incarnation| after_claim((held, 5), (claimed, incarnation))),
             [format!("{}@6", word(claimed)), format!("{}@5", word(held))],
-            "Only m3 raises its incarnation, so the claim with the greater one is newer",
+            "Of two claims about a member, the one with the greater incarnation wins, whatever their states are. (1.7)",
         );
     }
 
@@ -48,7 +48,7 @@ fn the_greater_incarnation_counts() {
                 &format!("m1's record of m3 after {old:?} and {new:?}, in either order"),
                 found,
                 format!("Alive@{}", new.1),
-                "The greater incarnation counts (1.7)",
+                "The claim with the greater incarnation wins, in whichever order the claims arrive. (1.7)",
             );
         }
     }
@@ -76,7 +76,7 @@ fn at_equal_incarnations_an_accusation_counts() {
             ),
             after_claim((held, 5), (claimed, 5)),
             then.to_string(),
-            "At equal incarnations Alive < Suspect < Dead < Left: an old Alive refutes nothing",
+            "At equal incarnations, the later state in the order `Alive` < `Suspect` < `Dead` < `Left` wins. (1.7)",
         );
     }
 }
@@ -114,7 +114,8 @@ fn the_order_of_claims_does_not_matter() {
                 ),
                 &now,
                 then,
-                "Members hear the same claims in different orders, and must agree in the end",
+                "Members that hear the same claims must end up with the same record, in whichever order the \
+                 claims arrive. (1.7)",
             );
         }
     }
@@ -128,7 +129,7 @@ fn the_order_of_claims_does_not_matter() {
             belief(&node, 3)
         },
         "Alive@2".to_string(),
-        "The claim with the greatest incarnation remains",
+        "The claim with the greatest incarnation wins, even over a `Dead` that arrives later. (1.7)",
     );
 }
 
@@ -153,7 +154,8 @@ fn clocks_decide_nothing() {
          one with Alive@1 and a last_update in one minute",
         held,
         vec!["Suspect@1".to_string(); 2],
-        "The clocks of two members cannot be compared, so last_update decides nothing",
+        "Only the incarnation and the state decide between two claims. `last_update` must play no part, because \
+         the clocks of two members cannot be compared. (1.2, 1.7)",
     );
 }
 
@@ -166,7 +168,7 @@ fn what_is_known_is_not_passed_on_again() {
         "Whether m1 passes on the Alive@3 of m3",
         told(&actions).contains(&"m3 Alive@3".to_string()),
         true,
-        "The claim is news",
+        "A claim that changes a member's list is news, and must be passed on. (1.9)",
     );
     for (state, incarnation) in [(Alive, 3), (Alive, 0), (Dead, 2)] {
         hears(&mut node, 3, state, incarnation);
@@ -176,7 +178,7 @@ fn what_is_known_is_not_passed_on_again() {
          of m3",
         told(&ticks_answered(&mut node, 5)),
         vec![],
-        "Claims that change nothing are not passed on, or they would circulate without end",
+        "A claim that changes nothing must not be passed on, or it would circulate forever. (1.7)",
     );
 }
 

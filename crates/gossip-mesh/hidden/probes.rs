@@ -46,8 +46,8 @@ fn every_live_member_is_pinged_within_two_passes() {
             ),
             (waits.len(), late),
             (others, vec![]),
-            "Members take turns, suspects and newcomers included: with a random choice some wait \
-             very long",
+            "With n other live members, including suspects and newcomers, a member must ping each of them at \
+             least once every 2n ticks. (1.4)",
         );
     }
     for others in 5..=16 {
@@ -60,7 +60,7 @@ fn every_live_member_is_pinged_within_two_passes() {
         "How many of 300 members m1 pings in 600 ticks",
         pinged,
         300,
-        "Each is pinged at least every 2n ticks (1.4)",
+        "With n other live members, a member must ping each of them at least once every 2n ticks. (1.4)",
     );
 }
 
@@ -98,8 +98,8 @@ fn check_waits_across_a_change(others: u16, newcomers: u16) {
         ),
         late,
         vec![],
-        "Each live member is pinged at least every 2n ticks, with n others, also while members \
-         join or die",
+        "With n other live members, a member must ping each of them at least once every 2n ticks, even while \
+         members join or die. (1.4)",
     );
 }
 
@@ -115,7 +115,8 @@ fn members_ping_in_different_orders() {
         &format!("Whether m30 and m31 ping 20 members in the same order ({one:?})"),
         one == other,
         false,
-        "The order differs from member to member, or all ping the same one at once",
+        "Each member must ping the others in an order of its own. Otherwise all members would ping the same one \
+         at once. (1.4)",
     );
 }
 
@@ -136,15 +137,15 @@ fn equal_inputs_give_equal_actions() {
         "Whether 25 ticks with news produce more than 25 actions",
         once.len() > 25,
         true,
-        "Each tick pings a member and sends news",
+        "Each tick must ping a member and send the news that is waiting. (1.4, 1.9)",
     );
     for (at, action) in once.iter().enumerate() {
         testbed::check_text(
             &format!("Action {at} in the second of two runs with equal inputs"),
             again.get(at).map_or("none", String::as_str),
             action,
-            "Equal inputs give equal actions; global randomness and the order of a HashMap differ from \
-             run to run (1.4)",
+            "The same inputs must produce the same actions in the same order, so do not depend on global \
+             randomness or on the iteration order of a `HashMap`. (1.4)",
         );
     }
 }
@@ -164,6 +165,6 @@ fn probes_agree_with_the_reference_and_never_reuse_a_seq() {
         "The number of different seqs in 4,200 answered ticks",
         seqs.len(),
         testbed::MANY,
-        "Every Ping has a seq of its own (1.4)",
+        "Every `Ping` must have a `seq` that no earlier `Ping` had. (1.4)",
     );
 }

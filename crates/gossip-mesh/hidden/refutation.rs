@@ -37,13 +37,14 @@ fn check_refutation(
         ),
         said.is_some_and(|incarnation| incarnation > accused_at),
         true,
-        "Only a greater incarnation overrules the claim, and only m1 can raise it",
+        "A member must refute any claim about itself that it did not make, by spreading an `Alive` with the \
+         claim's incarnation + 1. (1.8)",
     );
     check_eq(
         &format!("Whether m1 is alive in its own list after it hears {claim} about itself"),
         node.is_alive(&id(1)),
         true,
-        "A member does not accept such a claim about itself",
+        "A member must refute a false claim about itself instead of accepting it, so it stays `Alive` in its own list. (1.8)",
     );
 }
 
@@ -82,7 +83,7 @@ fn a_member_refutes_what_is_said_against_it() {
     check_refutation(
         &mut node,
         actions,
-        "Dead@400, @500 and @450 in one Gossip of an unknown member",
+        "Dead@400, @500 and @450 in one Gossip from an unknown member",
         500,
     );
 }
@@ -155,7 +156,8 @@ fn a_refutation_goes_on_spreading() {
         ),
         heard.len() >= 3,
         true,
-        "All members that heard the suspicion have to hear the refutation",
+        "A refutation must be spread like any other news, because every member that heard the suspicion needs to \
+         hear it. (1.8, 1.9)",
     );
 }
 

@@ -21,7 +21,8 @@ fn a_suspicion_that_runs_out_is_death() {
             ),
             belief(&node, n),
             "Suspect@0".to_string(),
-            "A member is suspected before it is declared dead",
+            "A failed probe or a `Suspect` claim makes a member `Suspect`, and it stays so until its suspicion \
+             timer fires. (1.6)",
         );
         let actions = node.handle_timer(&format!("suspicion_m{n}"));
         check_eq(
@@ -31,7 +32,7 @@ fn a_suspicion_that_runs_out_is_death() {
             ),
             changes(&actions),
             vec![format!("m{n} Suspect->Dead")],
-            "The member has not refuted the suspicion in time",
+            "A member that is still `Suspect` when `suspicion_<id>` fires must be declared `Dead`. (1.6)",
         );
     }
 
@@ -56,10 +57,11 @@ fn a_suspicion_that_runs_out_is_death() {
     }
     let left = (3..=301).find(|&n| belief(&node, n) == "Suspect@0");
     check_eq(
-        "The first of 299 suspects, from a Gossip and a list, that is left when all timers have fired",
+        "The first of 299 suspects (from a Gossip and a list) that is still Suspect after all timers have fired",
         left,
         None,
-        "Each suspicion sets its timer, and ends in death (1.6)",
+        "Every suspicion must set `suspicion_<id>`, and a suspect that has not refuted it becomes `Dead` when \
+         that timer fires. (1.6)",
     );
 }
 
@@ -78,7 +80,8 @@ fn a_refuted_suspicion_kills_nobody() {
             ),
             belief(&node, n),
             "Alive@1".to_string(),
-            "The timer cannot be cancelled, but the suspicion has been refuted",
+            "A member that has refuted the suspicion must not be declared dead. Timers cannot be cancelled, so \
+             check the member's state when one fires. (1.6)",
         );
     }
 }
@@ -96,7 +99,8 @@ fn a_member_that_comes_back_can_be_suspected_again() {
             ),
             belief(&node, 3),
             format!("Dead@{incarnation}"),
-            "A member that came back from the dead is probed and suspected as before",
+            "A member that has come back after being declared dead must be probed, suspected and declared dead \
+             like any other. (1.6)",
         );
         hears(&mut node, 3, MemberState::Alive, incarnation + 1);
     }
@@ -110,7 +114,7 @@ fn a_member_that_comes_back_can_be_suspected_again() {
          answer",
         belief(&node, 3),
         "Suspect@4".to_string(),
-        "The death of m3 ends the open probe, so m1 can probe it again",
+        "When a member is declared dead, its open probe ends, so that it can be probed again if it comes back. (1.4)",
     );
 }
 
@@ -124,7 +128,8 @@ fn every_suspect_has_its_whole_time() {
         "The states that timers gave to m2 and m3 in 2,000 s of random claims and lost answers",
         history.verdicts(),
         vec!["Dead", "Suspect", "not in the list"],
-        "Some probes fail, some suspicions expire, and dead members are removed",
+        "Over a long run, timers must make members `Suspect` after failed probes, make suspects `Dead`, and \
+         remove dead members. (1.5, 1.6)",
     );
 }
 
@@ -139,7 +144,8 @@ fn suspicions_agree_with_the_reference_and_last_longer_in_larger_clusters() {
             &format!("The timers for a suspect among {size} members"),
             set,
             vec![format!("suspicion_m3 after {} ms", 5_000 * digits)],
-            "By default a suspicion lasts 5 s for each digit of cluster_size() (1.6)",
+            "A suspicion lasts `suspicion_multiplier` x `probe_interval` (5 s by default) for each decimal digit \
+             of `cluster_size()`. (1.6)",
         );
     }
 }

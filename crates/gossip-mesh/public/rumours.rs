@@ -49,7 +49,8 @@ fn two_claims_end_the_same_in_either_order() {
             assert_eq!(
                 listed(&gossip, "node2"),
                 Some(winner),
-                "of the claims {claims:?}, the greater incarnation should count, and then the worse state"
+                "of the claims {claims:?}, the one with the greater incarnation should win, and at equal \
+                 incarnations the one with the worse state"
             );
         }
     }

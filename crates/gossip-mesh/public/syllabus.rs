@@ -61,7 +61,7 @@ fn failure_detection_suspicion_on_timeout() {
     gossip.handle_timer("probe_timeout_node2");
     let members = gossip.all_members();
     let node2 = members.iter().find(|member| member.id == id("node2"));
-    let node2 = node2.expect("node2 is still a member");
+    let node2 = node2.expect("node2 should still be in the list");
     assert_eq!(
         node2.state,
         MemberState::Suspect,
@@ -110,7 +110,7 @@ fn dissemination_metadata_propagation() {
     }
     let metadata = node2
         .get_metadata(&id("node1"))
-        .expect("node2 has heard of node1");
+        .expect("node2 should have heard of node1");
     assert_eq!(
         metadata.get("role").map(String::as_str),
         Some("leader"),
