@@ -119,7 +119,7 @@ fn a_configuration_goes_with_its_entry() {
                     is overwritten, the member goes back to the configuration before it. (1.10)";
         let pending = Some(HashSet::from([1, 4, 5]));
         check_eq(
-            "pending_config of a leader that has appended it",
+            "pending_config of a leader that has just appended a change to the members 1, 4 and 5",
             during.pending_config,
             pending,
             rule,

@@ -45,7 +45,9 @@ fn one_change_at_a_time_and_only_at_the_leader() {
             ask(1, &[1, 4])?,
         ])
     }));
-    let action = "which changes are taken: at a follower, to no members, to the same ones, to two of three, and a second one";
+    let action = "whether change_members accepts each of five requests: one at a follower, and then at the \
+                  leader a change to no members, a change to the same members, a valid change, and a second \
+                  change while that one is in progress";
     let rule = "Only the leader accepts a change, and only one at a time. The new set of members must be neither \
                 empty nor the same as the current one. (1.9, 1.10)";
     check_eq(action, taken, [false, false, false, true, false], rule);
