@@ -51,7 +51,7 @@ async fn each_cycle_gives_each_server_its_weight() {
                 &format!("the shares of a, b and c with the weights {weights:?}, cycle {cycle}"),
                 shares(&client, total),
                 wanted.clone(),
-                "as many channels as the weights say, in each cycle (1.9)",
+                "In each cycle, `WeightedRoundRobin` must choose each server as many times as its weight says. (1.9)",
             );
         }
     }
@@ -61,16 +61,16 @@ async fn each_cycle_gives_each_server_its_weight() {
             &format!("the shares of a, b and c with RoundRobin, cycle {cycle}"),
             shares(&client, 3),
             by_name(&[("a", 1), ("b", 1), ("c", 1)]),
-            "one channel each, in each cycle (1.9)",
+            "`RoundRobin` must choose each server exactly once in each cycle. (1.9)",
         );
     }
     let names: Vec<String> = (0..300).map(|number| format!("s{number}")).collect();
     let large = fleet.client_with(settings(names.iter().map(String::as_str)));
     check_eq(
-        "how many of 300 servers get 300 channels, with RoundRobin",
+        "the number of servers, out of 300, that get one of 300 channels with RoundRobin",
         shares(&large, 300).len(),
         300,
-        "each once (1.9)",
+        "`RoundRobin` must choose each server exactly once in each cycle. (1.9)",
     );
 }
 
@@ -87,10 +87,10 @@ async fn the_server_with_the_fewest_calls_in_flight_is_next() {
     }
     let counts: Vec<usize> = held.values().map(Vec::len).collect();
     check_eq(
-        "six channels that are held",
+        "the number of channels to each of three servers, when six channels are held",
         counts,
         vec![2, 2, 2],
-        "two for each server (1.9)",
+        "`LeastConnections` must choose the server with the fewest calls in flight, so six calls are spread evenly. (1.9)",
     );
     for name in ["http://b", "http://b", "http://c"] {
         let channels = held.get_mut(name).expect("it has two");
@@ -100,7 +100,7 @@ async fn the_server_with_the_fewest_calls_in_flight_is_next() {
             &format!("the next two channels after both to {name} were dropped"),
             next.each_ref().map(PooledChannel::endpoint),
             [name; 2],
-            "the server with the fewest channels in use, however many it had before (1.9)",
+            "`LeastConnections` must choose the server with the fewest channels in use now, however many it had before. (1.9)",
         );
         channels.extend(next);
     }
@@ -110,11 +110,13 @@ async fn the_server_with_the_fewest_calls_in_flight_is_next() {
         let request = GetTaskRequest { id: id.to_string() };
         let _ = tokio::time::timeout(Duration::from_secs(1), used.get_task(request)).await;
         sleep(Duration::from_secs(2)).await;
-        let action = format!("with two channels each, after one to b has called for {id:?}");
-        let rule = "a call is in flight until its channel is dropped (1.9)";
+        let action = format!(
+            "when each server has two channels, after one of b's channels has made a call for {id:?}"
+        );
+        let rule = "A call counts as in flight until its channel is dropped, even if it has already returned or failed. (1.9)";
         for _ in 0..3 {
             check_eq(
-                &format!("the servers of the next three channels, {action}"),
+                &format!("the number of different servers among the next three channels, {action}"),
                 shares(&client, 3).len(),
                 3,
                 rule,
@@ -142,7 +144,7 @@ async fn random_reaches_every_server() {
         picked.len() == 3,
         "the shares of three servers in 300 channels, with Random",
         &picked,
-        "some for each server: `Random` may choose any of them (1.9)",
+        "some for each server. `Random` must be able to choose any of them. (1.9)",
     );
 }
 
@@ -168,34 +170,38 @@ async fn a_dead_server_is_skipped_for_a_second() {
                 others.push(channel);
                 check(
                     others.len() < 200,
-                    &format!("channels to b among 200, with {strategy:?}"),
+                    &format!("the number of channels to b out of 200, with {strategy:?}"),
                     &0,
-                    "at least one: b has not failed yet (1.9)",
+                    "at least one, because b is not being skipped (1.9)",
                 );
             };
             check_eq(
                 &format!("a call to b, which refuses connections, with {strategy:?}"),
                 code(&call(to_b, "1").await),
                 Code::Unavailable,
-                "Unavailable (1.9)",
+                "A call to a server that refuses the connection must fail with `Unavailable`. (1.9)",
             );
             drop(others);
             sleep(Duration::from_millis(950)).await;
             let picked = shares(&client, 60);
             check(
                 picked.len() == 2 && !picked.contains_key("http://b"),
-                &format!("60 channels 950 ms later, with {strategy:?}"),
+                &format!(
+                    "the shares of 60 channels 950 ms after b refused a connection, with {strategy:?}"
+                ),
                 &picked,
-                "a and c only: a server that refuses a connection is skipped for one second (1.9)",
+                "a and c only. A server that refuses a connection must be skipped for one second. (1.9)",
             );
             fleet.set_down("b", false);
             sleep(Duration::from_millis(100)).await;
             let picked = shares(&client, 60);
             check(
                 picked.len() == 3,
-                &format!("60 channels a second later, with {strategy:?}"),
+                &format!(
+                    "the shares of 60 channels just over a second after b refused a connection, with {strategy:?}"
+                ),
                 &picked,
-                "some for b too: a server is skipped for one second only (1.9)",
+                "some for b too. A failed server is skipped for only one second. (1.9)",
             );
         }
     }
@@ -232,13 +238,14 @@ async fn a_server_that_says_unavailable_is_skipped_and_a_slow_one_is_not() {
             answer.is_err(),
             &format!("a call to a server that {end}"),
             &answer,
-            "the error of the handler, or that of the deadline (1.9)",
+            "an error, either from the handler or from the deadline (1.9)",
         );
         check_eq(
             &format!("how many of two servers get the next 10 channels, after one {end}"),
             shares(&client, 10).len(),
             wanted,
-            "a server that answers Unavailable is skipped for one second; a deadline says nothing about it (1.9)",
+            "A server that answers `Unavailable` is skipped for one second, or until it gives another answer. A \
+             call that reaches its deadline neither starts nor ends a skip. (1.9)",
         );
     }
     let client = fleet.client(Strategy::RoundRobin);
@@ -251,7 +258,7 @@ async fn a_server_that_says_unavailable_is_skipped_and_a_slow_one_is_not() {
         "how many of two servers get channels after one lost its connection 2 s into a call",
         shares(&client, 10).len(),
         1,
-        "it is skipped for one second (1.9)",
+        "A server that loses its connection during a call must be skipped for one second. (1.9)",
     );
 }
 
@@ -266,23 +273,23 @@ async fn without_any_living_server_calls_still_try() {
         "the shares of a and b after b has failed, with the weights 0 and 1",
         shares(&weighted, 4),
         by_name(&[("b", 4)]),
-        "0 means never (1.9)",
+        "A server with weight 0 must never be chosen, even if all other servers have failed. (1.9)",
     );
     let client = fleet.client(Strategy::RoundRobin);
     for _ in 0..4 {
         let answer = call(client.channel(), "1").await;
         check_eq(
-            "a call without any server",
+            "a call while all servers are down",
             code(&answer),
             Code::Unavailable,
-            "Unavailable (1.9)",
+            "A call to a server that refuses the connection must fail with `Unavailable`. (1.9)",
         );
     }
     check_eq(
         "how many of two failed servers get channels",
         shares(&client, 4).len(),
         2,
-        "none is skipped (1.9)",
+        "If all servers have failed, the client must not skip any of them. (1.9)",
     );
     fleet.set_down("a", false);
     fleet.set_down("b", false);
@@ -291,7 +298,7 @@ async fn without_any_living_server_calls_still_try() {
         "a call as soon as the servers are back",
         code(&answer),
         Code::Ok,
-        "if all servers have failed, none is skipped (1.9)",
+        "If all servers have failed, the client must not skip any of them, so a call succeeds as soon as they are back. (1.9)",
     );
 }
 
@@ -308,10 +315,13 @@ async fn a_pool_opens_its_connections_when_they_are_used() {
             let _ = call(client.channel(), "1").await;
         }
         check_eq(
-            &format!("connections before and after 42 calls to two servers, with pools of {size}"),
+            &format!(
+                "the number of connections before and after 42 calls to two servers, with pools of {size}"
+            ),
             (before, fleet.opened()),
             (0, 2 * size),
-            "each is opened when it is first used, and they take turns (1.9)",
+            "Each server has `connection_pool_size` connections, which take turns. Each connection is opened \
+             when it is first used. (1.9)",
         );
     }
 }
@@ -346,7 +356,8 @@ async fn settings_without_a_server_are_refused() {
             matches!(refused, Some(ClientError::ConnectionFailed(_))),
             &shown,
             &refused,
-            "ConnectionFailed (1.9)",
+            "ConnectionFailed. There must be at least one endpoint, each a URI with a scheme. Weights must be \
+             one per endpoint, and not all 0. (1.9)",
         );
     }
 }

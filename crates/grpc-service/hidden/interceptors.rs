@@ -109,7 +109,7 @@ async fn requests_pass_in_order_and_responses_in_reverse() {
         "the metadata that a, b and c append to a response",
         passed,
         vec!["c", "b", "a"],
-        "responses pass the interceptors in reverse order (1.4)",
+        "A response must pass through the interceptors in the reverse of the order in which they were added. (1.4)",
     );
     check_eq(
         "the metadata that a, b and c append to a request, at the handler",
@@ -119,7 +119,8 @@ async fn requests_pass_in_order_and_responses_in_reverse() {
             .get("passed")
             .map(String::as_str),
         Some("abc"),
-        "requests pass the interceptors in the order in which they were added (1.4)",
+        "A request must pass through the interceptors in the order in which they were added, and their changes \
+         to its metadata must reach the handler. (1.4)",
     );
     check_soon(
         "the calls of the interceptors a, b and c during one CreateTask",
@@ -128,7 +129,8 @@ async fn requests_pass_in_order_and_responses_in_reverse() {
          c.intercept_response, b.intercept_response, a.intercept_response, \
          c.call_ended(Ok), b.call_ended(Ok), a.call_ended(Ok)"
             .to_string(),
-        "requests pass in order; responses, and then `call_ended`, in reverse order (1.4)",
+        "The server calls `intercept_request` in the order in which the interceptors were added, and then \
+         `intercept_response` and `call_ended`, each in reverse order. (1.4)",
     )
     .await;
 }
@@ -139,10 +141,10 @@ async fn a_refused_call_never_reaches_its_handler() {
     let open = TestServer::start(config(), &service).await;
     let answer = open.client().await.create_task(create("x")).await;
     check_eq(
-        "a call without interceptors, and the calls of its handler",
+        "the code of a call without interceptors, and the number of calls of its handler",
         (code(&answer), service.called()),
         (Code::Ok, 1),
-        "it reaches its handler (1.4)",
+        "A call that no interceptor refuses must reach its handler exactly once. (1.4)",
     );
     let refusing = Witness {
         refuses_request: true,
@@ -169,17 +171,22 @@ async fn a_refused_call_never_reaches_its_handler() {
             .is_err(),
         first_message(client.watch_task(watch).await).await.is_err(),
     ];
-    let rule = "a call that an interceptor refuses never reaches its handler (1.4, essential)";
+    let rule = "A call that an interceptor refuses must fail, and must never reach its handler. (1.4, essential)";
     let action = "one call of each of the six methods, which the first of two interceptors refuses";
     let reached = service.called() - 1;
     check_eq(
-        &format!("calls of handlers after {action}"),
+        &format!("the number of handler calls after {action}"),
         reached,
         0,
         rule,
     );
     let errors = refused.iter().filter(|refused| **refused).count();
-    check_eq(&format!("errors after {action}"), errors, 6, rule);
+    check_eq(
+        &format!("the number of errors after {action}"),
+        errors,
+        6,
+        rule,
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -205,13 +212,13 @@ async fn the_first_refusal_is_the_answer() {
         "the answer to a call that b refuses with ResourceExhausted",
         (code(&refused), message.as_deref()),
         (Code::ResourceExhausted, Some("not today")),
-        "the status of the interceptor (1.4)",
+        "When an interceptor refuses a call, the client must get that interceptor's status, with its code and message. (1.4)",
     );
     check_eq(
-        "whether the answer has the metadata of that status",
+        "whether the answer has the metadata of the interceptor's status",
         refused.is_err_and(|status| status.metadata().contains_key("retry-after")),
         true,
-        "the refusal is the answer (1.4)",
+        "When an interceptor refuses a call, the client must get that interceptor's status, including its metadata. (1.4)",
     );
     // A call of c, or a second end, may come a moment after the answer.
     tokio::time::sleep(testbed::ms(10)).await;
@@ -219,7 +226,8 @@ async fn the_first_refusal_is_the_answer() {
         "the calls of the interceptors a, b and c, when b refuses with ResourceExhausted",
         || calls(&log),
         "a.intercept_request, b.intercept_request, a.call_ended(ResourceExhausted)".to_string(),
-        "later interceptors do not see a refused call, and `call_ended` is for those that let it pass (1.4)",
+        "Later interceptors must not see a refused call. `call_ended` is called only on the interceptors that \
+         let the request pass. (1.4)",
     )
     .await;
 }
@@ -241,7 +249,7 @@ async fn only_successful_responses_pass_the_interceptors() {
         "a response that an interceptor refuses with DataLoss",
         code(&client.create_task(create("x")).await),
         Code::DataLoss,
-        "its status replaces the response (1.4)",
+        "If `intercept_response` returns an error, the client must get that error in place of the response. (1.4)",
     );
     let ends = || {
         let mut ends = log.lock().unwrap().clone();
@@ -253,14 +261,15 @@ async fn only_successful_responses_pass_the_interceptors() {
         "the calls of `call_ended`, when b has replaced the response by DataLoss",
         ends,
         "a.call_ended(DataLoss), b.call_ended(DataLoss)".to_string(),
-        "each interceptor that has let the request pass learns the final code, once (1.4)",
+        "Each interceptor that let the request pass must be told the call's final code exactly once. (1.4)",
     )
     .await;
     check_eq(
         "whether a sees the response that b has refused",
         calls(&log).contains("a.intercept_response"),
         false,
-        "it sees successful responses only (1.4)",
+        "`intercept_response` is called only for successful responses, so not after another interceptor has \
+         replaced the response with an error. (1.4)",
     );
     log.lock().unwrap().clear();
     let missing = GetTaskRequest {
@@ -270,14 +279,16 @@ async fn only_successful_responses_pass_the_interceptors() {
         "a call whose handler answers NotFound, where b replaces each response by DataLoss",
         code(&client.get_task(missing).await),
         Code::NotFound,
-        "`intercept_response` sees successful responses only (1.4)",
+        "`intercept_response` is called only for successful responses, so a handler's error must reach the \
+         client unchanged. (1.4)",
     );
     check_soon(
         "the calls of the interceptors a and b, when the handler answers NotFound",
         || calls(&log),
         "a.intercept_request, b.intercept_request, b.call_ended(NotFound), a.call_ended(NotFound)"
             .to_string(),
-        "`intercept_response` sees successful responses only; `call_ended` gets the final code, in reverse order (1.4)",
+        "`intercept_response` is not called when the handler fails. `call_ended` still gets the final code, in \
+         reverse order. (1.4)",
     )
     .await;
 }

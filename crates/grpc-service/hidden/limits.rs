@@ -70,13 +70,16 @@ async fn a_call_ends_at_its_deadline_and_its_handler_with_it() {
             matches!(answer, Some(Err(_))) && in_time,
             &action,
             &format_args!("{shown}"),
-            &format!("an error after {wanted:?}: the shorter deadline counts (1.6, essential)"),
+            &format!(
+                "an error after {wanted:?}. A call must end at the client's deadline or the server's, \
+                      whichever is earlier. (1.6, essential)"
+            ),
         );
         check_soon(
-            &format!("running handlers after the end of {action}"),
+            &format!("the number of running handlers after the end of {action}"),
             || service.running(),
             0,
-            "a call ends at its deadline, and its handler with it (1.6, essential)",
+            "When a call reaches its deadline, the server must end the call and drop its handler. (1.6, essential)",
         )
         .await;
     }
@@ -98,7 +101,8 @@ async fn a_call_ends_at_its_deadline_and_its_handler_with_it() {
         "whether ImportTasks and WatchTask end if no response begins within `request_timeout_ms`",
         [import.is_ok(), watch.is_ok()],
         [true; 2],
-        "it holds for all kinds of calls (1.6, essential)",
+        "`request_timeout_ms` limits the time until the response begins for every kind of call, including \
+         streaming calls. (1.6, essential)",
     );
 }
 
@@ -113,24 +117,25 @@ async fn a_stream_ends_at_its_deadline_although_its_client_does_not_read() {
         "a stream with a deadline",
         code(&unread),
         Code::Ok,
-        "its response begins before the deadline (1.6)",
+        "A stream whose response begins before the deadline must reach the client. (1.6)",
     );
     tokio::time::sleep(Duration::from_secs(1)).await;
     let before = service.running();
     tokio::time::sleep(Duration::from_secs(2)).await;
     check_eq(
-        "streams on the server 1 s and 3 s after the call, with a deadline of 2 s, and a client that reads nothing",
+        "the number of streams on the server 1 s and 3 s after the call, with a deadline of 2 s and a client that reads nothing",
         (before, service.running()),
         (1, 0),
-        "at its deadline a call ends, and its handler with it (1.6, essential)",
+        "At the client's deadline, the server must end the call and drop its stream, even if the client is not \
+         reading. (1.6, essential)",
     );
-    let rule = "the client's deadline counts from the call to the last message (1.6, essential)";
+    let rule = "The client's deadline is counted from the start of the call, and applies to the whole stream. (1.6, essential)";
     let (events, _) = update_each_second(server.client().await, 60, Some(40_500)).await;
     check(
         events <= 42,
-        "the events of a stream with one each second and a deadline of 40.5 s",
+        "the number of events in a stream with one event each second and a deadline of 40.5 s",
         &events,
-        &format!("41: {rule}"),
+        &format!("41. {rule}"),
     );
     let mut request = Request::new(WatchTaskRequest {
         id: "1500".to_string(),
@@ -139,7 +144,7 @@ async fn a_stream_ends_at_its_deadline_although_its_client_does_not_read() {
     let _late = server.client().await.watch_task(request).await;
     tokio::time::sleep(ms(1_000)).await;
     check_eq(
-        "running streams 2.5 s after a call with a deadline of 2 s, whose response began after 1.5 s",
+        "the number of running streams 2.5 s after a call with a deadline of 2 s, whose response began after 1.5 s",
         service.running(),
         0,
         rule,
@@ -155,7 +160,8 @@ async fn a_caller_learns_that_the_deadline_has_passed() {
             &hanging_call(client, server),
             answer.as_ref().map(code),
             Some(Code::DeadlineExceeded),
-            "DeadlineExceeded, not the Cancelled of tonic (1.6)",
+            "A call that reaches its deadline must end with `DeadlineExceeded`, and not with the `Cancelled` \
+             that tonic's own timer sends. (1.6)",
         );
     }
 }
@@ -187,7 +193,7 @@ async fn only_the_client_limits_how_long_a_stream_lives() {
         "whether the first event arrives, in a stream without a deadline and in one with 20 s",
         first,
         (true, true),
-        "neither deadline has passed (1.6)",
+        "A stream must deliver its messages as long as no deadline has passed. (1.6)",
     );
 
     let started = Instant::now();
@@ -197,20 +203,21 @@ async fn only_the_client_limits_how_long_a_stream_lives() {
             .is_ok_and(|end| code(end) == Code::DeadlineExceeded),
         "the end of a stream with a deadline of 20 s",
         &outcome(&end),
-        "DeadlineExceeded: the client's deadline holds for the whole stream (1.6)",
+        "DeadlineExceeded. The client's deadline applies to the whole stream. (1.6)",
     );
     let took = started.elapsed();
     check(
         took > Duration::from_secs(19) && took < Duration::from_secs(21),
         "how long a stream with a deadline of 20 s lived",
         &took,
-        "20 s: `request_timeout_ms` ends no stream that has begun (1.6)",
+        "20 s. `request_timeout_ms` must not end a stream whose response has begun. (1.6)",
     );
     check_soon(
-        "streams on the server, when one of two has reached its deadline",
+        "the number of streams on the server, when one of two has reached its deadline",
         || service.running(),
         1,
-        "the client's deadline ends its stream, and `request_timeout_ms` ends none that has begun (1.6)",
+        "The server must drop a stream at the client's deadline. `request_timeout_ms` must not end a stream \
+         whose response has begun. (1.6)",
     )
     .await;
     let open = timeout(testbed::LONG, endless.message()).await;
@@ -218,7 +225,7 @@ async fn only_the_client_limits_how_long_a_stream_lives() {
         open.is_err(),
         "a stream without a deadline, after an hour",
         &outcome(&open),
-        "no result: `request_timeout_ms` ends no stream that has begun (1.6)",
+        "no result. `request_timeout_ms` must not end a stream whose response has begun. (1.6)",
     );
 }
 
@@ -244,7 +251,8 @@ async fn a_message_over_the_limit_is_refused_and_the_connection_lives() {
             &format!("a message of {size} bytes, limit 10,000, on one connection"),
             code(&client.create_task(request).await),
             wanted,
-            "OutOfRange over the limit, and the connection goes on (1.6)",
+            "The server must refuse a message larger than `max_message_size` with `OutOfRange`, and keep serving \
+             the connection. (1.6)",
         );
     }
     let sent = super::first_message(client.list_tasks(ListTasksRequest {}).await).await;
@@ -252,7 +260,7 @@ async fn a_message_over_the_limit_is_refused_and_the_connection_lives() {
         "a response of 16 KiB, limit 10,000",
         code(&sent),
         Code::Ok,
-        "the limit is for received messages (1.6)",
+        "`max_message_size` limits only the messages that the server receives, not those that it sends. (1.6)",
     );
 }
 
@@ -275,7 +283,8 @@ async fn a_larger_limit_holds_too() {
         "a message of 5,000,000 bytes, limit 6,000,000, where the other limits are as large as possible",
         code(&client.create_task(request).await),
         Code::Ok,
-        "`max_message_size` replaces tonic's limit of 4 MiB, and no limit is too large (1.6)",
+        "`max_message_size` must replace tonic's own limit of 4 MiB, and the server must accept arbitrarily \
+         large limits in its settings. (1.6)",
     );
 }
 
@@ -315,7 +324,8 @@ async fn a_connection_too_many_waits_until_another_closes() {
         "calls on two connections, limit 2",
         served.each_ref().map(code),
         [Code::Ok; 2],
-        "both are served (1.6)",
+        "The server must serve up to `max_concurrent_connections` connections at once. Failed or closed \
+         connections do not count. (1.6)",
     );
     let mut third = server.client().await;
     {
@@ -325,7 +335,7 @@ async fn a_connection_too_many_waits_until_another_closes() {
             early.is_err(),
             "a call on a third connection, limit 2",
             &outcome(&early),
-            "no result: the connection waits until another one closes (1.6)",
+            "no result. A connection over the limit must wait until another one closes. (1.6)",
         );
         drop(first);
         let late = timeout(Duration::from_secs(5), waiting).await;
@@ -333,7 +343,7 @@ async fn a_connection_too_many_waits_until_another_closes() {
             matches!(late, Ok(Ok(_))),
             "the call on the third connection after the first has closed",
             &outcome(&late),
-            "its answer (1.6)",
+            "an answer, because the server now has room for this connection (1.6)",
         );
     }
 }
@@ -351,7 +361,7 @@ async fn a_reader_that_stops_stops_the_producer() {
         "the first message of ListTasks",
         code(&tasks.message().await),
         Code::Ok,
-        "the handler's messages reach the client (1.6)",
+        "The messages of the handler's stream must reach the client. (1.6)",
     );
     tokio::time::sleep(Duration::from_secs(5)).await;
     let produced = service.produced();
@@ -359,25 +369,27 @@ async fn a_reader_that_stops_stops_the_producer() {
     let bound = 2_000_000 / MESSAGE_SIZE;
     check(
         produced < bound,
-        &format!("messages of {MESSAGE_SIZE} bytes produced for a reader that took one"),
+        &format!(
+            "the number of {MESSAGE_SIZE}-byte messages produced for a client that has read only one"
+        ),
         &produced,
         &format!(
-            "fewer than {bound}: a stream is produced as fast as it is read, with a few messages ahead (1.6)"
+            "fewer than {bound}. The server must produce a stream only as fast as it is read, staying a few messages ahead. (1.6)"
         ),
     );
     tokio::time::sleep(Duration::from_secs(5)).await;
     check_eq(
-        "messages produced five seconds later",
+        "the number of messages produced five seconds later",
         service.produced(),
         produced,
-        "no more: the producer waits for its reader (1.6)",
+        "While the client does not read, the server must not produce any more messages. (1.6)",
     );
     drop(tasks);
     check_soon(
-        "streams on the server after their reader has left",
+        "the number of streams on the server after their reader has left",
         || service.running(),
         0,
-        "a stream is dropped when its reader leaves (1.6)",
+        "The server must drop a stream when its reader leaves. (1.6)",
     )
     .await;
 }
@@ -393,7 +405,7 @@ async fn a_server_that_cannot_start_says_why() {
         address.port() != 0,
         "`local_addr` with port 0",
         &address,
-        "the port that it got (1.6)",
+        "the port that the system chose (1.6)",
     );
     let taken = GrpcServerConfig {
         listen_addr: address.to_string(),
@@ -431,7 +443,8 @@ async fn a_server_that_cannot_start_says_why() {
             matches!(refused, Some(ServerError::ConfigError(_))),
             &shown,
             &refused,
-            "ConfigError (1.6)",
+            "ConfigError. The address must have the form `IP:port`, and neither the timeout nor the connection \
+             limit may be 0. (1.6)",
         );
     }
 }

@@ -206,7 +206,7 @@ async fn update_each_second(
 
 /// Waits until the call that the test has begun is at its handler.
 async fn await_handler(service: &TestService) {
-    let action = "running handlers after one call of GetTask";
-    let rule = "a call that no interceptor refuses reaches its handler (1.4)";
+    let action = "the number of running handlers after one call of GetTask";
+    let rule = "A call that no interceptor refuses must reach its handler. (1.4)";
     check_soon(action, || service.running(), 1, rule).await;
 }

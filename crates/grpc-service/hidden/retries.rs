@@ -76,21 +76,26 @@ async fn a_call_whose_code_is_not_retryable_is_made_once() {
             let answer = move |_| async move { Err(Status::new(code, text)) };
             let (_, made, _) = attempts(policy(|_| ()), answer).await;
             check_eq(
-                &format!("attempts of a call that a server answers with {code:?} and {text:?}"),
+                &format!(
+                    "the number of attempts of a call that a server answers with {code:?} and {text:?}"
+                ),
                 made.len(),
                 1,
-                "only the codes of the policy are retried: others may have had an effect (1.10, essential)",
+                "The client may retry a call only if its code is in `retryable_codes`, whatever the text of the \
+                 status says. (1.10, essential)",
             );
         }
     }
-    let rule = "only `retryable_codes` are retried (1.10, essential)";
+    let rule =
+        "The client may retry a call only if its code is in `retryable_codes`. (1.10, essential)";
     for (codes, most) in [
         (vec![], 1),
         (vec![Code::Aborted], 1),
         (vec![Code::Unavailable], 2),
     ] {
         let action = format!(
-            "attempts that fail with Unavailable, then DeadlineExceeded, if {codes:?} are retryable"
+            "the number of attempts of a call that fails with Unavailable and then with DeadlineExceeded, if \
+             {codes:?} are retryable"
         );
         let answer = |attempt| async move {
             Err(Status::new(
@@ -106,16 +111,21 @@ async fn a_call_whose_code_is_not_retryable_is_made_once() {
             .await
             .1
             .len();
-        check(made <= most, &action, &made, &format!("{most}: {rule}"));
+        check(
+            made <= most,
+            &action,
+            &made,
+            &format!("at most {most}. {rule}"),
+        );
     }
     check_eq(
-        "attempts of a call that loses its connection, if only DeadlineExceeded is retryable",
+        "the number of attempts of a call that loses its connection, if only DeadlineExceeded is retryable",
         disturbed(Fleet::cut, None, Code::DeadlineExceeded).await.1,
         1,
         rule,
     );
     check_eq(
-        "attempts of a call that reaches its own deadline, if only Unavailable is retryable",
+        "the number of attempts of a call that reaches its own deadline, if only Unavailable is retryable",
         disturbed(|_| (), Some(500), Code::Unavailable).await.1,
         1,
         rule,
@@ -143,10 +153,13 @@ async fn retries_are_counted() {
         let most = max_retries as usize + 1;
         check(
             (1..=most).contains(&made.len()),
-            &format!("attempts of a call that always fails, with `max_retries` {max_retries}"),
+            &format!(
+                "the number of attempts of a call that always fails, with `max_retries` {max_retries}"
+            ),
             &made.len(),
             &format!(
-                "one, and at most {most}: the first attempt, and at most `max_retries` more (1.10, essential)"
+                "between 1 and {most}. After the first attempt, the client may retry at most `max_retries` \
+                 times. (1.10, essential)"
             ),
         );
     }
@@ -179,10 +192,12 @@ async fn no_attempt_outlives_the_deadline() {
                 && took <= Duration::from_millis(limit + 5)
                 && last < Duration::from_secs(3),
             &format!(
-                "attempts that fail after {delay} ms, with a deadline of {limit} ms: the last attempt, and the end"
+                "when the last attempt began and when the call ended, if attempts fail after {delay} ms and the \
+                 deadline is {limit} ms"
             ),
             &(last, took),
-            "both by the deadline, pauses and hanging attempts included (1.10, essential)",
+            "both by the deadline. `request_timeout_ms` covers all attempts and pauses together, including an \
+             attempt that hangs. (1.10, essential)",
         );
     }
 }
@@ -203,7 +218,8 @@ async fn pauses_grow_up_to_the_longest() {
         "the pauses in ms, with `max_retries` 6, `initial_backoff_ms` 100, a multiplier of 2 and `max_backoff_ms` 1,000",
         pauses,
         vec![100, 200, 400, 800, 1_000, 1_000],
-        "one before each retry; each is `backoff_multiplier` times the one before, up to `max_backoff_ms` (1.10)",
+        "The client pauses before each retry. The first pause is `initial_backoff_ms`, and each later one is \
+         `backoff_multiplier` times the last, up to `max_backoff_ms`. (1.10)",
     );
     for (initial, multiplier, longest) in [(1_000, 1.5, 90_000), (0, 2.0, 1_000), (500, 1.0, 1_000)]
     {
@@ -230,7 +246,7 @@ async fn pauses_grow_up_to_the_longest() {
             &action,
             made.len(),
             301,
-            "the first, and `max_retries` more (1.10)",
+            "While the code is retryable and time is left, the client must make the first attempt and `max_retries` more. (1.10)",
         );
         for (retry, pair) in (0..).zip(made.windows(2)) {
             let pause = (pair[1] - pair[0]).as_millis() as f64 - 200.0;
@@ -259,7 +275,7 @@ async fn the_result_says_how_the_call_ended() {
         matches!(&result, Some(Ok(text)) if text == "done"),
         "a call that succeeds at its third attempt",
         &result,
-        "its response (1.10)",
+        "the response of the third attempt (1.10)",
     );
     let unavailable = |_| async { Err(Status::unavailable("no")) };
     let (result, made, _) = attempts(policy(|_| ()), unavailable).await;
@@ -270,10 +286,10 @@ async fn the_result_says_how_the_call_ended() {
         "RetriesExhausted (1.10)",
     );
     check_eq(
-        "attempts of this call, with `max_retries` 3",
+        "the number of attempts of a call that always fails with Unavailable, with `max_retries` 3",
         made.len(),
         4,
-        "the first attempt, and `max_retries` more (1.10)",
+        "While the code is retryable and time is left, the client must make the first attempt and `max_retries` more. (1.10)",
     );
     let refused = |_| async { Err(Status::not_found("no task 7")) };
     let (result, _, _) = attempts(policy(|_| ()), refused).await;
@@ -358,19 +374,21 @@ async fn disturbed(
 #[tokio::test(start_paused = true)]
 async fn a_lost_connection_counts_as_unavailable() {
     check_eq(
-        "a call whose connection breaks at the first attempt: whether it succeeds, and its attempts",
+        "whether a call succeeds, and its number of attempts, when its connection breaks during the first attempt",
         disturbed(Fleet::cut, None, Code::Unavailable).await,
         (true, 2),
-        "tonic reports a lost connection under several codes; it is Unavailable (1.10)",
+        "tonic reports a lost connection with various codes. The client must treat all of them as `Unavailable`, \
+         and retry if that code is retryable. (1.10)",
     );
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_deadline_that_tonic_calls_cancelled_is_retried() {
     check_eq(
-        "a call whose first attempt reaches the deadline of its request: whether it succeeds, and its attempts",
+        "whether a call succeeds, and its number of attempts, when the first attempt reaches the deadline of its request",
         disturbed(|_| (), Some(500), Code::DeadlineExceeded).await,
         (true, 2),
-        "tonic's client reports its deadline as Cancelled; it is DeadlineExceeded (1.10)",
+        "tonic's client reports an expired deadline as `Cancelled`. The client must treat that as \
+         `DeadlineExceeded`, and retry if that code is retryable. (1.10)",
     );
 }

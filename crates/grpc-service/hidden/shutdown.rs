@@ -28,7 +28,7 @@ async fn check_ok<T, E: Display>(action: &str, task: JoinHandle<Result<T, E>>, r
         Ok(Err(_)) => "a panic".to_string(),
         Err(_) => "no result within 30 s".to_string(),
     };
-    panic!("{action}: got {found}, expected Ok: {rule}");
+    panic!("{action}: got {found}, expected Ok. {rule}");
 }
 
 /// Calls may take, and so a shutdown may wait, ten seconds.
@@ -49,7 +49,7 @@ async fn calls_in_flight_finish_before_a_server_stops() {
     let call = tokio::spawn(async move { client.get_task(get("4000")).await });
     await_handler(&service).await;
     server.stop();
-    let rule = "a server finishes the calls in flight, and then stops (1.8, essential)";
+    let rule = "A server that is told to stop must finish the calls in flight, and then stop. (1.8, essential)";
     let action = "a call of 4 s that was in flight when the shutdown began, with `request_timeout_ms` 10,000";
     check_ok(action, call, rule).await;
     check_ok(
@@ -81,14 +81,16 @@ async fn calls_in_flight_finish_before_a_server_stops() {
             "a shutdown during a call of {call_ms} ms and a stream of {updates} s, `request_timeout_ms` 4,300,000"
         );
         check_eq(
-            &format!("whether the server returns, and the handlers that run then, in {action}"),
+            &format!(
+                "whether the server returns, and how many handlers are still running then, in {action}"
+            ),
             (stopped.is_ok(), service.running()),
             (true, 0),
             rule,
         );
         check_ok(&format!("the call in {action}"), call, rule).await;
         check_eq(
-            &format!("events and code of the stream in {action}"),
+            &format!("the number of events and the final code of the stream in {action}"),
             stream.await.ok(),
             Some((updates, Code::Ok)),
             rule,
@@ -113,7 +115,7 @@ async fn a_server_stops_although_streams_are_endless() {
         "ListTasks before the shutdown",
         code(&tasks),
         Code::Ok,
-        "the server still takes calls (1.8)",
+        "A server must accept calls until it is told to stop. (1.8)",
     );
     tokio::spawn(update_each_second(client.clone(), 60, Some(100_000)));
     // These never send a byte, and the last is over the limit of connections.
@@ -133,7 +135,7 @@ async fn a_server_stops_although_streams_are_endless() {
     check_ok(
         "`serve_with_incoming` after a shutdown with endless streams, one of them unread, silent connections, further calls, and `request_timeout_ms` 10,000",
         server.stopped,
-        "a server stops even if streams are endless or clients do not read (1.8, essential)",
+        "A server that is told to stop must stop even if streams are endless or clients do not read. (1.8, essential)",
     )
     .await;
 }
@@ -166,15 +168,15 @@ async fn a_stream_lives_on_for_the_time_of_a_call() {
         lived >= Duration::from_secs(9) && lived < Duration::from_secs(12),
         "how long an endless stream went on after the shutdown began, with `request_timeout_ms` 10,000",
         &lived,
-        "10 s: calls in flight go on for up to `request_timeout_ms` (1.8)",
+        "10 s. During a shutdown, calls in flight may continue for up to `request_timeout_ms`. (1.8)",
     );
     let _ = timeout(ms(30_000), server.stopped).await;
     let got = (started.elapsed(), service.running());
     check(
         got.0 < ms(12_500) && got.1 == 0,
-        "the time of this shutdown with an unread stream, and the handlers that are left",
+        "the duration of a shutdown with an unread stream, and the number of handlers left running",
         &got,
-        "11 s and none (1.8)",
+        "at most 11 s and no handlers. The server drains for `request_timeout_ms`, and then waits at most one more second. (1.8)",
     );
 }
 
@@ -198,7 +200,7 @@ async fn health_turns_first_and_new_calls_are_unavailable() {
             &format!("the status of {name:?} during a shutdown"),
             server.health.get_status(name).await,
             crate::HealthStatus::NotServing,
-            "it holds for all services (1.8)",
+            "When a shutdown begins, every service must become `NotServing`. (1.8)",
         );
     }
     let mut new = health_client(&server).await;
@@ -210,20 +212,21 @@ async fn health_turns_first_and_new_calls_are_unavailable() {
             ),
             status.ok().map(|response| response.into_inner().status()),
             Some(ServingStatus::NotServing),
-            "health checks are still answered, with NOT_SERVING (1.8)",
+            "During a shutdown, the server must still answer health checks, with `NOT_SERVING`, even on new connections. (1.8)",
         );
     }
     check_eq(
-        "a new call on an old connection during a shutdown",
+        "the code of a new call on an old connection during a shutdown, and the total number of handler calls",
         (code(&client.get_task(get("1")).await), service.called()),
         (Code::Unavailable, 1),
-        "Unavailable, and no call of the handler: the client may repeat it elsewhere (1.8)",
+        "During a shutdown, the server must refuse new calls with `Unavailable` without running their handlers, \
+         so that clients can retry elsewhere. (1.8)",
     );
     let action = "a call of 4 s that was in flight when the shutdown began";
     check_ok(
         action,
         call,
-        "calls in flight go on for up to `request_timeout_ms` (1.8)",
+        "During a shutdown, calls in flight may continue for up to `request_timeout_ms`. (1.8)",
     )
     .await;
     testbed::within!(
@@ -258,21 +261,22 @@ async fn a_server_without_calls_stops_at_once() {
     let started = Instant::now();
     server.stop();
     let action = "the shutdown of a server without calls, whose health a load balancer watches";
-    let rule = "watchers of the health do not hold a server up (1.8)";
+    let rule =
+        "A server without calls must stop at once, even if clients are watching its health. (1.8)";
     check_ok(action, server.stopped, rule).await;
     let took = started.elapsed();
 
     check_eq(
-        "the status that a watcher of the health gets after the shutdown began",
+        "the status that a health watcher gets after the shutdown began",
         next_change(&mut statuses, first).await,
         Some(ServingStatus::NotServing),
-        "NOT_SERVING, before its stream ends (1.8)",
+        "During a shutdown, a health watcher must receive `NOT_SERVING` before its stream ends. (1.8)",
     );
     check(
         took < Duration::from_secs(3),
         &format!("the duration of {action}"),
         &took,
-        &format!("less than 3 s: {rule}"),
+        &format!("less than 3 s. {rule}"),
     );
 }
 
@@ -299,10 +303,10 @@ async fn a_server_on_its_port_finishes_its_call_and_stops() {
     tokio::spawn(async move { tokio::io::copy_bidirectional(&mut theirs, &mut stream).await });
     let mut client = super::client(TestServer::handshake(ours).await);
     let call = tokio::spawn(async move { client.get_task(get("200")).await });
-    let rule = "a server finishes the calls in flight, and then stops (1.8, essential)";
+    let rule = "A server that is told to stop must finish the calls in flight, and then stop. (1.8, essential)";
     check_ok("`serve_with_shutdown`", stopped, rule).await;
     check_eq(
-        "running handlers when `serve_with_shutdown` returns",
+        "the number of running handlers when `serve_with_shutdown` returns",
         service.running(),
         0,
         rule,

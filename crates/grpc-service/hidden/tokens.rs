@@ -96,10 +96,10 @@ async fn callers_without_a_valid_token_reach_no_handler() {
         check(
             answer.is_err() && service.called() == 0,
             &format!(
-                "the code of a call with the authorization {authorization:?}, and the calls of its handler"
+                "the code of a call with the authorization {authorization:?}, and the number of calls of its handler"
             ),
             &(code(&answer), service.called()),
-            "an error, and no call of the handler (1.4, essential)",
+            "an error and 0 calls. A call without a valid token must never reach its handler. (1.4, essential)",
         );
     }
     let answer = call_with(&server, Some("Bearer good")).await;
@@ -120,10 +120,12 @@ async fn callers_without_a_valid_token_reach_no_handler() {
         let _ = client.create_task(request).await;
     }
     check_eq(
-        "calls that reach the handler, of three on one connection: with a token, with the same after the validator revoked it, and without",
+        "how many of three calls on one connection reach the handler: one with a valid token, one with that \
+         token after it was revoked, and one without a token",
         service.called() - 1,
         1,
-        "each call is checked (1.4, essential)",
+        "`AuthInterceptor` must validate the token of every call, even on a connection that has already \
+         presented a valid one. (1.4, essential)",
     );
 }
 
@@ -135,7 +137,8 @@ async fn the_code_tells_an_unknown_caller_from_a_weak_one() {
             &format!("a call with the authorization {authorization:?}"),
             code(&call_with(&server, authorization).await),
             wanted,
-            "InsufficientPermissions becomes PermissionDenied; all other errors, and claims that have expired, Unauthenticated (1.4)",
+            "`InsufficientPermissions` becomes `PermissionDenied`. A missing or invalid token, expired claims \
+             and all other errors become `Unauthenticated`. (1.4)",
         );
     }
 }
@@ -156,7 +159,8 @@ async fn the_handler_knows_its_caller_and_its_path() {
                 Some("alice: admin,user"),
                 Some("/taskservice.TaskService/CreateTask"),
             ),
-            "both are extensions of the request; the scheme's case does not matter (1.4)",
+            "The handler must find the `Claims` and the `MethodPath` in the request's extensions. The word \
+             `Bearer` may be written in any case. (1.4)",
         );
     }
 }
@@ -204,6 +208,7 @@ async fn an_interceptor_can_judge_by_path_and_claims() {
         "CreateTask and GetTask, where only CreateTask needs a role that the caller lacks",
         (code(&refused), code(&passed)),
         (Code::PermissionDenied, Code::Ok),
-        "`MethodPath` and earlier claims are extensions of the request (1.4)",
+        "An interceptor must find the `MethodPath`, and any `Claims` added by an earlier interceptor, in the \
+         request's extensions. (1.4)",
     );
 }

@@ -93,7 +93,10 @@ async fn failing_call(code: Code, seconds: u64) -> (ClientError, u32) {
 #[tokio::test(start_paused = true)]
 async fn the_code_decides_whether_to_try_again() {
     let (_, attempts) = failing_call(Code::Internal, 0).await;
-    assert_eq!(attempts, 1, "`Internal` is not in `retryable_codes`");
+    assert_eq!(
+        attempts, 1,
+        "the call should be made only once, because `Internal` is not in `retryable_codes`"
+    );
     let outcome = failing_call(Code::Unavailable, 0).await;
     assert!(
         matches!(outcome, (ClientError::RetriesExhausted, 4)),

@@ -76,7 +76,7 @@ async fn calls_reach_the_service() {
     let event = events
         .message()
         .await
-        .expect("the first message of the watch should be no error")
+        .expect("the first message of the watch should not be an error")
         .expect("the watch should begin with the task as it is now");
     assert_eq!(
         event.task,

@@ -30,7 +30,11 @@ async fn a_handler_is_dropped_at_the_shorter_deadline() {
     let mut handler = server.handler().await;
     skip_seconds(11).await;
     let code = soon("the call should end after 10 s", call).await.unwrap();
-    assert_eq!(code, Code::DeadlineExceeded, "the call ran out of time");
+    assert_eq!(
+        code,
+        Code::DeadlineExceeded,
+        "a call that runs out of time should end with `DeadlineExceeded`"
+    );
     soon("the handler should end with its call", handler.closed()).await;
 }
 
@@ -66,7 +70,11 @@ async fn a_draining_server_finishes_old_calls_and_refuses_new_ones() {
         "the server should wait for the call in flight"
     );
     let new = soon("a new call should be refused", server.get_task()).await;
-    assert_eq!(new.unwrap(), Code::Unavailable, "the server is stopping");
+    assert_eq!(
+        new.unwrap(),
+        Code::Unavailable,
+        "a server that is stopping should refuse new calls with `Unavailable`"
+    );
     drop(handler);
     let old = soon("the call in flight should get its answer", old).await;
     assert_eq!(old.unwrap(), Code::Ok, "the call in flight should succeed");
@@ -81,7 +89,9 @@ async fn one_endless_stream_does_not_keep_a_server_alive() {
     let _handler = server.handler().await;
     server.stop();
     skip_seconds(12).await;
-    server.expect_stopped("after 10 s and one more").await;
+    server
+        .expect_stopped("within 11 s: 10 s of draining, and one more to close its connections")
+        .await;
 }
 
 /// Moves tokio's clock ahead without waiting. Otherwise the clock has to run, because the sockets are real.

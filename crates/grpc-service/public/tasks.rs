@@ -90,7 +90,7 @@ async fn tasks_can_be_listed_and_watched() {
         .next()
         .await
         .expect("the watch should begin with the task as it is now")
-        .expect("the first message of the watch should be no error");
+        .expect("the first message of the watch should not be an error");
     assert_eq!(
         event.task,
         Some(task),
