@@ -24,7 +24,8 @@ fn vector_clocks_compare_the_counts_of_all_actors() {
                 &format!("`happens_before` of clocks with the counts {one:?} and {other:?}"),
                 left.happens_before(&right),
                 is_before,
-                "no count is greater, and one is smaller; a missing count is 0 (1.4)",
+                "A clock happens before another if none of its counts is greater and at least one is smaller. A \
+                 missing count is 0. (1.4)",
             );
             let mut merged = left.clone();
             merged.merge(&right);
@@ -32,7 +33,7 @@ fn vector_clocks_compare_the_counts_of_all_actors() {
                 &format!("the counts of a clock with {one:?} after merging one with {other:?}"),
                 [0, 1, 2].map(|actor| merged.get(&actor_id(actor + 1))),
                 [0, 1, 2].map(|actor| one[actor].max(other[actor])),
-                "the greater count of each actor (1.4)",
+                "A merge of two clocks must keep the greater count for each actor. (1.4)",
             );
         }
     }
@@ -44,7 +45,7 @@ fn vector_clocks_compare_the_counts_of_all_actors() {
         "the sum of the counts after merging a clock with 70,000 changes of one actor, and one each of 1,100 others",
         (0..=1_100).map(|actor| merged.get(&actor)).sum(),
         71_100_u64,
-        "a merge keeps what either side has counted (1.4)",
+        "A merge of two clocks must keep the greater count for each actor, however many actors there are. (1.4)",
     );
 }
 

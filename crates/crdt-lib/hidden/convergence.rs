@@ -26,7 +26,7 @@ fn counters_and_growing_sets_converge() {
         "`read` and `len` of new replicas that merged 4,200 increments of 1,101 actors, and 4,200 elements",
         (other_counter.read(), other_set.len()),
         (counter.read(), set.len()),
-        "replicas that have seen the same changes show the same (1.3)",
+        "Replicas that have seen the same changes must show the same content, whatever the order and number of merges. (1.3)",
     );
 }
 

@@ -19,16 +19,17 @@ fn a_put_stays_until_another_has_seen_it() {
     let keys = || (0..1_100).map(|key| key.to_string());
     for key in keys() {
         here.put(&key, Value::Int(1))
-            .expect("`put` always succeeds");
+            .expect("`put` should always succeed");
         there
             .put(&key, Value::Int(2))
-            .expect("`put` always succeeds");
+            .expect("`put` should always succeed");
     }
     here.merge(&there);
     check_eq(
-        "two documents from `new` put under the same 1,100 keys, and merge: the keys with both values",
+        "two documents from `new` each put a value under the same 1,100 keys, and are merged: the number of keys \
+         that have both values",
         keys().filter(|key| here.get_all(key).len() == 2).count(),
         1_100,
-        "each has an actor with a random name, and concurrent puts are kept (1.10)",
+        "`new` must give each document an actor with its own random name, and a merge must keep concurrent puts. (1.10)",
     );
 }

@@ -64,10 +64,10 @@ impl Sets {
                 model.seen != model.removed,
             );
             if found != expected {
-                let rule =
-                    "an element is there if an addition was seen whose removal was not (1.6)";
+                let rule = "An element is in the set if the replica has seen an addition of it, and has not seen that \
+                     addition removed. (1.6)";
                 return Err(format!(
-                    "`contains` at replica {replica}: got {found}, expected {expected}: {rule}"
+                    "`contains` at replica {replica}: got {found}, expected {expected}. {rule}"
                 ));
             }
         }

@@ -55,7 +55,7 @@ fn all_replicas_keep_one_order() {
                 "one actor types 300 items in a row, another one edits them at five places, and they merge",
                 &Vec::from_iter(list.iter().copied()),
                 &expected,
-                "no item is lost, comes back or changes places (1.8)",
+                "No item of a list may be lost, come back after it was deleted, or change places with another item. (1.8)",
             );
         }
     }
@@ -65,10 +65,10 @@ fn all_replicas_keep_one_order() {
         list
     });
     check_eq(
-        "the items after two actors have each inserted a 7, and merged",
+        "the number of items after two actors have each inserted a 7, and merged",
         merged(&one, &other).iter().count(),
         2,
-        "no item is lost (1.8)",
+        "A merge must keep every item that was inserted and not deleted, even if two items have equal values. (1.8)",
     );
 }
 
@@ -123,11 +123,12 @@ fn runs_stay_together(test: &str, place: fn(usize, usize) -> usize) {
         for run in &runs {
             let is_whole = run.is_empty() || text.windows(run.len()).any(|part| part == run);
             if !is_whole {
-                let rule = "what an actor types at one place stays together (1.8)";
+                let rule = "The items that one actor types at one place must stay together after a merge. (1.8)";
                 return Err(Difference {
                     after: typed.len(),
                     message: format!(
-                        "both had [0, 1, 2, 3] before, and merge now: got {text:?}, expected {run:?} in one piece: {rule}"
+                        "both replicas started from [0, 1, 2, 3], and are now merged: got {text:?}, expected \
+                         {run:?} in one piece. {rule}"
                     ),
                 });
             }
@@ -210,15 +211,15 @@ fn a_list_keeps_nothing_of_deleted_items() {
             ),
             (items, list.len()),
             (vec![&7], 1),
-            "all others were deleted (1.8)",
+            "A deleted item must stay deleted, however the changes reach the list. Here every item except 7 was deleted. (1.8)",
         );
         check(
             size(list) <= SIZE_MAX,
             &format!(
-                "characters of the debug text of a list with one item after 300 deletions by {way}"
+                "the number of characters in the debug text of a list with one item, after 300 deletions by {way}"
             ),
             &size(list),
-            "at most 1,000: a list keeps its items and one number for each actor (1.3)",
+            "at most 1,000, because a list may keep only its items and one number for each actor (1.3)",
         );
     }
 }

@@ -15,7 +15,7 @@ fn a_removal_leaves_what_it_has_not_seen() {
     here.insert("cart", cart);
     let mut there = here.clone();
     there.remove(&"cart");
-    let rule = "it was removed (1.7)";
+    let rule = "`get` must return `None` for a key that was removed. (1.7)";
     check_eq(
         "`get(&key).is_some()` after `remove(&key)`",
         there.get(&"cart").is_some(),
@@ -23,7 +23,7 @@ fn a_removal_leaves_what_it_has_not_seen() {
         rule,
     );
     here.get_mut(&"cart")
-        .expect("a key that was inserted")
+        .expect("`get_mut` should find a key that was inserted")
         .add("eggs", 1);
     here.merge(&there);
     there.merge(&here);
@@ -36,7 +36,8 @@ fn a_removal_leaves_what_it_has_not_seen() {
             ),
             items,
             vec![&"eggs"],
-            "the removal has seen the milk, and not the eggs (1.7)",
+            "Removing a key takes away only the changes that the removal has seen. It had seen the milk but not \
+             the eggs, so the eggs stay. (1.7)",
         );
     }
 }
@@ -49,13 +50,17 @@ fn changes_of_an_emptied_value_keep_their_numbers() {
         list.add("milk", 1);
         here.insert(key, list);
     }
-    let cart = here.get_mut(&"cart").expect("a key that was inserted");
+    let cart = here
+        .get_mut(&"cart")
+        .expect("`get_mut` should find a key that was inserted");
     cart.add("eggs", 1);
     cart.remove(&"milk");
     cart.remove(&"eggs");
     let mut there = CrdtMap::new();
     there.merge(&here);
-    let wishes = here.get_mut(&"wishes").expect("a key that was inserted");
+    let wishes = here
+        .get_mut(&"wishes")
+        .expect("`get_mut` should find a key that was inserted");
     wishes.add("tea", 1);
     there.merge(&here);
     let wishes = there.get(&"wishes");
@@ -64,7 +69,8 @@ fn changes_of_an_emptied_value_keep_their_numbers() {
          added to the wishes: whether tea is there",
         wishes.is_some_and(|wishes| wishes.contains(&"tea")),
         true,
-        "no two changes in a map have the same name, also if a value is empty by now (1.7)",
+        "No two changes in a map may have the same dot, whatever their keys. The map must remember the dots that \
+         a value used, even if that value is now empty. (1.7)",
     );
 }
 
@@ -96,7 +102,8 @@ fn check_insert_of_an_empty_value<S: Subject + found::Elements>() {
         ),
         [before_the_merge, here.elements(), there.elements()],
         Default::default(),
-        "`insert` replaces the value of a key, and so removes all that it has seen of it (1.7)",
+        "`insert` replaces the value of a key, even with an empty value, so it removes every part of the old \
+         value that the map has seen. (1.7)",
     );
 }
 
@@ -119,7 +126,7 @@ fn no_item_of_a_value_is_lost_or_comes_back() {
         "the keys with an element, of 0 to 1,099, after merging a replica that has removed the even ones",
         &Vec::from_iter((0..1_100).filter(is_left)),
         &Vec::from_iter((1..1_100).step_by(2)),
-        "a removal takes away the changes that it has seen, and no others (1.7)",
+        "Removing a key must take away the changes that the removal has seen, and no others. (1.7)",
     );
 }
 
@@ -140,7 +147,7 @@ fn no_register_or_counter_is_lost_or_comes_back() {
         "`read` after a write was removed, by merging an empty register that has seen it, and arrived again by `set`",
         register.read(),
         vec![],
-        "a write that the register has seen changes nothing (1.5, 1.7)",
+        "`set` must ignore a write that the register has already seen, even if that write has since been removed. (1.5, 1.7)",
     );
 }
 
@@ -160,13 +167,16 @@ fn check_renumbering<V: Subject + Causal>() {
     let (before, expected) = (value.show(), counts(&value).map(|count| count + 10));
     value.renumber(&earlier);
     let action = "a value with changes of two actors is renumbered to follow 10 changes each of three actors";
-    let rule = "these count as seen, and its own changes get later numbers (1.2)";
+    let rule = "After `renumber(changes)`, those changes count as seen, and the value's own changes get the numbers \
+         that follow them. (1.2)";
     check_eq(&format!("{action}; `seen`"), counts(&value), expected, rule);
     let mut removal = V::default();
     removal.see(&earlier);
     value.merge(&removal);
     check_text(
-        &format!("{action}, and merges an empty value that has seen those"),
+        &format!(
+            "{action}, and then merges an empty value that has seen only those earlier changes"
+        ),
         value.show(),
         before,
         rule,
@@ -176,10 +186,10 @@ fn check_renumbering<V: Subject + Causal>() {
     removal.see(&value.seen());
     value.merge(&removal);
     check_text(
-        "a value merges another one that was told by `see` of all its changes",
+        "a value merges another value that was told, through `see`, about all of the first value's changes",
         value.show(),
         removal.show(),
-        "what the other side has seen and does not have was removed there (1.3)",
+        "A merge must drop a change that the other side has seen but does not have, because it was removed there. (1.3)",
     );
 }
 
@@ -234,13 +244,13 @@ fn a_map_keeps_nothing_of_removed_keys() {
             "up to five keys, after 300 were inserted at one replica and removed at another, with merges between",
             keys,
             vec![&7],
-            "all others were removed (1.7)",
+            "`keys` must not list a key that was removed. Here every key except 7 was removed. (1.7)",
         );
         check(
             size(map) <= SIZE_MAX,
-            "characters of the debug text of a map with one key after 300 removals",
+            "the number of characters in the debug text of a map with one key, after 300 removals",
             &size(map),
-            "at most 1,000: a map keeps its values and one number for each actor (1.3)",
+            "at most 1,000, because a map may keep only its values and one number for each actor (1.3)",
         );
     }
     check_emptied_values_are_dropped();
@@ -266,10 +276,11 @@ fn check_emptied_values_are_dropped() {
         check(
             size(&map) <= SIZE_MAX,
             &format!(
-                "characters of the debug text of a map with one key, after 300 others were emptied with `{call}`"
+                "the number of characters in the debug text of a map with one key, after 300 other keys were \
+                 emptied with `{call}`"
             ),
             &size(&map),
-            "at most 1,000: nothing is kept of what was removed (1.3, 1.7)",
+            "at most 1,000, because a map must drop the keys whose values are empty (1.3, 1.7)",
         );
     }
 }

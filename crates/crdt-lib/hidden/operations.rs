@@ -101,7 +101,8 @@ impl Replicas {
                 let (item, operation) = (list.iter().nth(index), list.prepare_delete(index));
                 if item.is_none() && operation.is_some() {
                     return Err(format!(
-                        "`prepare_delete({index})` at replica {replica}: got an operation, expected `None`: there is no item to delete (1.11)"
+                        "`prepare_delete({index})` at replica {replica}: got an operation, expected `None`, \
+                         because there is no item at that index (1.11)"
                     ));
                 }
                 let (Some(item), Some(operation)) = (item, operation) else {
@@ -147,16 +148,18 @@ impl Replicas {
         sorted.sort_unstable();
         if !sorted.iter().eq(&self.left) {
             return Err(format!(
-                "replica {at}, where all operations have arrived: got {found:?}, expected the items {:?} in some order (an \
-                 item is the number of its call): an operation counts once, in whatever order and way it arrives (1.9)",
+                "replica {at}, after all operations have arrived: got {found:?}, expected the items {:?} in some \
+                 order (each item is the number of the call that inserted it). Each operation must take effect \
+                 once, however and in whatever order it arrives. (1.9)",
                 self.left
             ));
         }
         let text = self.text.get_or_insert_with(|| found.clone());
         if *text != found {
             return Err(format!(
-                "replica {at}, where all operations have arrived: got {found:?}, expected {text:?} as at another such \
-                 replica: the order of arrival does not matter (1.9)"
+                "replica {at}, after all operations have arrived: got {found:?}, expected {text:?}, which \
+                 another replica with all operations shows. The order in which operations arrive must not affect \
+                 the list. (1.9)"
             ));
         }
         Ok(())
@@ -222,7 +225,7 @@ fn a_merge_takes_over_operations_that_arrived_early() {
     writer.apply(second.clone());
     let deletion = writer
         .prepare_delete(1)
-        .expect("an operation that deletes b");
+        .expect("`prepare_delete(1)` should return an operation that deletes b");
     writer.apply(deletion.clone());
     let text = |list: &CrdtList<char>| list.iter().collect::<String>();
     let early = |operation| {
@@ -237,7 +240,8 @@ fn a_merge_takes_over_operations_that_arrived_early() {
         "an actor inserts a, then b; a replica merges another one that has only the insertion of b, then gets that of a",
         text(&reader),
         "ab".to_owned(),
-        "a merge also takes over operations that arrived early (1.9)",
+        "A merge must also take over the operations that the other replica received early, before the operations \
+         that they follow. (1.9)",
     );
     let mut reader = merged(&CrdtList::new(), &early(deletion));
     reader.apply(first);
@@ -246,13 +250,14 @@ fn a_merge_takes_over_operations_that_arrived_early() {
         "b is deleted; a replica merges another one that has only the deletion, then gets the insertions of a and b",
         text(&reader),
         "a".to_owned(),
-        "a merge also takes over operations that arrived early (1.9)",
+        "A merge must also take over the operations that the other replica received early, before the operations \
+         that they follow. (1.9)",
     );
     check_eq(
         "b is deleted; a replica that has only the insertion of b merges the state of the one that deleted it",
         text(&merged(&early(second), &writer)),
         "a".to_owned(),
-        "no item comes back: the merged state has seen the insertion and the deletion (1.8)",
+        "A deleted item must not come back. The state that was merged had seen both the insertion and the deletion of b. (1.8)",
     );
 }
 
@@ -273,7 +278,7 @@ fn a_long_text_is_in_order() {
     for _ in 0..700 {
         let deletion = here
             .prepare_delete(100)
-            .expect("an operation that deletes the item at index 100");
+            .expect("`prepare_delete(100)` should return an operation, because there is an item at that index");
         here.delete(100);
         operations.push(deletion);
         expected.remove(100);
@@ -300,7 +305,7 @@ fn a_long_text_is_in_order() {
             &action,
             &items,
             &expected,
-            "no item is lost, comes back or changes places (1.8)",
+            "No item of a list may be lost, come back after it was deleted, or change places with another item. (1.8)",
         );
     }
 }
@@ -315,6 +320,6 @@ fn the_greatest_index_is_past_the_end() {
         "the items after insert(usize::MAX, 1, 1), prepare_insert(usize::MAX, 2, 1) with its `apply`, and delete(usize::MAX)",
         Vec::from_iter(list.iter().copied()),
         vec![1, 2],
-        "without an item at the index, an insertion appends and `delete` does nothing (1.8)",
+        "If there is no item at the index, an insertion appends to the list, and `delete` does nothing. (1.8)",
     );
 }

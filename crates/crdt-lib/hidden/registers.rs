@@ -26,7 +26,8 @@ fn registers_agree_with_the_reference_and_ignore_overwritten_writes() {
         "`read` after writes 2, 0 and 1 have arrived by `set`",
         late.read(),
         vec![&2],
-        "write 2 has seen the others (1.5)",
+        "A register shows only the writes that no other write has seen, in whatever order they arrive. Write 2 \
+         had seen writes 0 and 1. (1.5)",
     );
 }
 
@@ -41,7 +42,7 @@ fn a_write_that_arrives_again_changes_nothing() {
     let before = register.clone();
     register.set("new", second.clone());
     register.set("old", first.clone());
-    let rule = "`new` has seen `old` (1.5)";
+    let rule = "The write of `new` had already seen `old`, so it replaces `old`, even if `old` arrives again later. (1.5)";
     check_eq(
         "`read` after old, new, and old again",
         register.read(),
@@ -49,7 +50,7 @@ fn a_write_that_arrives_again_changes_nothing() {
         rule,
     );
     register.set("new", second);
-    let rule = "each write shows once (1.5)";
+    let rule = "A register must show each write only once, even if that write arrives again. (1.5)";
     check_eq(
         "`read` after new, and new again",
         register.read(),
@@ -57,7 +58,7 @@ fn a_write_that_arrives_again_changes_nothing() {
         rule,
     );
     register.merge(&before);
-    let rule = "`new` has seen `old` (1.5)";
+    let rule = "The write of `new` had already seen `old`, so it replaces `old`, even if `old` arrives again later. (1.5)";
     check_eq(
         "`read` after merging the state before new",
         register.read(),
@@ -69,7 +70,7 @@ fn a_write_that_arrives_again_changes_nothing() {
     register.set("other", third);
     let mut values = register.read();
     values.sort();
-    let rule = "its writer has not seen `new` (1.5)";
+    let rule = "A register must keep concurrent writes. Neither `new` nor `other` had seen the other write, so both stay. (1.5)";
     check_eq(
         "`read` after `set` of new, and of other with a concurrent clock",
         values,
@@ -80,7 +81,8 @@ fn a_write_that_arrives_again_changes_nothing() {
     register.merge(&register.clone());
     let mut values = register.read();
     values.sort();
-    let rule = "it has seen `old` and `new` already, and each write shows once (1.5)";
+    let rule = "A write that the register has already seen must change nothing when it arrives again, whether through \
+         `set` or through a merge. (1.5)";
     check_eq(
         "`read` after `old` again, and after merging a copy of the register",
         values,

@@ -34,7 +34,7 @@ fn sets_agree_with_the_reference_and_large_sets_merge_removals() {
         "301 actors add 0 to 4,199; after merging a replica that has removed the even ones",
         &items,
         &Vec::from_iter((1..MANY).step_by(2)),
-        "a removal takes away the additions that it has seen, and no others (1.6)",
+        "A removal must take away the additions that it has seen, and no others. (1.6)",
     );
 }
 
@@ -62,13 +62,13 @@ fn a_set_keeps_nothing_of_what_was_removed() {
             "up to five elements, after 300 were added at two replicas and removed at one, with merges between",
             items,
             vec![&7],
-            "all others were removed (1.6)",
+            "A removed element must stay removed after a merge. Here every element except 7 was removed. (1.6)",
         );
         check(
             size(set) <= SIZE_MAX,
-            "characters of the debug text of a set with one element after 300 removals",
+            "the number of characters in the debug text of a set with one element, after 300 removals",
             &size(set),
-            "at most 1,000: a set keeps its elements and one number for each actor (1.3)",
+            "at most 1,000, because a set may keep only its elements and one number for each actor (1.3)",
         );
     }
 }

@@ -25,7 +25,8 @@ fn nothing() -> String {
 }
 
 impl Subject for GCounter {
-    const RULE: &'static str = "each increment counts once, until a removal has seen it (1.4, 1.7)";
+    const RULE: &'static str = "A counter must count every increment that it has seen exactly once, unless a removal from a map has \
+         seen that increment. (1.4, 1.7)";
     const CHANGES: &'static [fn(u8) -> Change] = &[Change::Add];
 
     fn describe(change: Change) -> String {
@@ -55,7 +56,7 @@ impl Subject for GCounter {
 }
 
 impl Subject for GSet<u8> {
-    const RULE: &'static str = "all elements that were added (1.4)";
+    const RULE: &'static str = "A `GSet` must contain every element that it added itself or got through a merge, once each. (1.4)";
     const CHANGES: &'static [fn(u8) -> Change] = &[Change::Add];
 
     fn describe(change: Change) -> String {
@@ -86,7 +87,7 @@ impl Subject for GSet<u8> {
 }
 
 impl Subject for MVReg<u8> {
-    const RULE: &'static str = "each write that no other write has seen, once (1.5)";
+    const RULE: &'static str = "A register must show every write that no other write has seen, and show each of them once. (1.5)";
     const CHANGES: &'static [fn(u8) -> Change] = &[Change::Add];
 
     fn describe(change: Change) -> String {
@@ -118,7 +119,7 @@ impl Subject for MVReg<u8> {
 }
 
 impl Subject for Orswot<u8> {
-    const RULE: &'static str = "the elements with an addition that no removal has seen (1.6)";
+    const RULE: &'static str = "A set contains an element as long as it has an addition of that element that no removal has seen. (1.6)";
     const CHANGES: &'static [fn(u8) -> Change] = &[Change::Add, Change::Add, Change::Remove];
 
     fn describe(change: Change) -> String {
@@ -160,8 +161,8 @@ fn history(number: u8) -> [Change; 4] {
 }
 
 impl<V: Causal + Subject> Subject for CrdtMap<u8, V> {
-    const RULE: &'static str =
-        "each change of a value is there until a removal or an `insert` has seen it (1.7)";
+    const RULE: &'static str = "A change to a value stays in the map until a `remove` or `insert` of that key has seen it. `get` and \
+         `keys` skip keys whose value is empty. (1.7)";
     const CHANGES: &'static [fn(u8) -> Change] = &[
         Change::Add,
         Change::Add,
@@ -236,7 +237,9 @@ impl<V: Causal + Subject> Subject for CrdtMap<u8, V> {
         };
         let key = number % 3;
         if self.get(&key).is_some() {
-            let value = self.get_mut(&key).expect("a key that `get` finds");
+            let value = self
+                .get_mut(&key)
+                .expect("`get_mut` should find every key that `get` finds");
             value.change(inner(number / 3), actor);
         } else if let Change::Add(_) = change {
             self.change(Change::Insert(number), actor);
@@ -300,8 +303,7 @@ impl<V: Causal + Elements> Elements for CrdtMap<u8, V> {
 pub struct Content<M>(M);
 
 impl<M: Subject + Elements> Subject for Content<M> {
-    const RULE: &'static str =
-        "each part of a value is there until a removal or an `insert` has seen it (1.7)";
+    const RULE: &'static str = "Each part of a value stays in the map until a removal or an `insert` that has seen it takes it away. (1.7)";
     const CHANGES: &'static [fn(u8) -> Change] = &[
         Change::Add,
         Change::Add,
@@ -350,7 +352,8 @@ fn document_value(number: u8) -> Value {
 }
 
 impl Subject for AutoCommit {
-    const RULE: &'static str = "each put that no other has seen, by descending counter, then actor (1.10); replicas 0, 1 and 2 are the actors \"a10\", \"a9\" and \"B\"";
+    const RULE: &'static str = "A key keeps every put that no other put has seen. The greatest counter comes first, then the greatest \
+         actor name. Replicas 0, 1 and 2 are the actors \"a10\", \"a9\" and \"B\". (1.10)";
     const CHANGES: &'static [fn(u8) -> Change] = &[Change::Add];
 
     fn describe(change: Change) -> String {
@@ -375,7 +378,7 @@ impl Subject for AutoCommit {
     fn change(&mut self, change: Change, _: u64) {
         if let Change::Add(number) = change {
             let done = self.put(KEYS[usize::from(number % 2)], document_value(number));
-            done.expect("`put` always succeeds");
+            done.expect("`put` should always succeed");
         }
     }
 
@@ -406,7 +409,7 @@ impl Subject for AutoCommit {
 pub struct Puts(AutoCommit);
 
 impl Subject for Puts {
-    const RULE: &'static str = "each put that no other has seen, once (1.3, 1.10)";
+    const RULE: &'static str = "A document must keep every put that no other put to that key has seen, and show each of them once. (1.3, 1.10)";
     const CHANGES: &'static [fn(u8) -> Change] = AutoCommit::CHANGES;
 
     fn describe(change: Change) -> String {

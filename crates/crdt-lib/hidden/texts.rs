@@ -68,8 +68,9 @@ impl Texts {
         let found: Vec<usize> = replica.list.iter().copied().collect();
         if found != expected {
             return Err(format!(
-                "replica {at}: got {found:?}, expected {expected:?} (an item is the number of its call): the new item is \
-                 at its index (1.8)"
+                "replica {at}: got {found:?}, expected {expected:?} (each item is the number of the call that \
+                 inserted it). `insert` must put the new item at the given index, or at the end if there is no \
+                 such index. (1.8)"
             ));
         }
         self.check(at)
@@ -103,18 +104,19 @@ impl Texts {
             .copied()
             .collect();
         if sorted != expected {
-            let rule = "an item is there until its deletion was seen (1.8)";
+            let rule = "An item must stay in the list until the replica has seen its deletion, and must not come back afterwards. (1.8)";
             return Err(format!(
-                "replica {at}: got {found:?}, expected the items {expected:?} in some order (an item is the number of its \
-                 call): {rule}"
+                "replica {at}: got {found:?}, expected the items {expected:?} in some order (each item is the \
+                 number of the call that inserted it). {rule}"
             ));
         }
         for (index, &one) in found.iter().enumerate() {
             for &other in &found[index + 1..] {
                 if self.order.contains(&(other, one)) {
-                    let rule = "two items have the same order at all replicas, at all times (1.8)";
+                    let rule = "Two items must appear in the same order at all replicas, at all times. (1.8)";
                     return Err(format!(
-                        "replica {at}: got {found:?}, expected item {other} before item {one}, as they were shown before: {rule}"
+                        "replica {at}: got {found:?}, expected item {other} before item {one}, the order in \
+                         which they appeared earlier. {rule}"
                     ));
                 }
                 self.order.insert((one, other));

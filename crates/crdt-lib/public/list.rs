@@ -46,7 +46,7 @@ fn list_operations_may_arrive_in_any_order() {
     assert_eq!(
         (text(&here), text(&there)),
         (String::new(), String::new()),
-        "both lists should be empty, also the one that got the deletion before the insertion"
+        "both lists should be empty, including the one that got the deletion before the insertion"
     );
 }
 
