@@ -40,13 +40,13 @@ async fn ten_thousand_changes_follow_at_once() {
         took < Duration::from_secs(1),
         done,
         &(took, requests),
-        "less than 1 s: a follower does not wait while there are more changes",
+        "less than 1 s, because a follower must ask again at once while the leader has more changes (1.5)",
     );
     check(
         requests >= 100,
         done,
         &(took, requests),
-        "at least 100 requests: an answer contains at most 100 changes",
+        "at least 100 requests, because an answer contains at most 100 changes (1.5)",
     );
     let (_, more) = nodes
         .get(0, "/replication/changes?limit=5000&follower=test")
@@ -57,7 +57,7 @@ async fn ten_thousand_changes_follow_at_once() {
         (1..=100).contains(&count),
         done,
         &count,
-        "1 to 100: an answer contains at most 100 changes (1.5)",
+        "1 to 100, because an answer contains at most 100 changes, whatever the request asks for (1.5)",
     );
 }
 
@@ -115,7 +115,9 @@ async fn a_follower_waits_longer_after_each_failure() {
         waits.starts_with(&right),
         done,
         &waits,
-        &format!("{right:?}: the wait doubles up to 60 s, and a success resets it"),
+        &format!(
+            "{right:?}, because the wait doubles after each failure, up to 60 s, and a success resets it (1.5)"
+        ),
     );
 }
 
@@ -145,7 +147,9 @@ async fn a_silent_leader_costs_five_seconds_a_try() {
         waits.starts_with(&right),
         done,
         &waits,
-        &format!("{right:?}: a request times out after 5 s, and the wait doubles"),
+        &format!(
+            "{right:?}, because a request times out after 5 s, and the wait after it doubles with each failure (1.5)"
+        ),
     );
 }
 
@@ -178,7 +182,8 @@ async fn a_snapshot_may_take_longer_than_a_request() {
         has_copied.load(Ordering::Relaxed),
         "state of a follower after 50 s, whose snapshot takes 30 s",
         &nodes.state(1).await,
-        "a request after the snapshot's position: the timeout of a snapshot is `backoff_max` (1.5)",
+        "a follower that has applied the snapshot and asked for the changes after it, because a snapshot times \
+         out only after `backoff_max` (1.5)",
     );
 }
 
@@ -195,7 +200,7 @@ async fn the_id_of_a_follower_can_be_any_text() {
         found == 5,
         "(orders, state) of the follower whose id has a space, `&`, `é`, `#`, `+`, `%` and a quote, 10 s after its start",
         &(found, state),
-        "5 orders: an id can be any text, and is encoded in a URL (1.7)",
+        "5 orders, because a node's id can be any text, and the follower must encode it in the URL (1.7)",
     );
     nodes.machines.kill(0, 0);
     let ids = Arc::new(Mutex::new(Vec::new()));
@@ -214,7 +219,7 @@ async fn the_id_of_a_follower_can_be_any_text() {
         "`follower` in its request, decoded",
         id.as_deref(),
         Some("branch & café #+%41\"\\1"),
-        "the id of the node (1.7)",
+        "A follower must send its node id, URL-encoded, in the `follower` parameter of its requests. (1.7)",
     );
 }
 
@@ -275,7 +280,8 @@ async fn the_configured_times_hold_through_a_long_outage() {
         done,
         &waits,
         &right,
-        "polls after 0.3 s, a timeout of 1.5 s, and backoff from 0.7 s to 9.5 s are configured (1.5)",
+        "A follower must use its configured timing. Here it polls every 0.3 s, times out after 1.5 s, and backs \
+         off from 0.7 s, doubling up to 9.5 s. (1.5)",
     );
     let errors = nodes.state(1).await.error_count;
     let is_right = errors > 301 && later.iter().all(|wait| *wait > 10.0);
@@ -285,7 +291,7 @@ async fn the_configured_times_hold_through_a_long_outage() {
         is_right,
         done,
         &(errors, later),
-        "further errors, and waits of over 10 s: a snapshot times out after `backoff_max` (1.5)",
+        "more errors, and waits of over 10 s, because a request for a snapshot times out after `backoff_max` (1.5)",
     );
 }
 
@@ -321,7 +327,10 @@ async fn a_follower_backs_off_while_snapshots_or_its_disk_fail() {
             is_right,
             &done,
             &(requests, state),
-            &format!("waits between the requests, connected, and {kind} (1.5)"),
+            &format!(
+                "at most 26 requests because the follower backs off, `connected: true`, and a `last_error` of \
+                 the kind {kind} (1.5)"
+            ),
         );
         nodes.machines.kill(0, 0);
         leader = Some(pretend_to_lead(

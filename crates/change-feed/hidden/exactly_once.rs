@@ -52,12 +52,13 @@ async fn a_leader_that_dies_at_any_commit_has_each_record_with_its_change() {
                 missing.is_empty(),
                 &done,
                 &missing,
-                "none: a confirmed write is durable",
+                "none, because a confirmed write must be durable (1.3)",
             );
             nodes.put_all(100..103).await;
             let right = nodes.orders(0, 0..103).await;
             let rule = format!(
-                "the leader crashed at its commit {dies_at}, and a record and its change are one commit (1.3)"
+                "A record and its change must be stored in one commit, so that a crash cannot separate them. The \
+                 leader crashed at its commit {dies_at}. (1.3)"
             );
             nodes.until_has(1, 0..103, &right, &rule).await;
         }
@@ -80,14 +81,14 @@ async fn what_the_disk_refuses_is_not_confirmed() {
             answer.0 >= 400,
             &done,
             &answer,
-            "the status of an error, such as 503: nothing was stored (1.3)",
+            "an error status such as 503, because nothing was stored (1.3)",
         );
     }
     check(
         !nodes.put(0, 3, "tea").await,
         "put while the disk is full",
         &"success",
-        "an error: nothing was stored",
+        "an error, because nothing was stored (1.3)",
     );
     nodes.machines.machine(0).store().fill_up(false);
     let found: Vec<_> = nodes.orders(0, 0..5).await.into_keys().collect();
@@ -95,7 +96,7 @@ async fn what_the_disk_refuses_is_not_confirmed() {
         found == [1],
         "orders once the disk has room again",
         &found,
-        "[1]: a write that failed has no effect",
+        "[1], because a write that failed must have no effect (1.3)",
     );
 }
 
@@ -113,7 +114,8 @@ async fn a_follower_that_dies_at_any_commit_applies_each_change_once() {
             nodes.restart(1, seed);
             let right = nodes.orders(0, 0..250).await;
             let rule = format!(
-                "the follower crashed at its commit {dies_at}, and a record and the position are one commit (1.3)"
+                "A follower must store a record and its new position in one commit, so that a crash cannot \
+                 separate them. It crashed at its commit {dies_at}. (1.3)"
             );
             nodes.until_has(1, 0..250, &right, &rule).await;
             sleep(Duration::from_secs(3)).await;
@@ -124,7 +126,7 @@ async fn a_follower_that_dies_at_any_commit_applies_each_change_once() {
                 right,
                 &done,
                 &state.changes_applied,
-                "250: each change counts once",
+                "250, because each change must be counted exactly once (1.3)",
             );
         }
     }
@@ -142,7 +144,7 @@ async fn killed_in_turn_both_end_with_the_same() {
                 puts == (true, true),
                 "whether two puts at the same time succeeded",
                 &puts,
-                "(true, true): the leader's disk works",
+                "(true, true), because the leader's disk works",
             );
             id += 2;
         }
@@ -157,7 +159,7 @@ async fn killed_in_turn_both_end_with_the_same() {
         let done = format!(
             "changes_applied of node {follower} after {id} puts, two at the same time, and 12 kills"
         );
-        let expected = format!("{id}: each change counts once");
+        let expected = format!("{id}, because each change must be counted exactly once (1.3)");
         check(applied == id, &done, &applied, &expected);
     }
 }
@@ -176,14 +178,15 @@ async fn a_follower_that_is_stopped_goes_on_where_it_was() {
             started.is_ok(),
             "start after stop",
             &started,
-            "Ok: the follower has its peers",
+            "Ok, because a stopped follower can be started again (1.3)",
         );
         sleep(Duration::from_millis(millis)).await;
         follower.stop().await;
         let state = follower.get_state().await;
         let has = nodes.orders(1, 0..400).await.len() as u64;
         let done = "(changes_applied, number of orders) of a follower that was stopped";
-        let rule = "equal numbers: the count is committed together with the records";
+        let rule =
+            "equal numbers, because the count must be committed together with the records (1.3)";
         check(
             state.changes_applied == has,
             done,
@@ -196,7 +199,7 @@ async fn a_follower_that_is_stopped_goes_on_where_it_was() {
             later == has,
             "(number of orders at the stop, 2 s later)",
             &(has, later),
-            "equal numbers: a stopped follower applies nothing",
+            "equal numbers, because a stopped follower must not apply any change (1.3)",
         );
     }
     let started = follower.clone().start().await;
@@ -204,7 +207,7 @@ async fn a_follower_that_is_stopped_goes_on_where_it_was() {
         started.is_ok(),
         "start after stop",
         &started,
-        "Ok: the follower has its peers",
+        "Ok, because a stopped follower can be started again (1.3)",
     );
     nodes.until_equal(1, 0..400).await;
     let applied = nodes.state(1).await.changes_applied;
@@ -212,7 +215,7 @@ async fn a_follower_that_is_stopped_goes_on_where_it_was() {
         applied == 400,
         "changes_applied after the last start",
         &applied,
-        "400: each change counts once",
+        "400, because each change must be counted exactly once (1.3)",
     );
 }
 
@@ -236,8 +239,8 @@ fn events() -> BoxedStrategy<Vec<Call>> {
     vec(call, 1..20)
 }
 
-const ONCE: &str =
-    "a record and the new position are one commit, and each change counts once (1.3)";
+const ONCE: &str = "A follower must store a record and its new position in one commit, so that it applies and counts each \
+     change exactly once. (1.3)";
 
 #[test]
 fn a_follower_applies_each_change_once() {
@@ -333,7 +336,8 @@ async fn one_failed_read_or_commit_loses_and_skips_nothing() {
                     }
                 }
                 let found = (leader.ids(6).await, follower.ids(6).await);
-                let rule = "confirmed writes reach both, and a failed one has no effect (1.3)";
+                let rule = "A confirmed write must reach both the leader and the follower, and a write that failed must \
+                     have no effect on either. (1.3)";
                 check_eq(
                     &format!("the orders of leader and follower in round {round}, {done}"),
                     found,
@@ -371,7 +375,7 @@ async fn a_cancelled_or_repeated_write_keeps_record_and_change_together() {
                 written.is_ok(),
                 "a write after a cancelled one",
                 &written,
-                "that it returns (1.3)",
+                "a write that returns, because a cancelled write must not block later ones (1.3)",
             );
         }
         one.store().fill_up(true);
@@ -380,7 +384,7 @@ async fn a_cancelled_or_repeated_write_keeps_record_and_change_together() {
             "whether two concurrent puts on a full disk succeed",
             both,
             (false, false),
-            "nothing was stored (1.3)",
+            "A `put` must return an error if its commit fails. The disk was full, so neither record was stored. (1.3)",
         );
         one.store().fill_up(false);
         leader.write(6, true).await;
@@ -393,13 +397,14 @@ async fn a_cancelled_or_repeated_write_keeps_record_and_change_together() {
             ids.ends_with(&[1, 6]),
             "the leader's orders",
             &ids,
-            "1 and 6, which were put last (1.3)",
+            "a list that ends with 1 and 6, the orders that were put last (1.3)",
         );
         check_eq(
             &done,
             follower.ids(7).await,
             ids,
-            "a record and its change are one commit (1.3)",
+            "The leader must store a record and its change in one commit, so that the follower ends up with the \
+             same records, even if a write is cancelled. (1.3)",
         );
     }
 }
@@ -448,7 +453,8 @@ fn writes_on_two_threads_and_during_snapshots_reach_the_follower() {
                 number <= Some(records),
                 done,
                 &(number, records),
-                "every record up to its position (1.4)",
+                "at least as many records as the position says, because a snapshot must include every change up \
+                 to its position (1.4)",
             );
         }
         let found = runtime.run(async {
@@ -460,7 +466,8 @@ fn writes_on_two_threads_and_during_snapshots_reach_the_follower() {
             "the follower's orders after two threads have put 12 each",
             found,
             (0..24).collect(),
-            "each record has its change (1.3)",
+            "Every record must be committed together with its own change, even when several threads write at \
+             once, so that the follower receives them all. (1.3)",
         );
     }
 }

@@ -528,7 +528,8 @@ async fn sleep_for(time: Duration) {
 
 fn start<N: Replica>(machine: &mut Machine, settings: &Settings) -> N {
     let node = N::open(machine, settings).unwrap_or_else(|error| {
-        panic!("build() with the store of an earlier run: got {error}, expected Ok: it continues with those data")
+        panic!("build() with the store of an earlier run: got {error}, expected Ok, because a database must \
+             continue with the data in its store")
     });
     machine.start(node.router(), std::future::pending());
     node
@@ -552,8 +553,8 @@ impl<N: Replica> Side<Call> for Following<N> {
             }
             _ => return,
         }
-        let rule =
-            "at once if there is more, after the poll interval, or after a growing wait (1.5)";
+        let rule = "A follower asks for the changes after its position: at once if there are more, after the poll \
+             interval if there are none, and after a doubling wait if a request failed. (1.5)";
         view.text(
             "the list of its requests",
             format!("[{}]", self.requests().join("; ")),
@@ -566,7 +567,7 @@ impl<N: Replica> Side<Call> for Following<N> {
         view.text(
             "the list of its orders",
             short(&records),
-            "those of the leader (1.3, 1.4)",
+            "A follower must have the leader's records as of the last change or snapshot that it applied. (1.3, 1.4)",
         );
         let is_waiting = lock(&self.script).is_waiting;
         show_progress(&progress, view);
@@ -576,8 +577,8 @@ impl<N: Replica> Side<Call> for Following<N> {
             false => !progress.connected && progress.last_sync > 0,
         };
         if is_known && self.has_plain_lag {
-            let rule =
-                "0 if no change is missing; without an answer, the time since the last one (1.6)";
+            let rule = "The lag is 0 if no change is missing. While the leader does not answer, the lag is the time \
+                 since its last answer. (1.6)";
             view.near("lag_seconds", progress.lag_seconds, 1.5, rule);
         }
     }
@@ -594,33 +595,36 @@ fn short(records: &[String]) -> String {
 }
 
 fn show_progress(progress: &Progress, view: &mut View) {
-    let rule = "each change counts once (1.3)";
+    let rule = "`changes_applied` must count each applied change exactly once, including those before a restart. A \
+         snapshot adds nothing to it. (1.3)";
     view.equal("changes_applied", progress.changes_applied, rule);
-    let rule = "the id of the last change that it has (1.2)";
+    let rule = "`last_change_id` must be the id of the last change that the follower has, whether it came by itself or \
+         in a snapshot. (1.2)";
     view.equal("last_change_id", &progress.last_change_id, rule);
-    let rule = "whether the leader answered the last request (1.2)";
+    let rule = "`connected` must say whether the leader answered the last request, even if the answer was an error. (1.2)";
     view.equal("connected", progress.connected, rule);
-    let rule = "the last request was answered and applied (1.2, 1.6)";
+    let rule = "A follower is healthy if its last request was answered and it applied the answer. (1.2, 1.6)";
     view.equal("healthy", progress.is_healthy, rule);
     view.equal(
         "error_count",
         progress.error_count,
-        "requests that failed (1.2)",
+        "`error_count` must be the number of requests that have failed since the node started. (1.2)",
     );
     if !progress.is_healthy {
         let error = progress.last_error.as_deref().unwrap_or("None");
         let mut words = error.split(|letter: char| !letter.is_alphabetic() && letter != '_');
         let kind = words.next().unwrap_or_default().to_owned();
-        let rule = "`connection_error` without an answer, `sync_failed` for a bad one (1.5)";
+        let rule = "`last_error` must begin with `connection_error` if no answer came, `sync_failed` if the answer was \
+             an error or unreadable, and `apply_failed` if it could not be applied. (1.5)";
         view.text("the first word of last_error", kind, rule);
     }
-    let rule = "an error, and None after a success (1.2)";
+    let rule = "The health's `error` must hold the last error after a failure, and be `None` after a success. (1.2)";
     view.equal(
         "whether health has an error",
         progress.error.is_some(),
         rule,
     );
-    let rule = "when the last answer was applied; 0 if none was (1.2)";
+    let rule = "`last_sync` must be the time at which the follower last applied an answer, or 0 if it has not applied any. (1.2)";
     view.equal("whether last_sync is 0", progress.last_sync == 0, rule);
 }
 
@@ -638,7 +642,8 @@ impl<N: Replica> Following<N> {
             view.text(
                 format!("prkdb_replication_{name}"),
                 metrics.text(name),
-                "the metrics of a follower (1.8)",
+                "A follower's metrics must match its state and count its applied changes and failed requests. \
+                 `batch_size` records only answers that contain changes. (1.8)",
             );
         }
     }

@@ -24,7 +24,7 @@ async fn put_customer(nodes: &Nodes) {
         put.is_ok(),
         "put of a customer at the leader",
         &put,
-        "Ok: its disk works",
+        "Ok, because the leader's disk works",
     );
 }
 
@@ -36,7 +36,7 @@ async fn check_follower_has_customer(nodes: &Nodes) {
         matches!(ada, Ok(Some(_))),
         done,
         &ada,
-        "the customer: no change may be skipped",
+        "the customer, because no change may be skipped (1.4)",
     );
 }
 
@@ -92,7 +92,7 @@ async fn a_leader_answers_without_a_gap_or_says_that_there_is_one() {
             status != 200,
             &done,
             &status,
-            "410: it does not belong to the leader's history (1.7)",
+            "410, because that position does not belong to the leader's history (1.7)",
         );
     }
     for after in 60..=120_u64 {
@@ -109,7 +109,7 @@ async fn a_leader_answers_without_a_gap_or_says_that_there_is_one() {
         let done = format!(
             "(status, first change) of GET {path} at a leader that keeps the last 50 of 120 changes"
         );
-        let rule = "an answer that begins with the next change, or 410 if that change is gone";
+        let rule = "an answer that begins with the next change, or 410 if that change has been dropped (1.4)";
         check(right, &done, &(status, next), rule);
     }
 }
@@ -132,7 +132,7 @@ async fn a_leader_that_keeps_no_changes_counts_on_after_a_restart() {
         found.iter().copied().eq(0..10),
         "orders of a follower that was away while a leader with `with_outbox_limit(0)` restarted and accepted 5 more",
         &found,
-        "all 10: no change is ever skipped (1.4)",
+        "all 10 orders, because no change may be skipped (1.4)",
     );
 }
 
@@ -149,7 +149,7 @@ async fn an_unknown_collection_stops_a_follower() {
         put.is_ok(),
         "put of a customer at the leader",
         &put,
-        "Ok: the collection is registered there",
+        "Ok, because the leader has registered that collection",
     );
     nodes.put_all(3..6).await;
     sleep(testbed::LONG).await;
@@ -160,7 +160,7 @@ async fn an_unknown_collection_stops_a_follower() {
         found == [0, 1, 2],
         done,
         &found,
-        "[0, 1, 2]: it stops right before that change",
+        "[0, 1, 2], because the follower must stop right before that change (1.4)",
     );
     let told = state.last_error.as_deref().unwrap_or_default();
     check(
@@ -179,7 +179,7 @@ async fn an_unknown_collection_stops_a_follower() {
         applied == 7,
         "changes_applied of the follower",
         &applied,
-        "7: the leader made 7 changes",
+        "7, because the leader made 7 changes (1.3)",
     );
 }
 
@@ -223,7 +223,7 @@ async fn a_record_that_cannot_be_read_is_not_skipped() {
             strange.0 != 404 || next.0 == 404,
             &done,
             &(strange.0, next.0),
-            "both orders, or neither: a follower stops before a record that it cannot read",
+            "both orders or neither, because a follower must not skip a record that it cannot read (1.4)",
         );
     }
 }
@@ -243,7 +243,7 @@ async fn a_copy_replaces_collections_that_are_empty_now() {
         deleted.is_ok(),
         "delete of the customer at the leader",
         &deleted,
-        "Ok: its disk works",
+        "Ok, because the leader's disk works",
     );
     nodes.put_all(5..50).await;
     nodes.machines.start(1);
@@ -255,7 +255,7 @@ async fn a_copy_replaces_collections_that_are_empty_now() {
         matches!(ada, Ok(None)),
         done,
         &ada,
-        "Ok(None): a snapshot replaces all records",
+        "Ok(None), because a snapshot replaces all of the follower's records (1.4)",
     );
 }
 
@@ -299,11 +299,11 @@ async fn half_a_copy_is_thrown_away() {
         found == [0, 1, 2, 3, 4],
         done,
         &found,
-        "[0, 1, 2, 3, 4]: such a snapshot is incomplete, so the follower keeps its records",
+        "[0, 1, 2, 3, 4], because such a snapshot is incomplete, so the follower must keep its records (1.4)",
     );
     is_whole.store(true, Ordering::Relaxed);
     let snapshot = [(7, "tea".to_owned())].into();
-    let rule = "a complete snapshot replaces all records (1.4)";
+    let rule = "A complete snapshot must replace all of the follower's records. (1.4)";
     nodes.until_has(1, 0..10, &snapshot, rule).await;
 }
 
@@ -374,7 +374,7 @@ fn events() -> BoxedStrategy<Vec<Call>> {
     })
 }
 
-const NO_GAP: &str = "no change is ever skipped, and a snapshot replaces all data (1.4)";
+const NO_GAP: &str = "A follower must never skip a change, and a complete snapshot must replace all of its data. (1.4)";
 
 #[test]
 fn a_follower_skips_no_change() {
@@ -432,7 +432,8 @@ fn a_follower_skips_no_change() {
                 ),
                 expected: match call {
                     Some(_) => {
-                        "those that a leader had after some change, and no older ones than before"
+                        "the records that a leader had after one of its changes, and not an older state than the \
+                         follower had before"
                             .to_owned()
                     }
                     None => format!("the {} records of the leader", right.len()),

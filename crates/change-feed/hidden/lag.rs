@@ -26,7 +26,7 @@ async fn the_lag_is_0_when_idle_and_grows_without_a_leader() {
         idle == 0.0,
         "lag_seconds after 100 s without a change",
         &idle,
-        "0.0: no change is missing",
+        "0.0, because no change is missing (1.6)",
     );
     let health = nodes.get(1, "/health").await;
     let now = std::time::UNIX_EPOCH
@@ -47,7 +47,7 @@ async fn the_lag_is_0_when_idle_and_grows_without_a_leader() {
         health.0 == 200,
         "GET /health of a follower",
         &health,
-        "status 200: its requests succeed",
+        "status 200, because the follower's requests succeed (1.6)",
     );
     nodes.machines.kill(0, 0);
     sleep(Duration::from_secs(30)).await;
@@ -57,7 +57,7 @@ async fn the_lag_is_0_when_idle_and_grows_without_a_leader() {
         right,
         "lag_seconds 30 s after the leader was killed",
         &gone,
-        "about 30: the changes since the last answer may be missing",
+        "about 30, because the lag is the time since the last answer while the leader is silent (1.6)",
     );
     let health = nodes.get(1, "/health").await;
     let right = health.0 == 503
@@ -68,7 +68,7 @@ async fn the_lag_is_0_when_idle_and_grows_without_a_leader() {
         right,
         "GET /health of a follower without a leader",
         &health,
-        "status 503 and an error: its requests fail",
+        "status 503 and an error, because the follower's requests fail (1.6)",
     );
     nodes.machines.start(0);
     let well = nodes.until("a healthy follower with a lag of 0", async |nodes| {
@@ -100,7 +100,7 @@ async fn the_lag_is_the_age_of_what_is_missing() {
         right,
         &format!("lag_seconds while changes are missing that were made {age:.0} s ago"),
         &behind,
-        &format!("about {age:.0}: the age of the oldest missing change (1.6)"),
+        &format!("about {age:.0}, because the lag is the age of the oldest missing change (1.6)"),
     );
     nodes.machines.part(&[0], &[1]);
     sleep(Duration::from_secs(10)).await;
@@ -109,7 +109,7 @@ async fn the_lag_is_the_age_of_what_is_missing() {
         silent >= 9.0,
         "lag_seconds after 10 s without an answer",
         &silent,
-        "at least that time (1.6)",
+        "about 10 or more, because the lag keeps growing while the leader is silent (1.6)",
     );
     nodes.machines.network().heal();
     nodes.until_equal(1, 0..700).await;
@@ -119,7 +119,7 @@ async fn the_lag_is_the_age_of_what_is_missing() {
         idle == 0.0,
         "lag_seconds of a follower that has all changes",
         &idle,
-        "0.0: no change is missing",
+        "0.0, because no change is missing (1.6)",
     );
 }
 
@@ -137,7 +137,7 @@ async fn the_leader_sees_who_is_behind() {
         even == 0,
         "outbox_drift when both followers have all changes",
         &even,
-        "0: every change is confirmed",
+        "0, because both followers have confirmed every change (1.6)",
     );
     nodes.machines.kill(2, 0);
     nodes.put_all(10..60).await;
@@ -147,7 +147,7 @@ async fn the_leader_sees_who_is_behind() {
         behind == 50,
         "outbox_drift 50 changes after one follower was killed",
         &behind,
-        "50: that follower has not confirmed them",
+        "50, because that follower has not confirmed those changes, and a dead follower still counts (1.6)",
     );
     nodes.machines.start(2);
     sleep(Duration::from_secs(3)).await;
@@ -156,14 +156,14 @@ async fn the_leader_sees_who_is_behind() {
         even == 0,
         "outbox_drift 3 s after that follower restarted",
         &even,
-        "0: it has caught up",
+        "0, because the follower has caught up (1.6)",
     );
 
     let db = Arc::new(
         PrkDb::builder()
             .register_collection::<Order>()
             .build()
-            .expect("it is new"),
+            .expect("`build` should succeed with a new store"),
     );
     let mut config = config(0, None);
     config.followers = vec![ReplicaNode {
@@ -178,12 +178,17 @@ async fn the_leader_sees_who_is_behind() {
             put.is_ok(),
             "put at a leader",
             &put,
-            "Ok: its store is in memory",
+            "Ok, because the leader's store is in memory and cannot fail",
         );
     }
     let behind = manager.get_health().await.outbox_drift;
     let done = "outbox_drift when a follower of the configuration has never sent a request";
-    check(behind == 5, done, &behind, "5: it lacks all changes");
+    check(
+        behind == 5,
+        done,
+        &behind,
+        "5, because a configured follower lacks every change until its first request (1.6)",
+    );
 }
 
 fn calls() -> BoxedStrategy<Vec<Call>> {

@@ -50,10 +50,13 @@ impl Debug for Call {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
             Self::Put(count) => write!(f, "put of {count} new orders"),
-            Self::Replace(back) => write!(f, "POST that replaces the order {back} before the last"),
-            Self::Delete(back) => write!(f, "delete of the order {back} before the last"),
+            Self::Replace(back) => write!(
+                f,
+                "POST that replaces an order ({back} before the latest one)"
+            ),
+            Self::Delete(back) => write!(f, "delete of an order ({back} before the latest one)"),
             Self::PutCustomer => write!(f, "put of a customer"),
-            Self::GetOrder(back) => write!(f, "GET of the order {back} before the last"),
+            Self::GetOrder(back) => write!(f, "GET of an order ({back} before the latest one)"),
             Self::Request { method, path, body } => write!(f, "{method} {path} {body}"),
             Self::GetChanges {
                 after,
@@ -64,7 +67,7 @@ impl Debug for Call {
                 match after {
                     After::Nothing => write!(f, "without `after`"),
                     After::BeforeLast(back) => write!(f, "and lacks the last {back}"),
-                    After::OtherFeed => write!(f, "after one of another feed"),
+                    After::OtherFeed => write!(f, "after a position in another feed"),
                 }
             }
             Self::GetCopy => write!(f, "GET /replication/copy"),
@@ -163,8 +166,8 @@ impl<N: Replica> Leading<N> {
         let (status, answer) = self.ask(Method::GET, &path, "");
         let (all, kept) = (self.changes.len(), self.settings.outbox_limit);
         let name = format!("the status, at a leader that keeps {kept} of its {all} changes,");
-        let rule =
-            "410 if a change after the position was dropped or it is of another feed (1.4, 1.7)";
+        let rule = "The leader must answer 410 if a change after the requested position has been dropped, or if the \
+             position belongs to another feed. Otherwise it answers 200. (1.4, 1.7)";
         // More than the last changes may be kept.
         let may_be_gone = (all - known) as u64 > kept && !matches!(after, After::OtherFeed);
         match status {
@@ -177,7 +180,8 @@ impl<N: Replica> Leading<N> {
         let fault = (status == 200)
             .then(|| self.fault(&answer, known, limit))
             .flatten();
-        let rule = "the changes after the position, in order, at most `limit` and 100 (1.4, 1.5)";
+        let rule = "The leader must send the changes after the position in order, no more than `limit` and no more than \
+             100, and say in `more` whether others follow. (1.4, 1.5)";
         view.text(
             "what is wrong with the answer",
             fault.unwrap_or("nothing".to_owned()),
@@ -189,7 +193,7 @@ impl<N: Replica> Leading<N> {
                 "`age_ms` of the first change",
                 age.unwrap_or(-1.0),
                 500.0,
-                "its age (1.6)",
+                "`age_ms` must be the number of milliseconds since the change was made. (1.6)",
             );
         }
     }
@@ -252,7 +256,8 @@ fn record(line: &Value) -> String {
 fn start<N: Replica>(runtime: &Runtime, machine: &mut Machine, settings: &Settings) -> N {
     let _entered = runtime.enter();
     let node = N::open(machine, settings).unwrap_or_else(|error| {
-        panic!("build() with the store of an earlier run: got {error}, expected Ok: it continues with those data")
+        panic!("build() with the store of an earlier run: got {error}, expected Ok, because a database must \
+             continue with the data in its store")
     });
     machine.start(node.router(), std::future::pending());
     // A failure shows with the first write.
@@ -262,7 +267,7 @@ fn start<N: Replica>(runtime: &Runtime, machine: &mut Machine, settings: &Settin
 
 impl<N: Replica> Side<Call> for Leading<N> {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        let written = "a leader accepts writes (1.3)";
+        let written = "The leader must accept `put` and `delete` as long as its store works. (1.3)";
         match call {
             Call::Put(count) => {
                 for _ in 0..*count {
@@ -289,7 +294,7 @@ impl<N: Replica> Side<Call> for Leading<N> {
                 view.text(
                     format!("the answer to POST {path} {body}"),
                     format!("{status} with {answer}"),
-                    "201 with the record (1.7)",
+                    "The leader must answer a POST of a valid record with status 201 and that record. (1.7)",
                 );
                 self.orders.insert(id);
                 self.note_order(id, Some(&item));
@@ -322,10 +327,10 @@ impl<N: Replica> Side<Call> for Leading<N> {
                 view.text(
                     format!("the answer to GET {path}"),
                     answer,
-                    "200 with the record, or 404 (1.7)",
+                    "A GET of a record must be answered with 200 and the record, or with 404 if there is no such record. (1.7)",
                 );
                 let found = self.runtime.run(self.node.order(id));
-                view.equal("get", found, "the record with this id (1.2)");
+                view.equal("get", found, "`get` must return the record with the given id, or `None` if there is no such record. (1.2)");
             }
             Call::Request { method, path, body } => {
                 let (status, _) = self.ask(method.clone(), path, body);
@@ -336,7 +341,8 @@ impl<N: Replica> Side<Call> for Leading<N> {
                     _ => status.to_string(),
                 };
                 let name = format!("the status of {method} {path} {body}");
-                view.text(name, status, "the table of routes (1.7)");
+                view.text(name, status, "The leader must answer an invalid record or an unknown collection with 4xx, a GET of a \
+                     missing record with 404, and a DELETE with 2xx. (1.7)");
             }
             Call::GetChanges {
                 after,
@@ -362,17 +368,22 @@ impl<N: Replica> Side<Call> for Leading<N> {
                 let mut lines: Vec<_> = lines.collect();
                 let last = lines.pop();
                 lines.sort();
-                view.equal("the status of GET /replication/copy", status, "200 (1.7)");
-                view.equal("its records", lines, "all records (1.4)");
+                view.equal(
+                    "the status of GET /replication/copy",
+                    status,
+                    "The leader must answer a request for a snapshot with status 200. (1.7)",
+                );
+                view.equal("its records", lines, "A snapshot must contain all of the leader's records, one JSON line each. (1.4)");
                 view.equal(
                     "its last line",
                     last,
-                    "the last change that it includes (1.4)",
+                    "The last line of a snapshot must give the position of the last change that the snapshot includes. (1.4)",
                 );
             }
             Call::Drift => {
                 let progress = self.runtime.run(self.node.progress());
-                let rule = "changes that the slowest follower has not confirmed (1.6)";
+                let rule = "`outbox_drift` is the number of changes that the slowest follower has not confirmed. A \
+                     follower confirms a change by requesting the changes after it. (1.6)";
                 match self.is_restarted {
                     true => view.open("outbox_drift"),
                     false => view.equal("outbox_drift", progress.drift, rule),
@@ -380,7 +391,7 @@ impl<N: Replica> Side<Call> for Leading<N> {
                 view.equal(
                     "healthy",
                     progress.is_healthy,
-                    "a leader is always healthy (1.2)",
+                    "A leader must always report that it is healthy. (1.2)",
                 );
             }
             Call::Metrics => {
@@ -389,7 +400,8 @@ impl<N: Replica> Side<Call> for Leading<N> {
                     match self.is_restarted {
                         true => view.open(name),
                         false => {
-                            view.text(name, metrics.text(name), "the metrics of a leader (1.8)")
+                            view.text(name, metrics.text(name), "At the leader, `changes_pending` equals `outbox_drift`, and `active_followers` \
+                                 counts the followers that sent a request within the last 10 s. (1.8)")
                         }
                     }
                 }

@@ -118,7 +118,8 @@ impl Nodes {
             }
             let db = builder.build();
             let db = Arc::new(db.unwrap_or_else(|error| {
-                panic!("build() with the store of an earlier run: got {error}, expected Ok: it continues with those data")
+                panic!("build() with the store of an earlier run: got {error}, expected Ok, because a database must \
+                     continue with the data in its store")
             }));
             let mut config = config(node, leader);
             config.self_node.id = format!("{}{node}", plan.names);
@@ -131,7 +132,7 @@ impl Nodes {
                 node: Node { db, manager },
                 run: Box::pin(async move {
                     let started = running.start().await;
-                    started.expect("a node that has its peers can start");
+                    started.expect("`start` should succeed on a node that has its peers");
                     std::future::pending().await
                 }),
             }
@@ -165,7 +166,7 @@ impl Nodes {
                 self.put(0, id, "tea").await,
                 &done,
                 &"an error",
-                "success: its disk works",
+                "success, because the leader's disk works",
             );
         }
     }
@@ -181,7 +182,7 @@ impl Nodes {
             deleted.is_ok(),
             "delete at the leader",
             &deleted,
-            "Ok: its disk works",
+            "Ok, because the leader's disk works",
         );
     }
 
@@ -242,7 +243,7 @@ impl Nodes {
             node,
             ids,
             &right,
-            "a follower gets every put and delete, or a snapshot (1.3, 1.4)",
+            "A follower must receive every put and delete of the leader, either as a change or through a snapshot. (1.3, 1.4)",
         )
         .await;
     }
@@ -272,7 +273,7 @@ impl Nodes {
                     false,
                     &testbed::no_progress_if(is_stall, done),
                     &found.get(&id),
-                    &format!("{:?}, as at the leader: {rule}", right.get(&id)),
+                    &format!("{:?}, as at the leader. {rule}", right.get(&id)),
                 );
             }
             sleep(Duration::from_millis(350).max(start.elapsed() / 2)).await;

@@ -18,7 +18,7 @@ const ORDER: &str = r#"{"id": 1, "item": "tea"}"#;
 async fn a_collection_that_is_not_registered_takes_no_record() {
     let builder = PrkDb::builder().with_storage(InMemoryAdapter::new());
     let db = builder.register_collection::<Order>().build();
-    let db = db.expect("an empty store can be opened");
+    let db = db.expect("`build` should succeed with an empty store");
     let customer = Customer {
         name: "Ada".to_owned(),
     };
@@ -29,7 +29,7 @@ async fn a_collection_that_is_not_registered_takes_no_record() {
         is_refused,
         done,
         &came,
-        "Err(Unregistered): followers would stop at that change",
+        "Err(Unregistered), because such a change would stop every follower (1.3)",
     );
 }
 
@@ -72,7 +72,7 @@ async fn a_follower_keeps_no_record_that_its_leader_lacks() {
         leader == follower && leader.contains(&true),
         "which of the orders 1 to 3 the follower has, 10 s after a put, a POST and a DELETE there",
         follower,
-        &format!("{leader:?}, as at the leader: a follower accepts no write (1.7)"),
+        &format!("{leader:?}, as at the leader, because a follower must not accept writes (1.7)"),
     );
 }
 
@@ -96,7 +96,8 @@ async fn a_follower_refuses_writes_and_names_the_leader() {
             &format!("put and delete at a follower {when}"),
             found,
             right,
-            "it refuses writes from `new` on (1.2)",
+            "A follower's database must refuse writes with `PrkDbError::Follower` from the moment \
+             `ReplicationManager::new` is called, whether or not it is running. (1.2)",
         );
     };
     check_refusal("before start()").await;
@@ -107,7 +108,7 @@ async fn a_follower_refuses_writes_and_names_the_leader() {
         created.0 == 201,
         "POST of an order at the leader",
         &created,
-        "status 201: the leader accepts writes",
+        "status 201, because the leader accepts writes (1.7)",
     );
     nodes.until_equal(1, 0..5).await;
     let read = nodes.get(1, "/collections/orders/1").await;
@@ -135,7 +136,7 @@ async fn a_follower_refuses_writes_and_names_the_leader() {
             "status 409 and the address of the leader",
         );
     }
-    check_refusal("that runs").await;
+    check_refusal("that is running").await;
     follower.manager.stop().await;
     check_refusal("after stop()").await;
     let leads = [0, 1].map(|node| {
@@ -150,7 +151,7 @@ async fn a_follower_refuses_writes_and_names_the_leader() {
         leads == [true, false],
         "is_leader() of nodes 0 and 1",
         &leads,
-        "[true, false]: node 0 leads",
+        "[true, false], because node 0 is the leader",
     );
 }
 
@@ -179,7 +180,7 @@ async fn an_old_leader_ends_equal_to_the_new_one() {
                 nodes.put(new, id, &format!("from {new}")).await,
                 &done,
                 &"an error",
-                "success: this node is the leader now",
+                "success, because this node is now the leader",
             );
         }
         sleep(Duration::from_secs(3)).await;
@@ -189,7 +190,7 @@ async fn an_old_leader_ends_equal_to_the_new_one() {
             right.len() >= 130,
             "orders of the new leader",
             &right,
-            "at least 130: it had 30 and accepted 100",
+            "at least 130 orders, because the new leader had 30 and accepted 100 more",
         );
         for node in 0..3 {
             nodes.until_has(node, 0..150, &right, SAME_DATA).await;
@@ -211,7 +212,7 @@ async fn an_old_leader_without_writes_ends_equal_to_the_new_one() {
         kept == 5,
         "number of orders of a follower that leads now",
         &kept,
-        "5: those that it has from the old leader",
+        "5, because it must keep the orders that it got from the old leader",
     );
     // A new follower gets them too, although no write has begun the new leader's outbox.
     nodes.machines.burn(0);
@@ -231,7 +232,7 @@ async fn an_old_leader_without_writes_ends_equal_to_the_new_one() {
         found == [10, 11, 12],
         "orders of an old leader that accepted no write, 10 s after it returned as a follower",
         &found,
-        "[10, 11, 12], as at the new leader: an old leader ends with the same data (1.7)",
+        "[10, 11, 12], because an old leader that returns as a follower must end up with the same data as the new leader (1.7)",
     );
     // The same for a leader with a single change, which no other node has received.
     let mut nodes = Nodes::new(2);
@@ -258,18 +259,18 @@ async fn a_new_leader_passes_on_what_it_has_from_the_old_one() {
         nodes.put(1, 30, "tea").await,
         "put of order 30 at the new leader",
         &"an error",
-        "success: this node is the leader now",
+        "success, because this node is now the leader",
     );
     nodes.machines.start(2);
     let right = nodes.orders(1, 0..31).await;
-    let rule =
-        "without `after`, a leader that had records before its first change answers 410 (1.7)";
+    let rule = "A leader that had records before its first change must answer a request without `after` with 410, so \
+         that the follower fetches a snapshot. (1.7)";
     nodes.until_has(2, 0..31, &right, rule).await;
     check(
         right.len() == 31,
         "orders of the new leader",
         &right,
-        "31 orders: it had 30 and accepted one",
+        "31 orders, because the new leader had 30 and accepted one more",
     );
 }
 
@@ -298,7 +299,7 @@ async fn who_leads_again_begins_another_history() {
                 nodes.put(leader, id, &format!("from {leader}")).await,
                 &done,
                 &"an error",
-                "success: this node is the leader now",
+                "success, because this node is now the leader",
             );
         }
         nodes.machines.start(other);
@@ -307,7 +308,8 @@ async fn who_leads_again_begins_another_history() {
     }
     nodes.machines.start(2);
     let right = nodes.orders(0, 0..300).await;
-    let rule = "a node that leads again after it was a follower starts a new feed (1.7)";
+    let rule = "A node must start a new feed each time it goes from follower to leader, so that it answers a position \
+         from its earlier feed with 410. (1.7)";
     nodes.until_has(2, 0..300, &right, rule).await;
 }
 
@@ -327,7 +329,7 @@ async fn wrong_requests_are_refused() {
             (400..500).contains(&answer.0),
             &done,
             &answer,
-            "a 4xx status: there is no such record or collection (1.7)",
+            "a 4xx status, because the request names no valid record or collection (1.7)",
         );
     }
     // Its status is left open, but such a change would stop every follower.
@@ -340,7 +342,7 @@ async fn wrong_requests_are_refused() {
         count == Some(0),
         "changes after invalid requests",
         &changes,
-        "no changes: an invalid request has no effect",
+        "no changes, because an invalid request must have no effect",
     );
 }
 
@@ -417,7 +419,7 @@ impl Debug for Event {
                 " while it is cut off",
             ),
             Self::Lead { node, late } => (
-                format!("the node {node} after the leader takes over"),
+                format!("another node takes over as leader ({node} after the current one)"),
                 *late,
                 ", and the old one stays down",
             ),
@@ -447,7 +449,8 @@ struct World {
     puts: u64,
 }
 
-const SAME_DATA: &str = "an old leader that returns ends with the same data as the new one (1.7)";
+const SAME_DATA: &str = "After a change of leader, every node must end up with the same data as the new leader, including an old \
+     leader that returns as a follower. (1.7)";
 
 impl World {
     async fn happen(&mut self, event: &Event) -> Result<(), BrokenRule> {

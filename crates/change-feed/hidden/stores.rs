@@ -73,7 +73,7 @@ pub(crate) async fn boot(
         }
     }
     panic!(
-        "build() and start(): got an error twice, expected Ok: the store has failed at most once (1.2)"
+        "build() and start(): got an error twice, expected Ok, because the store has failed at most once (1.2)"
     );
 }
 

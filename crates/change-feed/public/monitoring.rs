@@ -24,7 +24,10 @@ async fn a_silent_leader_causes_lag_and_an_idle_one_does_not() {
         "the lag is {lag} s; expected about 30 s, the time since the leader's last answer"
     );
     let (status, _) = ask(&network, B, Method::GET, "/health", "").await;
-    assert_eq!(status, 503, "a follower whose requests fail is not healthy");
+    assert_eq!(
+        status, 503,
+        "`/health` should answer 503: a follower whose requests fail is not healthy"
+    );
 }
 
 /// Section 1.8.

@@ -38,14 +38,18 @@ impl TestNode {
             .with_storage(machine.store().clone())
             .with_outbox_limit(outbox_limit)
             .register_collection::<Order>();
-        let db = Arc::new(builder.build().expect("a node opens its own store"));
+        let db = Arc::new(
+            builder
+                .build()
+                .expect("`build` should succeed with the node's own store"),
+        );
         let id = machine.address().replace("127.0.0.1:", "node-");
         let manager = ReplicationManager::new(db.clone(), config(&id, machine.address(), leader));
         let manager = Arc::new(manager.with_peers(machine.peers()));
         timeout(Duration::from_secs(10), manager.clone().start())
             .await
             .expect("`start` should return, and follow in the background")
-            .expect("a node with peers can start");
+            .expect("`start` should succeed on a node that has its peers");
         machine.start(manager.router(), std::future::pending());
         Self {
             machine,
@@ -77,7 +81,11 @@ impl TestNode {
         let mut ids = Vec::new();
         for id in 1..=9 {
             let found = self.db.collection::<Order>().get(&id.to_string()).await;
-            ids.extend(found.expect("the store works").map(|order| order.id));
+            ids.extend(
+                found
+                    .expect("the call should succeed, because the store works")
+                    .map(|order| order.id),
+            );
         }
         ids
     }

@@ -27,17 +27,20 @@ async fn the_changes_match_the_records_after_a_crash() {
         let path = "/replication/changes?limit=100&follower=test";
         let (status, text) = ask(&network, A, Method::GET, path, "").await;
         assert_eq!(status, 200, "the leader should still have all its changes");
-        let answer: Value = serde_json::from_str(&text).expect("the answer is JSON");
+        let answer: Value = serde_json::from_str(&text).expect("the answer should be JSON");
         let mut replayed = Vec::new();
-        for change in answer["changes"].as_array().expect("`changes` is a list") {
+        for change in answer["changes"]
+            .as_array()
+            .expect("`changes` should be a list")
+        {
             replayed.retain(|id: &u64| change["key"].as_str() != Some(&id.to_string()));
             replayed.extend(change["value"]["id"].as_u64());
         }
         assert_eq!(
             replayed,
             leader.orders().await,
-            "after a crash at commit {commit}, the changes (left) should lead to the leader's \
-             orders (right): a record and its change are one commit"
+            "after a crash at commit {commit}, replaying the changes (left) should give the leader's orders \
+             (right): a record and its change must be stored in one commit"
         );
     }
 }

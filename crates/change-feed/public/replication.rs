@@ -131,7 +131,9 @@ async fn only_a_committed_order_is_confirmed() {
         let builder = PrkDb::builder()
             .with_storage(store)
             .register_collection::<Order>();
-        builder.build().expect("the store works")
+        builder
+            .build()
+            .expect("the call should succeed, because the store works")
     };
     let order = |id| Order { id, amount: 1.0 };
     let store = InMemoryAdapter::new();
