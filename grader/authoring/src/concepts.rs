@@ -98,8 +98,7 @@ fn unknown_codes(spec: &Spec, codes: &[String]) -> Vec<String> {
         for code in &row.concepts {
             if !codes.is_empty() && !codes.contains(code) {
                 said.push(format!(
-                    "criterion `{}` binds `{code}`, which is none of the codes of `{}`; correct \
-                     the code or remove it",
+                    "criterion `{}` binds `{code}`, which is not one of the codes of `{}`; correct the code or remove it",
                     row.name, spec.package
                 ));
             } else if !seen.insert(code) {
@@ -119,7 +118,7 @@ fn wrong_covers(spec: &Spec, codes: &[String], known_exercises: &[&str]) -> Vec<
         let (code, other) = (&cover.concept, &cover.exercise);
         if !codes.contains(code) {
             said.push(format!(
-                "`covered_by` names `{code}`, which is none of the codes of `{}`; remove it",
+                "`covered_by` names `{code}`, which is not one of the codes of `{}`; remove it",
                 spec.package
             ));
         } else if !binding(spec, code).is_empty() {

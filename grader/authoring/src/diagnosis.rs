@@ -51,7 +51,7 @@ impl<'a> Diagnoser<'a> {
         found.unwrap_or_else(|fault| {
             let (name, fault) = (&verdict.exercise, sanitize::line(&fault.to_string()));
             self.runs.insert(name.clone(), None);
-            eprintln!("note: known mistakes of `{name}` are not looked for: {fault}. No grade depends on them");
+            eprintln!("note: the grader cannot look for known mistakes in `{name}`: {fault}. This does not affect any grade");
             Vec::new()
         })
     }

@@ -162,8 +162,7 @@ pub fn check(
         let alike = items.filter(move |item| !differences.contains(item) && !is_silent(item));
         alike.map(|item| {
             format!(
-                "erratum `{}` names `{item}`, in which contract and syllabus do not differ; take it \
-                 out of `items`",
+                "erratum `{}` names `{item}`, which is the same in the contract and the syllabus; remove it from `items`",
                 entry.id
             )
         })

@@ -103,7 +103,7 @@ impl<'a> Workspace<'a> {
         let course = original
             .ancestors()
             .nth(2)
-            .ok_or("the exercise is in no course")?;
+            .ok_or("the exercise is not inside a course")?;
         write_if_changed(
             &self.root.join("Cargo.toml"),
             root_manifest(course)?.as_bytes(),

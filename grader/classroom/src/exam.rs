@@ -56,7 +56,7 @@ pub struct Papers {
 #[non_exhaustive]
 pub enum ExamFault {
     /// The printed exam has another seed, or one of its files is lost and cannot be written again as it was.
-    #[error("the printed sheets are those of another exam")]
+    #[error("the printed sheets belong to another exam")]
     OtherExam,
     /// The simulation does not build, or its stories yield too few questions.
     #[error("{0}")]
@@ -77,7 +77,7 @@ impl Exam {
             notes: roster
                 .left_aside
                 .iter()
-                .map(|row| format!("no sheet for {row}"))
+                .map(|row| format!("no sheet was made for this row of the roster: {row}"))
                 .collect(),
         })
     }
@@ -116,7 +116,7 @@ impl Exam {
             let mut candidates = candidates.into_iter().flatten();
             let hand_in = candidates.find(|hand_in| hand_in.counts_for().any(is_student));
             let files = hand_in
-                .ok_or("no hand-in was found".to_owned())
+                .ok_or("no submission was found".to_owned())
                 .and_then(|hand_in| {
                     let mut opened = Opened::new(class, &exercises, hand_in, scratch.path());
                     let (_, submission) = opened

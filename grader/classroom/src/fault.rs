@@ -22,18 +22,16 @@ pub enum ClassFault {
     Gradebook(#[from] GradebookFault),
     /// Nothing says which exercise was handed in.
     #[error(
-        "no hand-in is named after an exercise; name the exercise: cargo xtask grade <exercise> \
-         --class …"
+        "no submission is named after an exercise; name the exercise: cargo xtask grade <exercise> --class …"
     )]
     WhichExercise,
     /// The rules speak of an exercise that there is not.
     #[error(
-        "the rules name {0}, which this course does not have; write the exercise's package, such as \
-         `vector-clock`"
+        "the rules name {0}, which this course does not have; use the exercise's package name, such as `vector-clock`"
     )]
     UnknownExercises(String),
     /// The machine has no room for what is unpacked.
-    #[error("hand-ins cannot be unpacked: {0}; free some disk space")]
+    #[error("the submissions cannot be unpacked: {0}; free some disk space")]
     Scratch(std::io::Error),
 }
 

@@ -158,11 +158,11 @@ pub(crate) fn write<E: From<FeedbackFault>>(
             });
         }
     }
-    let text = "Corrections without a hand-in: Moodle gives files to whole teams only, so left out; the grading \
-                worksheet has their comments";
+    let text = "These students have a correction but no submission, and get no feedback file because Moodle \
+                gives files only to whole teams; their comments are in the grading worksheet";
     notes.extend(note_on(without_folder, text));
-    let text = "Grades that differ within a group whose members all get the same files, so these leave \
-                them out; the grading worksheet has them";
+    let text = "The feedback files of these students show no grade, because a group shares its files and its \
+                members' grades differ; the grades are in the grading worksheet";
     notes.extend(note_on(differing, text));
     if layout == Layout::Moodle {
         let worksheets = lists

@@ -57,8 +57,7 @@ impl<'a> Opened<'a> {
         let listed = submission::HandIn::open(&path);
         if let Err(SubmissionFault::NoSuchPath(_)) = &listed {
             return self.questions.push(format!(
-                "the rules choose the folder `{}`, which this hand-in does not have; correct the \
-                 entry below [choose]",
+                "the rules choose the folder `{}`, which this submission does not have; correct the entry under [choose]",
                 told(&path.to_string_lossy(), &self.path, label)
             ));
         }
@@ -77,8 +76,7 @@ impl<'a> Opened<'a> {
         if meant.is_empty() {
             self.questions.push(match &listed {
                 Ok(_) => {
-                    "no folder in the hand-in is named after an exercise: name the exercise in the \
-                     command"
+                    "no folder in the submission is named after an exercise; name the exercise in the command"
                         .to_owned()
                 }
                 Err(fault) => told(&fault.to_string(), &self.path, label),
@@ -126,8 +124,8 @@ fn which(exercise: &Exercise, candidates: &[PathBuf], path: &Path) -> String {
         format!("`{}`", inner.display())
     });
     format!(
-        "{} folders could be the solution of `{}`, and their sources differ: {}; name the one that is \
-         meant below [choose] in class.toml",
+        "{} folders could be the solution of `{}`, and their sources differ: {}; name the one to grade under \
+         [choose] in class.toml",
         candidates.len(),
         exercise.name,
         inner.collect::<Vec<_>>().join(", ")

@@ -24,8 +24,8 @@ pub enum OverlayFault {
     Gradebook(#[from] GradebookFault),
     /// Grades of an earlier release depend on an overlay that is not named.
     #[error(
-        "`{exercise}` was graded with the overlay {}, of which the gradebook has no copy yet, so its grades could change; \
-         add `--overlay` with that folder once",
+        "`{exercise}` was graded with the overlay {}, but the gradebook has no copy of that overlay yet, so the \
+         grades could change; run the command once with `--overlay` and that folder",
         folder.display()
     )]
     NotRecorded {
@@ -173,7 +173,8 @@ impl Overlays {
             notes.extend(note(name, choice, &overlay, is_graded));
             if is_graded && choice.of_parts.iter().any(|files| *files != overlay.files) {
                 notes.push(format!(
-                    "The gradebooks of --results-of have another overlay for `{name}`; results of other tests were not used."
+                    "The gradebooks of --results-of have another overlay for `{name}`. Results that come from \
+                     different tests were not used."
                 ));
             }
             if overlay != Overlay::default() {
@@ -275,8 +276,8 @@ fn apply<'a>(
 fn note(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> Option<String> {
     let not_applied = |folder: &Path| {
         format!(
-            "The overlay {0} differs from what `{name}` was graded with, which still holds. To apply it: {1} grade {name} \
-             --class DOWNLOAD --overlay {0}",
+            "The overlay {0} differs from what `{name}` was graded with, and has not been applied. To apply it: \
+             {1} grade {name} --class DOWNLOAD --overlay {0}",
             folder.display(),
             command()
         )
@@ -300,8 +301,8 @@ fn note(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> Opti
         None if !is_graded => None,
         None if !folder?.is_dir() && overlay.files.is_empty() => (!choice.remembered.is_used)
             .then_some(format!(
-                "The overlay {} is no longer there, and had nothing for `{name}`. \
-                 If it has now, name it with --overlay.",
+                "The overlay {} is no longer there. It had nothing for `{name}`; if you have added something \
+                 since, pass its new location with --overlay.",
                 folder?.display()
             )),
         None if overlay.files.is_empty() => None,
@@ -310,8 +311,7 @@ fn note(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> Opti
             folder?.display()
         )),
         None => Some(format!(
-            "`{name}` is graded with the gradebook's copy of the overlay {}, \
-             which is no longer there.",
+            "`{name}` is graded with the gradebook's copy of the overlay {}, because that folder is no longer there.",
             folder?.display()
         )),
     }

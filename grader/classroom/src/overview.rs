@@ -99,8 +99,10 @@ fn add_ungraded(
                     elsewhere.insert(student.key);
                     continue;
                 }
-                Some(Ungraded::OtherShard) => "Another shard grades this hand-in.",
-                Some(Ungraded::LeftAside) => "This is a draft or only text, and is not graded.",
+                Some(Ungraded::OtherShard) => "Another shard grades this submission.",
+                Some(Ungraded::LeftAside) => {
+                    "This submission is a draft or contains only text, so it is not graded."
+                }
                 Some(_) => "The last run gave no verdict; its output says why.",
                 None => continue,
             };

@@ -81,7 +81,7 @@ fn contents(overview: &Overview, students: usize) -> Markup {
     html! {
         p.quiet {
             (format::count(students, "student", "students")) ", "
-            (format::count(hand_ins, "hand-in", "hand-ins"))
+            (format::count(hand_ins, "submission", "submissions"))
             @if let Some(made) = &overview.made_at { ", as of " (text(made)) }
         }
         @if !overview.without_names { nav aria-label="Contents" {

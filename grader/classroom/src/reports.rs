@@ -81,9 +81,9 @@ impl Reports<'_> {
         let mut pieces = page.split(PLACEHOLDER);
         to.write_all(pieces.next().unwrap_or_default().as_bytes())?;
         for piece in pieces {
-            let (one, entry, rest) = self
-                .named_by(piece)
-                .ok_or_else(|| io::Error::other("the overview is of other standings"))?;
+            let (one, entry, rest) = self.named_by(piece).ok_or_else(|| {
+                io::Error::other("the overview was built from different standings")
+            })?;
             let entry = self.with_details(one, entry).map_err(io::Error::other)?;
             let report = html::fragment(&entry.standing.attempt.verdict, REPORT_HEADING);
             write!(to, "{report}{rest}")?;

@@ -55,7 +55,7 @@ pub enum SimilarFault {
         cause: String,
     },
     /// An earlier result cannot be read.
-    #[error("{} is no result of `similar` ({cause}); run `similar` first, and name the folder that it writes", path.display())]
+    #[error("{} is not a result of `similar` ({cause}); run `similar` first, and name the folder that it writes", path.display())]
     NoResult {
         /// The file or folder.
         path: PathBuf,
@@ -166,7 +166,7 @@ fn prepare(
         left_out.extend(unread.iter().map(|reason| format!("{term}: {reason}")));
         if added == 0 {
             left_out.push(format!(
-                "{term}: has no hand-in for the exercises of this class"
+                "{term}: has no submission for the exercises of this class"
             ));
         }
     }

@@ -116,14 +116,14 @@ impl fmt::Display for Summary {
         for download in &self.downloads {
             write!(
                 formatter,
-                "  {}  {} handed in, {} of them late; names and ids in {}",
+                "  {}  {} submitted, {} of them late; names and ids are in {}",
                 download.folder.display(),
                 download.handed_in,
                 download.late,
                 download.roster.display()
             )?;
             match &download.zip {
-                Some(zip) => writeln!(formatter, "; the same as a zip in {}", zip.display())?,
+                Some(zip) => writeln!(formatter, "; a zipped copy is in {}", zip.display())?,
                 None => writeln!(formatter)?,
             }
         }

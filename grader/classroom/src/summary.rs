@@ -28,7 +28,7 @@ pub fn summary(run: &Run, standings: &[Standings], all: &[Standings], took: Dura
         known => format!(", {known} of them from earlier runs"),
     };
     let mut text = format!(
-        "{} hand-ins ({}): {} verdicts in {}{known}\n\n",
+        "{} submissions ({}): {} verdicts in {}{known}\n\n",
         run.hand_ins.len(),
         run.platform,
         run.verdicts,
@@ -52,7 +52,7 @@ pub fn note_on_leavers(gradebook: &Gradebook) -> Result<String, GradebookFault> 
         return Ok(String::new());
     }
     let group = Group {
-        what: "not on the last roster, so in no figure of the class; their records stay",
+        what: "these students are not on the last roster, so the class statistics leave them out; their records are kept",
         lines: students.iter().map(|it| called(&it.person)).collect(),
     };
     Ok(format!("\n{}", group.text()))
@@ -134,7 +134,7 @@ fn needs_a_look(run: &Run, standings: &[Standings], all: &[Standings]) -> Vec<Gr
                     if !others.is_empty()
                         && others.iter().all(|other| other.text == first.text) =>
                 {
-                    vec![format!("{} hand-ins: {}", run.faults.len(), first.text)]
+                    vec![format!("{} submissions: {}", run.faults.len(), first.text)]
                 }
                 faults => faults.iter().map(question).collect(),
             },
@@ -157,34 +157,35 @@ fn needs_a_look(run: &Run, standings: &[Standings], all: &[Standings]) -> Vec<Gr
         ),
         ("tests that timed out", of(&timed_out)),
         (
-            "points from earlier tests: the hand-in is not in this download; grade the download that has it",
+            "these points come from earlier tests, because the submission is not in this download; grade the \
+             download that contains it",
             of_both(&|one, entry| earlier_tests(run, one, entry)),
         ),
         ("late by an unknown time", of(&late_by_unknown)),
         (
-            "the deadline was not applied: the time of the hand-in is unknown",
+            "the deadline was not applied: the submission time is unknown",
             of(&time_unknown),
         ),
         (
-            "extensions in the rules whose id does not match exactly one student",
+            "these extensions in the rules do not match exactly one student; check their ids",
             run.extended_strangers.clone(),
         ),
         (
-            "names are hidden, so no file takes these grades: show the names on the platform, download again, and \
-             repeat the command",
+            "names are hidden, so these grades cannot be written to any file; show the names on the platform, \
+             download again, and repeat the command",
             run.hidden.clone(),
         ),
         (
-            "only the member who uploaded is graded: add a --roster with a column `group` for the others",
+            "only the member who uploaded is graded; to grade the whole group, pass a --roster with a column `group`",
             run.open_groups.clone(),
         ),
-        ("several times in the roster", run.repeated.clone()),
+        ("listed several times in the roster", run.repeated.clone()),
         ("points changed since the last run", changes(all)),
         (
             "not graded",
             run.left_aside.iter().map(ToString::to_string).collect(),
         ),
-        ("handed in nothing", handed_in_nothing(run, standings)),
+        ("submitted nothing", handed_in_nothing(run, standings)),
     ];
     groups
         .into_iter()
@@ -240,7 +241,7 @@ fn timed_out(entry: &Entry) -> Option<String> {
     let tests = rows.iter().flat_map(|row| &row.tests);
     let count = tests.filter(|test| test.status == Status::TimedOut).count();
     let tests = if count == 1 { "test" } else { "tests" };
-    (count > 0).then(|| format!("{count} {tests}; an endless loop, or a machine that was too busy"))
+    (count > 0).then(|| format!("{count} {tests}; the code may have an endless loop, or the machine may have been too busy"))
 }
 
 /// Points that come from other tests than today's, and how to get comparable ones.
@@ -260,7 +261,7 @@ fn earlier_tests(run: &Run, standings: &Standings, entry: &Entry) -> Option<Stri
         .map_or_else(names, |tests| tests != now);
     (verdict.outcome == Outcome::Graded && !attempt.is_current && differ).then(|| {
         format!(
-            "`{}`, again with `{} grade {} --class DOWNLOAD`",
+            "grade `{}` again with `{} grade {} --class DOWNLOAD`",
             verdict.submission,
             command(),
             verdict.exercise
@@ -275,7 +276,7 @@ fn late_by_unknown(entry: &Entry) -> Option<String> {
 
 fn time_unknown(entry: &Entry) -> Option<String> {
     (entry.standing.lateness == Lateness::TimeUnknown)
-        .then(|| "give a --roster that contains the times".to_owned())
+        .then(|| "pass a --roster that contains the submission times".to_owned())
 }
 
 fn changes(standings: &[Standings]) -> Vec<String> {

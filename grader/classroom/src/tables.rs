@@ -45,7 +45,7 @@ pub enum GradesFault {
     },
     /// It has room for one exercise only.
     #[error(
-        "{} takes the grades of one exercise, but {exercises} were graded: name one in the command",
+        "{} can hold the grades of only one exercise, but {exercises} were graded; name one exercise in the command",
         path.display()
     )]
     SeveralExercises {

@@ -187,8 +187,7 @@ impl<'a> Term<'a> {
             .iter()
             .any(|it| !it.is_listed && it.is_named() && !left.contains(&it.key))
         {
-            let fault =
-                "the last roster hides the students' names; give one that shows them with --roster";
+            let fault = "the last roster hides the students' names; use --roster to pass a roster that shows them";
             return Err(TermFault::input(gradebook.path(), fault));
         }
         let directory = Directory::new(&students);
@@ -268,8 +267,8 @@ impl<'a> Term<'a> {
     }
 }
 
-const NO_SCHEME: &str = "there is no scheme for the final mark. To take that of a plan, add these two lines:\n\n\
-                         [[final.groups]]\nplan = \"6-weeks\"";
+const NO_SCHEME: &str = "there is no scheme for the final mark. To use the scheme of a course plan, add these two \
+     lines:\n\n[[final.groups]]\nplan = \"6-weeks\"";
 
 impl Row {
     /// The mark for the platform, if it is lower than the student's own.

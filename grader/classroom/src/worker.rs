@@ -21,7 +21,8 @@ use crate::opened::{Opened, told};
 use crate::order::Order;
 use crate::sandbox::Sandbox;
 
-const BUG: &str = "the grader failed on this hand-in, which is a bug; please report it";
+const BUG: &str =
+    "the grader failed on this submission because of a bug in the grader; please report it";
 
 /// What all workers share.
 pub(crate) struct Bench<'a> {

@@ -80,7 +80,7 @@ pub fn git(root: &Path) -> Command {
 pub fn run_git(root: &Path, arguments: &[&str]) -> io::Result<String> {
     let output = git(root).args(arguments).stderr(Stdio::piped()).output();
     let output =
-        output.map_err(|error| io::Error::other(format!("git does not start: {error}")))?;
+        output.map_err(|error| io::Error::other(format!("git could not be started: {error}")))?;
     if !output.status.success() {
         let message = String::from_utf8_lossy(&output.stderr);
         return Err(io::Error::other(message.trim().to_owned()));
@@ -91,8 +91,8 @@ pub fn run_git(root: &Path, arguments: &[&str]) -> io::Result<String> {
 fn tracked(root: &Path) -> io::Result<Vec<String>> {
     let listed = run_git(root, &["ls-files", "-z"]).map_err(|error| {
         io::Error::other(format!(
-            "git cannot list the files of {}. Without that list, hand-ins or grades that lie there could be \
-             packed with the course. Fix this, and try again:\n{error}",
+            "git cannot list the files of {}. Without that list, any submissions or grades in that folder could \
+             be packed with the course. Fix this error, and try again:\n{error}",
             root.display()
         ))
     })?;

@@ -12,8 +12,8 @@ pub enum GradebookFault {
     NotAGradebook(PathBuf),
     /// A later release wrote it.
     #[error(
-        "{} was written by a newer release (format {found}; this one knows up to {VERSION}); use \
-         that release, or name another file with --gradebook",
+        "{} was written by a newer release (format {found}; this release reads formats up to {VERSION}); use the \
+         newer release, or name another file with --gradebook",
         path.display()
     )]
     Newer {
@@ -37,12 +37,12 @@ pub enum GradebookFault {
     InUse(PathBuf),
     /// Nobody in it has this id.
     #[error(
-        "no student in the gradebook has the id `{0}`; ids are e-mail addresses, student numbers, \
-         user names or the names of hand-ins"
+        "no student in the gradebook has the id `{0}`; use an email address, a student number, a username or the \
+         name of a submission"
     )]
     Unknown(String),
     /// Several people have this id.
-    #[error("the id `{id}` matches several students: {names}; give an id that only one has")]
+    #[error("the id `{id}` matches several students: {names}; use an id that only one of them has")]
     Ambiguous {
         /// The id.
         id: String,
@@ -70,7 +70,7 @@ pub enum GradebookFault {
 fn remedy(fault: &rusqlite::Error) -> &'static str {
     match fault.sqlite_error_code() {
         Some(rusqlite::ErrorCode::ReadOnly) => {
-            "; you need permission to write it and its folder, which their owner can give with `chmod g+w`"
+            "; you need write permission for the file and its folder, which their owner can give with `chmod g+w`"
         }
         _ => "",
     }

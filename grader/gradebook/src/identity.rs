@@ -177,8 +177,8 @@ impl<'a> Register<'a> {
         let unclear = (contradiction == Contradiction::Ask).then(|| {
             let named = students.iter().map(|student| described(person, student));
             format!(
-                "the list has {} in one row, but the gradebook knows two students by that: {}; correct the \
-                 list, or add --trust-roster if it is right",
+                "the roster has {} in one row, but in the gradebook these ids belong to two students: {}; \
+                 correct the roster, or add --trust-roster if it is right",
                 ids(person),
                 named.collect::<Vec<_>>().join(", and ")
             )
@@ -255,13 +255,13 @@ fn ids(person: &Person) -> String {
 fn described(person: &Person, student: &Known) -> String {
     let shared = student.ids.iter().filter(|(id, _)| person.ids.contains(id));
     let shared: Vec<String> = shared.map(|(id, _)| format!("`{id}`")).collect();
-    format!("{} by {}", student.name, shared.join(" and "))
+    format!("{} with the id {}", student.name, shared.join(" and "))
 }
 
 fn renamed(person: &Person, student: &Known) -> String {
     format!(
-        "the gradebook has {}, and the list now gives that to {}; correct the list, or add --trust-roster if \
-         this is the same person with another name",
+        "the gradebook has {}, but the roster now gives that id to {}; correct the roster, or add --trust-roster \
+         if this is the same person with another name",
         described(person, student),
         person.name
     )

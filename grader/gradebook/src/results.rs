@@ -91,7 +91,10 @@ impl Gradebook {
         };
         let mut verdicts = json::parse(report).map_err(|error| fault(error.to_string()))?;
         if verdicts.len() != 1 {
-            return Err(fault(format!("it holds {} verdicts", verdicts.len())));
+            return Err(fault(format!(
+                "it holds {} verdicts instead of one",
+                verdicts.len()
+            )));
         }
         Ok(verdicts.remove(0))
     }

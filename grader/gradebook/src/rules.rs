@@ -125,7 +125,7 @@ impl Rules {
             zone: zone.transpose()?,
             scheme: file.scheme,
         };
-        check(&rules.common, "the file's head")?;
+        check(&rules.common, "the top-level settings")?;
         for (name, terms) in &rules.exercises {
             check(terms, &format!("[exercises.{name}]"))?;
         }

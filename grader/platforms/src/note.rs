@@ -89,6 +89,6 @@ pub(crate) fn called(person: &Person) -> String {
     match person.ids.first() {
         _ if !person.name.trim().is_empty() => person.name.clone(),
         Some(id) => id.text.clone(),
-        None => "a student without name and id".to_owned(),
+        None => "a student with no name or id".to_owned(),
     }
 }

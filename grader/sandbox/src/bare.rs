@@ -96,7 +96,7 @@ fn watch(
     // Their end of the channel must not stay open in this process.
     command.stdin(Stdio::null());
     let (Some(stdout), Some(stderr)) = (child.stdout.take(), child.stderr.take()) else {
-        return Err(Trouble::new(&step, "its outputs are not there"));
+        return Err(Trouble::new(&step, "its stdout or stderr was not captured"));
     };
     let (stdout, stderr) = (stdout.into(), stderr.into());
     let exit = exit_of(child.id().cast_signed());

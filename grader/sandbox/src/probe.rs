@@ -84,7 +84,7 @@ pub fn probe() -> Result<Capabilities, SandboxFault> {
     }
     // Without Landlock or seccomp, that is the reason.
     if let Some(trouble) = open.filter(|_| missing.is_empty()) {
-        let feature = "proof that files and sockets are closed without namespaces";
+        let feature = "proof that access to files and sockets is blocked without namespaces";
         missing.push(lacking(feature, &[Profile::Contained], &trouble));
     }
     let private_proc = match worker.first_reply() {

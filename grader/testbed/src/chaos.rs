@@ -46,7 +46,7 @@ impl Chaos {
     pub fn lasting(mut self, shortest: Duration, longest: Duration) -> Self {
         assert!(
             shortest <= longest,
-            "the shortest fault {shortest:?} is over {longest:?}"
+            "the shortest fault, {shortest:?}, must not be longer than the longest, {longest:?}"
         );
         self.lasting = (shortest, longest);
         self

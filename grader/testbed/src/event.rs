@@ -193,7 +193,7 @@ impl fmt::Display for What {
             }
             What::Duplicated { to, message } => write!(f, "{message} to {to} will arrive twice"),
             What::TimerFired { timer } => write!(f, "timer {timer} runs out"),
-            What::Input { input } => write!(f, "a client hands in {input}"),
+            What::Input { input } => write!(f, "a client submits {input}"),
             What::Called => f.write_str("the script calls the process"),
             What::Crashed => f.write_str("crashes"),
             What::Wiped => f.write_str("loses its disk"),
@@ -208,13 +208,13 @@ impl fmt::Display for What {
                 both_ways: false,
             } => write!(f, "{from:?} cannot reach {to:?}"),
             What::Mended { to } => write!(f, "reaches {to} again"),
-            What::Healed => f.write_str("all links are mended"),
+            What::Healed => f.write_str("all links are restored"),
             What::CutEnded { planned } => write!(f, "the cut of planned fault {planned} ends"),
-            What::Held { to } => write!(f, "messages to {to} wait"),
-            What::Released { to } => write!(f, "messages to {to} move on"),
-            What::Paused => f.write_str("stands still"),
-            What::Resumed => f.write_str("goes on"),
-            What::Skewed { by_ms } => write!(f, "its clock is set by {by_ms:+} ms"),
+            What::Held { to } => write!(f, "messages to {to} are held back"),
+            What::Released { to } => write!(f, "messages to {to} are released"),
+            What::Paused => f.write_str("is paused"),
+            What::Resumed => f.write_str("resumes"),
+            What::Skewed { by_ms } => write!(f, "its clock jumps by {by_ms:+} ms"),
             What::Drifts { ppm } => write!(f, "its clock now drifts by {ppm:+} ppm"),
             What::Noted { text } => f.write_str(text),
             What::Reached { rule } => write!(f, "as expected: {rule}"),
@@ -270,7 +270,7 @@ mod tests {
         );
         assert_eq!(
             told(0, What::Healed),
-            "     7.      12.000 ms  cluster: all links are mended"
+            "     7.      12.000 ms  cluster: all links are restored"
         );
     }
 

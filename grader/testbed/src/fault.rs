@@ -130,7 +130,7 @@ struct Which(u32);
 impl fmt::Display for Which {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.0 {
-            1 => f.write_str("the first such"),
+            1 => f.write_str("the first such message"),
             nth => write!(f, "such message no. {nth}"),
         }
     }
@@ -142,7 +142,7 @@ impl fmt::Display for PlannedFault {
             FaultKind::Crash(node) => write!(f, "node {node} is down")?,
             FaultKind::Partition(side) => write!(f, "{side:?} are cut off from the others")?,
             FaultKind::Cut(from, to) => write!(f, "{from} cannot reach {to}")?,
-            FaultKind::Pause(node) => write!(f, "node {node} stands still")?,
+            FaultKind::Pause(node) => write!(f, "node {node} is paused")?,
             FaultKind::Skew(node, ms) => write!(f, "the clock of node {node} is off by {ms:+} ms")?,
             FaultKind::Drift(node, ppm) => {
                 write!(f, "the clock of node {node} drifts by {ppm:+} ppm")?;

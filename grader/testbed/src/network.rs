@@ -38,7 +38,7 @@ impl Chance {
     fn new(probability: f64) -> Self {
         assert!(
             (0.0..=1.0).contains(&probability),
-            "a probability is between 0 and 1, and {probability} is not"
+            "a probability must be between 0 and 1, but got {probability}"
         );
         // The cast saturates: 1.0 is u64::MAX, which `strikes` takes for certain.
         Chance((probability * 18_446_744_073_709_551_616.0) as u64)
@@ -85,7 +85,7 @@ impl Network {
     pub fn delay(mut self, shortest: Duration, longest: Duration) -> Self {
         assert!(
             shortest <= longest,
-            "the shortest delay {shortest:?} is over {longest:?}"
+            "the shortest delay, {shortest:?}, must not be longer than the longest, {longest:?}"
         );
         self.delay_min_us = micros(shortest);
         self.delay_max_us = micros(longest);

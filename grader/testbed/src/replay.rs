@@ -77,7 +77,7 @@ impl Replay {
         };
         (
             0,
-            format!("All {count} scenarios pass from {from}. A grade tries other seeds too."),
+            format!("All {count} scenarios pass with {from}. The grader tries other seeds too."),
         )
     }
 

@@ -228,7 +228,7 @@ pub const BREACHES: &[Planted] = &[
         )],
         Told::Law(3, "mutants/decision-waits-for-all-nodes.patch"),
         &[
-            "does not fit",
+            "does not apply to the reference",
             "decision-waits-for-all-nodes.patch:10: hunk 1 of src/votes.rs",
             "no longer has the line `votes > majority(nodes)`",
             "--record decision-waits-for-all-nodes",
@@ -239,7 +239,7 @@ pub const BREACHES: &[Planted] = &[
         &[(RELEASED, "", RELEASED_WITHOUT_MARKER)],
         Told::Law(3, "mutants/a-more-than-a-majority.rs"),
         &[
-            "does not fit",
+            "does not apply to the reference",
             "a-more-than-a-majority.rs:10",
             "votes >= majority(nodes)",
             "MUTANT",
@@ -293,7 +293,7 @@ pub const BREACHES: &[Planted] = &[
         Told::Law(4, "test majorities::one_decides_alone"),
         &[
             "no mutant names it",
-            "write the mistake that only it would catch, or drop the test",
+            "add a mutant that only this test would catch, or remove the test",
         ],
     ),
     // Law 5: spec, contract, tests and mutants agree.
@@ -330,7 +330,7 @@ pub const BREACHES: &[Planted] = &[
         &[("spec/concepts.json", "]}", "], \"lease\": [\"1.c\"]}")],
         Told::Law(5, "spec/concepts.json"),
         &[
-            "gives codes to `lease`, which is no exercise",
+            "gives codes to `lease`, which is not an exercise",
             "did you mean `leases`?",
         ],
     ),
@@ -364,7 +364,7 @@ pub const BREACHES: &[Planted] = &[
         &[(WAITS_FOR_ALL, "a_majority_decides", "the_majority_decides")],
         Told::Law(5, "mutants/decision-waits-for-all-nodes.patch"),
         &[
-            "which is no hidden test",
+            "which is not a hidden test",
             "did you mean `decisions::a_majority_decides`?",
         ],
     ),
@@ -523,8 +523,8 @@ pub const BREACHES: &[Planted] = &[
         Told::Law(7, ERRATA),
         &[
             "erratum `quorum-1` names `majority`",
-            "do not differ",
-            "take it out of `items`",
+            "is the same in the contract and the syllabus",
+            "remove it from `items`",
         ],
     ),
     planted(
@@ -537,7 +537,7 @@ pub const BREACHES: &[Planted] = &[
         )],
         Told::Law(7, ERRATA),
         &[
-            "erratum `l-1` is about `lease`, which is no exercise",
+            "erratum `l-1` is about `lease`, which is not an exercise",
             "did you mean `leases`?",
         ],
     ),
@@ -603,7 +603,7 @@ pub const BREACHES: &[Planted] = &[
              [\"decisions\"] }],\n  \"criteria\": [",
         )],
         Told::Law(9, "spec/quorum.json"),
-        &["breaks the essential rule \"Two of three decide.\"; write the mistake"],
+        &["breaks the essential rule \"Two of three decide.\"; add such a mutant"],
     ),
     // Law 10: handouts are read.
     planted(
@@ -630,7 +630,7 @@ pub const BREACHES: &[Planted] = &[
         Told::Law(11, "honest/more-than-a-majority.patch"),
         &[
             "fails test `decisions::a_majority_decides`",
-            "let the test allow it",
+            "change the test to accept this variant",
         ],
     ),
     // Law 12: the generated mutants were tried with today's tests.

@@ -25,8 +25,8 @@ use crate::upload;
 const INTERRUPTED: i32 = 130;
 
 /// Why a merge has anything to run.
-const MISSING_RESULTS: &str = "\nSome hand-ins have no result in the gradebooks of --results-of. Name all parts, and use \
-                               the same download, options and version of splitbrain and rustc as they did.";
+const MISSING_RESULTS: &str = "\nSome submissions have no result in the gradebooks of --results-of. Name the gradebooks \
+    of all shards, and use the same download, options and versions of splitbrain and rustc as the shards did.";
 
 /// Why a run has entered nothing.
 struct Stop(Failure);

@@ -31,7 +31,7 @@ pub fn run(arguments: &CorrectArgs, program: &dyn Program) -> Result<u8, Failure
             let corrected = gradebook.correct(student.key, exercise, &correction);
             corrected.map_err(Failure::setup)?;
             format!(
-                "{name} now has {points} of 100 points for `{exercise}`, whatever the tests give"
+                "{name} now has {points} of 100 points for `{exercise}`, regardless of the test results"
             )
         }
         _ => match gradebook
@@ -55,7 +55,7 @@ pub fn run(arguments: &CorrectArgs, program: &dyn Program) -> Result<u8, Failure
 pub fn open(path: &Path) -> Result<Gradebook, Failure> {
     if !path.is_file() {
         return Err(Failure::usage(format!(
-            "there is no gradebook {}; `grade` keeps it beside the class: name it with --gradebook",
+            "there is no gradebook {}; `grade` creates it next to the class's folder or zip, so pass that file with --gradebook",
             path.display()
         )));
     }

@@ -46,7 +46,7 @@ fn build(course: &Course) -> Result<PathBuf, Failure> {
         .current_dir(course.root())
         .stderr(Stdio::inherit())
         .output()
-        .map_err(|error| Failure::setup(format!("cargo does not start: {error}")))?;
+        .map_err(|error| Failure::setup(format!("cargo could not be started: {error}")))?;
     let said = String::from_utf8_lossy(&output.stdout);
     let messages = said
         .lines()
@@ -56,7 +56,7 @@ fn build(course: &Course) -> Result<PathBuf, Failure> {
         .next_back();
     built
         .filter(|_| output.status.success())
-        .ok_or_else(|| Failure::setup("the program does not build; cargo says why"))
+        .ok_or_else(|| Failure::setup("the program does not build; see cargo's errors above"))
 }
 
 /// Writes the archive and its checksum into `folder`.
@@ -104,7 +104,7 @@ fn rust_version(root: &Path) -> Result<String, Failure> {
     let version = line.as_ref().and_then(|line| line.split(' ').nth(1));
     version.map(str::to_owned).ok_or_else(|| {
         Failure::setup(
-            "`rustc --version` names no version; install the Rust toolchain, then try again",
+            "`rustc --version` did not print a version; install the Rust toolchain, then try again",
         )
     })
 }
@@ -119,14 +119,14 @@ fn how_to_start(version: &str, rust: &str, program: &[u8]) -> String {
          For {TARGET}{system}.\n\
          \n\
          1. Install Rust from https://rustup.rs and a C linker (the package gcc, or Xcode's tools).\n\
-         2. Get the compiler that the others grade with:  rustup toolchain install {rust}\n\
+         2. Install the compiler that this release uses:  rustup toolchain install {rust}\n\
          \x20  Choose it in each shell in which you grade:  export RUSTUP_TOOLCHAIN={rust}\n\
          3. Put the file splitbrain into a folder of your PATH, such as ~/.local/bin.\n\
          4. Check whether this machine can grade:  splitbrain doctor\n\
-         5. Grade a hand-in:  splitbrain grade vector-clock --submission hand-in/ada\n\
+         5. Grade a submission:  splitbrain grade vector-clock --submission submissions/ada\n\
          \n\
-         The first run compiles what the exercise needs, which takes a minute. It is kept in the\n\
-         cache folder of your user, with the course itself. Grading other people's code needs Linux.\n\
+         The first run compiles what the exercise needs, which takes a minute. The result is kept in\n\
+         your cache folder, with the course itself. Grading other people's code needs Linux.\n\
          splitbrain --help lists all commands.\n"
     )
 }

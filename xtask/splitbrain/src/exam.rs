@@ -26,7 +26,7 @@ pub fn run(arguments: &ExamArgs, program: &dyn Program) -> Result<u8, Failure> {
     let mut exam = Exam::new(&arguments.roster).map_err(failure)?;
     if exam.students().is_empty() {
         return Err(Failure::usage(
-            "the roster lists no student; expected a row with an id for each",
+            "the roster lists no student; it needs one row for each student, with an id",
         ));
     }
     if let Some(path) = &arguments.class {
@@ -57,9 +57,10 @@ pub fn run(arguments: &ExamArgs, program: &dyn Program) -> Result<u8, Failure> {
     let printed = Printed::read(&sheets, &key).map_err(Failure::usage)?;
     let other_exam = || {
         let remedy = match sheets.exists() && key.exists() {
-            true => "to add students to it, pass the seed that its key names with `--seed`",
+            true => "to add students to it, pass the seed from its key with `--seed`",
             false => {
-                "to write its missing file again, pass its seed with `--seed` to the version of the course that made it"
+                "to write its missing file again, use the version of the course that made the exam, and pass its \
+                 seed with `--seed`"
             }
         };
         Failure::usage(format!(
@@ -88,7 +89,7 @@ pub fn run(arguments: &ExamArgs, program: &dyn Program) -> Result<u8, Failure> {
         .into_iter()
         .find(|it| papers.kept > 0 && !it.exists());
     exam.notes
-        .extend(lost.map(|it| format!("{} was missing, and is written again", it.display())));
+        .extend(lost.map(|it| format!("{} was missing, and has been written again", it.display())));
     // The key comes first, so that no sheet is without its answers.
     for (path, text) in [(&key, &papers.key), (&sheets, &papers.sheets)] {
         if !fs::read(path).is_ok_and(|old| grader::text::decode(&old).as_ref() == Ok(text)) {
@@ -112,7 +113,7 @@ pub fn run(arguments: &ExamArgs, program: &dyn Program) -> Result<u8, Failure> {
 
 fn what_to_print(&Papers { kept, added, .. }: &Papers) -> String {
     match (kept, added) {
-        (0, _) => "print it from a browser, on one side".to_owned(),
+        (0, _) => "print it from a browser, single-sided".to_owned(),
         (_, 0) => {
             "every student had a sheet already, and none has changed; for a new exam, use `--to`"
                 .to_owned()

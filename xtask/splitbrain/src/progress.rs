@@ -44,7 +44,7 @@ impl Line {
         }
         let left = state.first.and_then(|first| left(at, first.elapsed()));
         let left = left.map_or(String::new(), |left| format!(", about {} left", time(left)));
-        let text = format!("graded {} of {} hand-ins{left}", at.done, at.of);
+        let text = format!("graded {} of {} submissions{left}", at.done, at.of);
         // Progress that cannot be shown is no reason to stop grading.
         let mut out = std::io::stderr().lock();
         if self.on_terminal {

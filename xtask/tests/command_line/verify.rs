@@ -23,7 +23,7 @@ fn the_exit_code_says_who_has_to_do_something() {
     assert_eq!(xtask(&sound, &["generate"]).0, 0);
     let (code, said) = xtask(&sound, &["verify"]);
     assert!(
-        code == 0 && said.contains("every law holds"),
+        code == 0 && said.contains("all checks passed"),
         "{code}: {said}"
     );
 

@@ -19,9 +19,10 @@ pub(super) fn page(unit: &Unit) -> Result<String, BookFault> {
         false => read(&folder.join("stories.txt"))?,
     };
     let mut page = format!(
-        "# Mistakes that fail {}\n\nOf the {all} known mistakes in this exercise, these {} fail it. Take a failed criterion \
-         from the student's report, and look for its heading here. Give its hints one at a time before you explain a cause. \
-         A mistake may fail more tests than its symptom lists.\n\nThis page names hidden tests, so keep it from students.\n",
+        "# Mistakes that fail {}\n\nOf the {all} known mistakes in this exercise, the {} on this page make a \
+         submission fail. Take a failed criterion from the student's report, and look for its heading here. Give \
+         its hints one at a time before you explain a cause. A mistake may fail more tests than its symptom \
+         lists.\n\nThis page names hidden tests, so do not share it with students.\n",
         unit.name(),
         mutants.len()
     );
@@ -54,7 +55,7 @@ fn entry(unit: &Unit, criterion: &Criterion, mutant: &Mutant, stories: &str) -> 
     let ending = match mutant.dies_by {
         DiesBy::Assertion => "fails",
         DiesBy::Panic => "fails, perhaps with a panic in the student's code",
-        DiesBy::Timeout => "fails or does not end",
+        DiesBy::Timeout => "fails or hangs",
     };
     let mut text = format!(
         "\n### {}\n\n- **Symptom:** `{test}` {ending}.\n- **Cause:** {}\n- **Why people write it:** {}\n",

@@ -45,9 +45,9 @@ pub(super) fn page(unit: &Unit) -> String {
 pub(super) fn hunts_page(unit: &Unit, count: usize) -> String {
     let exercise = unit.name();
     let mut page = format!(
-        "# Hunts in {exercise}\n\nIn each hunt, the nodes run a solution with one mistake. You are the network: make them \
-         break a guarantee of the [handout]({}), and then say which rule is missing. Par is the shortest run that the \
-         course knows, and each of its moves is a button.\n",
+        "# Hunts in {exercise}\n\nIn each hunt, the nodes run a solution with one mistake. You are the network: \
+         make them break a guarantee of the [handout]({}), and then say which rule is missing. Par is the length \
+         of the shortest winning run that the course knows, and you can make each of its moves with a button.\n",
         unit.handout_page()
     );
     let links = entities(&unit.handout_links().to_string());
@@ -127,7 +127,7 @@ fn figure(unit: &Unit, story: &Recording, caption: &str) -> String {
                 let mut question = paragraph("question", "Before you go on", &scene.question);
                 if number > 1 {
                     question += &format!(
-                        "<div class=\"earlier\"><p>The scene before, once more:</p>{drawing}</div>"
+                        "<div class=\"earlier\"><p>Here is the previous scene again:</p>{drawing}</div>"
                     );
                 }
                 text += &step("step asks", question);

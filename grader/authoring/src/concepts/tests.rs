@@ -78,7 +78,7 @@ fn only_another_exercise_of_the_plan_covers_a_code() {
         ("1.b", "paxos", &["1.a", "1.b"][..], "`paxos` covers"),
         ("1.b", "clock", &["1.a", "1.b"], "`clock` covers"),
         ("1.a", "raft", &["1.a"], "both bound by a criterion"),
-        ("9.z", "raft", &["1.a"], "none of the codes"),
+        ("9.z", "raft", &["1.a"], "not one of the codes"),
     ] {
         let clock = spec("clock", &[("ticks", &["1.a"])]);
         check_said(&covering(clock, code, exercise), codes, &[expected]);

@@ -154,7 +154,7 @@ impl MutantRuns {
                 // The compiler's messages would quote the reference.
                 let Built::Ready(binary) = grade::build(&self.kit, &request, self.options.profile)?
                 else {
-                    return Err("its mutants do not compile; `verify` says why".into());
+                    return Err("its mutants do not compile; run `verify` to see why".into());
                 };
                 missing.insert(binary)
             }

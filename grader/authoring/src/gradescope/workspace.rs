@@ -177,7 +177,9 @@ fn cargo(root: &Path, manifest: &Path, arguments: &[&str]) -> Result<Vec<u8>, St
         .current_dir(root)
         .stdin(Stdio::null())
         .output()
-        .map_err(|error| format!("cargo does not start ({error}); install the Rust toolchain"))?;
+        .map_err(|error| {
+            format!("cargo could not be started ({error}); install the Rust toolchain")
+        })?;
     if output.status.success() {
         return Ok(output.stdout);
     }

@@ -24,7 +24,7 @@ pub(super) fn check(handout: &Handout, spec: &Spec) -> Vec<HandoutBreach> {
     }
     let Some(table) = table(handout) else {
         return vec![HandoutBreach::missing(
-            "there is no table of facts ahead of section 1",
+            "there is no table of facts before section 1",
             format!(
                 "put a table with the rows {} under the title",
                 ROWS.join(", ")
@@ -80,7 +80,7 @@ fn check_row(table: &Table, name: &str, figure: Option<u32>) -> Option<HandoutBr
     Some(HandoutBreach::at(
         table.lines[index],
         format!("the fact `{name}` is \"{value}\", but the spec says {figure}"),
-        "make the two agree, the number first",
+        "make the two agree, and begin the cell with the number",
     ))
 }
 

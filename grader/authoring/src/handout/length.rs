@@ -23,8 +23,8 @@ pub(super) fn check(handout: &Handout, most: Option<u32>) -> Vec<HandoutBreach> 
     breaches.extend(long.map(|(line, number)| {
         HandoutBreach::at(
             number,
-            format!("a line of {} characters", line.chars().count()),
-            format!("break it, so that it has at most {LINE}"),
+            format!("this line has {} characters", line.chars().count()),
+            format!("wrap it at {LINE} characters"),
         )
     }));
     breaches
@@ -71,8 +71,7 @@ mod tests {
         let text = "word ".repeat(12) + "\n" + &"w".repeat(130) + "\n" + &"w".repeat(129);
         assert_eq!(
             messages(&text, Some(14)),
-            ["line 2: a line of 130 characters; break it, so \
-                                                that it has at most 129"]
+            ["line 2: this line has 130 characters; wrap it at 129 characters"]
         );
         assert!(messages(&text, Some(13))[0].contains("has 14 words, but at most 13 are allowed"));
         assert!(messages(&"word ".repeat(20), None).is_empty());

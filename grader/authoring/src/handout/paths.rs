@@ -51,7 +51,7 @@ fn check_path(path: &str, line: usize, folder: &Path, root: &Path) -> Option<Han
         return Some(HandoutBreach::at(
             line,
             format!("the handout names `{path}`, which students do not get"),
-            "say it without that file",
+            "reword the passage without naming that file",
         ));
     }
     // An absolute path would be found on one machine and not on the next.

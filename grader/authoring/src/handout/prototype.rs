@@ -39,10 +39,10 @@ fn difference(block: &Block, contract_text: &str) -> Option<HandoutBreach> {
                 format!("the prototype says `{shown}` where the contract says `{wanted}`")
             }
             (Some(shown), None) => {
-                format!("the prototype goes on with `{shown}`, but the contract has ended")
+                format!("the prototype continues with `{shown}`, but the contract has ended")
             }
             (None, Some(wanted)) => {
-                format!("the prototype ends, but the contract goes on with `{wanted}`")
+                format!("the prototype ends, but the contract continues with `{wanted}`")
             }
         };
         return Some(HandoutBreach::at(line, message, remedy));

@@ -30,7 +30,7 @@ fn questions(shown: &[String], quiz: &[Question], line: usize) -> Vec<HandoutBre
         return vec![HandoutBreach::at(
             line,
             "the spec has no quiz",
-            "write its questions there",
+            "add the quiz's questions to the spec",
         )];
     }
     let places: Vec<Option<usize>> = quiz
@@ -47,7 +47,7 @@ fn questions(shown: &[String], quiz: &[Question], line: usize) -> Vec<HandoutBre
             breaches.push(HandoutBreach::at(
                 line,
                 format!("section 7 lacks the question \"{}\"", question.question),
-                "show every question of the spec, in its words",
+                "show every question exactly as the spec words it",
             ));
             continue;
         };
@@ -72,7 +72,7 @@ fn choices(mut shown: &[String], question: &Question, line: usize) -> Option<Han
                     "the question \"{}\" lacks the choice \"{choice}\"",
                     question.question
                 ),
-                "show the choices in the spec's words and order, each in a line of its own",
+                "show the choices in the spec's words and order, each on its own line",
             ));
         };
         shown = &shown[at + 1..];

@@ -65,20 +65,20 @@ fn order(handout: &Handout) -> Vec<HandoutBreach> {
         if number == CORRECTION && handout.has_gap() {
             breaches.push(HandoutBreach::at(
                 heading.line,
-                "section 4, the correction, stands in the handout",
-                "take it out: it stays with the instructor",
+                "the handout contains section 4, the correction",
+                "remove it, because it is for instructors only",
             ));
         } else if known().all(|known| known != number) {
             breaches.push(HandoutBreach::at(
                 heading.line,
-                format!("there is a section {number}, which the template does not know"),
+                format!("there is a section {number}, which the template does not have"),
                 "make it a part of another section",
             ));
         } else if number <= last {
             breaches.push(HandoutBreach::at(
                 heading.line,
-                format!("section {number} stands behind section {last}"),
-                "bring the sections into the order of their numbers, each once",
+                format!("section {number} comes after section {last}"),
+                "put the sections in numerical order, and use each number once",
             ));
         } else {
             last = number;
@@ -103,16 +103,15 @@ pub(super) fn check_passages(handout: &Handout, spec: &Spec) -> Vec<HandoutBreac
             match section.iter().find(named) {
                 None => Some(HandoutBreach::missing(
                     format!(
-                        "criterion `{}` points to the passage \"{}\", which no heading of section 1 \
-                         has as its text",
+                        "criterion `{}` points to the passage \"{}\", but section 1 has no such heading",
                         row.name, row.passage
                     ),
-                    "name a heading of section 1, letter by letter",
+                    "copy the exact text of a heading in section 1",
                 )),
                 Some(passage) if passage.is_empty() => Some(HandoutBreach::at(
                     passage.line(),
                     format!(
-                        "the passage \"{}\" of criterion `{}` says nothing",
+                        "the passage \"{}\" of criterion `{}` is empty",
                         row.passage, row.name
                     ),
                     "state the rule under its heading",

@@ -213,7 +213,7 @@ fn the_sections_are_all_there_in_order_and_not_empty() {
     assert!(
         messages(&swapped)
             .iter()
-            .any(|it| it.contains("section 2 stands behind section 3"))
+            .any(|it| it.contains("section 2 comes after section 3"))
     );
     check_edit("```text", "```rust", "section 5 has no drawing");
     check_edit("|---|---|---|", "", "section 6 has no table");
@@ -249,12 +249,12 @@ fn the_prototype_is_the_contract_and_only_white_space_at_line_ends_may_differ() 
     check_edit(
         "-> usize;\n```",
         "-> usize;\nfn more();\n```",
-        "goes on with `fn more();`",
+        "continues with `fn more();`",
     );
     check_edit(
         "pub fn majority(nodes: usize) -> usize;\n",
         "",
-        "the contract goes on with",
+        "the contract continues with",
     );
     check_edit("### 1.1 Prototype", "### 1.1 Shape", "shows no prototype");
     let spaced = GOOD.replacen("-> usize;\n```", "-> usize;  \n\n```", 1);
@@ -268,7 +268,7 @@ fn every_criterion_finds_its_passage_and_a_rule_under_it() {
         "### 1.2 The rule",
         "\"1.2 The majority rule\"",
     );
-    check_edit("More than half.", "", "says nothing");
+    check_edit("More than half.", "", "is empty");
 }
 
 #[test]

@@ -55,7 +55,7 @@ fn link_fault(target: &str, lesson: &Handout, around: &Surroundings<'_>) -> Opti
     let (file, anchor) = target.split_once('#').unwrap_or((target, ""));
     let lacks_anchor = |page: &Handout| {
         let is_there = anchor.is_empty() || anchors(page).any(|(_, known)| known == anchor);
-        (!is_there).then_some("is no heading there")
+        (!is_there).then_some("is not a heading on that page")
     };
     if file.is_empty() {
         return lacks_anchor(lesson);

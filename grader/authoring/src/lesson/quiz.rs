@@ -16,7 +16,10 @@ pub(crate) fn check(quiz: &[Question]) -> Vec<HandoutBreach> {
         let won: Vec<String> = won.map(|(_, number)| number.to_string()).collect();
         if won.len() > most {
             breaches.push(HandoutBreach::missing(
-                format!("{what} is right in the quiz's questions {}", won.join(", ")),
+                format!(
+                    "{what} is the right answer to the quiz's questions {}",
+                    won.join(", ")
+                ),
                 format!("{remedy} the options until that holds for at most {most}"),
             ));
         }

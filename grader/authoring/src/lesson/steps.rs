@@ -44,7 +44,7 @@ pub(super) fn check(lesson: &Handout, around: &Surroundings<'_>) -> Vec<HandoutB
     if !has_steps {
         breaches.push(HandoutBreach::missing(
             "the lesson has no steps",
-            "give each a heading like `## 1. What does silence mean?`",
+            "give each step a heading like `## 1. What does silence mean?`",
         ));
     }
     breaches
@@ -66,7 +66,10 @@ fn selected<'a>(
     if *package != around.exercise {
         let exercise = package.trim_end_matches("-simulation");
         if !around.exercises.contains(&exercise) {
-            tell(format!("`{package}` is no exercise"), "correct the name");
+            tell(
+                format!("`{package}` is not an exercise"),
+                "correct the name",
+            );
         }
         return Vec::new();
     }
@@ -83,7 +86,7 @@ fn selected<'a>(
             flag if flag.starts_with('-') => {}
             filter if is_for_cargo && !filters.is_empty() => tell(
                 format!("cargo refuses the second filter `{filter}`"),
-                "put `--` ahead of the filters",
+                "put `--` before the filters",
             ),
             filter => filters.push(filter),
         }

@@ -46,7 +46,7 @@ pub(super) fn check(lesson: &Handout, around: &Surroundings<'_>) -> Vec<HandoutB
             breaches.push(missing(line, around.exercise, &format!("story `{name}`")));
         }
         if place.is_none() {
-            let remedy = format!("put `{END}` behind its figure");
+            let remedy = format!("put `{END}` after its figure");
             breaches.push(HandoutBreach::at(line, "the story has no end", remedy));
         }
     }

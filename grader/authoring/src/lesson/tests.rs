@@ -89,7 +89,7 @@ fn each_step_has_tests_of_its_own() {
             "one_each first",
             "12: cargo refuses the second filter `first`",
         ),
-        ("-p votes`", "-p vote`", "2: `vote` is no exercise"),
+        ("-p votes`", "-p vote`", "2: `vote` is not an exercise"),
         (LESSON, "# Lesson", "0: the lesson has no steps"),
     ] {
         assert_eq!(faults(old, new), [fault]);
@@ -124,8 +124,12 @@ fn files_and_headings_exist_for_students() {
         ("src/lib.rs", "hidden/mod.rs", "students do not get"),
         ("src/lib.rs", "examples/demo.rs", "does not exist"),
         ("../logs/LESSON.md", "../log/LESSON.md", "does not exist"),
-        ("#15-one-vote", "#15-votes", "is no heading there"),
-        ("#2-who-wins", "#3-who-wins", "is no heading there"),
+        ("#15-one-vote", "#15-votes", "is not a heading on that page"),
+        (
+            "#2-who-wins",
+            "#3-who-wins",
+            "is not a heading on that page",
+        ),
     ] {
         let found = faults(old, new);
         let end = format!("{new}`, which {fault}");
@@ -161,7 +165,10 @@ fn no_way_of_guessing_answers_more_than_a_third() {
             explanation: String::new(),
         });
         let found = quiz::check(&questions).into_iter();
-        Vec::from_iter(found.map(|it| it.message.replace(" is right in the quiz's questions", ":")))
+        Vec::from_iter(found.map(|it| {
+            it.message
+                .replace(" is the right answer to the quiz's questions", ":")
+        }))
     };
     assert_eq!(faults([0, 3, 3, 0]), [""; 0]);
     assert_eq!(faults([1, 1, 0, 1]), ["option B: 1, 2, 4"]);

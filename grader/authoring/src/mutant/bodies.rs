@@ -105,7 +105,8 @@ fn between_versions(
 ) -> Result<Vec<Body>, String> {
     let old = &reference.lexed[path];
     let mutated = Files::from([(path.to_owned(), apply(old.text(), edits))]);
-    let tree = SourceTree::parse(&mutated).map_err(|_| format!("{path} is no longer Rust"))?;
+    let tree =
+        SourceTree::parse(&mutated).map_err(|_| format!("{path} is no longer valid Rust"))?;
     let file = tree.file(path).expect("it was put there");
     let new = Lexed::new(&file.text);
     let mut outline = Outline::default();
@@ -136,7 +137,7 @@ fn between_versions(
             .iter()
             .any(|(module, ..)| exchanged.iter().any(|(home, ..)| home != module))
     {
-        return Err("it adds items to another module than its functions'".to_owned());
+        return Err("it adds items outside the module of the functions that it changes".to_owned());
     }
     if exchanged.len() > 1 && added.iter().any(|(_, _, copies_agree)| !copies_agree) {
         return Err("it adds a type or a static for several functions".to_owned());

@@ -40,7 +40,7 @@ pub enum ConvertFault {
     #[error("{0}; correct it first")]
     Misfit(Misfit),
     /// There is no rustfmt, or it refuses the mutated source.
-    #[error("{}: rustfmt, which tidies the diff, fails: {error}; install it with `rustup component add rustfmt`", path.display())]
+    #[error("{}: rustfmt could not format the diff: {error}; if it is missing, install it with `rustup component add rustfmt`", path.display())]
     Format {
         /// The mutant.
         path: PathBuf,

@@ -15,8 +15,8 @@ pub enum MutantFault {
     },
     /// The file's name does not say what is wrong.
     #[error(
-        "{}: the file name of a mutant says what is wrong, in lower-case words joined by hyphens, \
-         such as `vote-not-persisted.patch` (rename the file)",
+        "{}: the file name of a mutant must say what is wrong, in lower-case words joined by hyphens, such as \
+         `vote-not-persisted.patch` (rename the file)",
         path.display()
     )]
     Name {
@@ -24,7 +24,7 @@ pub enum MutantFault {
         path: PathBuf,
     },
     /// Two mutants of the released form start with the same letter.
-    #[error("{}: the letter of `{other}` as well (take the next free letter)", path.display())]
+    #[error("{}: starts with the same letter as `{other}` (use the next free letter)", path.display())]
     Letter {
         /// The later file.
         path: PathBuf,
@@ -32,7 +32,7 @@ pub enum MutantFault {
         other: String,
     },
     /// The file is not Rust.
-    #[error("{}:{line}: not Rust: {message} (correct the syntax)", path.display())]
+    #[error("{}:{line}: not valid Rust: {message} (correct the syntax)", path.display())]
     Syntax {
         /// The file.
         path: PathBuf,

@@ -189,7 +189,7 @@ fn required<'a>(fields: &'a [Field], key: &'static str) -> Result<&'a Field, Fau
     match found.next() {
         Some(second) => Err(fault(
             second.line,
-            format!("`{key}` stands twice"),
+            format!("`{key}` appears twice"),
             "join the two",
         )),
         None => Ok(field),

@@ -35,12 +35,13 @@ struct FilePatch<'a> {
 /// What is wrong with it.
 pub(super) fn check(text: &str) -> Result<(), Fault> {
     let start = text.lines().position(starts_diff);
-    let refused = |message: String| Fault {
+    let refused = |message: String| {
+        Fault {
         line: start.unwrap_or(0) + 1,
         message,
-        remedy: "make the mistake in the reference, then `cargo xtask mutants EXERCISE --record \
-                 NAME` writes the patch"
+        remedy: "make the mistake in the reference, then run `cargo xtask mutants EXERCISE --record NAME` to write the patch"
             .to_owned(),
+    }
     };
     if start.is_none() {
         return Err(refused("the patch has no diff".to_owned()));
@@ -65,8 +66,7 @@ fn parse(text: &str) -> Result<Vec<FilePatch<'_>>, String> {
             | FileOperation::Rename { from: path, .. }
             | FileOperation::Copy { from: path, .. } => {
                 return Err(format!(
-                    "the diff adds, removes or renames `{path}`, and a mutant only changes files of \
-                     the reference"
+                    "the diff adds, removes or renames `{path}`, but a mutant may only change existing files of the reference"
                 ));
             }
         };
@@ -224,7 +224,7 @@ fn misplaced(patch: &Patch<'_, str>, text: &str) -> Vec<(usize, String)> {
                 let places = places.join(" and ");
                 found.push((
                     index,
-                    format!("its lines have moved, and fit lines {places}"),
+                    format!("its lines have moved, and now match at lines {places}"),
                 ));
             }
         }

@@ -45,16 +45,20 @@ pub(super) fn check(course: &Course, name: &str) -> Result<(), NameFault> {
         })
     };
     if !is_kebab_case(name) {
-        return refuse("write small letters and digits in words joined by `-`, as in `raft-core`");
+        return refuse(
+            "use lower-case letters and digits, in words joined by `-`, as in `raft-core`",
+        );
     }
     if RESERVED.contains(&name) {
-        return refuse("it means something else here; add a word, as in `raft-core`");
+        return refuse("it is a reserved name; add a word, as in `raft-core`");
     }
     if syn::parse_str::<syn::Ident>(&name.replace('-', "_")).is_err() {
-        return refuse("it is a keyword of Rust; add a word, as in `raft-core`");
+        return refuse("it is a Rust keyword; add a word, as in `raft-core`");
     }
     if is_dependency(course.root(), name) {
-        return refuse("a crate that the course uses is called so; add a word, as in `raft-core`");
+        return refuse(
+            "the course already uses a crate with that name; add a word, as in `raft-core`",
+        );
     }
     Ok(())
 }

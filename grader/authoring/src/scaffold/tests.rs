@@ -203,10 +203,10 @@ fn a_name_is_kebab_case_and_means_nothing_else() {
         check_refused(name, "joined by `-`");
     }
     for name in ["std", "test", "grader", "testbed"] {
-        check_refused(name, "something else");
+        check_refused(name, "reserved name");
     }
     check_refused("async", "keyword");
-    check_refused("serde-json", "crate that the course uses");
+    check_refused("serde-json", "already uses a crate with that name");
 }
 
 #[test]

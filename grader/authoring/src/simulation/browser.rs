@@ -26,7 +26,7 @@ const PROFILE: [&str; 10] = [
 ];
 
 #[derive(Debug, thiserror::Error)]
-#[error("Rust's target for WebAssembly is not installed: `rustup target add {TARGET}`")]
+#[error("Rust's target for WebAssembly is not installed; run `rustup target add {TARGET}`")]
 pub(crate) struct MissingTarget;
 
 impl Workspace<'_> {

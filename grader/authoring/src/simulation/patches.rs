@@ -47,5 +47,5 @@ fn fit(mutant: &Mutant, reference: &SourceTree) -> Result<Fit, Box<dyn Error>> {
 }
 
 fn unusable(name: &str) -> Box<dyn Error> {
-    format!("the patch `{name}` is missing or does not fit the reference; `cargo xtask verify` in the course says why").into()
+    format!("the patch `{name}` is missing or does not apply to the reference; run `cargo xtask verify` in the course to see why").into()
 }

@@ -80,6 +80,6 @@ fn unknown(course: &Course, name: &str) -> Option<String> {
         None => "name one from spec/course.json, or remove the entry".to_owned(),
     };
     Some(format!(
-        "`{name}`, which is no exercise of the course; {remedy}"
+        "`{name}`, which is not an exercise of the course; {remedy}"
     ))
 }

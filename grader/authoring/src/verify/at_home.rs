@@ -54,7 +54,7 @@ pub fn at_home(
         report.tell_from(course.root());
         for breach in &report.breaches {
             let law = breach.law.number();
-            text += &format!("law {law}: {}: {}\n", breach.culprit, breach.message);
+            text += &format!("check {law}: {}: {}\n", breach.culprit, breach.message);
         }
         AtHome { text, report }
     };
@@ -146,7 +146,7 @@ fn render(exercise: &ExerciseUnderTest, found: &Found, report: &ExerciseReport) 
     }
     for rule in &exercise.kit.spec().essential_rules {
         text += &format!(
-            "{} seen at home: {}\n",
+            "{} caught by public tests or stories: {}\n",
             share(costs::mutants_of(exercise, &rule.tests).collect()),
             rule.rule
         );
@@ -155,6 +155,7 @@ fn render(exercise: &ExerciseUnderTest, found: &Found, report: &ExerciseReport) 
     let failing = share(exercise.mutants.iter().filter(fails).collect());
     let (unseen, all) = (report.counts.unseen_by_public, report.counts.tried);
     text + &format!(
-        "{failing} mutants that fail the exercise are seen at home; {unseen} of all {all} pass the public tests\n"
+        "{failing} mutants that fail the exercise are caught by public tests or stories; {unseen} of all {all} \
+         pass the public tests\n"
     )
 }

@@ -70,8 +70,9 @@ fn check_quiz(course: &Course, name: &str, quiz: &[Question]) -> Vec<HandoutBrea
     for (number, question) in (1..).zip(quiz) {
         let (answer, count) = (question.answer, question.choices.len());
         if answer >= count {
-            let message = format!("question {number} has the answer {answer}, and {count} choices");
-            found.push(HandoutBreach::missing(message, "count them from 0"));
+            let message =
+                format!("question {number} has the answer {answer}, but only {count} choices");
+            found.push(HandoutBreach::missing(message, "number the choices from 0"));
         }
     }
     for breach in &mut found {
@@ -132,14 +133,14 @@ mod tests {
         #[rustfmt::skip]
         let cases = [
             (PAGE, "figure", &*"─".repeat(81), "votes.md:4: the figure is 81 columns wide"),
-            (PAGE, "1-who", "2-who", "votes.md:2: the page links to `../../crates/a/LESSON.md#2-who`, which is no heading"),
+            (PAGE, "1-who", "2-who", "votes.md:2: the page links to `../../crates/a/LESSON.md#2-who`, which is not a heading"),
             (PAGE, "/a/", "/b/", "which does not exist"),
             (PAGE, "quiz votes", "quiz", "does not mention its quiz"),
             (GLOSSARY, "#votes", "#vote", "glossary.md:1: the page links to"),
             ("spec/course.json", "votes", "vote", "docs/book/vote.md: cannot be read"),
             ("spec/course.json", "votes", "../book/votes", "only lowercase letters"),
             (QUIZZES, "votes", "vote", "`vote`: there is no such chapter"),
-            (QUIZZES, "\"answer\":1", "\"answer\":0", "`votes`: option A is right in the quiz's questions 1, 2"),
+            (QUIZZES, "\"answer\":1", "\"answer\":0", "`votes`: option A is the right answer to the quiz's questions 1, 2"),
             (QUIZZES, "\"x\",\"y\"", "\"x\",\"yy\"", "the longest option is right"),
             (QUIZZES, "\"answer\":1", "\"answer\":3", "question 2 has the answer 3, and 3 choices"),
             (QUIZZES, "choices", "options", "cannot be read (unknown field `options`"),

@@ -33,8 +33,8 @@ pub(super) fn check(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
     for rule in &spec.essential_rules {
         if mutants_of(exercise, &rule.tests).next().is_none() {
             let message = format!(
-                "no mutant with `Costs: fails` breaks the essential rule \"{}\"; write the mistake, \
-                 and name one of the rule's tests in its `Killed by:`",
+                "no mutant with `Costs: fails` breaks the essential rule \"{}\"; add such a mutant, and name one \
+                 of the rule's tests in its `Killed by:`",
                 rule.rule
             );
             report.breach(Law::Costs, &spec_file, message);

@@ -52,7 +52,7 @@ pub(super) fn check(exercise: &ExerciseUnderTest, seen: &[String], report: &mut 
     let deciding = deciding(exercise);
     for mutant in deciding.iter().filter(|it| !seen.contains(&it.name)) {
         let message = format!(
-            "fails this exercise of the core, but passes `check`; add a public test or a story that rejects it. {advice}"
+            "would fail this core exercise, but passes `check`; add a public test or a story that rejects it. {advice}"
         );
         report.breach(Law::Agreement, &mutant.file, message);
     }

@@ -170,8 +170,7 @@ pub(super) fn no_idle_test(exercise: &ExerciseUnderTest, report: &mut ExerciseRe
         // A test that passes where nothing is done cannot kill a mutant either.
         let is_worthless = |it: &Breach| it.law == Law::Nothing && it.culprit == culprit;
         if !exercise.named.contains(test) && !report.breaches.iter().any(is_worthless) {
-            let message = "no mutant names it in `Killed by:`; write the mistake that only it \
-                           would catch, or drop the test";
+            let message = "no mutant names it in `Killed by:`; add a mutant that only this test would catch, or remove the test";
             report.breach(Law::NoIdleTest, &culprit, message);
         }
     }

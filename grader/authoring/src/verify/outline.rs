@@ -76,7 +76,7 @@ fn reading_faults(outline: &Outline, plan: &Plan) -> Vec<String> {
     let readings = weeks.flat_map(|(index, week)| week.chapters.iter().map(move |it| (index, it)));
     let faults = readings.filter_map(|(week, name)| {
         let fault = match outline.chapter(name) {
-            None => "which is no chapter; correct the name",
+            None => "which is not a chapter; correct the name",
             Some(it) if first_week(&it.before).is_some_and(|first| first < week) => {
                 "later than the exercise that it prepares for; move it to an earlier week"
             }
@@ -106,8 +106,8 @@ fn order_faults(outline: &Outline, whole: &str, packages: &[&str]) -> Vec<String
         for needed in &placement.prerequisites {
             if !packages[..index].contains(&needed.as_str()) {
                 faults.push(format!(
-                    "`{package}` needs `{needed}`, which is no earlier exercise of {whole}; put it first, or change the \
-                     prerequisites"
+                    "`{package}` needs `{needed}`, which does not come before it in {whole}; move `{needed}` \
+                     earlier, or change the prerequisites"
                 ));
             }
         }
@@ -135,7 +135,7 @@ mod tests {
     #[test]
     fn a_prerequisite_comes_earlier_in_the_course_the_core_and_every_plan() {
         let needs =
-            |whole| format!("needs `vector-clock`, which is no earlier exercise of {whole}");
+            |whole| format!("needs `vector-clock`, which does not come before it in {whole}");
         check(|it| it.exercises.swap(1, 2), &needs("the course"));
         check(|it| it.exercises[1].core = false, &needs("the plan `core`"));
         check(
@@ -156,7 +156,7 @@ mod tests {
         check(|it| it.chapters[0].name = "raft-core".into(), "rename it");
         check(|it| it.chapters.push(it.chapters[0].clone()), "rename it");
         for (week, name, expected) in [
-            (0, "rat", "`rat`, which is no chapter"),
+            (0, "rat", "`rat`, which is not a chapter"),
             (
                 0,
                 "isolation",

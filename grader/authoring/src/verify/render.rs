@@ -25,11 +25,11 @@ pub fn render(report: &Report) -> String {
     let faults = exercises().filter(|it| it.fault.is_some()).count();
     let seconds = report.elapsed.as_secs_f64();
     let _ = match (breaches, faults) {
-        (0, 0) => writeln!(out, "{GOOD}every law holds{GOOD:#} ({seconds:.1} s)"),
+        (0, 0) => writeln!(out, "{GOOD}all checks passed{GOOD:#} ({seconds:.1} s)"),
         (_, 0) => writeln!(
             out,
-            "{BAD}{breaches} {} of the laws{BAD:#} ({seconds:.1} s)",
-            if breaches == 1 { "breach" } else { "breaches" }
+            "{BAD}the checks found {breaches} {}{BAD:#} ({seconds:.1} s)",
+            if breaches == 1 { "problem" } else { "problems" }
         ),
         _ => writeln!(
             out,
@@ -79,7 +79,7 @@ fn by_law(breaches: &[Breach]) -> String {
     let mut out = String::new();
     for law in breaches.chunk_by(|one, other| one.law == other.law) {
         let (number, demand) = (law[0].law.number(), law[0].law.demand());
-        let _ = writeln!(out, "     {BAD}law {number}{BAD:#}  {demand}");
+        let _ = writeln!(out, "     {BAD}check {number}{BAD:#}  {demand}");
         for breach in law {
             let _ = writeln!(
                 out,
@@ -121,8 +121,8 @@ pub fn render_matrix(matrix: &Matrix) -> String {
     }
     let _ = writeln!(
         out,
-        "\n  # killed by a test that the mutant names   + killed by another   ! named, but survived\n  \
-         then: how many public tests fail on the mutant, its points, its required cost"
+        "\n  # killed by a test that the mutant names   + killed by another   ! named, but survived\n  last \
+         columns: how many public tests fail on the mutant, its points, its required cost"
     );
     for trouble in &matrix.troubles {
         let _ = writeln!(out, "  {BAD}trouble{BAD:#}  {}", indented(trouble));

@@ -46,7 +46,7 @@ fn unfilled(course: &Course, name: &str, report: &mut ExerciseReport) {
         .collect();
     if !places.is_empty() {
         let message = format!(
-            "has places that you must fill in, best in this order:\n{}",
+            "has places that you must fill in, preferably in this order:\n{}",
             places.join("\n")
         );
         report.breach(Law::Agreement, name, message);

@@ -60,7 +60,8 @@ impl GradedTests {
         let missed = (!missed.is_empty()).then(|| {
             finding(
                 format!("they pass on wrong solutions: {}", missed.join(", ")),
-                "add tests for the rules in these sections of the handout; what the public tests find earns nothing",
+                "add tests for the rules in these sections of the handout; mistakes that the public tests \
+                 already find earn no points",
             )
         });
         let wrong = self.tests.iter().filter_map(|test| {
@@ -131,6 +132,6 @@ pub(super) fn finding(message: String, remedy: &str) -> Finding {
 pub(super) fn not_graded(why: &str) -> Finding {
     finding(
         format!("not graded: {why}"),
-        "tests run on other solutions than yours, so they can use only what the prototype has",
+        "your tests run on solutions other than yours, so they can use only the items in the handout's prototype",
     )
 }

@@ -155,7 +155,7 @@ impl TestsGrader {
             Ok(Some(graded)) => Ok((graded.points, graded.findings())),
             Ok(None) => {
                 let remedy = "write them in tests/*.rs, or in a `#[cfg(test)]` module in src/";
-                Ok((0, vec![finding("none were handed in".to_owned(), remedy)]))
+                Ok((0, vec![finding("none were submitted".to_owned(), remedy)]))
             }
             Err(GradingFault::Tests(TestsFault::Unfit { faults })) => {
                 Ok((0, faults.iter().map(|why| not_graded(why)).collect()))

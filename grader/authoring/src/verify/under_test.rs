@@ -317,7 +317,11 @@ fn fit_all(
             Ok(fit) => fitting.push((mutant, fit)),
             Err(misfits) => {
                 for misfit in misfits {
-                    report.breach(law, &file_of(&mutant), format!("does not fit: {misfit}"));
+                    report.breach(
+                        law,
+                        &file_of(&mutant),
+                        format!("does not apply to the reference: {misfit}"),
+                    );
                 }
             }
         }
@@ -338,7 +342,7 @@ fn unknown_test(test: &str, meant: Option<&str>) -> String {
         Some(near) => format!("did you mean `{near}`?"),
         None => "name one of the tests in hidden/".to_owned(),
     };
-    format!("`Killed by:` names `{test}`, which is no hidden test; {remedy}")
+    format!("`Killed by:` names `{test}`, which is not a hidden test; {remedy}")
 }
 
 /// The correct variants that can be read and fit the `reference`.

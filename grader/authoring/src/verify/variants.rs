@@ -49,8 +49,7 @@ fn test(
         .filter(|result| result.status != Status::Passed)
     {
         let message = format!(
-            "fails test `{}`: {}; let the test allow it, or state the rule in the handout and drop the \
-             variant",
+            "fails test `{}`: {}; change the test to accept this variant, or state the rule in the handout and remove the variant",
             result.name,
             result.message.as_deref().unwrap_or_default()
         );

@@ -124,7 +124,7 @@ impl Edition<'_> {
         self.complete(entry, pool, &sheet);
         Ok(is_gone.then(|| {
             format!(
-                "the key has no answer to question 3 of {}: the lesson no longer asks it",
+                "the key has no answer to question 3 on the sheet of {}, because the lesson no longer asks that question",
                 entry.label
             )
         }))
@@ -158,7 +158,7 @@ impl Edition<'_> {
                 count => format!(" and {count} more"),
             };
             notes.push(format!(
-                "not in the roster, but their sheets and keys stay: {}{others}",
+                "these students are not in the roster, but their sheets and keys were kept: {}{others}",
                 named.join(", ")
             ));
         }

@@ -53,7 +53,7 @@ impl Printed {
         for (path, is_key) in [(sheets, false), (key, true)] {
             let fault = |cause: &str| {
                 format!(
-                    "{} {cause}, and nothing was replaced; put the file back as `exam` wrote it, or name another folder with `--to`",
+                    "{} {cause}, so nothing was replaced; restore the file that `exam` wrote, or name another folder with `--to`",
                     path.display()
                 )
             };
@@ -66,13 +66,13 @@ impl Printed {
             };
             printed
                 .add(&text, is_key)
-                .ok_or_else(|| fault("is no exam, or was edited or cut short"))?;
+                .ok_or_else(|| fault("is not an exam, or was edited or cut short"))?;
         }
         let mut halves = BTreeSet::new();
         let mut entries = printed.entries.iter();
         if !entries.all(|it| it.is_whole() || halves.insert(&it.label)) {
             return Err(format!(
-                "{} is not the key of {}, since their codes differ; put the two files of one exam together",
+                "{} is not the key of {}, since their codes differ; put the sheets and the key of the same exam into this folder",
                 key.display(),
                 sheets.display()
             ));

@@ -299,7 +299,7 @@ fn a_file_that_is_not_as_it_was_written_is_refused_with_the_cause() {
     );
     for (texts, cause) in [
         ([cut, key], "cut short"),
-        ([key, key], "is no exam"),
+        ([key, key], "is not an exam"),
         ([sheets, "<\0h\0t\0m\0"], "UTF-16"),
         ([sheets, &other], "is not the key of"),
     ] {

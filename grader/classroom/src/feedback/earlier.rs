@@ -120,18 +120,18 @@ impl Earlier {
         if self.removed > 0 {
             notes.push(Note {
                 text: format!(
-                    "Removed earlier feedback that now has another name ({})",
+                    "Removed earlier feedback that this run wrote again under another name ({})",
                     self.removed
                 ),
                 people: Vec::new(),
             });
         }
         let unknown = self.found.into_iter().filter(|(_, it)| !it.has_stamp);
-        let text = "Earlier feedback of these students was edited, or has other files beside it, so they have a \
-                    second folder or file; remove it before you upload";
+        let text = "These students now have two feedback folders or files, because their earlier feedback was \
+                    edited or has other files beside it; remove the earlier one before you upload";
         notes.extend(note_on(self.kept, text));
-        let text = "Feedback from an earlier version that this run has not replaced; remove it if its students have \
-                    newer feedback under another name";
+        let text = "This run has not replaced the following feedback from an earlier version of Splitbrain; \
+                    remove it if the same students have newer feedback under another name";
         notes.extend(note_on(unknown.map(|(prefix, _)| prefix).collect(), text));
         notes
     }

@@ -11,17 +11,17 @@ const REASONS: [(Outcome, &str, &str); 6] = [
     (
         Outcome::GraderFault,
         "No verdict",
-        "The grader or the machine failed, and no student lost points: grade these hand-ins again.",
+        "The grader or the machine failed. No student lost points. Grade these submissions again.",
     ),
     (
         Outcome::Forged,
         "Forged results",
-        "A control test that cannot pass was reported as passed: talk to the student.",
+        "A control test that can never pass was reported as passed. Talk to the student.",
     ),
     (
         Outcome::Unusable,
         "Nothing to grade",
-        "The hand-in contains no library that can be graded; the report says why. Often this is quickly fixed.",
+        "The submission contains no library that can be graded, and its report says why. This is often easy to fix.",
     ),
     (
         Outcome::Refused,
@@ -31,7 +31,7 @@ const REASONS: [(Outcome, &str, &str); 6] = [
     (
         Outcome::ContractBroken,
         "Contract broken",
-        "An item of the handout's prototype is missing or altered. Often this is quickly fixed.",
+        "An item of the handout's prototype is missing or was changed. This is often easy to fix.",
     ),
     (
         Outcome::DoesNotCompile,
@@ -54,8 +54,8 @@ pub(super) fn section(overview: &Overview, places: &Places<'_>) -> Markup {
     let nothing = remarked.is_empty() && groups.iter().all(|(_, _, found)| found.is_empty());
     html! {
         section #attention {
-            h2 { "Hand-ins to review" }
-            @if nothing { p { "None: every hand-in was tested." } }
+            h2 { "Submissions to review" }
+            @if nothing { p { "There is nothing to review: every submission was tested." } }
             @for (title, why, found) in groups.iter().filter(|(_, _, found)| !found.is_empty()) {
                 details.group open[found.len() <= SHOWN] {
                     summary { h3 { (title) ": " (found.len()) } " " span.quiet { (why) } }

@@ -57,7 +57,7 @@ pub(super) fn distribution(hand_ins: &[HandIn], scale: Scale) -> Markup {
                 line.grid x1=(LEFT) x2=(RIGHT) y1=(y) y2=(y) {}
                 text.quiet x=(LEFT - 5.0) y=(y) dy="4" text-anchor="end" { (hand_ins) }
             }
-            text.quiet x="0" y="12" { "hand-ins" }
+            text.quiet x="0" y="12" { "submissions" }
             @for (at, bar) in bars.iter().enumerate() {
                 @let (from, to) = (across(edge(at)) + 2.0, across(edge(at + 1)) - 2.0);
                 @let (passed, all) = (height(bar.passed), height(bar.all()));
@@ -117,7 +117,7 @@ fn in_words(bars: &[Bar; BARS], scale: Scale) -> String {
     let edge = |bar: usize| number(scale.maximum * bar as f64 / BARS as f64);
     let filled = bars.iter().enumerate().filter(|(_, bar)| bar.all() > 0);
     let said = filled.map(|(at, bar)| {
-        let hand_ins = count(bar.all(), "hand-in", "hand-ins");
+        let hand_ins = count(bar.all(), "submission", "submissions");
         format!(
             "{} to {}: {hand_ins}, {} passed",
             edge(at),
@@ -170,8 +170,10 @@ mod tests {
         let passed = bars(&class, scale).map(|bar| bar.passed);
         assert_eq!(passed, [0, 0, 0, 0, 0, 0, 0, 1, 0, 2]);
         let picture = distribution(&class, scale).into_string();
-        assert!(picture.contains("0 to 2: 2 hand-ins, 0 passed; 2 to 4: 1 hand-in, 0 passed;"));
-        assert!(picture.contains("18 to 20: 2 hand-ins, 2 passed"));
+        assert!(
+            picture.contains("0 to 2: 2 submissions, 0 passed; 2 to 4: 1 submission, 0 passed;")
+        );
+        assert!(picture.contains("18 to 20: 2 submissions, 2 passed"));
     }
 
     #[test]

@@ -20,7 +20,7 @@ pub(super) fn sections(
     html! {
         section #exercises {
             h2 { "Exercises" }
-            @if overview.exercises.is_empty() { p { "None is graded yet." } }
+            @if overview.exercises.is_empty() { p { "No exercise has been graded yet." } }
             @for (at, exercise) in overview.exercises.iter().enumerate() {
                 (in_full(exercise, at, mistakes.get(at), places))
             }
@@ -64,12 +64,12 @@ pub(super) fn table(overview: &Overview) -> Markup {
         div.wide tabindex="0" { table {
             thead { tr {
                 th scope="col" { "Exercise" }
-                th.number scope="col" { "Hand-ins" }
+                th.number scope="col" { "Submissions" }
                 th.number scope="col" { "Passed" }
                 th.number scope="col" { "Median" }
                 th.number scope="col" { "Average" }
                 th.number scope="col" { "To pass" }
-                th.number scope="col" { "Grading took" }
+                th.number scope="col" { "Grading time" }
             } }
             tbody { @for (at, exercise) in overview.exercises.iter().enumerate() {
                 @let figures = Figures::of(exercise);
@@ -161,7 +161,7 @@ fn hardest(criteria: &[Criterion]) -> Markup {
                         thead { tr {
                             th scope="col" { "Criterion" }
                             th scope="col" { "Average" }
-                            th.number scope="col" { "All points" }
+                            th.number scope="col" { "Full marks" }
                         } }
                         tbody { @for it in criteria { tr {
                             th scope="row" { (text(&it.name)) }
@@ -199,7 +199,7 @@ fn never_passed(tests: &[Test]) -> Markup {
         @if !tests.is_empty() {
             div.group {
                 h4 { "Tests that no submission passes" }
-                p { "If a whole class fails a test, the handout or the test may be at fault: read both." }
+                p { "If the whole class fails a test, the handout or the test may be at fault. Check both." }
                 ul { @for it in tests {
                     li {
                         (text(&grader::report::sentence(&it.name)))
@@ -219,7 +219,7 @@ fn cost(exercise: &Exercise, at: usize, places: Option<&Places<'_>>, figures: &F
     html! {
         @if let Some(graded) = &exercise.graded_at { "Graded " (text(graded)) ". " }
         @if let Some(slowest) = slowest {
-            "Grading took " (duration(figures.seconds)) " in all, "
+            "Grading took " (duration(figures.seconds)) " in total, "
             (duration(figures.seconds / figures.hand_ins as f64)) " on average, and at most "
             (duration(slowest.seconds))
             @if let Some((student, name)) = places.map(|places| places.student(&slowest.student)) {

@@ -35,8 +35,8 @@ pub(crate) fn section<'a>(verdicts: impl Iterator<Item = &'a Verdict>, folder: &
             h4 { "Most frequent mistakes" }
             p.quiet {
                 "The grader recognised a known mistake in " (diagnosed) " of "
-                (count(imperfect, "hand-in", "hand-ins"))
-                " that lost points in tests. These are guesses, and the others may have the same mistakes."
+                (count(imperfect, "submission", "submissions"))
+                " that lost points in tests. Each match is a guess, and other submissions may contain the same mistakes."
             }
             ol { @for (title, (students, finding)) in mistakes.into_iter().take(SHOWN) { li {
                 p {

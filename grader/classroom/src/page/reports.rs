@@ -19,7 +19,7 @@ pub(super) fn section(overview: &Overview, places: &Places<'_>) -> Markup {
             @for (student, (key, name)) in places.students.iter().enumerate() {
                 section.student id=(anchor(student)) {
                     h3 { (text(name)) " " @if key != name { span.quiet { (text(key)) } } }
-                    @if handed_in(student) == 0 { p { "Nothing handed in." } }
+                    @if handed_in(student) == 0 { p { "This student has submitted nothing." } }
                     @for (at, exercise) in overview.exercises.iter().enumerate() {
                         @if let Some(hand_in) = places.hand_in(student, at) {
                             (report(exercise, hand_in, &report_anchor(student, at)))

@@ -12,8 +12,10 @@ pub(super) fn section(results: &[Similarity]) -> Markup {
     html! { @if !results.is_empty() { section #similar {
         h2 { "Similar work" }
         p {
-            "A share says how much of a submission's code the other one has too, whatever its names, comments and layout. "
-            "The starter and tests do not count. Similarity is no proof of copying, and changes no points: read both submissions."
+            "The share is the percentage of a submission's code that also appears in the other submission, \
+             ignoring names, comments and layout. "
+            "Starter code and tests are not compared. Similarity is no proof of copying and does not affect \
+             points, so read both submissions before you decide."
         }
         @for result in results {
             h3 { (text(&result.exercise)) }

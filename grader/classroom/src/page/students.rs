@@ -17,8 +17,8 @@ pub(super) fn section(overview: &Overview, places: &Places<'_>) -> Markup {
                 " " span.quiet #found role="status" {}
             }
             p.quiet {
-                "Points lead to the report" span #sorts hidden { ", headings sort" } ". " span.bad { "✗" } " not passed, "
-                b { "L" } " late, " b { "C" } " corrected by the instructor, " b { "–" } " not handed in, " b { "?" } " no verdict yet."
+                "Click a score to open its report" span #sorts hidden { ", or a column heading to sort" } ". " span.bad { "✗" } " not passed, "
+                b { "L" } " late, " b { "C" } " corrected by the instructor, " b { "–" } " not submitted, " b { "?" } " no verdict yet."
             }
             div.wide.tall tabindex="0" role="region" aria-label="Points of all students" { table #points {
                 thead { tr {
@@ -53,7 +53,7 @@ fn row(overview: &Overview, places: &Places<'_>, student: usize) -> Markup {
 
 fn cell(hand_in: Option<&HandIn>, anchor: &str) -> Markup {
     let Some(hand_in) = hand_in else {
-        return html! { td.number { (sign("–", "not handed in")) } };
+        return html! { td.number { (sign("–", "not submitted")) } };
     };
     html! {
         td.number data-value=[hand_in.points.map(number)] {

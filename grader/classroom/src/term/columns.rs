@@ -152,7 +152,8 @@ impl<'a> Tables<'a> {
                 && let Some(other) = students.find(|other| other.key != one.key)
             {
                 let fault = format!(
-                    "line {}: its ids are those of both {} and {}; was one column sorted alone? Correct the file",
+                    "line {}: the ids in this row belong to two students, {} and {}; check whether one column \
+                     was sorted without the others, and correct the file",
                     row.line,
                     called(&one.person),
                     called(&other.person)
@@ -162,8 +163,8 @@ impl<'a> Tables<'a> {
             owners.push(owner);
         }
         if owners.iter().all(Option::is_none) {
-            let fault = "no row has an id that the gradebook knows; add a column `email`, `student number` or `username` as in \
-                         the roster, or give a --roster that has both kinds of id";
+            let fault = "no row has an id that the gradebook knows; add a column `email`, `student number` or \
+                         `username` with the same ids as the roster, or pass a --roster that has both kinds of id";
             return Err(TermFault::input(path, fault));
         }
         Ok(owners)
@@ -230,19 +231,21 @@ fn value(row: &ScoreRow, column: &Column) -> Result<Option<Value>, String> {
     };
     match points {
         None => Err(format!(
-            "`{}` is no result; write the points from 0 to {maximum}, `absent` or `excused`",
+            "`{}` is not a valid result; write the points from 0 to {maximum}, `absent` or `excused`",
             excerpt(text)
         )),
         Some(points) if points > maximum + &column.bonus_points => {
             let bonus = (!column.bonus_points.is_zero())
                 .then(|| format!(", and {} bonus points", column.bonus_points));
             Err(format!(
-                "{points} is more than the column's maximum, {maximum}{}; correct it, or `maximum` or `bonus-points` in class.toml",
+                "{points} is more than the column's maximum, {maximum}{}; correct the result, or change \
+                 `maximum` or `bonus-points` in class.toml",
                 bonus.unwrap_or_default()
             ))
         }
         Some(_) if may_have_thousands() => Err(format!(
-            "`{text}` can mean thousands or decimals; write it without a separator for thousands, and with two decimals at most"
+            "the separator in `{text}` can mean thousands or decimals; write the number without a thousands \
+             separator, and with at most two decimals"
         )),
         Some(points) => Ok(Some(Value::Points(points))),
     }

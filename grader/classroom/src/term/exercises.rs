@@ -163,7 +163,7 @@ impl<'a> Exercises<'a> {
         }
         if is_awaited {
             let line = format!(
-                "{exercise}: grade it, or remove it from the scheme if no student has handed it in"
+                "{exercise}: grade it, or remove it from the scheme if no student has submitted it"
             );
             notes.add(Topic::NotGraded, line);
         }
@@ -214,7 +214,7 @@ impl<'a> Exercises<'a> {
             }
             Some(Penalty::Zero) => (
                 Topic::Open,
-                "late, and 0 in Canvas; enter the points that count with `correct`",
+                "the submission was late, and Canvas shows 0 points; use `correct` to enter the points that should count",
             ),
             Some(Penalty::Unseen) if !has_own_rules => {
                 (Topic::AwaitsCanvas, "no export has shown the grade yet")
@@ -330,8 +330,12 @@ impl<'a> OnPlatform<'a> {
         };
         match kept.percent.map(Points::from) {
             Some(there) if there == here => None,
-            Some(there) => Some(format!("{there} of 100 there, {here} here")),
-            None => Some(format!("excused there, {here} of 100 here")),
+            Some(there) => Some(format!(
+                "{there} of 100 on the platform, {here} in the gradebook"
+            )),
+            None => Some(format!(
+                "excused on the platform, {here} of 100 in the gradebook"
+            )),
         }
     }
 }

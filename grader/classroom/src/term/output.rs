@@ -99,7 +99,8 @@ impl Term<'_> {
         if self.rows.iter().any(|row| row.lowered_mark().is_some()) {
             notes.push(Note {
                 text: format!(
-                    "Import the column `{PLATFORM_MARK}`: with `mark`, students below `at-least` would look as if they had passed"
+                    "Import the column `{PLATFORM_MARK}`. If you imported `mark`, students who missed an \
+                     `at-least` requirement would appear to have passed"
                 ),
                 people: Vec::new(),
             });
@@ -114,10 +115,10 @@ impl Term<'_> {
                 .find(|(_, kind)| people().all(|person| person.id(*kind).is_some()))
             {
                 Some((column, _)) => format!("map from `{column}` instead"),
-                None => "give a --roster that has their addresses, or remove their rows".to_owned(),
+                None => "pass a --roster that has their addresses, or remove their rows".to_owned(),
             };
             notes.push(Note {
-                text: format!("Without an email address, so Moodle cannot import the table by `email`; {remedy}"),
+                text: format!("These students have no email address, so Moodle cannot import the table by `email`; {remedy}"),
                 people: lacking,
             });
         }
@@ -144,7 +145,8 @@ impl Term<'_> {
             return Err(TermFault::input(
                 file,
                 format!(
-                    "the assignment has {theirs} points, but the marks go up to {ours}; change its points, or `maximum` in [final]"
+                    "the assignment has {theirs} points, but the marks go up to {ours}; change the assignment's \
+                     points, or change `maximum` in [final]"
                 ),
             ));
         }
@@ -204,32 +206,40 @@ impl Term<'_> {
 impl Topic {
     fn heading(self) -> &'static str {
         match self {
-            Self::NotGraded => "no final marks: not graded yet",
+            Self::NotGraded => "no final marks: these items are not graded yet",
             Self::Open => "no final mark: your decision is needed",
-            Self::NotDue => "no final mark: a hand-in can still change the points",
+            Self::NotDue => "no final mark: a submission can still change the points",
             Self::OldDownload => {
-                "no final mark: a hand-in after the last download may change the points; download the exercise and grade it again"
+                "no final mark: a submission made after the last download may change the points; download the \
+                 exercise and grade it again"
             }
             Self::AwaitsCanvas => {
-                "no final mark: Canvas's late policy may deduct points; upload the grades, export Canvas's gradebook again, and \
-                 give it with --roster"
+                "no final mark: Canvas's late policy may deduct points; upload the grades, export Canvas's \
+                 gradebook again, and pass it with --roster"
             }
             Self::UnmatchedExtensions => {
-                "extensions in the rules whose id does not match exactly one student"
+                "these extensions in the rules do not match exactly one student; check their ids"
             }
             Self::LateWithoutPenalty => {
-                "late, and counted in full; a penalty needs [late], `due` and a roster with the times, or `correct`"
+                "these late submissions count in full; to deduct points, set [late] and `due` and pass a roster \
+                 with submission times, or use `correct`"
             }
             Self::OtherOnPlatform => {
-                "the platform has another grade, which does not count here; to count it, use `correct` or [[final.excused]]"
+                "the platform shows a different grade, which the final mark ignores; to count it, use `correct` \
+                 or [[final.excused]]"
             }
-            Self::UnknownIds => "results whose id matches no student, so they do not count",
+            Self::UnknownIds => "these results do not count, because their id matches no student",
             Self::Missing => "missing work that counts as 0",
-            Self::BelowMinimum => "below `at-least`, so they get the lowest letter",
-            Self::Left => {
-                "not on the last roster, so left out; if one is in the course, give today's list with --roster"
+            Self::BelowMinimum => {
+                "these students are below a group's `at-least`, so they get the lowest letter"
             }
-            Self::NotInScheme => "graded, but in no group of the scheme",
+            Self::Left => {
+                "these students are not on the last roster, so they were left out; if any is still enrolled, \
+                 pass a current roster with --roster"
+            }
+            Self::NotInScheme => {
+                "these exercises are graded, but do not count because they are in no group of the scheme"
+            }
         }
     }
 }

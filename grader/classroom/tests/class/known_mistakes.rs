@@ -65,7 +65,7 @@ pub fn named_and_counted() {
         place(&format!("{HALF}</strong> (2 students)"))
             < place(&format!("{ALL}</strong> (1 student)"))
     );
-    place("in 3 of 5 hand-ins");
+    place("in 3 of 5 submissions");
     assert!(!page(root, &course.with_diagnosis(false)).contains(HALF));
 
     // Stored symptoms do not outlive their mutant, and a mutant that does not compile costs no point.

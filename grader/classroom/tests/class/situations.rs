@@ -84,7 +84,7 @@ fn absent() {
     let graded = class.grade(&[LIST]);
     assert!(graded.feedback["Ada Example"].contains("the demonstration failed"));
     assert!(
-        !graded.summary.contains("handed in nothing"),
+        !graded.summary.contains("submitted nothing"),
         "{}",
         graded.summary
     );

@@ -169,7 +169,7 @@ fn the_page_works_with_a_screen_reader() {
     let spoken = browser.spoken();
     for part in [
         "image: Distribution of points",
-        "cell: not handed in",
+        "cell: not submitted",
         "cell: not passed ",
         " late ",
     ] {

@@ -58,7 +58,7 @@ fn a_column_that_was_sorted_alone_is_a_question_for_each_student() {
             panic!("{found:?}, expected a question");
         };
         assert!(
-            why.contains("correct the list, or add --trust-roster"),
+            why.contains("correct the roster, or add --trust-roster"),
             "{why}"
         );
     }

@@ -14,7 +14,7 @@ pub enum RulesFault {
         fault: std::io::Error,
     },
     /// It is not TOML, or says what nobody understands.
-    #[error("{} is not a valid file of rules:\n{}", path.display(), with_short_lines(fault))]
+    #[error("{} is not a valid rules file:\n{}", path.display(), with_short_lines(fault))]
     NotUnderstood {
         /// The file.
         path: PathBuf,

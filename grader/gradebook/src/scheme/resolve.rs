@@ -153,7 +153,7 @@ impl Scheme {
         let regular_count = regular.clone().count();
         if regular_count == 0 {
             return Err(
-                "all groups have `bonus = true`; add one that the bonus comes on top of".to_owned(),
+                "all groups have `bonus = true`; add at least one regular group".to_owned(),
             );
         }
         let weights = regular.filter_map(|group| group.weight.clone());
@@ -161,12 +161,12 @@ impl Scheme {
         match count {
             0 => Ok(()),
             _ if count < regular_count => Err(
-                "only some groups have a `weight`; give one to each, or to none for equal weights"
+                "only some groups have a `weight`; give every group a weight, or remove all weights to weight the groups equally"
                     .to_owned(),
             ),
             _ if sum != Exact::hundred() => Err(format!(
                 "the weights of the groups add up to {sum}, but they are percentages and must add up to 100; \
-                 a group that comes on top needs `bonus = true`"
+                 mark an extra-credit group with `bonus = true`"
             )),
             _ => Ok(()),
         }
@@ -197,7 +197,7 @@ impl Scheme {
         };
         if written.bonus && written.weight.as_ref().is_none_or(Exact::is_zero) {
             return Err(fault(
-                "is a bonus without a `weight`; write how many per cent it can add to the mark"
+                "is a bonus without a `weight`; set `weight` to the percentage that it can add to the mark"
                     .to_owned(),
             ));
         }
@@ -209,13 +209,14 @@ impl Scheme {
             }
             Some(_) if self.letters.is_empty() => {
                 return Err(fault(
-                    "has `at-least`, which gives the lowest letter; add `letters` to [final]"
+                    "has `at-least`, which gives students below it the lowest letter, but no letters are \
+                     defined; add `letters` to [final]"
                         .to_owned(),
                 ));
             }
             Some(least) if *least > Exact::hundred() => {
                 return Err(fault(format!(
-                    "has `at-least = {least}`; write a percentage, 100 at most"
+                    "has `at-least = {least}`; write a percentage of at most 100"
                 )));
             }
             _ => {}
@@ -309,10 +310,10 @@ impl Weighting<'_> {
                     "has the name of an exercise; rename it"
                 }
                 name if !names.contains(name) => {
-                    "is in no group, so it would not count; add it to the `items` of one"
+                    "is in no group, so it would not count; add it to the `items` of a group"
                 }
                 _ if column.maximum.is_zero() => {
-                    "has the `maximum` 0; write what full marks are worth"
+                    "has `maximum = 0`; set it to the number of points for full marks"
                 }
                 _ => continue,
             };

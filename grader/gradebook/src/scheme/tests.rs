@@ -225,7 +225,7 @@ fn a_scheme_that_cannot_hold_is_refused_with_the_cause() {
         (
             "columns.exam.maximum = 0",
             &["items = ['exam']"],
-            "`maximum` 0",
+            "`maximum = 0`",
         ),
         ("", &["plan = 'shrot'"], "the nearest name is `short`"),
         ("", &["plan = 'short'", one], "`a` is in the groups twice"),
@@ -310,7 +310,7 @@ fn the_example_in_the_manual_holds_for_the_course_and_each_plan_has_weights() {
     assert_eq!(plan("core"), plan("14-weeks"));
     for (page, expected) in [
         (
-            include_str!("../../../../docs/final-marks.md"),
+            include_str!("../../../../docs/reference/final-marks.md"),
             &["raft-core 2", "gossip-mesh 1.5"][..],
         ),
         (

@@ -38,8 +38,7 @@ pub enum DownloadFault {
     },
     /// The path is one student's work.
     #[error(
-        "{} is a single hand-in, with {found} in it; give the folder or zip that holds those of the \
-         whole class",
+        "{} is a single submission, with {found} in it; pass the folder or zip that holds the submissions of the whole class",
         path.display()
     )]
     OneHandIn {
@@ -50,8 +49,8 @@ pub enum DownloadFault {
     },
     /// Nothing in it is a hand-in.
     #[error(
-        "there are no hand-ins in {}: {found}; give the zip with all hand-ins as the learning platform \
-         offers it, or a folder with one folder, archive or .rs file for each student",
+        "there are no submissions in {}: {found}; pass the zip of all submissions as you downloaded it from the \
+         learning platform, or a folder with one folder, archive or .rs file for each student",
         path.display()
     )]
     NoHandIns {
@@ -75,8 +74,7 @@ pub enum DownloadFault {
     },
     /// One hand-in cannot be unpacked.
     #[error(
-        "{file} of `{label}` cannot be unpacked ({cause}); download the hand-ins again, or this one \
-         alone"
+        "{file} of `{label}` cannot be unpacked ({cause}); download this submission again, or the whole class"
     )]
     HandInDamaged {
         /// The hand-in.
@@ -87,7 +85,9 @@ pub enum DownloadFault {
         cause: io::Error,
     },
     /// One hand-in is far larger than source code.
-    #[error("`{label}` holds more than {limit}, far more than an exercise; it was not unpacked")]
+    #[error(
+        "`{label}` holds more than {limit}, which is far more than an exercise needs, so it was not unpacked"
+    )]
     HandInTooLarge {
         /// The hand-in.
         label: String,

@@ -42,8 +42,9 @@ pub(super) fn gather(
         let claim = match platform {
             Platform::Checkouts | Platform::Plain => by_name(platform, item, options),
             _ if form::is_team(platform, item) => Ok(team(item)),
-            _ => form::read(platform, item, &options.time_zone)
-                .ok_or_else(|| format!("is not named as {platform} names hand-ins")),
+            _ => form::read(platform, item, &options.time_zone).ok_or_else(|| {
+                format!("does not have the kind of name that {platform} gives to submissions")
+            }),
         };
         let claim = match claim {
             Ok(claim) => claim,
@@ -175,8 +176,8 @@ fn read_metadata(
         Ok(known) => known,
         Err(Fault::Above(limit)) => {
             let text = format!(
-                "its {METADATA} has more than {limit}; remove that file, and give the assignment's grades from \
-                 Gradescope with --roster"
+                "its {METADATA} has more than {limit}; remove that file, download the assignment's grades from \
+                 Gradescope, and pass them with --roster"
             );
             return Err(io::Error::new(io::ErrorKind::FileTooLarge, text));
         }

@@ -36,7 +36,7 @@ pub(super) fn read(name: &str) -> Option<Claim> {
     claim.key = owner.to_owned();
     claim.own_name = own_name.strip_prefix('_').unwrap_or(own_name).to_owned();
     claim.no_source = match plugin {
-        _ if is_feedback => Some("is feedback, not a hand-in"),
+        _ if is_feedback => Some("is feedback, not a submission"),
         "onlinetext" => Some("was typed into Moodle's text field and is not a source file"),
         "comments" => Some("holds comments, not source files"),
         _ => None,

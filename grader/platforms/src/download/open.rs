@@ -36,7 +36,7 @@ pub(super) fn open(path: &Path, options: &Options) -> Result<Download, DownloadF
         let beside = around.1.items.iter().filter(|item| item.name != below);
         aside.extend(beside.map(|item| LeftAside {
             path: item.name.clone(),
-            why: "lies beside the folder with the hand-ins".to_owned(),
+            why: "is outside the folder with the submissions".to_owned(),
         }));
     }
     let (folder, inside) = &levels[level];
@@ -54,7 +54,7 @@ pub(super) fn open(path: &Path, options: &Options) -> Result<Download, DownloadF
                 || "it is empty".to_owned(),
                 |first| match aside.len() {
                     1 => first.to_string(),
-                    more => format!("{first}, and {} more were left aside", more - 1),
+                    more => format!("{first}, and {} more were skipped", more - 1),
                 },
             ),
         });
@@ -103,10 +103,9 @@ fn no_zip(begin: &[u8]) -> Option<&'static str> {
         [b'P', b'K', ..] => None,
         [] => Some("empty (0 bytes); download it again"),
         _ if text.starts_with("<!doctype") || text.starts_with("<html") => Some(
-            "a web page, not a zip, which is what a download without a login saves; download it in \
-             the browser",
+            "a web page, not a zip, which happens when you download without being logged in; download it in the browser",
         ),
-        _ => Some("neither a folder nor a zip; unpack it, and give the folder"),
+        _ => Some("neither a folder nor a zip; unpack it, and pass the folder"),
     }
 }
 

@@ -40,7 +40,7 @@ impl Archive {
         let reader = ZipArchive::new(BufReader::new(File::open(path)?))?;
         if reader.len() > MOST_ENTRIES {
             let text = format!(
-                "it has more than {MOST_ENTRIES} files and folders; unpack it, and give the folder"
+                "it has more than {MOST_ENTRIES} files and folders; unpack it, and pass the folder"
             );
             return Err(io::Error::new(io::ErrorKind::FileTooLarge, text).into());
         }
@@ -90,7 +90,7 @@ impl Archive {
 
 /// The parts of an entry's name, if it stays inside the archive.
 fn parts(name: &str) -> Result<Vec<&str>, &'static str> {
-    const ESCAPES: &str = "has a name that leads out of the download";
+    const ESCAPES: &str = "has a path that leads out of the download";
     if name.starts_with('/') || name.contains('\0') {
         return Err(ESCAPES);
     }
@@ -102,7 +102,7 @@ fn parts(name: &str) -> Result<Vec<&str>, &'static str> {
         return Err(ESCAPES);
     }
     if parts.len() > DEEPEST {
-        return Err("lies in too many folders");
+        return Err("is nested in too many folders");
     }
     Ok(parts)
 }

@@ -21,8 +21,8 @@ pub(super) fn prefix(layout: Layout, feedback: &Feedback) -> Result<String, &'st
             let owner = label.split(SUBMISSION).next().unwrap_or_default();
             let number = owner.rsplit_once('_').filter(|(_, id)| is_number(id));
             number.ok_or(
-                "Moodle takes no feedback files for students without a group, so left out; the grading \
-                 worksheet has their comments",
+                "These students were left out, because Moodle accepts no feedback files for students without a \
+                 group; their comments are in the grading worksheet",
             )?;
             Ok(format!("{}{SUBMISSION}file_/", safe(owner)))
         }
@@ -32,7 +32,8 @@ pub(super) fn prefix(layout: Layout, feedback: &Feedback) -> Result<String, &'st
                 .id(IdKind::MoodleParticipant)
                 .filter(|id| is_number(&id.text));
             let id = id.ok_or(
-                "No participant number, so left out; the grading worksheet has these numbers",
+                "These students were left out, because they have no participant number; pass the grading \
+                 worksheet, which has these numbers, with --roster",
             )?;
             // Moodle takes what stands behind the first `_` for the number.
             let name = safe(&feedback.person.name).replace('_', " ");
@@ -46,7 +47,8 @@ pub(super) fn prefix(layout: Layout, feedback: &Feedback) -> Result<String, &'st
             // An anonymous student has a code in place of the first number.
             let wanted = usize::from(!is_anonymous(label));
             let (last, _) = numbers.take(wanted + 1).nth(wanted).ok_or(
-                "No Canvas file name with the numbers of a user and a file, so left out; attach the feedback in Canvas by hand",
+                "These students were left out, because their file names lack Canvas's user and file numbers; \
+                 attach the feedback in Canvas by hand",
             )?;
             let kept: Vec<&str> = label.split('_').take(last + 1).collect();
             Ok(safe(&kept.join("_")) + "_")
@@ -54,7 +56,8 @@ pub(super) fn prefix(layout: Layout, feedback: &Feedback) -> Result<String, &'st
         Layout::Ilias => {
             let folder = label.rsplit('/').next().unwrap_or_default();
             let id = folder.rsplit_once('_').filter(|(_, id)| is_number(id));
-            id.ok_or("No ILIAS folder whose name ends in a user's number, so left out; attach the feedback in ILIAS by hand")?;
+            id.ok_or("These students were left out, because their folder names do not end in an ILIAS user \
+                      number; attach the feedback in ILIAS by hand")?;
             Ok(format!("multi_feedback/{}/", safe(folder)))
         }
         Layout::Plain => Ok(safe(label) + "/"),

@@ -117,10 +117,10 @@ impl Writer {
         let advice = match self.layout {
             _ if self.taken.is_empty() => None,
             Layout::Moodle => Some(
-                "Upload the grading worksheet first and this second: Moodle skips the grades otherwise",
+                "Upload the grading worksheet first and this feedback second, or Moodle will skip the grades",
             ),
             Layout::Canvas => Some(
-                "Canvas shows each file under the name of the one that was handed in, such as lib.rs",
+                "Canvas shows each feedback file under the name of the submitted file, such as lib.rs",
             ),
             Layout::Ilias | Layout::Plain => None,
         };

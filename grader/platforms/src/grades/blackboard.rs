@@ -43,7 +43,7 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
     let Some(username) = table.column(&USERNAME).filter(|&username| username < first) else {
         let missing = "it has no column \"Username\" before the assignments".to_owned();
         return Err(FillFault::NotThis {
-            expected: "a Grade Center file of Blackboard's",
+            expected: "a Blackboard Grade Center file",
             missing,
         });
     };
@@ -82,7 +82,7 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
             .filter(|(_, person)| !is_preview_user(&person.ids))
             .collect(),
         maximum: scale.split([' ', ']']).find_map(parse_number),
-        above: "More than the total points, which Blackboard takes as extra credit",
+        above: "These students have more than the total points, which Blackboard treats as extra credit",
         refusal: |_| None,
     })
 }

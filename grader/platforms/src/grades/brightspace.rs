@@ -78,7 +78,7 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
         maximum: maximum
             .and_then(|rest| rest.split([' ', '>']).next())
             .and_then(parse_number),
-        above: "More than the maximum, to which Brightspace cuts them unless the item \"can exceed\" it",
+        above: "These grades are above the maximum, and Brightspace will cap them unless the item is set to \"can exceed\"",
         refusal: |_| None,
     })
 }

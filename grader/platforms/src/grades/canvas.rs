@@ -60,7 +60,7 @@ fn assignment((at, header): (usize, &String)) -> Option<Column<'_>> {
 pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry, FillFault> {
     let Some(section) = section(table.headers()).filter(|_| is_header(table.headers())) else {
         let missing =
-            "its header does not begin with \"Student\" and \"ID\" and name a \"Section\"";
+            "its header must begin with \"Student\" and \"ID\", and have a column \"Section\"";
         return Err(FillFault::NotThis {
             expected: "a gradebook that Canvas exported",
             missing: missing.to_owned(),
@@ -103,11 +103,14 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
         verbatim: ids.iter().filter_map(|id| table.column(&[id])).collect(),
         students,
         maximum: parse_number(&possible),
-        above: "More than the points possible, which Canvas takes as extra credit",
+        above: "These students have more than the points possible, which Canvas treats as extra credit",
         refusal: |there| match there {
-            "N/A" => Some("Without this assignment in Canvas (N/A), so their grades were left out"),
+            "N/A" => Some(
+                "These students do not have this assignment in Canvas (N/A), so their grades were left out",
+            ),
             _ if there.eq_ignore_ascii_case("EX") => Some(
-                "Excused in Canvas (EX), so their grades were left out; enter them in Canvas if they should count",
+                "These students are excused in Canvas (EX), so their grades were left out; enter the grades in \
+                 Canvas if they should count",
             ),
             _ => None,
         },

@@ -6,8 +6,8 @@ use crate::note::{Causes, Note, called};
 use crate::person::Person;
 use crate::table::Table;
 
-const VERBATIM_FORMULAS: &str = "A spreadsheet would run these cells as formulas, but the platform matches them as they \
-                                 are; upload the file without opening it in a spreadsheet";
+const VERBATIM_FORMULAS: &str = "A spreadsheet would run these cells as formulas, but the platform needs them \
+    unchanged; upload the file without opening it in a spreadsheet";
 
 /// Where the points go, and what the platform makes of them.
 pub(super) struct Entry {
@@ -47,7 +47,7 @@ impl Entry {
             let mut tell = |cause| causes.add(cause, called(&people[at]));
             let there = table.cell(rows[at], self.column).trim();
             if !points.is_finite() {
-                tell("Grades that are not numbers, so left out");
+                tell("These grades are not numbers, so they were left out");
                 continue;
             }
             if let Some(refusal) = (self.refusal)(there) {
@@ -66,7 +66,7 @@ impl Entry {
         if grades.iter().any(|grade| grade.comment.is_some()) {
             let platform = self.platform;
             notes.push(Note::on_file(format!(
-                "The gradebook of {platform} takes no comments: give the feedback files back"
+                "The gradebook of {platform} cannot import comments, so give the students their feedback files instead"
             )));
         }
         table.drop_titles();

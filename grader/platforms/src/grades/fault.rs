@@ -43,8 +43,8 @@ pub enum FillFault {
     },
     /// No grades at all.
     #[error(
-        "this assignment has the grade type \"None\", so Moodle takes no grades for it: set \"Grade type: Point\" \
-         there, then download the worksheet again"
+        "this assignment has the grade type \"None\", so Moodle accepts no grades for it: set \"Grade type: \
+         Point\" in Moodle, then download the worksheet again"
     )]
     NoGrades,
     /// The platform would create an assignment, or there is nothing to fill.
@@ -66,7 +66,7 @@ pub enum FillFault {
     },
     /// The platform does not take grades for it.
     #[error(
-        "{assignment} is read-only in this gradebook: the platform takes no grades for it from a file"
+        "{assignment} is read-only in this gradebook, so the platform will not import grades for it"
     )]
     ReadOnly {
         /// The column.

@@ -100,12 +100,14 @@ impl<'p> Rows<'p> {
         let file = self.file;
         Note::add(
             notes,
-            format!("Several grades for one row of {file}, so none was filled in; keep one"),
+            format!(
+                "Several grades match the same row of {file}, so none was filled in; keep only one of them"
+            ),
             twice,
         );
         Note::add(
             notes,
-            format!("In {file} but without a grade; their rows are unchanged"),
+            format!("These students are in {file} but have no grade, so their rows are unchanged"),
             left,
         );
         let pairs = taken.into_iter().filter(|(_, grades)| grades.len() == 1);
@@ -116,15 +118,20 @@ impl<'p> Rows<'p> {
 impl Unmatched {
     pub(crate) fn tell(self, file: &str, notes: &mut Vec<Note>) {
         let mut add = |text, people| Note::add(notes, text, people);
-        add(format!("Not in {file}, so left out"), self.missing);
         add(
-            format!("Several rows of {file} match, so left out; fill them in by hand"),
+            format!("These students are not in {file}, so they were left out"),
+            self.missing,
+        );
+        add(
+            format!(
+                "These students match several rows of {file}, so they were left out; fill in their grades by hand"
+            ),
             self.unclear,
         );
         add(
             format!(
-                "Their number belongs to another student in {file}, so left out; is it from another assignment, or a \
-                 group's?"
+                "These students were left out, because their number belongs to another student in {file}; check \
+                 whether the number is from another assignment or belongs to a group"
             ),
             self.strangers,
         );

@@ -15,24 +15,25 @@ use crate::table::{Table, is_formula};
 
 const FILE: &str = "the worksheet";
 
-const NO_GRADE: &str = "Grades that are negative or not numbers, so left out";
-const ABOVE: &str = "Above the maximum grade, so Moodle will skip them without a message; raise the maximum there or \
-                     lower the grades";
-const ZERO: &str = "0 points, which some versions of Moodle take for \"no change\"; check after the upload that they \
-                    are there";
-const LOCKED: &str = "Locked in Moodle's gradebook, so it will skip them; unlock them first";
-pub(super) const STALE: &str = "Graded before, on dates that Moodle's import cannot read; when you upload, tick \"Allow updating \
-                     records that have been modified more recently in Moodle than in the spreadsheet\", or it will skip \
-                     them";
-const BY_HAND: &str = "Graded by hand in Moodle, so left as they are; to replace such a grade, empty \
-                       its cell in the worksheet, and to keep it in every file, enter it with `correct`";
-const REPLACED: &str = "Had another grade in Moodle, which is replaced";
-const OLD_WORKSHEET: &str = "If grades of an earlier run were uploaded since this worksheet was downloaded, download it again \
-                             and repeat the command: Moodle skips the grades otherwise. If you tick \"Allow updating records \
-                             that have been modified more recently in Moodle than in the spreadsheet\" instead, it takes them, \
-                             and empties the comments of students who have none here";
-const NO_COMMENTS: &str = "Comments for which the worksheet has no column; switch on \"Feedback comments\" in the \
-                           assignment's settings and download it again, or upload the feedback files";
+const NO_GRADE: &str = "These grades are negative or not numbers, so they were left out";
+const ABOVE: &str = "These grades are above the maximum, so Moodle will skip them without a message; raise the maximum in Moodle \
+     or lower the grades";
+const ZERO: &str = "These students have 0 points, which some versions of Moodle treat as \"no change\"; after the upload, check \
+     that Moodle shows the zeros";
+const LOCKED: &str =
+    "These grades are locked in Moodle's gradebook, so Moodle will skip them; unlock them first";
+pub(super) const STALE: &str = "These students were graded before, on dates that Moodle's import cannot read; when you \
+    upload, tick \"Allow updating records that have been modified more recently in Moodle than in the spreadsheet\", or \
+    Moodle will skip them";
+const BY_HAND: &str = "These students were graded by hand in Moodle, so their grades are unchanged; to replace such a grade, empty \
+     its cell in the worksheet, and to keep it in every file, enter it with `correct`";
+const REPLACED: &str = "These students had another grade in Moodle, which the upload will replace";
+const OLD_WORKSHEET: &str = "If you have uploaded grades since you downloaded this worksheet, download it again and \
+    repeat the command, or Moodle will skip the grades. If you tick \"Allow updating records that have been modified \
+    more recently in Moodle than in the spreadsheet\" instead, Moodle accepts the grades, but erases the comment of \
+    every student who has none in this file";
+const NO_COMMENTS: &str = "The worksheet has no column for the comments of these students; switch on \"Feedback comments\" in the \
+     assignment's settings and download the worksheet again, or upload the feedback files";
 const BACKSLASH: &str =
     "A backslash before a quote makes Moodle's import fail, so a space was added after it";
 
@@ -141,7 +142,7 @@ fn guard_formulas(table: &mut Table, columns: &Columns) {
 fn put_right(table: &mut Table, notes: &mut Vec<Note>) -> Result<(), FillFault> {
     if table.drop_titles() {
         notes.push(Note::on_file(
-            "What stood above the header was left out, since Moodle would refuse the file",
+            "The lines above the header were left out, because Moodle would otherwise refuse the file",
         ));
     }
     let short = table.fill_up().map_err(|line| FillFault::WideRow {
@@ -155,7 +156,7 @@ fn put_right(table: &mut Table, notes: &mut Vec<Note>) -> Result<(), FillFault> 
             .collect::<Vec<_>>()
             .join(", ");
         notes.push(Note::on_file(format!(
-            "Rows with too few cells were filled up with empty ones: line {lines}"
+            "Rows with too few cells were padded with empty cells: line {lines}"
         )));
     }
     table.make_utf8();

@@ -169,8 +169,8 @@ pub fn update_timed(
     let mut filled = form.fill(&to_fill)?;
     if filled.notes.iter().any(|note| note.text == moodle::STALE) {
         filled.notes.push(Note::on_file(
-            "With that tick, the upload replaces all that was entered since the download, and the formatting of your \
-             comments; a worksheet that is downloaded in English needs no tick",
+            "If you tick that box, the upload replaces everything that was entered since the download, and your \
+             comments lose their formatting; you do not need the box if you download the worksheet in English",
         ));
     }
     if is_repeated {
@@ -253,61 +253,66 @@ fn explain(remark: Remark, platform: &str) -> String {
     let all = "or `--overwrite-all` if you have entered nothing by hand";
     match remark {
         Remark::Outdated => format!(
-            "Changed in {platform} after this file was downloaded, so left out; download it again and repeat the command"
+            "These students were left out, because their rows changed in {platform} after this file was \
+             downloaded; download it again and repeat the command"
         ),
         Remark::ForeignGrade => format!(
-            "Graded by hand in {platform}, or without a record in the gradebook, so left as they are; to replace one, \
-             {flag}, {all}"
+            "These grades were left as they are, because they were entered by hand in {platform} or the \
+             gradebook has no record of them; to replace one, {flag}, {all}"
         ),
         Remark::MissingScore => format!(
-            "{platform} still has the score for missing work, so the grade replaces it; if you meant that score, enter it \
-             with `correct` and repeat the command before you upload"
+            "{platform} still has the score for missing work, which the new grade will replace; to keep that \
+             score, enter it with `correct` and repeat the command before you upload"
         ),
         Remark::DoubtfulZero => format!(
-            "Check these zeros, which are left as they are: {platform}'s missing or late policy may have entered them, \
-             although the students have earned points; to replace one, {flag}"
+            "Check these zeros, which were left as they are: {platform}'s missing or late policy may have \
+             entered them, although the students have earned points; to replace one, {flag}"
         ),
         Remark::Lowered => format!(
-            "Late, and lower in {platform}, by its late policy or by hand, so left as they are; to upload a new grade, \
-             from which the policy deducts again, {flag}"
+            "These grades for late work were lowered in {platform}, by its late policy or by hand, so they were \
+             left as they are; to upload a new grade, which the policy will lower again, {flag}"
         ),
         Remark::PenalizedTwice => format!(
-            "Lateness seems to have cost twice: class.toml has deducted points, and {platform} shows fewer still; turn off \
-             {platform}'s late policy or remove [late] from class.toml, and {flag}"
+            "These students seem to have been penalized twice for late work: class.toml has deducted points, and \
+             {platform} shows even fewer; turn off {platform}'s late policy or remove [late] from class.toml, \
+             and {flag}"
         ),
         Remark::MayBePenalizedTwice => format!(
-            "class.toml has deducted points for lateness, and {platform}'s late policy would deduct them again; before you \
-             upload, check that it is off (the gradebook's settings, Late Policies)"
+            "class.toml has deducted points for lateness, and {platform}'s late policy would deduct them again; \
+             before you upload, check that the policy is off (under Late Policies in the gradebook's settings)"
         ),
         Remark::Superseded => format!(
-            "{platform} has an earlier grade, so left as they are: it was set back by hand, or the last file was not \
-             uploaded; to replace it, {flag}"
+            "{platform} has an earlier grade for these students, which was left as it is: either it was restored \
+             by hand, or the last file was not uploaded; to replace it, {flag}"
         ),
         Remark::RemovedGrade => {
             format!(
-                "Grades that were removed in {platform}, so left empty; to fill one in again, {flag}"
+                "These grades were removed in {platform}, so they were left empty; to fill one in again, {flag}"
             )
         }
         Remark::ForeignComment => {
             format!(
-                "Comments that were edited in {platform}, so left as they are; to replace one, {flag}"
+                "These students' comments were edited in {platform}, so they were left as they are; to replace one, {flag}"
             )
         }
         Remark::UnrecordedComment => format!(
-            "Comments without a record in the gradebook, so left as they are: you wrote them in {platform}, or an earlier \
-             version of this program did; to replace one, {flag}, {all}"
+            "The gradebook has no record of these students' comments, so they were left as they are: either you \
+             wrote them in {platform}, or an earlier version of Splitbrain did; to replace one, {flag}, {all}"
         ),
         Remark::FlattenedComment => format!(
-            "New grades beside comments that were edited in {platform}; the upload keeps their text, but not their \
-             formatting, links or images"
+            "These students get a new grade, and their comments were edited in {platform}; the upload keeps the \
+             text of the comments, but not their formatting, links or images"
         ),
-        Remark::Overwritten => format!("What was entered in {platform} is replaced, as you asked"),
+        Remark::Overwritten => format!(
+            "As you asked, the upload will replace what was entered in {platform} for these students"
+        ),
         Remark::Withdrawn => format!(
             "{platform} still has a grade that was withdrawn, which this upload cannot remove; remove it and its feedback \
              files in {platform}"
         ),
         Remark::Reopened => format!(
-            "Reopened attempts that are not submitted yet, so left empty; to give one the earlier grade, {flag}"
+            "These students have a reopened attempt that is not submitted yet, so their grades were left empty; \
+             to fill in the earlier grade, {flag}"
         ),
     }
 }
@@ -316,13 +321,13 @@ fn explain(remark: Remark, platform: &str) -> String {
 fn repeated(platform: &str, is_worksheet: bool) -> String {
     let consequence = match is_worksheet {
         true => {
-            "Moodle skips the grades otherwise. Do not tick \"Allow updating records that have been modified more \
-             recently\": the upload would replace all grades and comments that were entered since"
+            "Moodle will skip the grades. Do not tick \"Allow updating records that have been modified more \
+             recently\": the upload would replace all grades and comments that were entered since the download"
         }
-        false => "the upload would replace all grades that were entered since",
+        false => "the upload would replace all grades that were entered since the download",
     };
     format!(
-        "An earlier run has filled in this download too. If you have uploaded its file or graded in {platform} since, \
-         download again and repeat the command: {consequence}"
+        "An earlier run has already filled in this download. If you have uploaded that run's file or graded in \
+         {platform} since then, download again and repeat the command, or {consequence}"
     )
 }

@@ -81,7 +81,7 @@ pub fn attribute(download: Download, roster: Option<&Roster>) -> Attribution {
 fn without_roster(hand_in: &HandIn) -> Result<(), String> {
     match (&*hand_in.members, &hand_in.group) {
         ([], Some(group)) => Err(format!(
-            "the members of the group `{group}` are unknown; give a roster that lists them"
+            "the members of the group `{group}` are unknown; pass a roster that lists them"
         )),
         ([], None) => Err("the download does not name the student".to_owned()),
         _ => Ok(()),
@@ -158,8 +158,7 @@ fn settle_repeated(attribution: &mut Attribution) {
                 .map(|&(at, _)| format!("`{}`", hand_ins[at].label))
                 .collect();
             let why = format!(
-                "{name} handed in {} times ({}), and it is unknown which hand-in is the latest: keep one of \
-                 them",
+                "{name} submitted {} times ({}), and it is unknown which submission is the latest; keep only one of them",
                 places.len(),
                 labels.join(", ")
             );

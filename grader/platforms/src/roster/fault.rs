@@ -39,7 +39,7 @@ pub enum RosterFault {
         first: String,
     },
     /// A header without rows.
-    #[error("the list names no student: no row below the header has an id")]
+    #[error("the roster names no student: no row below the header has an id")]
     Nobody,
     /// Two rows have one id.
     #[error(
@@ -62,8 +62,8 @@ pub enum RosterFault {
     },
     /// A spreadsheet has rounded a number.
     #[error(
-        "line {line}: `{value}` was a longer number, of which a spreadsheet has kept only the first digits; \
-         take the original file, or format the column `{column}` as text and save it again"
+        "line {line}: `{value}` was a longer number, but a spreadsheet has kept only its first digits; use the \
+         original file, or format the column `{column}` as text and save it again"
     )]
     Rounded {
         /// The line.

@@ -304,8 +304,7 @@ impl<'a> Lookup<'a> {
             if let Some(same) = named.find(|enrolled| plain(&enrolled.person.name) == same) {
                 let name = &same.person.name;
                 return format!(
-                    "{why}; if the hand-in is from {name}, enter its folder's name in a column `folder` of \
-                     the roster"
+                    "{why}; if the submission is from {name}, enter its folder's name in a column `folder` of the roster"
                 );
             }
             return why;

@@ -75,7 +75,7 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterFault
         if let Some(first) = known(&enrolled, &mut seen, &roster, &lines, row.line())? {
             if let Some(said) = later(&mut roster.people[first], &enrolled) {
                 roster.repeated.push(format!(
-                    "{} stands in lines {} and {} with two times: {said} counts",
+                    "{} appears in lines {} and {} with different submission times; the later one, {said}, counts",
                     enrolled.person.name,
                     lines[first],
                     row.line()

@@ -101,7 +101,7 @@ impl ScoreTable {
             }
             if (headers.len()..row.width()).any(|at| !row[at].trim().is_empty()) {
                 return Err(scores.fault(format!(
-                    "line {} has more cells than the header; if a number in it has a decimal comma, write a point",
+                    "line {} has more cells than the header; if a number in it has a decimal comma, use a decimal point instead",
                     row.line()
                 )));
             }

@@ -38,7 +38,7 @@ pub enum TableFault {
     Workbook,
     /// HTML, which a browser saves when the platform asks for a login.
     #[error(
-        "is a web page, not a table: the platform may have wanted a login; download the file again"
+        "is a web page, not a table: you may not have been logged in to the platform; download the file again"
     )]
     WebPage,
     /// Anything else that is not text.

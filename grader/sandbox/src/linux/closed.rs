@@ -68,7 +68,7 @@ pub(crate) fn prove() -> Result<(), Trouble> {
     found.map_or(Ok(()), Err)
 }
 
-const STEP: &str = "checking that `contained` closes files and sockets";
+const STEP: &str = "checking that `contained` blocks access to files and sockets";
 
 enum Door {
     Read(&'static str),

@@ -245,12 +245,16 @@ impl Engine {
         let bound = CROWD_MAX + 2 * self.nodes * self.nodes;
         if self.crowd.steps > bound {
             let who = node.unwrap_or(0);
-            let message = format!("{bound} steps at one instant, the last at node {who}");
-            return Err(Broken::stall("time moves on", message));
+            let message =
+                format!("{bound} steps ran without any time passing, the last at node {who}");
+            return Err(Broken::stall("simulated time must keep advancing", message));
         }
         if pending as u64 > bound {
             let message = format!("over {bound} messages and timers are pending at once");
-            return Err(Broken::stall("messages do not breed", message));
+            return Err(Broken::stall(
+                "messages must not multiply without bound",
+                message,
+            ));
         }
         Ok(())
     }

@@ -105,7 +105,7 @@ pub fn try_every_state<S: Clone + Hash>(
     try_every_state_with_labels(start, most, visit).map_err(|mut way| {
         if !way.is_repeatable {
             way.steps
-                .push("(what follows went another way the second time)".to_owned());
+                .push("(from here on, a second run behaved differently)".to_owned());
         }
         way
     })

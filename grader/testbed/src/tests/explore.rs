@@ -233,7 +233,10 @@ fn a_bug_that_needs_one_loss_is_shrunk_to_that_very_loss() {
         "{report}"
     );
     assert!(report.contains("broken: added once each\n"), "{report}");
-    assert!(report.contains("faults that it takes (1 of "), "{report}");
+    assert!(
+        report.contains("faults that this failure needs (1 of "),
+        "{report}"
+    );
     assert!(failure.size_before > 1 && failure.reruns > 1);
 }
 
@@ -280,7 +283,11 @@ fn a_bug_that_needs_no_fault_at_all_says_so() {
         })
         .expect_err("they do not");
     assert!(failure.faults.is_empty());
-    assert!(failure.to_string().contains("no fault is needed for it\n"));
+    assert!(
+        failure
+            .to_string()
+            .contains("no fault is needed to cause this failure\n")
+    );
 }
 
 #[test]

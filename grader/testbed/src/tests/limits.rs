@@ -46,11 +46,11 @@ fn a_process_that_spins_is_stopped() {
     let cluster = Cluster::new(2, |_: Boot<()>| Spinner);
     let outcome = cluster.run_unshrunk(1, |w| w.run_for(ms(10)));
     let broken = outcome.expect("it spins");
-    assert_eq!(broken.rule(), "time moves on");
+    assert_eq!(broken.rule(), "simulated time must keep advancing");
     assert!(
         broken
             .message()
-            .starts_with("200008 steps at one instant, the last at node ")
+            .starts_with("200008 steps ran without any time passing, the last at node ")
     );
 }
 
@@ -58,7 +58,10 @@ fn a_process_that_spins_is_stopped() {
 fn messages_that_breed_are_stopped() {
     let cluster = Cluster::new(2, |_: Boot<()>| Breeder);
     let outcome = cluster.run_unshrunk(1, |w| w.run_for(ms(10_000)));
-    assert_eq!(outcome.expect("they breed").rule(), "messages do not breed");
+    assert_eq!(
+        outcome.expect("they breed").rule(),
+        "messages must not multiply without bound"
+    );
 }
 
 #[test]

@@ -96,7 +96,7 @@ fn run_until_fails_when_time_is_over() {
         w.run_until("pigs fly", ms(20), |_| false)
     });
     assert_eq!(failure.rule, "pigs fly");
-    assert_eq!(failure.message, "not within 20.000 ms");
+    assert_eq!(failure.message, "this did not happen within 20.000 ms");
 }
 
 #[test]

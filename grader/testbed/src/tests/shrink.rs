@@ -230,7 +230,7 @@ fn every_kind_of_fault_has_words() {
     let when = " from 1.000 ms to 2.000 ms (planned fault 3)";
     assert_eq!(
         words(FaultKind::Pause(2)),
-        format!("node 2 stands still{when}")
+        format!("node 2 is paused{when}")
     );
     assert_eq!(
         words(FaultKind::Cut(1, 2)),
@@ -258,7 +258,7 @@ fn every_kind_of_fault_has_words() {
     };
     assert_eq!(
         copied.to_string(),
-        "Ack from 1 to 2 arrives twice, the copy late by 4.000 ms (the first such)"
+        "Ack from 1 to 2 arrives twice, the copy late by 4.000 ms (the first such message)"
     );
     let late = Fault::Delayed {
         from,

@@ -188,7 +188,7 @@ fn a_system_that_goes_another_way_the_second_time_is_found_out() {
     let way = try_every_state(0, 10, fickle).expect_err("there are four");
     assert_eq!(
         way.steps,
-        ["(what follows went another way the second time)"]
+        ["(from here on, a second run behaved differently)"]
     );
 }
 

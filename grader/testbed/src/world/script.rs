@@ -43,7 +43,7 @@ impl<P: Process> World<P> {
                 Ok(value)
             }
             None => {
-                let message = format!("not within {}", Millis(within));
+                let message = format!("this did not happen within {}", Millis(within));
                 self.fail(Broken::stall(rule, message))
             }
         }

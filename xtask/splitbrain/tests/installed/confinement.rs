@@ -37,7 +37,7 @@ fn stored_results_need_no_sandbox_but_a_new_hand_in_does() {
         check(&school.run(Allowed, &words), 0, "");
     }
     let incomplete = school.run(Refused, "grade --class hw --results-of 1.db");
-    check(&incomplete, 3, "Name all parts");
+    check(&incomplete, 3, "Name the gradebooks of all shards");
 
     for words in ["--results-of 1.db --results-of 2.db ", ""] {
         let output = school.run(Refused, &format!("grade --class hw {words}--csv all.csv"));
@@ -104,7 +104,7 @@ fn a_part_with_only_badly_named_hand_ins_does_not_stop_the_merge() {
     check(
         &part,
         1,
-        "no folder in the hand-in is named after an exercise",
+        "no folder in the submission is named after an exercise",
     );
     check(
         &school.run(Allowed, "grade --class hw"),

@@ -79,7 +79,7 @@ fn a_mark_stays_open_until_the_students_own_time_is_over() {
         (
             extension("bbo"),
             ["0", "0", ""],
-            "exactly one student (1)\n    bbo",
+            "exactly one student; check their ids (1)\n    bbo",
         ),
     ] {
         school.write("class.toml", &format!("{rules}\n{SCHEME}"));
@@ -138,7 +138,7 @@ fn a_late_hand_in_counts_with_the_penalty_of_canvas() {
     check(
         &marks(&school, ""),
         0,
-        "or `correct` (1)\n    Ada (ada), quorum: 100 of 100",
+        "or use `correct` (1)\n    Ada (ada), quorum: 100 of 100",
     );
 
     check(
@@ -182,7 +182,7 @@ fn a_student_below_a_hurdle_does_not_pass_on_the_platform_and_a_bonus_comes_on_t
     check(
         &output,
         0,
-        "attention\n  below `at-least`, so they get the lowest letter (1)\n    Ada (ada): exam; the platform gets 49\n",
+        "attention\n  these students are below a group's `at-least`, so they get the lowest letter (1)\n    Ada (ada): exam; the platform gets 49\n",
     );
     check(&output, 0, "Import the column `platform mark`");
     let table = school.read("marks.csv");

@@ -122,7 +122,7 @@ fn a_merge_takes_the_overlay_of_its_shards_and_a_shard_knows_who_is_in_the_other
         let words = format!(
             "{class} --overlay ours --shard {part}/2 --gradebook {part}.db --csv {part}.csv --html {part}.html"
         );
-        check(&school.run(Allowed, &words), 0, "handed in nothing (1)");
+        check(&school.run(Allowed, &words), 0, "submitted nothing (1)");
     }
     let table = school.read("1.csv");
     assert!(

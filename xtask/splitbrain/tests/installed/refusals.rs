@@ -44,8 +44,8 @@ fn a_refused_command_leaves_the_gradebook_and_the_marks_as_they_were() {
         (format!("{marks} new.csv --grades canvas.csv --column 55"), "has 20 points"),
         (format!("{marks} new.csv --grades canvas.csv --column 56 --overwrite eve"), "--overwrite: no student"),
         ("grade quorum --class hw --roster new.csv --grades canvas.csv --column 55 --overwrite eve".to_owned(), "--overwrite: no student"),
-        ("grade quorum leases --class hw --roster new.csv --grades canvas.csv --column 55".to_owned(), "takes the grades of one exercise"),
-        ("grade --class hw --roster new.csv".to_owned(), "no hand-in is named after an exercise"),
+        ("grade quorum leases --class hw --roster new.csv --grades canvas.csv --column 55".to_owned(), "can hold the grades of only one exercise"),
+        ("grade --class hw --roster new.csv".to_owned(), "no submission is named after an exercise"),
     ] {
         check(&school.run(Allowed, &command), 2, says);
         assert!(state() == before, "`{command}` has changed a file");
@@ -100,7 +100,7 @@ fn a_file_above_its_limit_is_refused_by_name() {
         check(
             &school.run(Allowed, class),
             2,
-            "class.toml is not a valid file of rules",
+            "class.toml is not a valid rules file",
         );
     }
 }

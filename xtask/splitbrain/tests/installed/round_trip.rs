@@ -32,7 +32,7 @@ fn a_grade_by_hand_is_in_the_worksheet_and_the_feedback_until_it_is_overwritten(
     let output = grade("");
     check(&output, 0, "Ada (0 instead of 20)");
     check(&output, 0, "median 16 of 20");
-    check(&output, 0, "handed in nothing (1)\n    Ed ");
+    check(&output, 0, "submitted nothing (1)\n    Ed ");
     assert!(
         feedback().contains("Your grade: 0 of 20 points: not passed"),
         "{}",

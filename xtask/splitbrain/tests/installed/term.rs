@@ -96,7 +96,7 @@ fn a_term_of_six_weeks_ends_in_the_marks_that_were_computed_separately() {
             check(
                 &output,
                 0,
-                "their records stay (2)\n    Student 13 (004713)\n    Student 15",
+                "their records are kept (2)\n    Student 13 (004713)\n    Student 15",
             );
             check(&marks(), 1, "0 of 28 students have a final mark");
             check(&marks(), 1, "raft: grade it");
@@ -183,7 +183,11 @@ fn a_result_that_is_lacking_or_doubtful_is_never_a_silent_zero() {
         "Bob (bob), exam: lines 4 and 5 of exam.csv have different results",
     );
     check(&output, 1, "Cy (cy), exam: exam.csv has no result");
-    check(&output, 1, "do not count (1)\n    exam.csv, line 6: cyy");
+    check(
+        &output,
+        1,
+        "do not count, because their id matches no student (1)\n    exam.csv, line 6: cyy",
+    );
     assert_eq!(table(), ["50,30", ",not graded yet", ",not graded yet"]);
     check(
         &marks("login,exam\nada,0\nbob,Absent\ncy,EX\n"),
@@ -197,8 +201,11 @@ fn a_result_that_is_lacking_or_doubtful_is_never_a_silent_zero() {
             "login,exam\nada,450\n",
             "line 2: 450 is more than the column's maximum, 60",
         ),
-        ("login,exam\nada,ill\n", "line 2: `ill` is no result"),
-        ("login,exam\nada,-3\n", "line 2: `-3` is no result"),
+        (
+            "login,exam\nada,ill\n",
+            "line 2: `ill` is not a valid result",
+        ),
+        ("login,exam\nada,-3\n", "line 2: `-3` is not a valid result"),
         (
             "login,exam\nada,45,5\nbob,30\ncy,20\n",
             "line 2 has more cells than the header",
@@ -214,7 +221,7 @@ fn a_result_that_is_lacking_or_doubtful_is_never_a_silent_zero() {
         ),
         (
             "login,canvas id,exam\nada,2,45\n",
-            "both Ada (ada) and Bob (bob)",
+            "two students, Ada (ada) and Bob (bob)",
         ),
     ] {
         check(&marks(exam), 2, says);
@@ -260,14 +267,18 @@ fn marks_go_into_canvas_and_what_was_entered_there_is_named() {
     check(
         &marks(""),
         0,
-        "(2)\n    Ada (ada), quorum: 75 of 100 there, 0 here\n    Bob (bob), quorum: excused there",
+        "(2)\n    Ada (ada), quorum: 75 of 100 on the platform, 0 in the gradebook\n    Bob (bob), quorum: excused on the platform",
     );
     check(
         &school.run(Allowed, "correct ada quorum 75 --reason Canvas"),
         0,
         "",
     );
-    check(&marks(""), 0, "(1)\n    Bob (bob), quorum: excused there");
+    check(
+        &marks(""),
+        0,
+        "(1)\n    Bob (bob), quorum: excused on the platform",
+    );
 
     check(
         &marks(" --grades canvas.csv --column 55"),

@@ -187,7 +187,7 @@ fn a_mutant_that_equals_the_reference_is_told() {
     check_misfits(
         "",
         "mod wire {\npub fn read() -> u64 {\n    4 // MUTANT\n}\n}\n",
-        &["nothing differs"],
+        &["the marked line does not differ"],
     );
 }
 

@@ -139,7 +139,7 @@ fn superfluous_markers(reference: &[&CodeToken], mutant: &[Element]) -> Vec<Diff
         if follows(reference, &unmarked) {
             differences.push(Difference {
                 line: element.number(),
-                message: "the marker stands where nothing differs from the reference".to_owned(),
+                message: "the marked line does not differ from the reference".to_owned(),
                 remedy: "remove the marker, or make the change that it announces".to_owned(),
             });
         }
@@ -321,16 +321,20 @@ mod tests {
 
     #[test]
     fn a_marker_without_a_change_is_superfluous() {
-        check("a;\nb;\n", "a; // MUTANT\nb;\n", &[(1, "nothing differs")]);
+        check(
+            "a;\nb;\n",
+            "a; // MUTANT\nb;\n",
+            &[(1, "the marked line does not differ")],
+        );
         check(
             "a;\nb;\n",
             "a;\n// MUTANT: nothing\nb;\n",
-            &[(2, "nothing differs")],
+            &[(2, "the marked line does not differ")],
         );
         check(
             "a;\nb;\n",
             "x; // MUTANT\nb; // MUTANT\n",
-            &[(2, "nothing differs")],
+            &[(2, "the marked line does not differ")],
         );
     }
 

@@ -74,7 +74,7 @@ impl<'a> Matching<'a> {
         for range in &own.nameless {
             if !added.iter().any(|block| encloses(&block.whole, range)) {
                 let message = "an item without a name cannot be matched".to_owned();
-                let remedy = "replace the item that it makes, or the one that it stands in";
+                let remedy = "replace the item that it generates, or the item that contains it";
                 self.misfit(range.start, "item".to_owned(), message, remedy);
             }
         }
@@ -147,8 +147,7 @@ impl<'a> Matching<'a> {
             text[other.header.clone()].trim().to_owned()
         });
         let message = format!("the reference writes `{}`", theirs.unwrap_or_default());
-        let remedy = "take over its header; to change it, remove the impl with `Removes:` and add \
-                      it anew";
+        let remedy = "copy the reference's header; to change it, remove the impl with `Removes:` and add it again";
         self.misfit(block.header.start, block.scope.to_string(), message, remedy);
     }
 

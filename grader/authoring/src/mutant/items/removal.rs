@@ -44,7 +44,7 @@ type Places = Vec<(String, Range<usize>)>;
 fn impls(header: &str, reference: &Outline) -> Result<Places, (String, String)> {
     let item = syn::parse_str::<syn::ItemImpl>(&format!("{header} {{}}")).map_err(|error| {
         (
-            format!("`{header}` is no impl header: {error}"),
+            format!("`{header}` is not an impl header: {error}"),
             "write `impl Drop for Lock`".to_owned(),
         )
     })?;

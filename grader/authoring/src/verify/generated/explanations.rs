@@ -118,8 +118,8 @@ fn check_line(line: &str, handout: &str, open: &mut BTreeSet<&str>) -> Result<Ki
     )?;
     if !open.remove(name) {
         return Err(format!(
-            "{name} does not survive, or has an earlier line; remove this one. If the change is harmless, correct \
-             the test that rejects it"
+            "{name} does not survive, or is already listed above; remove this line. If the change is harmless, \
+             correct the test that rejects it"
         ));
     }
     if kind == Kind::Unspecified {
@@ -188,7 +188,7 @@ mod tests {
             (
                 "a (2)",
                 "a",
-                ":4: f: a does not survive, or has an earlier line",
+                ":4: f: a does not survive, or is already listed above",
             ),
             ("f: a (2)", "#", ": 1, such as f: a (2);"),
         ] {

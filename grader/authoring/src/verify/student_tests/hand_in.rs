@@ -11,7 +11,7 @@ use verdict::submission::{HandIn, SubmissionFault};
 #[derive(Debug, thiserror::Error)]
 pub enum TestsFault {
     /// There is nothing to grade.
-    #[error("{} has no Rust file with tests; name a .rs file, or a folder or an archive with some", path.display())]
+    #[error("{} has no Rust file with tests; name a .rs file, or a folder or an archive that contains such files", path.display())]
     Nothing {
         /// What was named.
         path: PathBuf,

@@ -155,10 +155,10 @@ pub(super) fn explain(
     };
     let (place, why) = match (seen.ending, own, panics.first()) {
         (Ending::TimedOut | Ending::CpuExhausted, ..) => {
-            (place_of_test, "it does not end in time".to_owned())
+            (place_of_test, "it does not finish in time".to_owned())
         }
         (Ending::OutOfMemory, ..) => (place_of_test, "it runs out of memory".to_owned()),
-        (Ending::Flooded, ..) => (place_of_test, "it prints without end".to_owned()),
+        (Ending::Flooded, ..) => (place_of_test, "it prints too much output".to_owned()),
         (_, Some((place, message)), _) => (*place, (*message).to_owned()),
         (_, None, Some((_, message))) => (
             place_of_test,

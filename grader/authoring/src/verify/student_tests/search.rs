@@ -74,7 +74,7 @@ impl Search<'_, '_> {
         let why = match version {
             REFERENCE => "fails on a correct solution",
             _ if is_rebuilt => "gives different results for the same code",
-            _ => "insists on what the handout leaves open",
+            _ => "requires behaviour that the handout leaves open",
         };
         let out_of_time = format!("was not run within {}", time_limit());
         let tests = self.right_tests();

@@ -235,7 +235,7 @@ impl<'a> Suite<'a> {
 /// How messages name the limit.
 pub(super) fn time_limit() -> String {
     format!(
-        "the {} minutes that all tests have together",
+        "the {} minutes allowed for all tests together",
         TIME_LIMIT.as_secs() / 60
     )
 }

@@ -10,8 +10,8 @@ use crate::table::Table;
 
 const IDENTIFIER: &str = "Identifier";
 const MODIFIED: &str = "Last modified (grade)";
-const NO_GRADE_COLUMN: &str = "it has no column for the grade that can be told from the others; \
-    set Moodle to English first";
+const NO_GRADE_COLUMN: &str =
+    "the column for the grade cannot be identified; set Moodle to English first";
 
 /// What Moodle calls a student number and a username.
 const STUDENT_NUMBER: [&str; 8] = [

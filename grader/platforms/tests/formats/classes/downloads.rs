@@ -166,7 +166,7 @@ fn what_is_no_source_is_named_and_left_aside() {
         let expected = [
             "Ada Example_4711_assignsubmission_onlinetext was typed into Moodle's text field and \
              is not a source file",
-            "grades.csv is not named as Moodle names hand-ins",
+            "grades.csv does not have the kind of name that Moodle gives to submissions",
         ];
         assert_eq!(aside, expected, "{}", place.how);
     });
@@ -390,7 +390,7 @@ fn what_is_no_class_is_refused_with_what_it_is() {
     assert!(message().contains("there is nothing at"), "{}", message());
     write(&path, &[("Cargo.toml", ""), ("src/lib.rs", "")]);
     assert!(
-        message().contains("is a single hand-in, with Cargo.toml in it"),
+        message().contains("is a single submission, with Cargo.toml in it"),
         "{}",
         message()
     );
@@ -404,7 +404,7 @@ fn what_is_no_class_is_refused_with_what_it_is() {
             b"PK\x03\x04 cut",
             "is a damaged zip, or its download was cut off",
         ),
-        (&packed_from(&[]), "there are no hand-ins in"),
+        (&packed_from(&[]), "there are no submissions in"),
         (&packed_from(&[("a.txt", "")]), "a.txt is neither a folder"),
     ] {
         std::fs::write(&path, content).unwrap();

@@ -19,7 +19,7 @@ fn names_in_an_archive_never_lead_out_of_it() {
     std::fs::write(&path, packed_from(&files)).unwrap();
     let download = open(&path, &Options::default()).unwrap();
     let aside = left_aside(&download);
-    let why = "has a name that leads out of the download";
+    let why = "has a path that leads out of the download";
     let expected = ["ada/../../outside.rs", "../outside.rs", "/outside.rs"];
     assert_eq!(aside, expected.map(|path| format!("{path} {why}")));
     let scratch = folder.path().join("deep/scratch");

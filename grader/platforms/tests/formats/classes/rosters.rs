@@ -152,7 +152,7 @@ fn a_list_that_cannot_be_understood_is_refused_with_the_reason() {
         "Ada Example,ada@example.org\nBo Sample,bo@example.org\n",
         "is a student, not a header",
     );
-    refused("id,name\n", "the list names no student");
+    refused("id,name\n", "the roster names no student");
     refused(
         "id,name\n7,Ada\n8,Bo\n7,Cy\n",
         "line 2 (Ada) and line 4 (Cy) both have the student number `7`",
@@ -326,8 +326,8 @@ fn two_hand_ins_without_times_are_both_unclear() {
         "student number,username,name\n00123,aexample,Ada Example\n00124,bsample,Bo Sample\n";
     attributed(&files, list, |attribution| {
         assert_eq!(members(&attribution), ["bsample: Bo Sample"]);
-        let why = "Ada Example handed in 2 times (`00123.zip`, `aexample`), and it is unknown which hand-in \
-                   is the latest: keep one of them";
+        let why = "Ada Example submitted 2 times (`00123.zip`, `aexample`), and it is unknown which submission \
+                   is the latest; keep only one of them";
         assert_eq!(attribution.unclear.len(), 2);
         assert_eq!(attribution.unclear[0].why, why);
         assert_eq!(attribution.missing, []);
@@ -347,7 +347,7 @@ fn the_likely_mistake_is_named_where_nobody_is_found() {
         let expected = [
             "no student on the roster has the folder `123`, but one has `00123`: has a spreadsheet dropped \
              the leading zeros?",
-            "no student on the roster has the folder `bo`; if the hand-in is from Bo, enter its folder's \
+            "no student on the roster has the folder `bo`; if the submission is from Bo, enter its folder's \
              name in a column `folder` of the roster",
         ];
         assert_eq!(why, expected);

@@ -65,7 +65,9 @@ fn moodle_finds_people_by_their_participant_numbers() {
         ]
     );
     assert_eq!(notes.len(), 2, "{notes:?}");
-    assert!(notes[0].starts_with("No participant number") && notes[0].ends_with(": Bo Example"));
+    assert!(
+        notes[0].starts_with("have no participant number") && notes[0].ends_with(": Bo Example")
+    );
     assert!(notes[1].starts_with("Upload the grading worksheet first"));
 }
 
@@ -122,7 +124,7 @@ fn canvas_gets_the_numbers_of_its_own_file_names() {
     );
     assert!(
         notes[0].ends_with(": Bo Example")
-            && notes[1].contains("under the name of the one that was handed in"),
+            && notes[1].contains("under the name of the submitted file"),
         "{notes:?}"
     );
 }

@@ -52,7 +52,7 @@ fn only_grades_and_comments_change() {
         );
     assert_eq!(text(&filled), expected);
     assert_eq!(filled.filled, 2);
-    assert!(note(&filled, "without a grade; their rows are unchanged").ends_with(": Cy Example"));
+    assert!(note(&filled, "have no grade, so their rows are unchanged").ends_with(": Cy Example"));
     assert_eq!(filled.notes.len(), 1, "{:?}", filled.notes);
 }
 
@@ -81,7 +81,7 @@ fn a_grade_that_no_run_has_written_was_entered_in_moodle() {
         "{}",
         text(&filled)
     );
-    assert!(note(&filled, "Graded by hand in Moodle").ends_with(": Bo Example"));
+    assert!(note(&filled, "graded by hand in Moodle").ends_with(": Bo Example"));
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn what_moodle_passes_over_in_silence_is_a_note() {
     cy.comment = Some("Nothing handed in".to_owned());
     let nobody = grade("Di Example", IdKind::Email, "di@example.org", 70.0);
     let filled = fill_moodle(table(ENGLISH), &[ada(101.0), bo(f64::NAN), cy, nobody]).unwrap();
-    assert!(note(&filled, "Above the maximum").ends_with(": Ada Example"));
+    assert!(note(&filled, "above the maximum").ends_with(": Ada Example"));
     assert!(note(&filled, "negative or not numbers").ends_with(": Bo Example"));
     assert!(note(&filled, "0 points").ends_with(": Cy Example"));
     assert!(note(&filled, "Locked").ends_with(": Cy Example"));

@@ -270,7 +270,7 @@ fn a_zero_from_before_the_first_run_stays_until_it_is_overwritten() {
         }
         platform.overwrite = true;
         let updated = platform.round(points(20.0, 12.0));
-        assert_named(&updated, "as you asked", "Ada (0 becomes 20)");
+        assert_named(&updated, "As you asked", "Ada (0 becomes 20)");
         platform.overwrite = false;
         platform.round(points(19.0, 11.0));
         assert_eq!(platform.points(), points(19.0, 11.0));
@@ -385,7 +385,7 @@ fn an_edited_or_deleted_comment_stays_while_its_grade_changes() {
     moodle.by_hand(ADA).comment = COMMENT.to_owned();
     moodle.by_hand(BO).comment.clear();
     let updated = moodle.round(points(20.0, 12.0));
-    assert_named(&updated, "Comments that were edited", "Ada; Bo");
+    assert_named(&updated, "These students' comments were edited", "Ada; Bo");
     assert_eq!(moodle.entries[ADA].comment, COMMENT);
     let updated = moodle.round(points(17.0, 13.0));
     assert_named(&updated, "formatting", "Ada");
@@ -423,7 +423,7 @@ fn a_withdrawn_grade_is_removed_or_named() {
     on_each_platform(|mut platform| {
         platform.round([Some(20.0), Some(12.0), Some(11.0)]);
         let updated = platform.round(points(20.0, 12.0));
-        assert_eq!(named(&updated, "without a grade"), None);
+        assert_eq!(named(&updated, "have no grade"), None);
         if platform.kind != Kind::Canvas {
             assert_named(&updated, "withdrawn", "Cy (11)");
             platform.by_hand(2).points = None;
@@ -557,8 +557,8 @@ fn a_second_late_penalty_is_named_before_and_after_the_upload() {
     assert_named(&updated, "would deduct them again", "Ada");
     let updated = canvas.round(points(18.0, 13.0));
     assert_eq!(canvas.points(), points(16.0, 10.0));
-    assert_named(&updated, "cost twice", "Ada (16 instead of 18)");
-    assert_named(&updated, "Late, and lower", "Bo (10 instead of 13)");
+    assert_named(&updated, "penalized twice", "Ada (16 instead of 18)");
+    assert_named(&updated, "late work were lowered", "Bo (10 instead of 13)");
     (canvas.late_deduction, canvas.overwrite) = (0.0, true);
     canvas.round(points(18.0, 13.0));
     assert_eq!(canvas.points(), points(18.0, 13.0));
