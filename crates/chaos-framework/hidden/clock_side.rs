@@ -94,17 +94,19 @@ impl Clock {
         view.equal(
             format!("at scale {scale}, the list of sleeps that end (tasks count from 0)"),
             ended.collect::<Vec<_>>(),
-            "`sleep(d)` returns when the clock has moved by `d`, and the task reads that time (1.5)",
+            "`sleep(d)` returns as soon as the clock has moved by `d`, and the task that wakes up must read the \
+             time of its deadline. (1.5)",
         );
         drop(woken);
         let now = since_start(self.runtime.run(self.clock.now()));
-        let rule = "time passes at its scale until `freeze`, and by `advance` (1.5)";
+        let rule = "The clock moves by `time_scale` seconds in each second of real time until it is frozen, and \
+             `advance` moves it by the given duration. (1.5)";
         let name = format!("at scale {scale}, now() in ms since START");
         view.near(name, now, within, rule);
         for node in NODES {
             let id = node.to_owned();
             let time = since_start(self.runtime.run(self.clock.now_for_node(&id)));
-            let rule = "`now` plus the skew that was set last (1.5)";
+            let rule = "`now_for_node` is `now` plus the skew that was most recently set for that node. (1.5)";
             let name = format!("now_for_node({node:?}) in ms since START");
             view.near(name, time, within, rule);
         }

@@ -38,14 +38,14 @@ async fn one_seed_gives_one_network() {
         first == same,
         done,
         &(&first, &same),
-        "the same messages are lost (x)",
+        "the same messages to be lost (x marks a loss), because one seed gives one run (1.4)",
     );
     let done = "100 messages with seeds 0 and 2^40";
     check(
         first != other,
         done,
         &(&first, &other),
-        "different messages are lost (x)",
+        "different messages to be lost (x marks a loss), because the losses depend on the whole seed (1.4)",
     );
     let mut runs = Vec::new();
     for _ in 0..2 {
@@ -83,9 +83,9 @@ async fn one_seed_gives_one_network() {
     }
     check(
         runs[0] == runs[1],
-        "losses and total time of 60 messages under jitter and random rules of each kind, twice with seed 7",
+        "the losses and total time of 60 messages under jitter and every kind of random rule, in two runs with seed 7",
         &runs,
-        "the same (1.4)",
+        "the same results both times, because one seed gives one run (1.4)",
     );
 }
 
@@ -103,16 +103,17 @@ async fn traffic_on_other_links_shifts_nothing() {
     }
     check(
         alone == mixed,
-        "60 messages from a to b, alone and between others on four other links",
+        "the losses of 60 messages from a to b, without and with traffic on four other links",
         &(&alone, &mixed),
-        "the same messages are lost (x): that depends on the seed, the link and the number of the message on it",
+        "the same messages to be lost (x marks a loss), because a loss depends only on the seed, the link and \
+         the message's number on that link (1.4)",
     );
-    let done = "60 messages to b, and those to c";
+    let done = "the losses of 60 messages from a to b, and of those from a to c";
     check(
         !others.starts_with(&alone),
         done,
         &(&alone, &others),
-        "different ones are lost (x): each link has random numbers of its own",
+        "different messages to be lost (x marks a loss), because each link has its own random numbers (1.4)",
     );
     let long = fates(&network, "b", testbed::MANY as u32).await;
     check(
@@ -136,9 +137,10 @@ async fn a_failpoints_choices_are_its_own() {
     let alone = hits_of(point("p", chance(50), None), 60).await;
     check(
         mixed == alone && !others.starts_with(&alone),
-        "60 hits of failpoint p at 50 %, alone and between hits of another one; and the hits of the other one",
+        "60 hits of failpoint p at 50 % on its own, 60 hits of p between hits of another failpoint, and the hits \
+         of that other failpoint",
         &(&alone, &mixed, &others),
-        "the same hits of p act (x), and different hits of the other one",
+        "the same hits of p to act both times (x marks a hit that acts), and different hits of the other failpoint (1.4)",
     );
 }
 
@@ -206,9 +208,10 @@ async fn a_scenario_run_again_is_the_same_again() {
     }
     check(
         runs[0] == runs[1] && runs[0] == runs[2],
-        "nodes that random crashes hit: in two runs of one runner, and in another runner with the same seed after a failed run",
+        "the nodes that random crashes hit in two runs of one runner, and in another runner with the same seed \
+         after a failed run",
         &&runs[..3],
-        "the same nodes: each run begins anew",
+        "the same nodes each time, because every run starts counting its injections from scratch (1.4)",
     );
     let done = "nodes that random crashes hit, with seeds 0 and 2^40";
     check(
@@ -230,7 +233,7 @@ async fn one_more_fault_shifts_no_other() {
         alone == beside && alone.iter().any(|down| !down.is_empty()),
         "nodes that 20 random crashes hit, alone and with two other faults in the scenario",
         &(&alone, &beside),
-        "the same nodes: a fault's choices depend on the seed, its id and how often it was injected",
+        "the same nodes, because a fault's choices depend only on the seed, its id and how often it has been injected (1.4)",
     );
 }
 
@@ -296,14 +299,14 @@ async fn the_runners_seed_is_for_network_and_failpoints() {
         first == same,
         done,
         &(&first, &same),
-        "the same messages are lost (x), and the same hits act (x)",
+        "the same messages to be lost and the same hits to act (both marked x), because the runner passes its seed on (1.4)",
     );
     let right = first[0] != other[0] && first[1] != other[1];
     check(
         right,
         "60 messages and 60 hits at 50 %, with seeds 42 and 43",
         &(&first, &other),
-        "different messages are lost (x), and different hits act (x)",
+        "different messages to be lost and different hits to act (both marked x), because the runner passes its seed on (1.4)",
     );
     let (mut seed, mut runs) = (None, Vec::new());
     for _ in 0..2 {
@@ -330,7 +333,7 @@ async fn the_runners_seed_is_for_network_and_failpoints() {
         runs[0] == runs[1],
         "messages and hits under a runner without a seed, and under one with its `report.seed`",
         &runs,
-        "the same (1.4)",
+        "the same results both times, because one seed gives one run (1.4)",
     );
 }
 
@@ -341,6 +344,6 @@ async fn a_seed_of_ones_own_is_kept() {
         one == other,
         "messages and hits of a network and a registry with seed 7, under runners with seeds 42 and 43",
         &(&one, &other),
-        "the same: a runner gives its seed only to those that have none",
+        "the same results, because a runner gives its seed only to a network or registry that has none (1.4)",
     );
 }

@@ -38,7 +38,7 @@ async fn a_sleep_takes_its_time() {
         "a hit of Sleep(250 ms), with a runner in simulated mode",
         &lab.notes(),
         &["250 ms: ok"],
-        "with a runner it sleeps on the runner's clock",
+        "When there is a runner, a `Sleep` failpoint sleeps on the runner's clock. (1.13)",
     );
 }
 
@@ -71,7 +71,7 @@ async fn probabilities_are_met() {
         came == 3,
         "how many of 400 hits act with WithProbability(0.2) and count 3",
         &came,
-        "3: count limits how often it acts, not how often it is hit",
+        "3, because `count` limits how often a failpoint acts, and not how often it is hit (1.13)",
     );
 }
 
@@ -86,7 +86,7 @@ async fn probabilities_inside_each_other_are_multiplied() {
         (170..=330).contains(&came),
         "how many of 1,000 hits act at 50 % of 50 %",
         &came,
-        "about 250: each `Probability` does its action in its share of the hits (1.13)",
+        "about 250, because each `Probability` draws independently (1.13)",
     );
     let came = ones(
         &hits_of(
@@ -122,7 +122,7 @@ async fn set_gives_a_failpoint_another_action() {
         came == "..xx..",
         "two hits each with the action Off, after set(Return), and after disable",
         &came,
-        "..xx.., where x is an error: `disable` switches a failpoint off, and `set` gives it another action (1.13)",
+        "..xx.. (x marks an error), because `set` gives a failpoint another action and `disable` switches it off (1.13)",
     );
 }
 
@@ -150,7 +150,7 @@ async fn many_failpoints_are_kept_apart() {
                 "`hit_count` of one of them, before and after `reset_counts`",
                 registry.hit_count(&format!("p{n}")).await,
                 expected,
-                "`maybe_fail` is a hit, and all counters are reset (1.13)",
+                "Each call of `maybe_fail` counts as a hit, and `reset_counts` resets the counters of all failpoints. (1.13)",
             );
         }
         registry.reset_counts().await;
@@ -159,7 +159,7 @@ async fn many_failpoints_are_kept_apart() {
         "`hit_count` of a name that was never used",
         registry.hit_count("unused").await,
         0,
-        "it counts the hits (1.13)",
+        "`hit_count` returns the number of hits, which is 0 for a name that has never been used. (1.13)",
     );
 }
 
@@ -172,7 +172,7 @@ async fn registries_share_nothing() {
         came == ("x".to_string(), ".".to_string()),
         "a hit in the registry where it is registered, and in another one",
         &came,
-        "x (an error) and . (none): registries share nothing (1.13)",
+        "x (an error) and . (no error), because registries share nothing (1.13)",
     );
 }
 
@@ -369,7 +369,8 @@ fn concurrent_hits_are_counted_and_limited_exactly() {
         ..point("p", action, None)
     }));
     let (shared, on) = (Arc::clone(&registry), Arc::clone(&runtimes));
-    let rule = "a registry can be shared, and holds no lock while a callback runs (1.1, 1.13)";
+    let rule = "A registry can be shared between threads. It must count every hit, act at most `count` times, and hold \
+         no lock while a callback runs. (1.1, 1.13)";
     let rounds = testbed::race(
         "hits whose callback uses the registry",
         2_000,

@@ -71,7 +71,8 @@ impl Side<Call> for Points {
         }
         for name in &self.enabled {
             let count = self.runtime.run(self.registry.hit_count(name));
-            let rule = "all hits since the last `reset_counts`, also those that do not act (1.13)";
+            let rule = "`hit_count` counts every hit since the last `reset_counts`, including the hits on which the \
+                 failpoint does not act. (1.13)";
             view.equal(format!("hit_count({name:?})"), count, rule);
         }
     }
@@ -95,7 +96,8 @@ impl Points {
                 view.text(
                     format!("the result of check({name:?}), call {number} of {times},"),
                     format!("{result} after {took} ms"),
-                    "a hit does what the action, the condition and the count of the failpoint say (1.13)",
+                    "A hit performs the failpoint's action if its condition holds and its `count` is not used \
+                     up. Any other hit returns `Ok` at once. (1.13)",
                 );
             }
         });
@@ -103,7 +105,7 @@ impl Points {
         view.equal(
             "the number of calls of `Callback` closures",
             callbacks,
-            "one for each hit that acts (1.13)",
+            "A `Callback` action runs its closure exactly once for each hit on which it acts. (1.13)",
         );
     }
 

@@ -41,10 +41,11 @@ async fn a_scenario_that_cannot_be_run_does_nothing() {
             right,
             &done,
             &came,
-            "ScenarioFailed: a name is not registered",
+            "ScenarioFailed, because the scenario uses a name that is not registered (1.8)",
         );
     }
-    let rule = "none: the whole scenario is checked before its first step";
+    let rule =
+        "The whole scenario must be checked for unknown names before its first step runs. (1.8)";
     check_notes(
         "actions that ran in all these scenarios",
         &lab.notes(),
@@ -69,7 +70,7 @@ async fn an_endless_scenario_is_given_up() {
         right,
         "100 rounds of 990 empty rounds, and a wait of 10 ms",
         &came,
-        "Ok(10ms): these are less than 100,000 steps",
+        "Ok(10ms), because this is fewer than 100,000 steps (1.8)",
     );
     let endless = scenario().repeat(u32::MAX, |round| round.repeat(u32::MAX, |inner| inner));
     let came = lab
@@ -98,7 +99,7 @@ async fn an_endless_scenario_is_given_up() {
             came.is_ok() == ends,
             &format!("a further run, of {branches} branches with 26,000 rounds of one step each"),
             &came,
-            "Timeout exactly if the rounds and steps of this run exceed 100,000 (1.8)",
+            "Timeout if, and only if, this run has more than 100,000 steps, counting each round of a loop as a step (1.8)",
         );
     }
 }

@@ -98,7 +98,7 @@ async fn every_kind_of_fault_has_its_effect_on_each_target() {
             let found = notes.iter().find(|note| note.starts_with(name));
             found.is_some_and(|note| note.contains(effect))
         };
-        let rule = format!("the fault affects the {effect} of a and of b, and nothing of c");
+        let rule = format!("an effect on the {effect} of a and of b, and no effect on c (1.9)");
         let right = hit("a") && hit("b") && notes.contains(&"c ".to_string());
         check(
             right,
@@ -111,7 +111,7 @@ async fn every_kind_of_fault_has_its_effect_on_each_target() {
             &done,
             &later,
             &["a ", "b ", "c "],
-            "nothing: a fault ends with its duration",
+            "A fault must have no effect once its duration has ended. (1.9)",
         );
         let of = |name, millis| lasting(fault(name, kind.clone(), on("a")), millis);
         let weeks = (1 << 32) + 10;
@@ -164,7 +164,8 @@ async fn every_kind_of_fault_has_its_effect_on_each_target() {
                 ),
                 found.contains(effect),
                 acts,
-                "a fault acts exactly as long as it lasts (1.9)",
+                "A fault acts until it is removed, its own duration ends, or another injection with the same id \
+                 replaces it. Faults with other ids do not end it. (1.9)",
             );
         }
     }
@@ -204,12 +205,13 @@ async fn check_targets_among_many_nodes() {
     lab.run(each.action("count").wait(ms(2)).action("count"))
         .await;
     check_notes(
-        "crashed nodes of 70: under `All`, `Random` of 70 and of 1, one node named twice, a fault of 1 ms each, and then",
+        "the number of crashed nodes out of 70 with these targets: `All`; `Random` with a count of 70; `Random` \
+         with a count of 1; one node named twice; a fault of 1 ms on each node; and 2 ms later",
         &lab.notes(),
         &[
             "0 ms: 70", "0 ms: 70", "0 ms: 1", "0 ms: 1", "0 ms: 70", "2 ms: 0",
         ],
-        "a fault hits exactly its targets (1.9)",
+        "A fault must affect all of its targets, and no other node. (1.9)",
     );
 }
 
@@ -256,10 +258,12 @@ async fn losses_and_delays_are_around_their_targets() {
     let run = all(scenario().inject(delay("one")).inject(delay("two")));
     lab.run(run.remove_fault("one").action("ab")).await;
     check_notes(
-        "a to b, b to a, b to c with twice 9 ms on a, and a to b with 9 ms; the latency is 1 ms",
+        "the arrival times of messages from a to b, b to a and b to c with two latency faults of 9 ms on a, and \
+         then from a to b with only one (the base latency is 1 ms)",
         &lab.notes(),
         &["19 ms: ok", "38 ms: ok", "39 ms: ok", "49 ms: ok"],
-        "19, 19, 1 and 10 ms: messages from and to a target are slower, and faults add up",
+        "A latency fault delays messages from and to its target, and several faults add up, so these messages \
+         should take 19, 19, 1 and 10 ms. (1.9)",
     );
     let losing = |name, rate| fault(name, FaultType::NetworkDrop(rate), on("a"));
     let run = scenario()
@@ -272,9 +276,9 @@ async fn losses_and_delays_are_around_their_targets() {
         .collect();
     check(
         came == [false, false, true],
-        "whether messages arrive from a to b, b to a, b to c under losses of 0, 1 and 0 on a",
+        "whether messages from a to b, b to a and b to c arrive while three faults on a have the drop rates 0, 1 and 0",
         &came,
-        "false, false, true: each fault drops messages independently, from and to its target",
+        "false, false, true, because each fault independently drops messages from and to its target (1.9)",
     );
     let before = lab.notes().len();
     let run = scenario()
@@ -287,9 +291,9 @@ async fn losses_and_delays_are_around_their_targets() {
         .count();
     check(
         (35..=115).contains(&arrived),
-        "messages that arrive of 300, under two faults that each lose half",
+        "how many of 300 messages arrive under two faults that each drop half of them",
         &arrived,
-        "about 75: losses are drawn independently (1.9)",
+        "about 75, because each fault draws its losses independently (1.9)",
     );
 }
 
@@ -330,7 +334,9 @@ async fn probability_and_random_targets_are_drawn_each_time() {
             .collect();
         let done =
             format!("how often a fault of probability {probability} happens in 200 injections");
-        let rule = format!("from {least} to {most}: each injection draws anew");
+        let rule = format!(
+            "between {least} and {most}, because each injection draws again whether the fault happens (1.9)"
+        );
         check(
             (least..=most).contains(&hits.len()),
             &done,
@@ -409,10 +415,11 @@ async fn a_run_leaves_nothing_behind_however_it_ends() {
                 "ok".to_string(),
             ),
             &format!(
-                "state of a, whether a reaches b, skew of a, a write on a: after a run with three faults that ended {end}"
+                "the state of a, whether a reaches b, the skew of a, and the result of a write on a, after a run \
+                 with three faults that ended {end}"
             ),
             &came,
-            "Running, true, 0 and ok: faults end with the run, however it ends",
+            "Running, true, 0 and ok, because all faults end with the run, however it ends (1.9)",
         );
     }
     // What was set by hand is no fault, and stays.
@@ -436,7 +443,7 @@ async fn a_run_leaves_nothing_behind_however_it_ends() {
         came == (false, ms(7)),
         "whether a reaches b, and its skew, after `partition`, `set_clock_skew` of 7 ms, and the same run",
         &came,
-        "false and 7 ms: the end of a fault undoes nothing else (1.9)",
+        "false and 7 ms, because the end of a fault must not undo what was set up by hand (1.9)",
     );
 }
 

@@ -21,8 +21,8 @@ impl Side<Vec<Step>> for Machines {
     fn apply(&mut self, steps: &Vec<Step>, view: &mut View) {
         let runtime = PausedTime::new();
         let (notes, duration) = runtime.run(run(steps));
-        let rule = "faults add up, and each acts on its targets until `RemoveFault`, the end of its duration, an \
-                    injection of the same id or the end of the run (1.9)";
+        let rule = "Faults with different ids add up. Each acts on its targets until it is removed, its duration ends, \
+             the same id is injected again, or the run ends. (1.9)";
         for (number, found) in (1..).zip(&notes) {
             let when = match number {
                 last if last == notes.len() => "after the run".to_owned(),
@@ -32,7 +32,7 @@ impl Side<Vec<Step>> for Machines {
                 view.text(format!("{when}, {call}"), result.clone(), rule);
             }
         }
-        view.text("report.duration", duration, "the sum of all waits (1.8)");
+        view.text("report.duration", duration, "In simulated mode the time is exact, so this run must last as long as all its waits together. (1.8)");
     }
 }
 

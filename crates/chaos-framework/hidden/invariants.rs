@@ -97,10 +97,11 @@ async fn a_violation_in_the_middle_of_a_wait_is_seen() {
     let (success, violated) = verdict(&report);
     check(
         !success && violated.contains(&"one") && violated.contains(&"two"),
-        "success and violations: in a wait of 1 s, one is violated from 100 to 101 ms, two from 700 to 701 ms",
+        "success and the violated invariants, when during a wait of 1 s invariant `one` is violated from 100 to \
+         101 ms and invariant `two` from 700 to 701 ms",
         &(success, &violated),
-        "false, and both: invariants are checked whenever the time has moved, and a violation stays in the \
-         report when the invariant holds again",
+        "false, and both invariants, because they are checked whenever the time moves, and a violation stays in \
+         the report even if the invariant holds again (1.10)",
     );
     lab.clock.advance(ms(1)).await;
     // On the same runner, far into a run with many instants.
@@ -120,9 +121,10 @@ async fn a_violation_in_the_middle_of_a_wait_is_seen() {
     let report = lab.run(scenario().action("long")).await;
     check(
         !report.success,
-        "success of a second run, whose action sleeps for an hour and then 310 times 1 ns, and violates one in sleep 302",
+        "success of a second run, whose action sleeps for an hour and then 310 times for 1 ns, and violates an \
+         invariant during sleep 302",
         &report.success,
-        "false: invariants are checked at every instant (1.10)",
+        "false, because invariants are checked at every instant to which the time moves (1.10)",
     );
     for _ in 0..5 {
         check_violation_late_in_an_instant().await;
@@ -168,7 +170,7 @@ async fn check_violation_late_in_an_instant() {
         !report.success,
         "success of a run in which a task wakes at 100 ms, yields four times, and violates an invariant until 101 ms",
         &report.success,
-        "false: invariants are checked at every instant, and tasks get 16 turns in each (1.8, 1.10)",
+        "false, because invariants are checked at every instant, after tasks have had their 16 turns (1.8, 1.10)",
     );
 }
 
@@ -184,9 +186,9 @@ async fn a_violation_between_two_steps_is_seen() {
     let (success, violated) = verdict(&report);
     check(
         !success && violated.contains(&"one"),
-        "success and violations: one step violates invariant one, and the next step restores it",
+        "success and the violated invariants, when one step violates invariant `one` and the next step restores it",
         &(success, &violated),
-        "false, and one: invariants are checked after every step",
+        "false, and invariant `one`, because invariants are checked after every step (1.10)",
     );
     for mode in [SimulationMode::Simulated, SimulationMode::RealTime] {
         let lab = Lab::with(
@@ -231,7 +233,7 @@ async fn a_violation_between_two_steps_is_seen() {
                 !success,
                 &format!("success in {mode:?} mode without tracing, with a violation only {when}"),
                 &success,
-                "false (1.10)",
+                "false, because invariants are checked before the first step and after every step (1.10)",
             );
         }
     }
@@ -250,9 +252,10 @@ async fn real_time_is_watched_too() {
     let broken = lab.run(scenario().wait(ms(1_000))).await.success;
     check(
         fine && !broken,
-        "success in real time: the invariant holds; it is violated for 50 ms in a wait of 1 s",
+        "success of two runs in real time: one in which the invariant holds, and one in which it is violated for \
+         50 ms during a wait of 1 s",
         &(fine, broken),
-        "true and false: invariants are checked at least every 10 ms",
+        "true and false, because in real time invariants are checked at least every 10 ms (1.10)",
     );
 }
 
@@ -305,7 +308,7 @@ async fn an_invariant_may_block() {
         fine && all == Err("sum".to_string()),
         "success while another task holds the lock for a moment; check_all_invariants when sum is violated",
         &(fine, &all),
-        "true, and a violation of sum: checks run on a thread where they may block",
+        "true, and a violation of sum, because checks must run on a thread where they may block (1.10)",
     );
 }
 
@@ -363,19 +366,21 @@ async fn each_step_is_followed_by_a_check_and_each_violation_is_one_entry() {
         let checks = -*testbed::lock(&checks);
         check(
             checks > 20,
-            &format!("the checks of another invariant in a run of 20 steps {step:?}"),
+            &format!("how often another invariant is checked in a run of 20 steps {step:?}"),
             &checks,
-            "one before the first step and one after each (1.10)",
+            "one check before the first step, and one after each step (1.10)",
         );
     }
     let report = lab
         .run(scenario().repeat(130, |round| round.action("break one").action("mend one")))
         .await;
     testbed::check_eq(
-        "the violations, if one invariant is broken 130 times and another fails all the time with changing messages",
+        "the number of violations, when one invariant is broken 130 times and another fails all the time with \
+         changing messages",
         report.invariant_violations.len(),
         131,
-        "one entry for each time that an invariant ceases to hold (1.10)",
+        "The report has one entry for each time that an invariant stops holding. It gets another entry only \
+         after it has held again. (1.10)",
     );
 }
 
@@ -403,8 +408,8 @@ async fn real_time_is_checked_every_10_ms_during_an_action() {
     let checks = -*testbed::lock(&checks);
     check(
         checks >= 45,
-        "the checks during an action of 500 ms of real time",
+        "the number of checks during an action that takes 500 ms of real time",
         &checks,
-        "one at least every 10 ms (1.10)",
+        "at least one check every 10 ms (1.10)",
     );
 }

@@ -132,10 +132,10 @@ async fn verdict(careful: bool) -> (Verdict, usize, String) {
 async fn a_stale_replica_is_found_out() {
     let (came, clients, _) = verdict(false).await;
     let right = clients == 3 && matches!(came, Verdict::Violation { .. });
-    let rule = "a violation, and 3: all clients finish, and a replica behind a partition returns an old value";
+    let rule = "a violation and 3 clients, because a replica behind a partition returns an old value, and all clients finish (1.12)";
     check(
         right,
-        "a register read from the nearest replica: verdict, clients that finished",
+        "the verdict and the number of clients that finished, for a register that reads from the nearest replica",
         &(came, clients),
         rule,
     );
@@ -145,11 +145,11 @@ async fn a_stale_replica_is_found_out() {
 async fn a_quorum_withstands_the_same_faults() {
     let (came, clients, first) = verdict(true).await;
     let right = clients == 3 && matches!(came, Verdict::Linearizable);
-    let rule = "linearizable, and 3: a register that reads and writes majorities is linearizable under the \
-                same faults, if timed-out writes stay open";
+    let rule = "linearizable and 3 clients, because a register that reads and writes majorities survives these faults, \
+         provided that timed-out writes stay open (1.12)";
     check(
         right,
-        "a register that uses majorities: verdict, clients that finished",
+        "the verdict and the number of clients that finished, for a register that uses majorities",
         &(came, clients),
         rule,
     );
@@ -158,6 +158,6 @@ async fn a_quorum_withstands_the_same_faults() {
         first == second,
         "when the clients finished, in two runs with one seed",
         &(&first, &second),
-        "the same times: one seed gives one run",
+        "the same times, because one seed gives one run (1.4)",
     );
 }

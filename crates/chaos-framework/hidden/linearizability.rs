@@ -19,7 +19,7 @@ fn judge(cases: &[(&str, &str)], rule: &str) {
             verdict == *want,
             &done,
             &verdict,
-            &format!("{want}: {rule}"),
+            &format!("{want}. {rule}"),
         );
     }
 }
@@ -37,7 +37,7 @@ fn reads_see_what_was_written_before_them() {
     ];
     judge(
         &cases,
-        "an operation that returned before another one was invoked comes first",
+        "An operation that returned before another one was invoked must come before it in the order. (1.12)",
     );
     let many = "a:w1 a. a:w2 a. ".repeat(60);
     let cases = [
@@ -48,7 +48,7 @@ fn reads_see_what_was_written_before_them() {
         &cases
             .each_ref()
             .map(|(script, want)| (script.as_str(), *want)),
-        "a stale read is a violation, also after many operations",
+        "A read that returns an overwritten value is a violation, however many operations came before it. (1.12)",
     );
 }
 
@@ -80,7 +80,7 @@ fn what_overlaps_may_come_in_any_order() {
     ];
     judge(
         &cases,
-        "concurrent operations may take effect in any order, but in the same order for all clients",
+        "Concurrent operations may take effect in any order, but all clients must see the same order. (1.12)",
     );
 }
 
@@ -101,7 +101,7 @@ fn what_never_returned_stays_open() {
     ];
     judge(
         &cases,
-        "an operation without an end may take effect once, at any time after its invocation, or never",
+        "An operation that never returned may take effect once, at any time after its invocation, or never. (1.12)",
     );
 }
 
@@ -118,7 +118,8 @@ fn one_open_operation_is_not_another() {
     ];
     judge(
         &cases,
-        "if two open operations explain the same result, it matters later which of them is still unused",
+        "Each open operation can take effect only once. If two of them could explain a result, the search must \
+         try both, because it matters later which one is still unused. (1.12)",
     );
 }
 
@@ -128,7 +129,10 @@ fn what_failed_did_not_happen() {
         ("a:w1 a! b:r0 b.", "linearizable"),
         ("a:w1 b:r1 b. a!", "violation"),
     ];
-    judge(&cases, "fail() says that the operation never took effect");
+    judge(
+        &cases,
+        "An operation that was marked with `fail` never took effect. (1.12)",
+    );
 }
 
 #[test]
@@ -143,7 +147,8 @@ fn compare_and_set_is_one_step() {
     ];
     judge(
         &cases,
-        "a compare-and-set writes exactly if the register holds the expected value",
+        "A compare-and-set writes the new value if, and only if, the register holds the expected value, and \
+         returns whether it did. (1.12)",
     );
 }
 
@@ -153,7 +158,10 @@ fn keys_are_objects_of_their_own() {
         ("a:w1 a. b:r0@ b. b:r1 b.", "linearizable"),
         ("a:w1 a. a:w2@ a. b:r2@ b. c:r0 c.", "violation"),
     ];
-    judge(&cases, "each key is a register of its own");
+    judge(
+        &cases,
+        "Each key is a separate register with its own state. (1.12)",
+    );
     let history = history("a:r5 a. a:r5@ a. b:w1 b. a:r5@ a.");
     let model = RegisterModel { initial: 5 };
     let came = word(&LinearizabilityChecker::new(model).check(&history));
@@ -161,7 +169,7 @@ fn keys_are_objects_of_their_own() {
         came == "linearizable",
         "with `initial` 5: reads of 5 from two keys, and from the second one again after a write to the first",
         &came,
-        "linearizable: each key holds `initial` at first",
+        "linearizable, because every key starts with the value `initial` (1.12)",
     );
 }
 
@@ -283,7 +291,8 @@ fn verdicts_hold_for_many_keys_and_many_operations_at_once() {
                 &format!("{count} compare-and-sets {what}, each followed by a read"),
                 &came,
                 &format!(
-                    "{want}: it is a violation exactly if one read returned a value that was never written"
+                    "{want}, because this history is a violation only if a read returned a value that was never \
+                     written (1.12)"
                 ),
             );
         }
@@ -293,6 +302,6 @@ fn verdicts_hold_for_many_keys_and_many_operations_at_once() {
     let end: String = readers().map(|reader| format!("{reader}. ")).collect();
     judge(
         &[(&format!("{begin}{end}a:w1 a. b:r1 b."), "linearizable")],
-        "any number of operations may overlap",
+        "The checker must handle any number of overlapping operations. (1.12)",
     );
 }

@@ -46,10 +46,10 @@ async fn losses_add_up_and_hit_whom_they_should() {
         && came[3] == [400, 0, 0];
     check(
         right,
-        "arrived, dropped, corrupted of 400 messages: from a (drop 0.5), b (twice 0.5), c (corrupt 0.5), \
-         d (no rule)",
+        "how many of 400 messages arrive, are dropped and are corrupted, when sent from a (drop rate 0.5), b \
+         (two drop rates of 0.5), c (corrupt rate 0.5) and d (no rule)",
         &came,
-        "about 200 dropped, 300 dropped, 200 corrupted, and all arrived",
+        "about 200 dropped from a, 300 dropped from b, 200 corrupted from c, and all arrived from d (1.6)",
     );
     let network = super::network(NetworkConfig {
         base_drop_rate: 0.5,
@@ -59,9 +59,10 @@ async fn losses_add_up_and_hit_whom_they_should() {
     let came = fates(&network, "a").await;
     check(
         (18..=85).contains(&came[0]) && (18..=85).contains(&came[2]),
-        "arrived, dropped, corrupted of 400 messages, if base rate, drop rate and corrupt rate are 0.5",
+        "how many of 400 messages arrive, are dropped and are corrupted, when the base rate, the drop rate and \
+         the corrupt rate are all 0.5",
         &came,
-        "about 50, 300 and 50: each draws independently (1.6)",
+        "about 50, 300 and 50, because each rate draws independently (1.6)",
     );
 }
 
@@ -96,9 +97,9 @@ async fn latencies_have_their_distribution() {
     let (mean, inside) = shape(&samples(&network(jitter)).await, 80.0, 121.0);
     check(
         (93.0..109.0).contains(&mean) && (0.38..0.65).contains(&inside),
-        "base 100 ms, jitter 40 ms: mean, share from 80 to 120 ms",
+        "the mean latency, and the share of latencies from 80 to 120 ms, with a base of 100 ms and a jitter of 40 ms",
         &(mean, inside),
-        "about 100 and 0.5: jitter is uniform, and goes both ways",
+        "about 100 and 0.5, because jitter is uniform and may be negative or positive (1.6)",
     );
     let (min, max, mean, std_dev) = (ms(100), ms(300), ms(200), ms(50));
     let cases = [
@@ -115,7 +116,8 @@ async fn latencies_have_their_distribution() {
     for (latency, probability, (from, to), share) in cases {
         let network = network(quiet_network());
         let done = format!(
-            "{latency:?} with probability {probability}: mean, share from {from} to {to} ms"
+            "the mean latency under {latency:?} with probability {probability}, and the share of latencies from \
+             {from} to {to} ms"
         );
         let rule = LatencyRule {
             probability,
@@ -153,7 +155,7 @@ async fn latencies_have_their_distribution() {
         longest < 100.0,
         "the longest latency in ms, if jitter and deviation are 10 ms and base and mean 1 ms",
         &longest,
-        "less than 100: a negative draw does not wrap around (1.6)",
+        "less than 100, because a negative draw must not wrap around to a huge latency (1.6)",
     );
     let NetworkConfig {
         base_latency,
@@ -165,7 +167,7 @@ async fn latencies_have_their_distribution() {
         "the fields of the default `NetworkConfig`",
         (base_latency, jitter, base_drop_rate, bandwidth),
         (ms(1), ms(1) / 10, 0.0, None),
-        "1.6",
+        "The default network has a latency of 1 ms, a jitter of 0.1 ms, no losses and no limit on bandwidth. (1.6)",
     );
     for (bandwidth, bytes, messages, seconds) in
         [(1 << 24, 1 << 37, 1, 8_192), (10_000, 15, 2_000, 3)]
@@ -193,7 +195,7 @@ async fn latencies_have_their_distribution() {
                 "arrivals and time of {messages} messages of {bytes} bytes at once, at {bandwidth} bytes a second"
             ),
             &came,
-            &format!("all, after {seconds} s (1.6)"),
+            &format!("all messages to arrive, the last one after {seconds} s (1.6)"),
         );
     }
 }

@@ -96,7 +96,7 @@ impl Side<Call> for Network {
                     let ends = ((*from).to_owned(), (*to).to_owned());
                     let latency = self.network.get_latency(&ends.0, &ends.1);
                     let latency = self.runtime.run(latency).as_secs_f64() * 1_000.0;
-                    let rule = "the base and all rules that match add up (1.6)";
+                    let rule = "A link's latency is the base latency plus the latencies of all rules that match the link. (1.6)";
                     view.near(
                         format!("get_latency from {from} to {to} in ms"),
                         latency,
@@ -131,7 +131,7 @@ impl Network {
         let tasks: Vec<_> = tasks.collect();
         let mut arrivals = Vec::new();
         for ((from, to), task) in sent.into_iter().zip(tasks) {
-            let (result, ms) = self.runtime.run(task).expect("send does not panic");
+            let (result, ms) = self.runtime.run(task).expect("`send` should not panic");
             arrivals.push((from, to, result, ms));
         }
         // Which of several messages that are sent at once goes first is open.
@@ -149,10 +149,12 @@ impl Network {
                 Err(NetworkError::Corrupted) => "Corrupted",
                 Err(_) => "another error",
             };
-            let rule = "rates of 1 hit all messages of their links, and no others (1.6)";
+            let rule = "A drop or corrupt rate of 1 affects every message on the links that its rule matches, and no \
+                 other message. (1.6)";
             view.text(format!("result of {name}"), text.to_owned(), rule);
             if result.is_ok() {
-                let rule = "size / bandwidth after the message before it on this link, then its latency (1.6)";
+                let rule = "A link transmits one message at a time, which takes size / bandwidth. The message then \
+                     arrives after the link's latency. (1.6)";
                 view.near(format!("duration of {name} in ms"), ms, 5.0, rule);
             }
         }

@@ -37,12 +37,11 @@ impl Side<Play> for Machines {
                 }
             }
         }
-        let rule =
-            "a hosted process starts anew after each crash, and is not polled in a pause (1.7)";
-        let name = "the list of times in ms at which a process hosted on a starts";
+        let rule = "A hosted process must start again after each crash, and must not be polled while its node is paused. (1.7)";
+        let name = "the times in ms at which a process that is hosted on node a starts";
         view.equal(name, starts, rule);
         for (node, (disk, memory)) in NODES.iter().zip(left) {
-            let rule = "a crash frees the memory and keeps the files (1.7)";
+            let rule = "A crash frees the node's memory, but keeps its files. (1.7)";
             view.equal(format!("{node}.disk_used() after the run"), disk, rule);
             view.equal(format!("{node}.memory_used() after the run"), memory, rule);
         }
@@ -51,23 +50,29 @@ impl Side<Play> for Machines {
 
 fn rule_of(request: &Request) -> &'static str {
     match request {
-        Request::Sleep(_) => "`sleep(d)` returns when the clock has moved by `d` (1.5)",
+        Request::Sleep(_) => "`sleep(d)` must return as soon as the clock has moved by `d`. (1.5)",
         Request::Work { .. } => {
-            "a crash ends work, a pause interrupts it, and it goes at the share of the processor that is left (1.7, 1.9)"
+            "A crash ends `work` with an error, and a pause interrupts it. Otherwise it proceeds at the share of \
+             the processor that the faults leave. (1.7, 1.9)"
         }
-        Request::Run { .. } => "a crash ends a process, and it is not polled in a pause (1.7)",
+        Request::Run { .. } => {
+            "A crash ends `run` with an error, and its process must not be polled while the node is paused. (1.7)"
+        }
         Request::Write { .. } | Request::Read { .. } => {
-            "reads and writes fail in a crash, wait in a pause and take longer on a slow disk; files are kept, \
-             and a write that does not fit changes nothing (1.7, 1.9)"
+            "Reads and writes fail during a crash, wait during a pause, and take longer on a slow disk. Files \
+             survive a crash, and a write that does not fit changes nothing. (1.7, 1.9)"
         }
         Request::Allocate { .. } | Request::Free { .. } | Request::Room { .. } => {
-            "the allocated memory and what all faults take must fit the limit; a crash frees the memory, and \
-             `allocate` fails while it lasts (1.7, 1.9)"
+            "`allocate` fails during a crash, or if the allocated memory plus what faults take would exceed the \
+             limit. A crash frees all memory. (1.7, 1.9)"
         }
         Request::SendToA | Request::SendFromA => {
-            "a message of 1 ms from or to a crashed node is `Timeout`; a paused node sends and receives when it resumes (1.6)"
+            "A message (which takes 1 ms here) fails with `Timeout` if either node has crashed. A paused node \
+             sends and receives only when it resumes. (1.6)"
         }
-        Request::Now { .. } => "the skews of all faults are added (1.9)",
+        Request::Now { .. } => {
+            "A node's clock is off by the sum of the skews of all faults that act on it. (1.9)"
+        }
     }
 }
 

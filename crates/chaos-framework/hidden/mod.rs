@@ -45,7 +45,7 @@ use crate::{
 #[track_caller]
 fn check_notes(done: &str, came: &[String], want: &[&str], rule: &str) {
     let same = came.iter().map(String::as_str).eq(want.iter().copied());
-    assert!(same, "{done}: got {came:?}, expected {want:?}: {rule}");
+    assert!(same, "{done}: got {came:?}, expected {want:?}. {rule}");
 }
 
 fn id(node: &str) -> String {
@@ -228,7 +228,7 @@ impl Lab {
         match self.runner.run(builder.build()).await {
             Ok(report) => report,
             Err(error) => {
-                panic!("run(): got {error:?}; expected a report: the scenario can be run")
+                panic!("run(): got {error:?}, expected a report, because the scenario is valid")
             }
         }
     }

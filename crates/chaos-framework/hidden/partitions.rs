@@ -25,7 +25,7 @@ async fn reaches(network: &NetworkSimulator, from: &str, to: &str) -> bool {
         says == sent.is_ok(),
         &done,
         &(says, &sent),
-        "the same from both",
+        "the same answer from both (1.6)",
     );
     says
 }
@@ -53,7 +53,7 @@ async fn each_kind_cuts_its_directions_and_no_others() {
                 open,
                 &done,
                 &open,
-                "true: only links between the two groups are cut",
+                "true, because a partition cuts only the links between its two groups (1.6)",
             );
         }
     }

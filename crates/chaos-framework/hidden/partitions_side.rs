@@ -65,7 +65,8 @@ impl Side<Call> for Network {
                 Call::Pass { s } => tokio::time::advance(Duration::from_secs(*s)).await,
             }
             let rule =
-                "a node reaches another one when no partition cuts that direction any more (1.6)";
+                "A node reaches another one if, and only if, no active partition cuts that direction. \
+                 `can_communicate` and `send` must agree. (1.6)";
             for from in NODES {
                 for to in NODES.into_iter().filter(|&to| to != from) {
                     let ends = (from.to_owned(), to.to_owned());

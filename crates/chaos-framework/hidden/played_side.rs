@@ -215,7 +215,7 @@ fn show_steps(
     view.equal(
         format!("in the {run}, the list of finished actions"),
         notes,
-        "steps run in order and at the right time, and branches at once (1.8)",
+        "Steps run in order, each at its simulated time, and the branches of a `Parallel` step run concurrently. (1.8)",
     );
     let result = match result {
         Ok(report) => format!("a report with the duration {:?}", report.duration),
@@ -224,7 +224,8 @@ fn show_steps(
         }
         Err(error) => format!("{error:?}"),
     };
-    let rule = "simulated time is exact, and a failed action ends the run (1.8)";
+    let rule = "`report.duration` must be the exact simulated time of the run. An action that returns an error ends the \
+         run with `ScenarioFailed` and that error's text. (1.8)";
     view.text(format!("the result of the {run}"), result, rule);
 }
 
@@ -237,10 +238,10 @@ fn show_violations(run: &str, report: &ChaosReport, view: &mut View) {
     view.equal(
         format!("after the {run}, invariant_violations (their names, sorted)"),
         names,
-        "one entry for each time that an invariant ceases to hold in this run, checked after every step and \
-         at every instant, or only by `CheckInvariant` without `check_invariants` (1.10)",
+        "A run records one entry each time an invariant stops holding. With `check_invariants` it checks after \
+         every step and at every instant, and otherwise only in `CheckInvariant` steps. (1.10)",
     );
-    let rule = "a run fails exactly if it has a violation (1.10)";
+    let rule = "`success` is false and `verdict()` is an error if, and only if, the run has recorded a violation. (1.10)";
     view.equal(format!("after the {run}, success"), report.success, rule);
     let name = format!("after the {run}, verdict().is_ok()");
     view.equal(name, report.verdict().is_ok(), rule);
@@ -248,7 +249,7 @@ fn show_violations(run: &str, report: &ChaosReport, view: &mut View) {
 
 fn show_events(run: &str, events: &[ChaosEvent], actions: usize, view: &mut View) {
     for (end, event) in [("first", events.first()), ("last", events.last())] {
-        let rule = "`ScenarioStarted` is first, and `ScenarioCompleted` last (1.11)";
+        let rule = "The first event of a run must be `ScenarioStarted`, and the last must be `ScenarioCompleted`. (1.11)";
         let shown = event.map_or("missing".to_owned(), kind);
         view.text(format!("the {end} event of the {run}"), shown, rule);
     }
@@ -267,14 +268,14 @@ fn show_events(run: &str, events: &[ChaosEvent], actions: usize, view: &mut View
     view.holds(
         format!("events are in the order of their times ({run})"),
         in_order,
-        "each event once, and in order (1.11)",
+        "Each event must be recorded once, and in the order in which the events happened. (1.11)",
     );
     lines.sort();
     view.equal(
         format!("in the {run}, the list of events other than StepExecuted"),
         lines.iter().map(|(time, event)| format!("{event} at {time:?}")).collect::<Vec<_>>(),
-        "one for each begin and end of a fault, each violation and each `CheckInvariant` step, with the \
-         simulated time since the run began (1.11)",
+        "A run records an event when a fault begins or ends, when an invariant stops holding, and after each \
+         `CheckInvariant` step. Timestamps count from the start of the run. (1.11)",
     );
     let executed = events
         .iter()
@@ -282,7 +283,7 @@ fn show_events(run: &str, events: &[ChaosEvent], actions: usize, view: &mut View
     view.holds(
         format!("each action has a StepExecuted event ({run})"),
         executed.count() >= actions,
-        "it follows any step but `CheckInvariant` (1.11)",
+        "Every step except `CheckInvariant` must be followed by a `StepExecuted` event. (1.11)",
     );
 }
 

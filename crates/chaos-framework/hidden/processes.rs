@@ -45,10 +45,12 @@ async fn a_crashed_node_does_nothing() {
     let down = "Node crashed, Node crashed, Node crashed, Node crashed, Node crashed";
     let up = "ok, ok, ok, ok, ok";
     check_notes(
-        "work, write, read, allocate, run: on a during its crash, on b at the same time, on a after its crash",
+        "the results of work, write, read, allocate and run: on a during its crash, on b at the same time, and \
+         on a after its crash",
         &came,
         &[down, up, up],
-        "all operations of a crashed node fail, and succeed again when the fault is over",
+        "All operations of a crashed node must fail, and must succeed again once the crash is over. Other nodes \
+         are not affected. (1.7)",
     );
     let node = lab.node("a").await;
     let _ = node.write("file", b"kept").await;
@@ -59,7 +61,7 @@ async fn a_crashed_node_does_nothing() {
         "memory_used() and the file of a node that has allocated 10 bytes, written `kept` and crashed",
         (node.memory_used(), node.read("file").await.ok().flatten()),
         (0, Some(b"kept".to_vec())),
-        "a crash frees the memory and keeps the files (1.7)",
+        "A crash frees the node's memory, but keeps its files. (1.7)",
     );
 }
 
@@ -97,7 +99,7 @@ async fn every_crash_ends_what_is_under_way() {
          ms for 100 ms",
         &lab.notes(),
         &want.each_ref().map(String::as_str),
-        "every crash of a ends its work and its process, and neither continues afterwards",
+        "Every crash must end the node's work and processes at that instant, and they must not continue afterwards. (1.7)",
     );
 }
 
@@ -121,7 +123,7 @@ async fn a_crashed_node_neither_sends_nor_receives() {
         came == [false, false, true, true, true, true],
         "whether messages arrive from a, to a, and between others: during a crash of a, and after it",
         &came,
-        "false for the first two, and true for the others: a neither sends nor receives while it is down",
+        "false for the first two and true for the others, because a node neither sends nor receives while it is down (1.6)",
     );
 }
 
@@ -146,15 +148,15 @@ async fn a_host_starts_anew_after_each_crash_and_finds_its_disk() {
         "a hosted process that counts its starts in a file, with three crashes",
         &lab.notes(),
         &["life 1", "life 2", "life 3", "life 4"],
-        "it starts anew after each crash, and finds its file",
+        "A hosted process must start again after each crash, and must find the files that it wrote before. (1.7)",
     );
     let run = scenario().repeat(300, |round| round.inject(crash("a", 1)).wait(ms(2)));
     lab.run(run).await;
     testbed::check_eq(
-        "its starts after 300 more crashes",
+        "the number of starts of the hosted process after 300 more crashes",
         lab.notes().len(),
         304,
-        "it starts anew after each crash (1.7)",
+        "A hosted process must start again after each crash, however many there are. (1.7)",
     );
 }
 
@@ -211,12 +213,14 @@ async fn a_pause_holds_everything_and_the_briefest_crash_ends_it() {
         let expected = if crashes { 300 } else { 0 };
         testbed::check_eq(
             &format!(
-                "calls that have ended and failed, of 300 of work, run, read and write that take 50 ms (a pause of an hour: \
-                 {pauses}; then a crash that the next step removes: {crashes})"
+                "how many of 300 calls of work, run, read and write that take 50 ms have ended, and how many \
+                 have failed (with a pause of an hour: {pauses}; then with a crash that the next step removes: \
+                 {crashes})"
             ),
             (ended.len(), failed),
             (expected, expected),
-            "a pause makes them wait, and each crash ends them (1.7)",
+            "A pause makes `work`, `run`, `read` and `write` wait. Every crash ends them with an error, however \
+             short it is. (1.7)",
         );
     }
 }

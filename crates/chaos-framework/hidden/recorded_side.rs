@@ -64,7 +64,8 @@ impl Side<Call> for Recorder {
                         Verdict::Linearizable => "Linearizable".to_owned(),
                         Verdict::Unknown => "Unknown".to_owned(),
                     };
-                    let rule = "a violation names the operation, counted from 0, at whose return the history ceases to be linearizable (1.12)";
+                    let rule = "A violation must name the operation (numbered from 0) at whose return the history stops \
+                         being linearizable. (1.12)";
                     view.text("the verdict", verdict, rule);
                     return;
                 }
@@ -76,7 +77,8 @@ impl Side<Call> for Recorder {
                 view.text(
                     "verdict",
                     word.to_owned(),
-                    "the same as from trying all orders (1.12)",
+                    "A history is linearizable if some order of its operations explains every result and \
+                     respects real time. The verdict must be the one that trying all orders would give. (1.12)",
                 );
             }
         }

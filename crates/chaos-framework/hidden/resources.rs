@@ -37,14 +37,16 @@ async fn memory_pressure_leaves_less() {
     lab.run(run.remove_fault("one").remove_fault("two").action("probe"))
         .await;
     check_notes(
-        "20 of 100 bytes are in use: allocate 20, 40 or 60, when faults take 30, 50, 0",
+        "the results of allocating 20, 40 or 60 bytes when 20 of 100 bytes are in use, while faults take 30, \
+         then 50, then 0 bytes",
         &lab.notes(),
         &[
             "0 ms: ok, ok, Out of memory",
             "0 ms: ok, Out of memory, Out of memory",
             "0 ms: ok, ok, ok",
         ],
-        "the memory in use, the new allocation and what all faults take must fit into the limit together",
+        "An allocation succeeds only if it fits within the limit, together with the memory in use and the memory \
+         that all faults take. (1.7, 1.9)",
     );
     let node = lab.node("b").await;
     let results = [1 << 30, 1].map(|bytes| node.allocate(bytes).is_ok());
@@ -52,11 +54,12 @@ async fn memory_pressure_leaves_less() {
         "whether a default node can allocate 1 GiB and then 1 byte, and its disk capacity",
         (results, NodeSpec::default().disk_capacity),
         ([true, false], 1 << 30),
-        "1 GiB each (1.2)",
+        "By default, a node has 1 GiB of memory and 1 GiB of disk space. (1.2)",
     );
     node.free(1 << 30);
     let shared = node.clone();
-    let rule = "clones are handles on the same machine (1.2)";
+    let rule = "Clones of a `SimNode` are handles to the same machine, so they must share one count of its memory \
+         across threads. (1.2)";
     let rounds = testbed::race("allocate(2) and free(1)", 4_000, rule, move |_, _| {
         let _ = shared.allocate(2);
         shared.free(1);
@@ -91,7 +94,8 @@ async fn a_throttled_processor_is_slower() {
          1/4, from 260 ms on with all of it",
         &lab.notes(),
         &["280 ms: worked ok"],
-        "50 ms are done by 100, 10 more by 180, 20 more by 260, and the last 20 at full speed",
+        "Work proceeds at the product of all processor shares. Here 50 ms of it are done by 100 ms, 10 more by \
+         180 ms, 20 more by 260 ms, and the last 20 at full speed. (1.7, 1.9)",
     );
     let node = lab.node("a").await;
     lab.probe("work", move || {
@@ -129,7 +133,7 @@ async fn a_throttled_processor_is_slower() {
         took.abs_diff(ms(50)) <= ms(1),
         "a read under DiskSlow(50 ms), with half of the processor",
         &took,
-        "50 ms: a throttle does not affect the disk (1.9)",
+        "50 ms, because throttling the processor does not affect the disk (1.9)",
     );
 }
 

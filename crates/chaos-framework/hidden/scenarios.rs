@@ -20,7 +20,7 @@ async fn a_simulated_runner_freezes_its_clock() {
         moved == ms(7),
         "the time that passes on a simulated runner's clock during 5 s and one advance(7 ms)",
         &moved,
-        "7 ms: `new` freezes the clock, so only `advance` moves it (1.8)",
+        "7 ms, because in simulated mode `ChaosRunner::new` freezes the clock, so only `advance` moves it (1.8)",
     );
 }
 
@@ -35,13 +35,13 @@ async fn simulated_waits_take_no_real_time() {
         "actions before and after a wait of a day",
         &lab.notes(),
         &["0 ms: one", "86400000 ms: two"],
-        "the simulated time moves by exactly the wait",
+        "A `Wait` step must move the simulated time by exactly its duration. (1.8)",
     );
     check(
         real < ms(1_000) && duration == ms(86_400_000),
         "tokio's time and report.duration",
         &(real, duration),
-        "no real time, and one day",
+        "almost no real time, and a duration of one day (1.8)",
     );
     lab.clock.advance(ms(1)).await;
     let branches = (0..300).map(|number| {
@@ -57,7 +57,8 @@ async fn simulated_waits_take_no_real_time() {
         "report.duration of 300 branches that wait for 2^33 ms and 0 or 1 ns, after an `advance`",
         duration,
         ms(1 << 33) + Duration::from_nanos(1),
-        "they run at once, and the time is exact (1.8)",
+        "The branches of a `Parallel` step run concurrently, and the step ends at the exact time at which the \
+         last one ends. (1.8)",
     );
 }
 
@@ -100,7 +101,8 @@ async fn the_time_moves_while_an_action_waits_for_it() {
             "11 ms: had 200 turns",
             "12 ms: ok",
         ],
-        "the time moves to the next deadline of a sleep that was not dropped",
+        "When every task is waiting, the time must jump to the next deadline of any sleep. A sleep that was \
+         dropped has no deadline. (1.5, 1.8)",
     );
     let duration = report.duration;
     check(
@@ -141,12 +143,12 @@ async fn real_time_waits_last() {
         states == ["Crashed", "Running"],
         "the state of node a, 1 s and 3 s after the beginning of a crash of 1.2 s",
         &states,
-        "Crashed, Running: a fault ends with its duration in RealTime mode too (1.9)",
+        "Crashed and then Running, because a fault ends with its duration in RealTime mode too (1.9)",
     );
     let came = (real, report.duration.as_millis());
     check(
         (1_500..1_600).contains(&came.0) && (3_000..3_200).contains(&came.1),
-        "3 s of waits at scale 2: ms of tokio's time, report.duration in ms",
+        "the milliseconds of tokio's time, and report.duration in ms, for 3 s of waits at scale 2",
         &came,
         "about 1500 and 3000",
     );

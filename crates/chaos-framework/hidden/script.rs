@@ -3,9 +3,9 @@
 use crate::{History, LinearizabilityChecker, RegisterModel, RegisterOp, RegisterRet, Verdict};
 
 /// What a student has to know to read a script.
-pub(super) const SHORTHAND: &str = "a:w1 is client a that begins to write 1, a. that it returns, a! that \
-                                    it fails; b:r1 a read that returns 1, c12t a compare-and-set from 1 \
-                                    to 2 that returns true; @ is another key; initially 0";
+pub(super) const SHORTHAND: &str = "notation: `a:w1` means that client a starts to write 1, `a.` that its operation returns, and `a!` that it \
+     fails; `r1` is a read that returns 1; `c12t` is a compare-and-set from 1 to 2 that returns true (`f` for \
+     false); `@` selects another key; all keys start at 0";
 
 pub(super) type Register = History<RegisterOp, RegisterRet>;
 

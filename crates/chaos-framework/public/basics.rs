@@ -28,7 +28,10 @@ async fn a_simulated_day_takes_no_time() {
     let scenario = ScenarioBuilder::new("day")
         .wait(Duration::from_secs(86_400))
         .build();
-    let report = runner().run(scenario).await.expect("the scenario is valid");
+    let report = runner()
+        .run(scenario)
+        .await
+        .expect("the run should return a report, because the scenario is valid");
     assert!(
         report.success,
         "a run without a violated invariant should be a success; got {report:?}"
@@ -131,7 +134,10 @@ async fn a_fault_ends_with_its_duration_and_is_in_the_report() {
         .wait(Duration::from_secs(2))
         .if_("a runs", |yes| yes, |no| no.action("complain"))
         .build();
-    let report = runner.run(scenario).await.expect("a runs again after 1 s");
+    let report = runner
+        .run(scenario)
+        .await
+        .expect("the run should succeed, because node a runs again after 1 s");
     let injected = |kind: &ChaosEventType| matches!(kind, ChaosEventType::FaultInjected);
     assert!(
         report

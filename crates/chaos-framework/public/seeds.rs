@@ -10,7 +10,7 @@ async fn another_seed_loses_other_messages() {
     assert_ne!(
         in_time(lost_messages(1)).await,
         in_time(lost_messages(2)).await,
-        "the seeds 1 and 2 should not lose the same of 100 messages"
+        "the seeds 1 and 2 should not lose the same messages out of 100"
     );
 }
 
