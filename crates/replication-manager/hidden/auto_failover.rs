@@ -22,8 +22,7 @@ async fn a_dead_primary_is_replaced_without_anybody_asking() {
         let took = start.elapsed();
         let done =
             format!("time until the nodes {alive:?} have a primary, after the {death} crash");
-        let rule =
-            "5 s at most, which is 10 election timeouts: a majority of the five voters is alive";
+        let rule = "at most 5 s. If a majority of the voters is alive, it must elect a primary within ten election timeouts. (1.8)";
         check(took <= ELECTION * 10, &done, &took, rule);
         cluster.write(primary, death).await;
     }
@@ -56,7 +55,8 @@ async fn the_replica_with_the_acknowledged_records_takes_over() {
         cluster.board.heal();
         let winner = cluster.confirmed(&[2, 3]).await;
         let done = format!("new primary after LSN 2 reached only node {ahead}, and node 1 crashed");
-        let rule = "the node that has LSN 2: the record is acknowledged";
+        let rule = "the node that has LSN 2. That record was acknowledged, so only a node that holds it may be \
+                    elected. (1.7, 1.8)";
         check(winner == ahead, &done, &winner, rule);
         cluster.logs_read(&[2, 3], &["a", "b"]).await;
     }
@@ -112,7 +112,9 @@ async fn a_node_takes_over_as_often_as_it_has_to() {
         let came = (outcome, node.stats().await.failovers);
         let done =
             format!("(auto_failover(), stats().failovers) of node 2, failover number {time}");
-        let rule = format!("(Ok(NodeId(2)), {time}): no node leads, and node 3 votes for node 2");
+        let rule = format!(
+            "(Ok(NodeId(2)), {time}), because there is no primary, and node 3 votes for node 2 (1.8)"
+        );
         let expected = matches!(came, (Ok(NodeId(2)), count) if count == time);
         check(expected, &done, &came, &rule);
         node.demote().await.must("demote() on node 2");
@@ -135,8 +137,7 @@ async fn a_demoted_primary_makes_room() {
     tokio::time::sleep(ELECTION - HEARTBEAT).await;
     let came = (node.role().await, node.stats().await.elections - before);
     let done = "(role, new elections) of node 1, 400 ms after its demote()";
-    let rule =
-        "(Replica, 0): a demoted primary waits for an election timeout before it stands again";
+    let rule = "(Replica, 0). A demoted primary must wait for an election timeout before it stands for election again. (1.4)";
     check(came == (NodeRole::Replica, 0), done, &came, rule);
 }
 
@@ -156,7 +157,7 @@ async fn a_low_priority_waits_longer_and_an_observer_never_takes_over() {
         done,
         observer.role().await,
         NodeRole::Observer,
-        "an observer never leads (1.13)",
+        "An observer must never become the primary, even if it has the longest log. (1.13)",
     );
 
     let config = config(5, &[100, 90, 80, 70, 60], ReplicationMode::SemiSync);
@@ -171,7 +172,8 @@ async fn a_low_priority_waits_longer_and_an_observer_never_takes_over() {
         elections == 0,
         "stats().elections of the last of five voters, after 800 ms without a primary",
         &elections,
-        "0: it waits one interval more for each higher priority (1.8)",
+        "0. Before it starts a failover, a voter waits for the election timeout plus one heartbeat interval for \
+         each voter with a higher priority. (1.8)",
     );
 }
 
@@ -190,7 +192,8 @@ async fn a_node_that_is_behind_asks_the_better_one_to_stand() {
     let came = (winner, cluster.node(3).is_confirmed().await);
     let done =
         "auto_failover() on node 2, which lacks a record of node 3, and is_confirmed() on node 3";
-    let rule = "(Ok(NodeId(3)), true): the better node is nominated, and stands (1.8)";
+    let rule = "(Ok(NodeId(3)), true). A node whose log is behind must nominate the voter with the best log, \
+                which then stands for election. (1.8)";
     check(matches!(came, (Ok(NodeId(3)), true)), done, &came, rule);
 }
 

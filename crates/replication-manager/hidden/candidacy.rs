@@ -66,8 +66,8 @@ async fn a_node_is_a_candidate_while_it_waits_for_votes() {
         node.role().await
     };
     let (_, role) = tokio::join!(node.start_election(), meanwhile);
-    let done = "role() while the answers to its ballots are on their way";
-    let rule = "Candidate: the node stands (1.7)";
+    let done = "role() of a node that is waiting for the answers to its ballots";
+    let rule = "Candidate, because the node is standing for election (1.7)";
     check(role == NodeRole::Candidate, done, &role, rule);
 }
 
@@ -78,7 +78,7 @@ async fn a_node_that_has_stood_gives_no_vote_in_that_epoch() {
     let epoch = node.epoch().await.0;
     let reply = node.on_ballot(ballot(3, epoch, (0, 0))).await;
     let done = format!("on_ballot() of node 3 for epoch {epoch}, after start_election() has lost");
-    let rule = "a refusal, if the node has stood in that epoch: it has voted for itself (1.7)";
+    let rule = "a refusal. A node that has stood for election in an epoch has already voted for itself in that epoch. (1.7)";
     check(epoch == 0 || !reply.granted, &done, &reply, rule);
 }
 
@@ -107,8 +107,9 @@ async fn records_from_before_the_election_belong_to_the_new_epoch() {
     let reply = node
         .on_heartbeat(heartbeat_from(2, NodeRole::Replica, 0))
         .await;
-    let done = "its answer to a heartbeat, after two writes and then its election";
-    let rule = "`last_epoch` equal to `epoch`: these records belong to the new epoch (1.4)";
+    let done = "the first primary's answer to a heartbeat, after it has accepted two writes and then been elected";
+    let rule = "`last_epoch` equal to `epoch`. Records that a primary accepted before its election belong to the \
+                epoch in which it is elected. (1.4)";
     check(reply.last_epoch == reply.epoch, done, &reply, rule);
 }
 
@@ -123,9 +124,10 @@ async fn a_node_that_votes_during_its_pre_vote_does_not_lead_that_epoch() {
     };
     let (_, granted) = tokio::join!(node.start_election(), meanwhile);
     let came = (granted, node.is_confirmed().await, node.epoch().await.0);
-    let done = "(granted, is_confirmed(), epoch()) after a ballot for epoch 1 came while start_election() waited for heartbeats";
-    let rule =
-        "anything but (true, true, 1): a node has one vote per epoch, its own included (1.7)";
+    let done = "(granted, is_confirmed(), epoch()) after a ballot for epoch 1 arrived while start_election() was \
+                waiting for the answers to its heartbeats";
+    let rule = "anything but (true, true, 1). A node that has voted for another candidate in an epoch cannot also vote \
+         for itself in that epoch. (1.7)";
     check(came != (true, true, 1), done, &came, rule);
 }
 
@@ -145,7 +147,9 @@ async fn an_unelected_primary_yields_to_the_primary_of_its_own_epoch() {
             .await;
     }
     let log = texts(&node).await;
-    let done = "log of a node that was promoted without a majority, after twice a write and then an append of that LSN in its epoch";
-    let rule = "[\"sent\", \"sent\"]: when another node leads, it is a replica and drops its own records (1.4)";
+    let done = "log of a node that was promoted without a majority. For LSN 1 and then LSN 2, a client wrote \
+                \"own\" to it, and another primary of its epoch appended \"sent\"";
+    let rule = "[\"sent\", \"sent\"]. When another node leads, a primary that was never elected becomes a \
+                replica and drops its own records. (1.4)";
     check(log == ["sent", "sent"], done, &log, rule);
 }

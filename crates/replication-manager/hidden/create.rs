@@ -25,7 +25,7 @@ async fn sockets_are_bound_by_start_and_freed_by_shutdown() {
         outcome.is_err(),
         done,
         &outcome,
-        "an error: no other node could reach this one",
+        "an error, because `start` must fail if it cannot bind the address (1.13)",
     );
     first
         .shutdown()
@@ -145,20 +145,21 @@ async fn look<N: Subject>(configuration: &Configuration, view: &mut View) {
         max_lag_bytes: 0,
     };
     let made = N::open(&settings, Arc::new(Peers::new(&settings, &[]).await)).await;
-    let rule = "a configuration is refused without node_id among its nodes, with an id twice, or with an election \
-                timeout below the heartbeat interval (1.13)";
+    let rule = "A configuration must be rejected if `node_id` is not among its nodes, if an id appears twice, or \
+                if the election timeout is shorter than the heartbeat interval. (1.13)";
     view.equal("whether with_client() succeeds", made.is_ok(), rule);
     let Ok(node) = made else { return };
     let role = node.shows().await.role;
-    let rule = "the highest priority leads, then the lowest id; 0 makes an observer (1.13)";
+    let rule = "The node with the highest priority starts as `Primary`, and the lowest id breaks a tie. A node \
+                with priority 0 starts as `Observer`, and all others as `Replica`. (1.13)";
     view.text("role()", role.clone(), rule);
     let known = node.knows().await;
     let known: Vec<_> = known
         .iter()
         .map(|known| (known.id, known.silence))
         .collect();
-    let rule =
-        "every other node by ascending id, with the current time as last_heartbeat (1.3, 1.13)";
+    let rule = "From the start, `replica_states()` lists every other node in ascending order of id, with the current \
+         time as its `last_heartbeat`. (1.3, 1.13)";
     view.equal(
         "(id, time since last_heartbeat) in replica_states()",
         known,
@@ -169,7 +170,7 @@ async fn look<N: Subject>(configuration: &Configuration, view: &mut View) {
             node.make_primary().await.is_ok(),
             node.elect().await.is_ok(),
         );
-        let rule = "an observer never leads (1.13)";
+        let rule = "An observer never leads, so `promote` and `start_election` must return an error on it. (1.13)";
         view.equal(
             "whether promote() and start_election() succeed",
             results,
@@ -181,7 +182,7 @@ async fn look<N: Subject>(configuration: &Configuration, view: &mut View) {
         let _ = node.start_node().await;
         sleep(ELECTION).await;
         let written = node.write(entry(0, 1, "a"), true).await;
-        let rule = "a single voter elects itself and does not wait (1.13)";
+        let rule = "The only voter of a cluster elects itself, and its writes succeed without waiting for another node. (1.13)";
         view.equal("the result of replicate_sync()", written, rule);
     }
 }

@@ -62,9 +62,9 @@ fn silent_nodes_are_found_after_any_history() {
                         let states = node.replica_states().await;
                         let mut states = states.iter().filter(|state| state.node_id.0 == *id);
                         let has_failed = states.any(|state| state.health == NodeHealth::Failed);
-                        let rule = "a heartbeat makes a failed node Healthy again (1.10)";
-                        right.equal("whether its sender has failed", false, rule);
-                        found.equal("whether its sender has failed", has_failed, rule);
+                        let rule = "A heartbeat from a node that was marked as `Failed` makes that node `Healthy` again. (1.10)";
+                        right.equal("whether the sender of the heartbeat is marked as Failed", false, rule);
+                        found.equal("whether the sender of the heartbeat is marked as Failed", has_failed, rule);
                     }
                     Call::Wait(time) => tokio::time::sleep(*time).await,
                     Call::FailureDetection => {
@@ -77,8 +77,9 @@ fn silent_nodes_are_found_after_any_history() {
                         let returned = node.failure_detection().await;
                         let returned = returned.map(|id| silences[id.0 as usize - 2]);
                         // Several nodes may have been silent equally long.
-                        let name = "the silence of the node that failure_detection() returns";
-                        let rule = "the node that has been silent longest, if it has failed (1.10)";
+                        let name = "how long the node that failure_detection() returns has been silent";
+                        let rule = "`failure_detection()` returns the failed node that has been silent longest, \
+                                    or `None` if no node has failed. (1.10)";
                         right.equal(name, longest, rule);
                         found.equal(name, returned, rule);
                         let states = node.replica_states().await.into_iter();
@@ -86,7 +87,8 @@ fn silent_nodes_are_found_after_any_history() {
                         let marked: Vec<u64> = marked.map(|state| state.node_id.0).collect();
                         let failed: Vec<u64> = failed.into_iter().map(|(id, _)| id).collect();
                         let rule =
-                            "a node has failed after election_timeout of silence, 500 ms (1.10)";
+                            "`failure_detection()` marks every node as `Failed` that has been silent for at \
+                             least `election_timeout`, which is 500 ms here. (1.10)";
                         right.equal("the failed nodes", failed, rule);
                         found.equal("the failed nodes", marked, rule);
                     }

@@ -111,7 +111,7 @@ async fn survive(faults: &[Fault], journal: &Journal) -> Result<(), String> {
             });
             return Err(format!(
                 "LSN {lsn} in the log of the last primary, node {primary}: got {held:?}, expected \
-                 Some({text:?}): it was acknowledged, and must survive every failover. After the \
+                 Some({text:?}). The record was acknowledged, so it must survive every failover (1.5). After the \
                  n-th fault, a client writes \"n on node k\" to each node k."
             ));
         }

@@ -84,9 +84,9 @@ async fn the_mock_answers_as_it_was_told() {
     let vote = mock.request_vote(NodeId(3), NodeId(1), Lsn(7)).await;
     check(
         matches!(vote, Ok(false)),
-        "request_vote() of a Primary",
+        "the mock's request_vote() for a node whose role is Primary",
         &vote,
-        "Ok(false) (1.12)",
+        "Ok(false), because a primary gives no vote (1.12)",
     );
     let nominated = mock.nominate(NodeId(2)).await;
     check(
@@ -155,7 +155,7 @@ async fn without_epochs_a_node_acknowledges_only_what_it_holds() {
             prev.1
         );
         let is_accepted = matches!(&reply, Ok(reply) if reply.accepted);
-        let rule = "no acceptance unless the node holds LSN 1 to 3 (1.12)";
+        let rule = "no acceptance, unless the node really holds LSNs 1 to 3 (1.12)";
         check(
             !is_accepted || (1..=3).all(|lsn| taken.contains(&lsn)),
             &done,
@@ -165,7 +165,7 @@ async fn without_epochs_a_node_acknowledges_only_what_it_holds() {
     }
     let cluster = Cluster::of(&[100, 90, 80], ReplicationMode::SemiSync).await;
     let outcome = cluster.node(2).apply(record(2, "b")).await;
-    let rule = "an error: Ok would acknowledge LSN 1 too (1.5, 1.6)";
+    let rule = "an error, because LSN 1 is missing, and accepting LSN 2 would acknowledge LSN 1 too (1.5, 1.6)";
     check(
         outcome.is_err(),
         "apply(LSN 2) on an empty replica",
@@ -198,7 +198,8 @@ async fn a_client_of_three_methods_is_enough() {
     let came = (reply.accepted, reply.lsn.0, taken.ends_with(&[3, 4]));
     let done =
         "(accepted, lsn, whether both records were sent) of the default append() of LSN 3 and 4";
-    let rule = "(true, 4, true): it sends one record after the other, and ends at the last";
+    let rule = "(true, 4, true). The default `append` calls `send_record` for each entry, and acknowledges the \
+                LSN of the last one. (1.12)";
     check(came == (true, 4, true), done, &came, rule);
 }
 
@@ -212,7 +213,7 @@ async fn the_default_append_without_entries_asks_how_far_the_node_is() {
         let reply = reply.await.must("default append() without entries");
         let done =
             format!("default append() without entries after LSN {prev_lsn}, to a node at LSN 4");
-        let rule = "a lower `lsn` to try, if it is refused (1.3)";
+        let rule = "an acceptance, or a refusal whose `lsn` is a lower `prev_lsn` for the primary to try (1.3)";
         check(
             reply.accepted || reply.lsn.0 < prev_lsn,
             &done,

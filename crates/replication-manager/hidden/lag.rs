@@ -12,7 +12,8 @@ fn lags_agree_with_the_reference_and_applied_lsn_moves_before_a_write_returns() 
         let states = primary.replica_states().await;
         let applied: Vec<u64> = states.iter().map(|state| state.applied_lsn.0).collect();
         let done = "applied_lsn of the two replicas when a SemiSync replicate(LSN 1) has returned Ok";
-        let rule = "1 for at least one: an acknowledgement moves applied_lsn before the write returns (1.11)";
+        let rule = "1 for at least one replica. The primary must update a replica's `applied_lsn` before the \
+                    write that it acknowledged returns. (1.11)";
         check(!is_written || applied.contains(&1), done, &applied, rule);
     });
 }
@@ -41,7 +42,7 @@ async fn waiting_writes_have_no_limit() {
             "max_lag() of a new node",
             fresh,
             0,
-            "its log is empty (1.11)",
+            "The lag is the data in this node's log that another node lacks. A new node's log is empty, so the lag is 0. (1.11)",
         );
         cluster.start().await;
         cluster.confirmed(&[1]).await;
@@ -52,7 +53,7 @@ async fn waiting_writes_have_no_limit() {
             let done = format!(
                 "SemiSync replicate(LSN {lsn}) with max_lag_bytes 1, while no replica answers"
             );
-            let rule = "no LagTooHigh: the limit is for asynchronous writes (1.11, 1.14)";
+            let rule = "any result but LagTooHigh, because the lag limit applies only to asynchronous writes (1.11, 1.14)";
             check(!is_refused, &done, &outcome, rule);
         }
     }

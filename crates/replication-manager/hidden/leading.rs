@@ -332,16 +332,22 @@ impl<N: Subject> Side<N> {
                 Topic::Lags | Topic::LagTimes => self.look_at_lags(false, view),
                 Topic::LagLimit if may_be_refused => view.open(name),
                 Topic::LagLimit => {
-                    let rule = "a primary, which needs a majority, returns LagTooHigh if even the best voting \
-                                replica lags by more than max_lag_bytes, 6 (1.9, 1.11)";
+                    let rule = "An asynchronous write returns `LagTooHigh` if even the best voting replica lags \
+                                by more than `max_lag_bytes`, which is 6 here. A node that has lost its majority \
+                                returns `NotPrimary`. (1.9, 1.11)";
                     view.text(name, outcome, rule);
                 }
                 Topic::Logs => {
-                    let rule = "only a primary, which needs a majority, accepts a write, and only of the next LSN \
+                    let rule = "A primary accepts only the next LSN, and returns a `Wal` error for any other. A \
+                                node that is not the primary, or has lost its majority, returns `NotPrimary`. \
                                 (1.6, 1.9)";
                     view.text(name, outcome, rule);
-                    let rule = "an asynchronous write returns at once (1.6)";
-                    view.holds("it returns within 10 ms", written.took <= AT_ONCE, rule);
+                    let rule = "An asynchronous write returns at once, without waiting for any replica. (1.6)";
+                    view.holds(
+                        "the write returns within 10 ms",
+                        written.took <= AT_ONCE,
+                        rule,
+                    );
                 }
                 Topic::Failures | Topic::Quorum => {}
             }
@@ -413,7 +419,8 @@ impl<N: Subject> Side<N> {
         let is_ok = written.outcome.is_ok();
         // The handout does not say what `wait_for_sync` does on a replica, or for the empty log.
         let is_open = act == Act::WaitForSync && (!written.was_elected || written.was_empty);
-        let rule = "an acknowledged record is on the replicas that the mode requires (1.5)";
+        let rule = "A call that waits may return `Ok` only when the record is on as many voting replicas as the \
+                    call and the mode require. (1.5)";
         let is_held = is_open || !is_ok || written.holders >= needed;
         let statement =
             format!("if the call returns Ok, {needed} of the voting replicas hold the record");
@@ -423,19 +430,22 @@ impl<N: Subject> Side<N> {
         let is_race = can_succeed && needed > 0 && !self.has_majority();
         if can_succeed && !is_race {
             let statement = format!(
-                "the write returns Ok, as it needs {needed} of the voting replicas that answer"
+                "the write returns Ok, since it needs {needed} of the voting replicas, and that many answer"
             );
-            let rule = "a write waits for no more replicas than its mode requires (1.5)";
+            let rule = "A write must succeed as soon as the replicas that its mode requires have acknowledged \
+                        it. It must not wait for any others. (1.5)";
             view.holds(statement, is_ok || !written.was_elected, rule);
         }
-        let rule = "after sync_timeout the result is SyncTimeout, even if calls to replicas never end (1.5)";
+        let rule = "A call that waits must return `SyncTimeout` after `sync_timeout`, even if its calls to the \
+                    replicas never end. (1.5)";
         let is_in_time = written.took <= SYNC + HEARTBEAT;
-        view.holds("the call ends by sync_timeout", is_in_time, rule);
+        view.holds("the call returns within sync_timeout", is_in_time, rule);
         if is_open || is_race {
             view.open(name);
         } else {
-            let rule = "Ok once the replicas that the call waits for have acknowledged it in this lead; NotPrimary \
-                        without the lead, which needs a majority; else SyncTimeout (1.5, 1.9)";
+            let rule = "A call that waits returns `Ok` once enough replicas have acknowledged the record since \
+                        this primary's election. It returns `NotPrimary` if the node does not lead or loses its \
+                        majority, and otherwise `SyncTimeout`. (1.5, 1.9)";
             view.text(name, outcome, rule);
         }
     }
@@ -451,8 +461,9 @@ impl<N: Subject> Side<N> {
         for known in self.known().into_iter().filter(|known| is_known(&known.id)) {
             let id = known.id;
             if self.topic == Topic::Lags {
-                let rule = "the bytes of data in the log after the node's applied_lsn; a node that answers gets the \
-                            whole log (1.6, 1.11)";
+                let rule = "`lag_bytes` counts the bytes of data in this node's log after the other node's \
+                            `applied_lsn`. A node that answers gets the whole log, so its lag returns to 0. \
+                            (1.6, 1.11)";
                 view.equal(format!("lag_bytes of node {id}"), known.lag_bytes, rule);
             } else if let Some(&since) = self.behind_since.get(&id) {
                 let name = format!(
@@ -460,11 +471,10 @@ impl<N: Subject> Side<N> {
                 );
                 let error =
                     (known.lag_time.as_millis() as f64 - (now - since).as_millis() as f64) / 1000.0;
-                let rule = "lag_time is how long the node has been behind (1.11)";
+                let rule = "`lag_time` is how long a node has been behind, measured from the first write that it missed. (1.11)";
                 view.near(name, error, HEARTBEAT.as_secs_f64(), rule);
             } else {
-                let rule = "a node that answers gets the whole log, and its lag_time is zero once it has caught up \
-                            (1.6, 1.11)";
+                let rule = "A node that answers gets the whole log, and its `lag_time` is zero once it has caught up. (1.6, 1.11)";
                 view.equal(format!("lag_time of node {id}"), known.lag_time, rule);
             }
         }
@@ -474,7 +484,7 @@ impl<N: Subject> Side<N> {
             && PEERS.iter().any(is_known)
         {
             let highest = self.world.run(async |world| world.node.highest_lag().await);
-            let rule = "the highest lag_bytes of all other nodes, observers included (1.11)";
+            let rule = "`max_lag()` returns the highest `lag_bytes` of all other nodes, including observers. (1.11)";
             view.equal("max_lag()", highest, rule);
         }
     }
@@ -502,18 +512,19 @@ impl<N: Subject> Side<N> {
         let shown = self.world.run(async |world| world.node.shows().await);
         match self.topic {
             Topic::Quorum => {
-                let rule = "a primary that hears no majority of the voters steps down, and is elected again when \
-                            a majority answers (1.8, 1.9)";
+                let rule = "A primary must step down when it has not heard from a majority of the voters for \
+                            `election_timeout`. When a majority answers again, it is elected again. (1.8, 1.9)";
                 let role = format!("({}, {})", shown.role, shown.is_elected);
                 view.text("(role(), is_confirmed())", role, rule);
                 if !had_majority && !self.has_majority() {
-                    let rule = "the epoch stays while no majority answers (1.7)";
+                    let rule = "A node must not start a new epoch while no majority answers, because that epoch \
+                                would later depose a healthy primary. (1.7)";
                     view.equal("whether epoch() is unchanged", before == shown.epoch, rule);
                 }
             }
             Topic::Failures => {
-                let rule = "a running manager marks a node as Failed after election_timeout of silence, and as \
-                            Healthy when it answers again (1.10)";
+                let rule = "A running manager marks a node as `Failed` after `election_timeout` of silence, and \
+                            as `Healthy` when it answers again. (1.10)";
                 for id in PEERS {
                     let name = format!("whether node {id} is Failed in replica_states()");
                     view.equal(name, self.has_failed(id), rule);
@@ -527,7 +538,7 @@ impl<N: Subject> Side<N> {
                         .into_iter()
                         .map(|it| String::from_utf8_lossy(&it.data).into_owned());
                     let log: Vec<_> = log.collect();
-                    let rule = "every node that can be reached gets the whole log (1.6)";
+                    let rule = "The primary must send its whole log to every node that it can reach, including observers. (1.6)";
                     view.equal(format!("the log of node {id}"), log, rule);
                 }
             }
@@ -568,9 +579,10 @@ pub(super) fn agree(name: &str, topic: Topic, modes: &[Option<u32>], scope: Scop
             compared.map_err(|Difference { after, message }| Difference {
                 after,
                 message: format!(
-                    "{message}\n  {} Node {NODE} is started; the others only answer it. In each step, the links \
-                     that it does not name work again, and the cluster has time to recover. Then the faults begin, \
-                     node {NODE} gets the calls, and time passes again.",
+                    "{message}\n  {} Only node {NODE} is started, and the other nodes just answer it. At the \
+                     start of each step, all links that the step does not name work again, and the cluster has \
+                     time to recover. Then the step's faults begin, node {NODE} gets the calls, and more time \
+                     passes.",
                     settings(mode, topic)
                 ),
             })

@@ -25,7 +25,7 @@ fn make<N: Subject>(world: &World<N>, act: &Act, focus: Focus, view: &mut View) 
     world.run(async |world| {
         let start = Instant::now();
         let ended = timeout(LONGEST_WAIT * 2, call(world, act, focus, view)).await;
-        let rule = "a node answers at once, and gives each of its own calls a deadline (1.9)";
+        let rule = "a node must answer requests at once, and give each of its own calls a deadline (1.9)";
         assert!(ended.is_ok(), "the last step never returns: {rule}");
         if act.calls_peers() {
             // Messages that the call has left to other tasks arrive.
@@ -39,8 +39,9 @@ fn make<N: Subject>(world: &World<N>, act: &Act, focus: Focus, view: &mut View) 
             view.text("(role(), is_confirmed(), epoch())", state, act.rule());
             let question = heartbeat(OBSERVER, NodeRole::Observer, 0, (0, 0));
             let reply = node.heartbeat(question).await;
-            let rule = "the last entry of the log; what a primary wrote before its election counts only once it is \
-                        elected, in that epoch (1.3, 1.4)";
+            let rule = "A heartbeat reports the epoch and LSN of the last entry in the log. Records that a \
+                        primary accepted before its election count only once it is elected, and then belong to \
+                        that epoch. (1.3, 1.4)";
             let end = (reply.last_epoch.0, reply.response.applied_lsn.0);
             view.equal("(last_epoch, applied_lsn) in heartbeats", end, rule);
         }
@@ -90,9 +91,9 @@ async fn call<N: Subject>(world: &World<N>, act: &Act, focus: Focus, view: &mut 
         Act::Ballot(request) => {
             let reply = node.ballot(request.clone()).await;
             let name = "`granted` of the answer";
-            let rule = "a voter refuses if it knows a living primary, if the epoch is older than its own, if it has \
-                        voted in that epoch or follows its primary, or if the candidate's log is behind; otherwise \
-                        it votes (1.7)";
+            let rule = "A voter refuses a ballot if it knows a living primary, if the epoch is older than its \
+                        own, if it has voted or follows a primary in that epoch, or if the candidate's log is \
+                        behind. Otherwise it grants the vote. (1.7)";
             match topic {
                 // Only a vote that the reference refuses breaks the essential rule.
                 Topic::ForbiddenVotes if reply.granted == focus.is_reference => view.open(name),
@@ -107,8 +108,8 @@ async fn call<N: Subject>(world: &World<N>, act: &Act, focus: Focus, view: &mut 
         Act::Vote(candidate, lsn) => {
             let granted = node.vote_for(*candidate, *lsn).await;
             if topic == Topic::Votes {
-                let rule =
-                    "vote() is a ballot in the next epoch, with the voter's own last epoch (1.7)";
+                let rule = "`vote()` answers as it would a ballot for the next epoch, from a candidate whose last entry \
+                     has the same epoch as the voter's own. (1.7)";
                 view.equal("the result of vote()", granted, rule);
             }
         }
@@ -116,16 +117,17 @@ async fn call<N: Subject>(world: &World<N>, act: &Act, focus: Focus, view: &mut 
             let before = node.shows().await.elections;
             let outcome = node.elect().await.map(or_living);
             if topic == Topic::Elections {
-                let rule = "the living primary, if this node or one that answers knows one; else this node, if a \
-                            majority answers and votes for it; else NoQuorum (1.7)";
+                let rule = "`start_election()` returns the living primary if this node or one that answers knows \
+                            of one. Otherwise it returns this node if a majority answers and votes for it, and \
+                            `NoQuorum` if not. (1.7)";
                 view.text("the result of start_election()", result_text(outcome), rule);
                 let shown = node.shows().await;
                 view.equal("epoch()", shown.epoch, act.rule());
-                let rule = "a node that stands is Primary with a majority of votes, and Replica without; a newer \
-                            epoch ends a lead (1.4, 1.7)";
+                let rule = "A candidate becomes `Primary` if a majority votes for it, and a `Replica` again if \
+                            not. A primary that learns of a newer epoch steps down. (1.4, 1.7)";
                 view.text("role()", shown.role, rule);
                 let stood = shown.elections - before;
-                let rule = "it counts the epochs in which the node stood (1.15)";
+                let rule = "`stats().elections` counts the epochs in which the node stood for election. (1.15)";
                 view.equal("the increase of stats().elections", stood, rule);
             }
         }
@@ -133,8 +135,9 @@ async fn call<N: Subject>(world: &World<N>, act: &Act, focus: Focus, view: &mut 
             let outcome = node.fail_over().await.map(or_living);
             let nominated = peers.take_nominated();
             if topic == Topic::Failover {
-                let rule = "if a majority answers and no node knows a living primary, the best voter that answered \
-                            stands: by (epoch of the last entry, LSN), then priority (1.7, 1.8)";
+                let rule = "If a majority answers and no node knows a living primary, the best voter that \
+                            answered stands for election, and is nominated if it is another node. Voters are \
+                            ranked by last epoch, then LSN, then priority. (1.7, 1.8)";
                 view.equal("the list of nodes that got nominate()", nominated, rule);
                 view.text("the result of auto_failover()", result_text(outcome), rule);
                 view.text("role()", node.shows().await.role, rule);
@@ -143,15 +146,16 @@ async fn call<N: Subject>(world: &World<N>, act: &Act, focus: Focus, view: &mut 
         Act::Promote => {
             let outcome = node.make_primary().await.map(|()| "()".to_owned());
             if topic == Topic::Primaries {
-                let rule = "SplitBrain if this node or one that answers knows a living primary; NoQuorum if it \
-                            stands and loses; else Ok (1.4, 1.7)";
+                let rule = "`promote()` returns `SplitBrain` if this node or one that answers knows a living \
+                            primary, and `NoQuorum` if the node stands for election and loses. Otherwise it \
+                            returns `Ok`. (1.4, 1.7)";
                 view.text("the result of promote()", result_text(outcome), rule);
             }
         }
         Act::Demote => {
             let outcome = node.make_replica().await.map(|()| "()".to_owned());
             if topic == Topic::Primaries {
-                let rule = "demote() makes a primary a replica (1.4)";
+                let rule = "On a primary, `demote()` succeeds and makes the node a replica. (1.4)";
                 view.text("the result of demote()", result_text(outcome), rule);
             }
         }
@@ -170,8 +174,8 @@ async fn send_append(node: &impl Subject, request: &AppendRequest, topic: Topic,
     let is_old = node.shows().await.epoch > request.epoch.0;
     let reply = node.append(request.clone()).await;
     if matches!(topic, Topic::Log | Topic::Answers) {
-        let rule = "a node accepts if the epoch is not older than its own, its log has the entry (prev_epoch, \
-                    prev_lsn), and the entries leave no gap (1.4, 1.6)";
+        let rule = "A node accepts an append only if the epoch is not older than its own, its log has an entry \
+                    of `prev_epoch` at `prev_lsn`, and the new entries leave no gap. (1.4, 1.6)";
         view.equal("`accepted` of the answer", reply.accepted, rule);
     }
     if topic == Topic::Log {
@@ -182,18 +186,21 @@ async fn send_append(node: &impl Subject, request: &AppendRequest, topic: Topic,
             log.truncate(request.prev_lsn.0.saturating_sub(1) as usize);
             name = "the log before prev_lsn";
         }
-        let rule = "an entry with the same epoch stays, and so do all after it; at the first one with another epoch \
-                    the log is truncated, and the new entries follow (1.4)";
+        let rule = "A replica truncates its log only at the first entry whose epoch differs from that of the new \
+                    entry with the same LSN, and then appends the new entries. If no epoch differs, it removes \
+                    nothing. (1.4)";
         view.equal(name, log, rule);
     } else if topic == Topic::Answers && reply.accepted {
-        let rule = "`prev_lsn` plus the number of entries (1.5)";
+        let rule = "When a node accepts an append, the `lsn` in its answer is `prev_lsn` plus the number of \
+                    entries, even if its own log is longer. (1.5)";
         view.equal("`lsn` of the answer", reply.lsn.0, rule);
     } else if topic == Topic::Answers && !is_old && request.entries.is_empty() {
-        let rule = "a refusal names a lower `prev_lsn` to try (1.3)";
+        let rule = "When a node refuses an append because the logs do not match, the `lsn` in its answer is a \
+                    lower `prev_lsn` for the primary to try. (1.3)";
         let is_lower = reply.lsn < request.prev_lsn;
         view.holds("`lsn` of the answer is below `prev_lsn`", is_lower, rule);
     } else if topic == Topic::Primaries {
-        let rule = "an answer names the newer of the two epochs (1.4)";
+        let rule = "The answer to an append carries the newer of the sender's epoch and the receiver's. (1.4)";
         view.equal("`epoch` of the answer", reply.epoch.0, rule);
     }
 }
@@ -207,14 +214,15 @@ async fn send_heartbeat(
     let is_old = node.shows().await.epoch > request.epoch.0;
     let reply = node.heartbeat(request.clone()).await;
     if focus.topic == Topic::Primaries && focus.is_clear {
-        let rule = "the node itself if it is elected, or a primary that it heard less than election_timeout ago; a \
-                    heartbeat of an older epoch makes no node the primary (1.4)";
+        let rule = "`primary` names the node itself if it is elected, or else a primary that it heard from less \
+                    than `election_timeout` ago. A heartbeat from an older epoch does not count. (1.4)";
         view.equal("`primary` of the answer", reply.primary, rule);
     }
     if focus.topic != Topic::Heartbeats {
         return;
     }
-    let rule = "the answer has the state of the node, after it processed the request (1.3)";
+    let rule = "The answer to a heartbeat reports the receiver's own id, role, epoch and last log entry, as they \
+                are after it has handled the request. (1.3)";
     let end = (reply.last_epoch.0, reply.response.applied_lsn.0);
     view.equal("(last_epoch, applied_lsn) of the answer", end, rule);
     view.equal("`epoch` of the answer", reply.epoch.0, rule);
@@ -230,8 +238,8 @@ async fn send_heartbeat(
                 known.role, known.applied, known.silence
             )
         });
-        let rule =
-            "the receiver records role, applied_lsn and time, and marks the sender Healthy (1.12)";
+        let rule = "The receiver of a heartbeat records the sender's role, its `applied_lsn` and the current time, and \
+             marks the sender as `Healthy`. (1.12)";
         view.text("the sender in replica_states()", sender, rule);
     }
 }

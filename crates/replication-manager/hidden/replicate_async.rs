@@ -47,9 +47,9 @@ async fn apply_takes_records_in_order_and_once() {
     let came = (reply.last_epoch.0, reply.response.applied_lsn.0);
     check(
         came == (7, 4),
-        "the end of the log after apply() of LSN 3, 4 and 3 in epoch 7",
+        "(last_epoch, applied_lsn) after apply() of LSN 3, 4 and 3 in epoch 7",
         &came,
-        "(7, 4): it appends in the node's epoch, and a duplicate changes nothing (1.6)",
+        "(7, 4). `apply` appends a record in the node's own epoch, and a duplicate changes nothing. (1.6)",
     );
 }
 
@@ -72,7 +72,8 @@ async fn a_replica_that_was_away_gets_what_it_lacks() {
         cluster.logs_read(&[3], &log).await;
         let carried = cluster.board.carried(1, 3);
         let done = format!("LSNs sent to node 3 after its {round} outage");
-        let rule = "no LSN 1: the node has LSN 1 to 20, and needs only what follows";
+        let rule = "a list without LSN 1. The node already has LSNs 1 to 20, so the primary should send only the \
+                    records that it lacks. (1.6)";
         check(!carried.contains(&1), &done, &carried, rule);
     }
 }
@@ -120,7 +121,7 @@ async fn a_long_log_arrives_whole_and_in_order() {
         came == [(4200, 5200)],
         "(LSN, timestamp) in records_from(LSN 4200)",
         &came,
-        "[(4200, 5200)]: as it was written",
+        "[(4200, 5200)], because a replica stores a record exactly as it was written (1.6)",
     );
 
     // More than a frame holds, in records of several sizes.
@@ -140,9 +141,9 @@ async fn a_long_log_arrives_whole_and_in_order() {
     let largest = cluster.board.largest_append();
     check(
         largest < 16 << 20,
-        "the most bytes of data in one append, after node 3 has missed 19 MB",
+        "the bytes of data in the largest append, after node 3 has missed 19 MB",
         &largest,
-        "less than a frame of 16 MiB: a long log takes several appends (1.6, 1.12)",
+        "less than 16 MiB, the largest frame. The primary must split a long log into several appends. (1.6, 1.12)",
     );
 }
 
@@ -207,7 +208,8 @@ async fn truncate_a_long_log() {
         let done = format!(
             "(accepted, current_lsn()) after LSN 1 to 4200 of epoch 1; the last append has LSN 1 to {count} of epoch {epoch}"
         );
-        let rule = "a log is truncated exactly where epochs differ (1.4)";
+        let rule = "A replica truncates its log at the first entry whose epoch differs from that of the new \
+                    entry, and never otherwise, however long the log is. (1.4)";
         testbed::check_eq(&done, came, (true, expected), rule);
     }
 }

@@ -52,7 +52,8 @@ async fn a_write_does_not_succeed_in_a_later_lead() {
     cluster.write(1, "more").await;
     let outcome = write.await.unwrap();
     let done = "replicate_sync(LSN 1) of a record that was replaced after a failover";
-    let rule = "an error: LSN 1 is another record now";
+    let rule = "an error. After the failover, another record has LSN 1, so acknowledgements of that LSN do not \
+                count for this write. (1.5)";
     check(outcome.is_err(), done, &outcome, rule);
 }
 
@@ -60,8 +61,8 @@ async fn a_write_does_not_succeed_in_a_later_lead() {
 async fn an_acknowledgement_counts_only_in_the_lead_in_which_it_was_given() {
     for (stale, third, late) in [(2, 3, false), (2, 3, true), (3, 2, false)] {
         let rule = format!(
-            "no success: node {stale} acknowledged LSN 1 before node 1 was elected again, and has another record \
-             there now"
+            "an error or no result. Node {stale} acknowledged LSN 1 before node 1 was elected again, and now has \
+             a different record there. A new primary must discard all earlier acknowledgements. (1.5)"
         );
         let cluster = Cluster::three(ReplicationMode::Asynchronous).await;
         let (primary, replica) = (cluster.node(1), cluster.node(stale));
@@ -132,7 +133,8 @@ async fn an_acknowledgement_covers_no_more_than_what_was_sent() {
         let came = (reply.accepted, reply.lsn.0);
         let done = format!("(accepted, lsn) of a new primary's append that ends at LSN {sent}");
         let rule = format!(
-            "(true, {sent}): the replica's later entries may differ from the new primary's"
+            "(true, {sent}). A replica acknowledges only up to the end of the append, because its later entries \
+             may differ from the new primary's. (1.5)"
         );
         check(came == (true, sent), &done, &came, &rule);
     }
@@ -218,10 +220,11 @@ async fn many_writes_wait_and_fail() {
             let (done, rule) = match is_cut {
                 true => (
                     "while node 3 gets no append, but reports a long log of epoch 0",
-                    "no success: node 3 lacks the record (1.5)",
+                    "an error or no result, because node 3 has not acknowledged the record. A heartbeat that \
+                     reports a long log is not an acknowledgement. (1.5)",
                 ),
                 false => (
-                    "after 70 have failed or were dropped",
+                    "after 70 earlier writes have failed or were cancelled",
                     "Ok: all replicas answer again (1.5)",
                 ),
             };

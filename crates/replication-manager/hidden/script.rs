@@ -73,27 +73,28 @@ impl Act {
     pub(super) fn rule(&self) -> &'static str {
         match self {
             Act::Append(..) | Act::Heartbeat(..) => {
-                "a node adopts a newer epoch and stops leading, follows the primary of its epoch, and ignores an \
-                 older epoch (1.4)"
+                "A node that sees a newer epoch adopts it and stops leading. It follows the primary of its own \
+                 epoch, and a message from an older epoch changes nothing. (1.4)"
             }
             Act::Ballot(_) | Act::Vote(..) => {
-                "a voter adopts the newer epoch of a ballot, unless it knows a living primary (1.4, 1.7)"
+                "A voter adopts the epoch of a ballot if it is newer than its own, unless the voter knows a \
+                 living primary. (1.4, 1.7)"
             }
             Act::StartElection | Act::AutoFailover => {
-                "a node adopts the epochs of the answers, and stands in the next one only if a majority answers \
-                 and no node knows a living primary (1.4, 1.7)"
+                "A node adopts the highest epoch in the answers. It stands for election in the next epoch only \
+                 if a majority answers and no node knows a living primary. (1.4, 1.7)"
             }
             Act::Promote => {
-                "promote() holds an election; if too few nodes answer, it makes a primary that is not confirmed, \
-                 and starts no epoch (1.4, 1.7)"
+                "`promote()` holds an election unless a living primary is known. If too few nodes answer, the \
+                 node becomes a primary that is not confirmed, and starts no new epoch. (1.4, 1.7)"
             }
             Act::Demote => {
-                "demote() makes a primary a replica and sends heartbeats, whose answers may have a newer epoch \
-                 (1.4, 1.14)"
+                "`demote()` makes a primary a replica and sends heartbeats. If an answer carries a newer epoch, \
+                 the node adopts it. (1.4, 1.14)"
             }
             Act::Announce(_) | Act::Replicate(_) | Act::Cut(_) | Act::Wait(_) => {
-                "the highest priority starts as Primary, not confirmed and in epoch 0, and no message has changed \
-                 the node in this step (1.3, 1.4, 1.13)"
+                "This step sends no message to the node, so its role and epoch must stay the same. The node with \
+                 the highest priority starts as an unconfirmed `Primary` in epoch 0. (1.3, 1.4, 1.13)"
             }
         }
     }

@@ -26,8 +26,8 @@ async fn neither_half_of_an_even_cluster_takes_writes() {
             let outcome = cluster.node(id).replicate_sync(record(1, "mine")).await;
             let done =
                 format!("replicate_sync(LSN 1) on node {id}, {left:?} cut off from {right:?}");
-            let rule =
-                "an error: half is no majority, and if both halves write, one of two logs is lost";
+            let rule = "an error, because half of the voters are not a majority. If both halves accepted writes, one of \
+                 the two logs would be lost. (1.9)";
             check(outcome.is_err(), &done, &outcome, rule);
         }
         cluster.board.heal();
@@ -77,7 +77,7 @@ async fn a_primary_that_meets_another_one_steps_down() {
     let _ = node.send_heartbeat().await;
     let role = node.role().await;
     let done = "role of an elected primary after node 3 answered as Primary";
-    let rule = "Replica: without epochs it cannot tell which primary is newer, so it steps down";
+    let rule = "Replica. This client carries no epochs, so the node cannot tell which primary is newer, and must step down. (1.4)";
     check(role == NodeRole::Replica, done, &role, rule);
 }
 
@@ -160,7 +160,8 @@ async fn a_primary_that_restarts_does_not_lead_its_old_epoch_again() {
         let next = cluster.confirmed(&[1, 2, 3]).await;
         let later = cluster.node(next).epoch().await;
         let done = format!("(old epoch, next epoch) after node {primary} restarted");
-        let rule = "a higher epoch: the node forgot that it led the old one";
+        let rule = "a higher epoch. The restarted node has forgotten that it led the old epoch, so it must not \
+                    be elected in that epoch again. (1.7)";
         check(later > epoch, &done, &(epoch, later), rule);
     }
     cluster.logs_read(&[1, 2, 3], &["a", "b"]).await;
@@ -206,7 +207,8 @@ async fn what_a_primary_wrote_before_its_election_wins_no_vote() {
     cluster.board.heal();
     let winner = cluster.confirmed(&[2, 3]).await;
     let done = "new primary after node 1 crashed";
-    let rule = "2: it has the acknowledged record, and node 3 only what it wrote unelected";
+    let rule = "node 2, which has the acknowledged record. What node 3 wrote without being elected must not \
+                count when logs are compared. (1.4)";
     check(winner == 2, done, &winner, rule);
     cluster.logs_read(&[2, 3], &["acknowledged"]).await;
 }
@@ -228,7 +230,8 @@ async fn what_it_wrote_by_itself_makes_no_log_longer() {
     cluster.board.heal();
     let winner = cluster.confirmed(&[2, 3]).await;
     let done = "new primary after node 1 crashed";
-    let rule = "3: both logs have two records, but only those of node 3 were acknowledged";
+    let rule = "node 3. Both logs have two records, but node 2 wrote its second one without being elected, so \
+                that record does not count. (1.4)";
     check(winner == 3, done, &winner, rule);
     let log = ["all have it", "acknowledged"];
     cluster.logs_read(&[2, 3], &log).await;
@@ -259,8 +262,8 @@ async fn votes_that_come_after_a_demotion_do_not_count() {
     let _ = promotion.await;
     sleep(LATE * 2).await;
     let came = (role, node.role().await);
-    let done = "role() of a candidate (after demote(), after its votes have arrived)";
-    let rule = "no Primary after Replica: a vote counts only while the node still stands (1.7)";
+    let done = "role() of a candidate right after demote(), and again after its votes have arrived";
+    let rule = "anything but (Replica, Primary). A vote counts only while the node is still a candidate. (1.7)";
     // The handout does not say whether `demote` ends a candidacy.
     let is_right = came != (NodeRole::Replica, NodeRole::Primary);
     check(is_right, done, &came, rule);
