@@ -34,7 +34,7 @@ fn no_later_view_replaces_an_executed_request() {
         &testbed::in_setup(action),
         executed,
         vec!["x"],
-        "a quorum has committed it (1.4)",
+        "A replica executes a request once it has prepared it and has equal commits from a quorum. (1.4)",
     );
     all_execute_the_same(pbft, start, &moves);
 }
@@ -49,7 +49,8 @@ fn a_replica_prepares_one_request_at_a_number() {
             .is_some()
     });
     let action = "whether a replica prepares x, and then y, at sequence number 1 of one view";
-    let rule = "the first pre-prepare counts: both could get a quorum (1.4)";
+    let rule = "A backup prepares only the first pre-prepare for a sequence number in a view. If it prepared \
+                both, two requests could each get a quorum. (1.4)";
     super::check_steps(action, prepares, [true, false], rule);
 }
 
@@ -68,7 +69,8 @@ fn only_commits_of_one_view_count_together() {
     for id in [1, 2, 3] {
         replica.on_prepare(&faulty.prepares[1][0][id]);
     }
-    let rule = "three replicas must have committed it in one view (1.4, 1.5)";
+    let rule = "A request is committed only when a quorum has sent commits for it in the same view. A commit \
+                from an earlier view does not count. (1.4, 1.5)";
     let answers = [1, 0, 3].map(|id| replica.on_commit(&faulty.commits[1][0][id]));
     let action = "what on_commit returns for the commits of the replicas 1, 0 and 3 in view 4, after one of replica \
                   2 in view 0";
@@ -106,8 +108,9 @@ fn a_report_has_what_was_prepared_last() {
         Some(PbftMessage::ViewChange { prepared, .. }) => report_of(prepared),
         _ => Report::Nothing,
     };
-    let action = "the report of a replica that has prepared y in view 0 and x in view 4";
-    let rule = "x may be committed, y cannot be (1.5)";
+    let action = "what the ViewChange of a replica reports after it has prepared y in view 0 and x in view 4";
+    let rule = "For each sequence number, a `ViewChange` reports the request that was prepared in the latest \
+                view. Here x may have been committed, and y cannot have been. (1.5)";
     testbed::check_text(action, text(report), text(Report::Prepared(1, 0)), rule);
     let count = match &view_change {
         Some(PbftMessage::ViewChange { prepared, .. }) => {
@@ -117,10 +120,10 @@ fn a_report_has_what_was_prepared_last() {
         _ => 0,
     };
     testbed::check_eq(
-        "the pre-prepares in it",
+        "the number of pre-prepares in the ViewChange of a replica that has prepared sequence number 1 in two views",
         count,
         1,
-        "one for each sequence number (1.5)",
+        "A `ViewChange` holds one pre-prepare for each prepared sequence number, namely the one from the latest view. (1.5)",
     );
 }
 
@@ -145,8 +148,9 @@ fn a_report_proves_the_last_stable_checkpoint() {
         .next();
     let expected = "ViewChange(view 1, of replica 1, checkpoint 2, prepared nothing)";
     let action =
-        "the report of a replica with stable checkpoints after the sequence numbers 1 and 2";
-    let rule = "what is in the log before the proven checkpoint is lost, and its sequence numbers are assigned again (1.5)";
+        "the ViewChange of a replica with stable checkpoints after the sequence numbers 1 and 2";
+    let rule = "A `ViewChange` must prove the replica's last stable checkpoint. The log up to there is \
+                discarded, so with an older proof the new view would reuse those sequence numbers. (1.5)";
     testbed::check_text(
         action,
         report.as_deref().unwrap_or("no ViewChange"),
@@ -173,8 +177,9 @@ fn a_report_has_what_was_prepared_before_the_last_view() {
         Some(PbftMessage::ViewChange { prepared, .. }) => report_of(&prepared),
         _ => Report::Nothing,
     };
-    let action = "the report of a replica that has prepared x in view 0, and nothing in view 4";
-    let rule = "x may be committed since view 0 (1.5)";
+    let action = "what the ViewChange of a replica reports after it has prepared x in view 0, and nothing in view 4";
+    let rule = "The request x was prepared in view 0 and may have been committed there, so the replica must \
+                still report it in later view changes. (1.5)";
     testbed::check_text(action, text(report), text(Report::Prepared(0, 0)), rule);
 }
 
@@ -188,12 +193,13 @@ fn a_replica_enters_no_view_before_the_one_that_it_has_asked_for() {
         replica.view()
     });
     let action = "the view of a replica that has asked for view 8, after the `NewView` of view 4 and that of view 8";
-    let rule = "its report lacks what it would prepare before (1.5)";
+    let rule = "After asking for a view, a replica may enter only that view or a later one. Anything that it \
+                prepared in an earlier view would be missing from the `ViewChange` that it has sent. (1.5)";
     testbed::check(
         views != [0, 0],
         &testbed::no_progress(action),
         &views,
-        "[0, 8] (1.5)",
+        "[0, 8], because the replica must enter the view that it has asked for (1.5)",
     );
     testbed::check_eq(action, views, [0, 8], rule);
 }
@@ -211,14 +217,15 @@ fn a_new_view_repeats_what_was_prepared_last() {
         replica.on_new_view(&new_view(2, &reports, request));
         replica.view()
     });
-    let action = "y was prepared in view 0 and x in view 4: the view of a replica after a `NewView` of view 8 \
-                  that repeats y, nothing, x";
-    let rule = "x may be committed, y cannot be (1.5)";
+    let action = "y was prepared in view 0 and x in view 4. The view of a replica after a `NewView` for view 8 \
+                  that repeats y, after one that repeats nothing, and after one that repeats x";
+    let rule = "A replica accepts a `NewView` only if it repeats the request that was prepared in the latest \
+                view. Here x may have been committed, and y cannot have been. (1.5)";
     testbed::check(
         views != [0; 3],
         &testbed::no_progress(action),
         &views,
-        "[0, 0, 8] (1.5)",
+        "[0, 0, 8], because the replica must accept the `NewView` that repeats x (1.5)",
     );
     testbed::check_eq(action, views, [0, 0, 8], rule);
 }
@@ -246,9 +253,10 @@ fn a_number_before_a_proven_checkpoint_is_not_given_again() {
         replica.on_new_view(&message.signed(0));
         replica.on_pre_prepare(&faulty.pre_prepares[1][1]).is_some()
     });
-    let action = "whether a replica that has executed nothing prepares sequence number 1, if the view-changes of \
-                  its view prove no checkpoint, and if they prove that of sequence number 1";
-    let rule = "others have executed a request at this sequence number (1.5)";
+    let action = "whether a replica that has executed nothing prepares sequence number 1 in a new view: first if \
+                  the NewView proves no checkpoint, and then if it proves a checkpoint at sequence number 1";
+    let rule = "In a new view, a replica prepares new requests only at sequence numbers after the proven \
+                checkpoint, because other replicas have already executed the earlier ones. (1.5)";
     super::check_steps(action, prepares, [true, false], rule);
 }
 
@@ -281,7 +289,7 @@ fn all_execute_the_same(mut pbft: Pbft, start: State, first: &[Move]) {
         count > 0,
         &testbed::never_reached("the number of states with an executed request"),
         &count,
-        "more than 0: three of four replicas are enough (1.4)",
+        "more than 0, because three of four replicas are a quorum (1.4)",
     );
 }
 
@@ -308,9 +316,9 @@ fn no_storm_executes_two_requests() {
     }
     testbed::check(
         executed.get() > 0,
-        &testbed::never_reached("the requests that are executed in 60 random histories"),
+        &testbed::never_reached("the number of requests that are executed in 60 random histories"),
         &executed.get(),
-        "more than 0: three of four replicas are enough (1.4)",
+        "more than 0, because three of four replicas are a quorum (1.4)",
     );
 }
 

@@ -65,8 +65,8 @@ fn any_two_quorums_share_a_correct_replica() {
             &action,
             &quorum,
             &format!(
-                "more than {} (any two quorums share a correct replica) and at most {} (the faulty \
-                 ones may be silent) (1.3)",
+                "more than {}, so that any two quorums share a correct replica, and at most {}, since the faulty \
+                 replicas may stay silent (1.3)",
                 (nodes + faults) / 2,
                 nodes - faults
             ),
@@ -95,12 +95,14 @@ fn too_few_replicas_decide_nothing() {
         let replies = Vec::from_iter((0..=faults).map(|id| reply(id, 1, 5, 9)));
         let enough = accepted_result(&request, &replies, total as u32);
         let action = format!(
-            "whether a client of {total} replicas accepts a result that {faults} have sent twice, beside replies to other \
-             requests and one of replica {total}; and one that {} have sent",
+            "whether a client of {total} replicas accepts a result in two cases. First, {faults} replicas send \
+             it twice each, and it also arrives in replies to other requests and from replica {total}, which \
+             does not exist. Second, {} replicas send it",
             faults + 1
         );
         let accepts = [too_few.is_some(), enough.is_some()];
-        let rule = "f replicas may lie (1.3)";
+        let rule = "A client accepts a result only when f + 1 different, existing replicas have sent it for this \
+                    very request, because up to f of them may lie. (1.3)";
         super::check_steps(&action, accepts, [false, true], rule);
     }
 
@@ -110,7 +112,8 @@ fn too_few_replicas_decide_nothing() {
     }
     let action = "complete_view_change(1) with a quorum of 3, after replica 0 has asked twice, replica 1 once, and replica 2 \
                   for view 2";
-    let rule = "each replica counts once, for its view (1.3)";
+    let rule = "A view change is complete only when a quorum of different replicas has asked for that same view. \
+                A repeated request counts once. (1.3)";
     check_eq(action, manager.complete_view_change(1), false, rule);
 
     let mut replica = PbftReplica::new(1, 4);
@@ -119,9 +122,10 @@ fn too_few_replicas_decide_nothing() {
     let mut votes = checkpoints(1, [2, 2, 4].into_iter());
     votes.extend([replica.checkpoint(STATE), Checkpoint::signed(1, [2; 32], 3)]);
     let is_stable = votes.iter().any(|it| replica.on_checkpoint(it));
-    let action = "whether a checkpoint of one of 4 replicas is stable, with an equal one of replica 2 that arrives twice, one \
-                  of replica 4, and a different one of replica 3";
-    let rule = "a quorum must have sent an equal one (1.4)";
+    let action = "whether a replica's checkpoint becomes stable in a group of 4, after replica 2 sends an equal \
+                  one twice, replica 4 (which does not exist) sends an equal one, and replica 3 sends a \
+                  different one";
+    let rule = "A checkpoint is stable only when a quorum of different, existing replicas has sent an equal one. (1.4)";
     check_eq(action, is_stable, false, rule);
 }
 
@@ -130,7 +134,8 @@ fn a_quorum_is_no_larger_than_it_must_be() {
     for nodes in (4..=100).chain([256, 70_000]) {
         let action = format!("`quorum_size()` of {nodes} replicas");
         let expected = (nodes + (nodes - 1) / 3) / 2 + 1;
-        let rule = "the fewest of which any two groups share a correct replica (1.3)";
+        let rule = "A quorum has `(n + f) / 2 + 1` replicas, rounded down. That is the smallest size at which \
+                    any two quorums share a correct replica. (1.3)";
         check_eq(
             &action,
             PbftReplica::new(0, nodes).quorum_size(),
@@ -142,7 +147,8 @@ fn a_quorum_is_no_larger_than_it_must_be() {
 
 #[test]
 fn a_third_of_the_nodes_is_too_many() {
-    let rule = "3f + 1 nodes tolerate f faulty ones (1.3)";
+    let rule = "It takes 3f + 1 nodes to tolerate f faulty ones, so n nodes tolerate (n - 1) / 3, rounded down. \
+                A group of 0 tolerates none. (1.3)";
     for (nodes, faults) in [
         (0, 0),
         (1, 0),
@@ -155,7 +161,7 @@ fn a_third_of_the_nodes_is_too_many() {
         let action = format!("`max_faults_for_nodes({nodes})`");
         check_eq(&action, max_faults_for_nodes(nodes), faults, rule);
     }
-    let rule = "3f + 1, or `u32::MAX` if that is greater (1.3)";
+    let rule = "Tolerating f faulty nodes takes 3f + 1 nodes. If that number overflows, the result is `u32::MAX`. (1.3)";
     for (faults, nodes) in [
         (0, 1),
         (1, 4),
@@ -172,14 +178,14 @@ fn a_third_of_the_nodes_is_too_many() {
         action,
         PbftReplica::new(0, 0).is_primary(),
         false,
-        "it has no primary (1.3)",
+        "A group without members has no primary. (1.3)",
     );
     let action = "`is_primary()` of replica 0 of 4 in view 0";
     check_eq(
         action,
         PbftReplica::new(0, 4).is_primary(),
         true,
-        "`view % total_nodes` (1.3)",
+        "The primary of a view is the replica whose id is `view % total_nodes`. (1.2)",
     );
 }
 

@@ -29,7 +29,8 @@ impl Side<Call> for Counts {
                     return;
                 }
                 let is_complete = self.manager.is_view_change_complete(new_view);
-                let rule = "the quorum is 3, and each replica counts once (1.3)";
+                let rule = "A view change is complete when a quorum, which is 3 here, has asked for that view. \
+                            Each replica counts once. (1.3)";
                 view.equal(
                     format!("`is_view_change_complete({new_view})`"),
                     is_complete,
@@ -39,7 +40,8 @@ impl Side<Call> for Counts {
             Call::CompleteView(new_view) => {
                 let is_entered = self.manager.complete_view_change(new_view);
                 self.view = if is_entered { new_view } else { self.view };
-                let rule = "only a later view that a quorum, here 3, asks for (1.3)";
+                let rule = "The manager enters a view only if it is later than the current one, and a quorum, \
+                            which is 3 here, has asked for it. (1.3)";
                 view.equal(
                     format!("`complete_view_change({new_view})`"),
                     is_entered,
@@ -61,7 +63,8 @@ impl Side<Call> for Counts {
                 };
                 let replies: Vec<PbftMessage> = replies.iter().map(reply).collect();
                 let result = accepted_result(&request, &replies, total_nodes);
-                let rule = "f + 1 replicas with the same result for this request (1.3)";
+                let rule = "A client accepts a result when f + 1 different, existing replicas have sent it with \
+                            the request's `client_id` and `timestamp`. (1.3)";
                 view.equal(
                     format!("`accepted_result` of {total_nodes} replicas"),
                     result,

@@ -31,7 +31,8 @@ fn forged_votes(valid: &[Draft], total: u64) -> Vec<(String, Vec<Draft>)> {
 
 #[test]
 fn no_forged_vote_completes_a_quorum() {
-    let rule = "only authentic, equal votes of different replicas count (1.3, 1.4)";
+    let rule = "A backup prepares a valid pre-prepare. It then counts only authentic votes from different \
+                replicas, with the same view, sequence number and digest. (1.3, 1.4)";
     for (total, quorum) in GROUPS {
         let mut replica = PbftReplica::new(1, total as u32);
         let pre_prepare = Draft::new(Kind::PrePrepare, 0, 1, 0);
@@ -39,12 +40,14 @@ fn no_forged_vote_completes_a_quorum() {
             bytes_of: 2,
             ..pre_prepare
         };
-        let action = "whether a backup prepares a request with the digest of another";
+        let action =
+            "whether a backup prepares a pre-prepare whose digest belongs to a different request";
         check_eq(
             action,
             other_bytes.deliver(&mut replica.clone()),
             false,
-            "equal votes would stand for two requests (1.4)",
+            "A backup must check that the digest in a pre-prepare is that of its request. Otherwise equal votes \
+             could stand for two different requests. (1.4)",
         );
         let is_prepared = pre_prepare.deliver(&mut replica);
         check_eq(
@@ -60,7 +63,8 @@ fn no_forged_vote_completes_a_quorum() {
                 let completes = votes.iter().any(|vote| vote.deliver(&mut replica));
                 check_eq(
                     &format!(
-                        "one of {total} replicas gets just enough {kind:?} votes, but {change}: whether it goes on"
+                        "one of {total} replicas gets just enough {kind:?} votes, but with {change}: whether it \
+                         treats them as a quorum"
                     ),
                     completes,
                     false,
@@ -132,10 +136,13 @@ impl Start {
         change(&mut forged);
         let mut backups = [PbftReplica::new(0, self.total as u32), self.witness(0)];
         let action = format!(
-            "a NewView for {} replicas has {words}: whether a backup enters, without and with the true view-changes",
+            "a NewView for {} replicas has {words}. Whether a backup enters the view, first without and then \
+             with having seen the genuine view-changes",
             self.total
         );
-        let rule = "view-changes of a quorum that prove all they say, and exactly the pre-prepares that follow (1.5)";
+        let rule = "A replica enters a view only if the `NewView` holds view-changes from a quorum, each of \
+                    which proves everything that it reports, and exactly the pre-prepares that follow from them. \
+                    (1.5)";
         check_eq(
             &action,
             backups
@@ -157,7 +164,8 @@ fn no_forged_new_view_replaces_a_request() {
         &testbed::in_setup("whether a backup enters a view with a valid NewView"),
         enters,
         true,
-        "it proves all that it says (1.5)",
+        "A backup must enter a later view when its `NewView` holds valid view-changes from a quorum, and exactly \
+         the pre-prepares that follow from them. (1.5)",
     );
     for mut start in GROUPS.map(Start::new) {
         let total = start.total;
@@ -234,7 +242,8 @@ fn every_part_of_a_view_change_is_checked() {
                 &format!("whether backups follow a valid NewView after one with {words}"),
                 enters,
                 [true; 2],
-                "an invalid one does not count (1.4)",
+                "A replica must ignore an invalid `NewView` completely, so that it still accepts a valid one \
+                 afterwards. (1.4, 1.5)",
             );
         };
         let reports = forge::fields(
@@ -275,7 +284,8 @@ fn every_part_of_a_view_change_is_checked() {
                 &action,
                 primary.view(),
                 21,
-                "an invalid view-change does not count (1.5)",
+                "The next primary must ignore an invalid `ViewChange`, and start its view as soon as it has \
+                 valid ones from a quorum. (1.5)",
             );
         }
         for (words, forged) in forge::items(&start.repeated, &OF_ANY) {

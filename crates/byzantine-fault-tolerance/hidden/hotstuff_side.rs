@@ -91,8 +91,9 @@ impl Side<Call> for OneReplica {
             )
         });
         let none = || "None".to_owned();
-        let rule = "a replica votes once in each phase, never after a later vote, with the certificate of the table, and \
-                    for a proposal only if its lock allows it (1.6)";
+        let rule = "A replica votes once in each phase of a view, and never after a vote in a later phase or \
+                    view. The message needs the right certificate, and a proposal must extend the locked block \
+                    or have a certificate newer than the lock. (1.6)";
         view.text(
             "the vote of replica 3 of 4",
             vote.unwrap_or_else(none),
@@ -101,13 +102,14 @@ impl Side<Call> for OneReplica {
         let shown = |certificate: Option<&QuorumCertificate>| {
             certificate.map(ballot).map_or_else(none, text)
         };
-        let rule = "the certificate in the last `PreCommit` that it has voted for (1.6)";
+        let rule = "`prepare_qc()` is the certificate from the last `PreCommit` message that the replica voted for. (1.6)";
         view.text("prepare_qc()", shown(self.replica.prepare_qc()), rule);
-        let rule = "the certificate in the last `Commit` that it has voted for (1.6)";
+        let rule = "`locked_qc()` is the certificate from the last `Commit` message that the replica voted for. (1.6)";
         view.text("locked_qc()", shown(self.replica.locked_qc()), rule);
         let decided = self.replica.decided();
         let decided = decided.map_or_else(none, |node| format!("block {}", node[31]));
-        let rule = "the block of the justified `Decide` of the latest view (1.6)";
+        let rule = "`decided()` is the block of the `Decide` with the latest view, among those that came with a \
+                    valid `Commit` certificate. (1.6)";
         view.text("decided()", decided, rule);
     }
 }

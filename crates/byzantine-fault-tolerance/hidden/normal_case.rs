@@ -22,12 +22,14 @@ fn no_request_is_skipped_or_repeated() {
         let mut replica = PbftReplica::new(1, 4);
         commit(&mut replica, 2);
         let action = "execute() when only sequence number 2 is committed";
-        let rule = "it waits for sequence number 1 (1.4)";
+        let rule = "Requests are executed in the order of their sequence numbers, without a gap, so number 2 \
+                    must wait for number 1. (1.4)";
         check_eq(action, replica.execute(), vec![], rule);
         commit(&mut replica, 1);
         let action = "execute() when the sequence numbers 2 and then 1 are committed";
         let expected = vec![(1, request(1)), (2, request(2))];
-        let rule = "all committed requests, in order (1.4)";
+        let rule = "`execute` returns every committed request that it has not returned yet, in the order of the \
+                    sequence numbers, up to the first gap. (1.4)";
         check_eq(action, replica.execute(), expected, rule);
         if has_checkpoint {
             replica.on_checkpoint(&replica.checkpoint(STATE));
@@ -54,7 +56,8 @@ fn no_request_is_skipped_or_repeated() {
         let action = format!(
             "execute() when the first request is committed again as sequence number 3{when}"
         );
-        let rule = "its timestamp was executed (1.4)";
+        let rule = "`execute` skips a request whose timestamp is not greater than the last one that it executed \
+                    for that client, even after a checkpoint. (1.4)";
         check_eq(&action, replica.execute(), vec![], rule);
     }
 }
@@ -66,7 +69,12 @@ fn commits_and_checkpoints_are_counted_as_by_the_reference() {
 
 #[test]
 fn the_water_marks_follow_the_stable_checkpoints() {
-    check_eq("LOG_SIZE", LOG_SIZE, 100, "the prototype (1.2)");
+    check_eq(
+        "LOG_SIZE",
+        LOG_SIZE,
+        100,
+        "`LOG_SIZE`, the distance between the low and the high water mark, must be 100. (1.2)",
+    );
     for (id, end) in [(0, 300), (1, 1_100)] {
         let mut replica = PbftReplica::new(id, 4);
         let is_taken = |replica: &mut PbftReplica, seq| match id {
@@ -98,7 +106,8 @@ fn the_water_marks_follow_the_stable_checkpoints() {
                 &format!("{action}: execute()"),
                 &replica.execute(),
                 &expected,
-                "all committed requests (1.4)",
+                "`execute` returns every committed request that it has not returned yet, in the order of the \
+                 sequence numbers, up to the first gap. (1.4)",
             );
             let mut last = replica.checkpoint(STATE);
             if high > 100 {
@@ -111,16 +120,21 @@ fn the_water_marks_follow_the_stable_checkpoints() {
                 replica.on_checkpoint(&last),
             ];
             let action = format!(
-                "{action}. Without a valid checkpoint of replica {}: whether one is stable, and whether the next number \
-                 is used; then on_checkpoint for that one",
+                "{action}. While a valid checkpoint of replica {} is still missing: whether a checkpoint is \
+                 stable, and whether the next sequence number is accepted. Then: what on_checkpoint returns for \
+                 the missing one",
                 last.replica_id
             );
             let rule = match high {
                 200 => {
-                    "a quorum, this replica included, moves the water marks; checkpoints for 200 that arrived \
-                     while the log ended at 100 do not count (1.4)"
+                    "The water marks move only when a quorum, including this replica, has sent equal \
+                     checkpoints. The checkpoints for 200 that arrived while the high water mark was 100 do not \
+                     count. (1.4)"
                 }
-                _ => "a quorum, this replica included, moves the water marks (1.4)",
+                _ => {
+                    "A checkpoint becomes stable, and moves the water marks, only when a quorum that includes \
+                      this replica has sent equal, authentic ones. (1.4)"
+                }
             };
             check_eq(&action, found, [false, false, true], rule);
             for old in checkpoints(100, 0..4) {
@@ -133,7 +147,8 @@ fn the_water_marks_follow_the_stable_checkpoints() {
                 &action,
                 [1, high].map(|seq| is_taken(&mut replica, seq)),
                 [false; 2],
-                "they are executed and discarded (1.4)",
+                "Requests up to the stable checkpoint have been executed and discarded, so a replica must not \
+                 order or prepare them again. (1.4)",
             );
         }
         if id == 1 {
@@ -155,14 +170,15 @@ fn the_water_marks_follow_the_stable_checkpoints() {
                 &action,
                 replica.execute(),
                 vec![],
-                "its timestamp was executed (1.4)",
+                "`execute` skips a request whose timestamp is not greater than the last one that it executed for \
+                 that client, even after a checkpoint. (1.4)",
             );
             let later = Draft::new(Kind::PrePrepare, 4, end + 2, 0).deliver(&mut replica);
             check_eq(
                 "whether a backup of view 0 prepares a pre-prepare of view 4",
                 later,
                 false,
-                "only in its view (1.4)",
+                "A backup accepts a pre-prepare only if it is for the backup's current view. (1.4)",
             );
         }
     }

@@ -7,10 +7,11 @@ use testbed::{Side, View};
 
 use super::{Call, Defect, Prepared, Request, Wrong, prepared_request};
 
-const EXECUTION: &str = "committed requests in the order of their sequence numbers, without a gap, and without the \
-                         null request or an old timestamp (1.4)";
-const ENTERING: &str = "a replica enters a later view, not before one that it has asked for, if valid view-changes \
-                        of a quorum lead to exactly these pre-prepares; then a backup prepares them (1.5)";
+const EXECUTION: &str = "`execute` returns committed requests in the order of their sequence numbers, and stops at a gap. It skips \
+     the null request, and any request whose timestamp is not newer than the client's last executed one. (1.4)";
+const ENTERING: &str = "A replica enters a later view when a `NewView` holds valid view-changes from a quorum and exactly the \
+     pre-prepares that follow from them, unless it has asked for an even later view. A backup then prepares \
+     those pre-prepares. (1.5)";
 
 pub(in super::super) struct OneReplica {
     id: u64,
@@ -445,30 +446,35 @@ impl Side<Call> for OneReplica {
         let answers = self.answers(call);
         let rule = match call {
             Call::Start { .. } | Call::Request(_) => {
-                "the active primary assigns the next sequence number to a new timestamp (1.4)"
+                "Only the primary orders requests, and not during a view change. It gives the next sequence \
+                 number to each request whose timestamp is new for that client. (1.4)"
             }
             Call::PrePrepare { .. } => {
-                "a backup prepares the first pre-prepare for a sequence number, if it is authentic, has the digest of its \
-                 request, and the sequence number is unused and between the water marks (1.4, 1.5)"
+                "A backup that is not changing views prepares the first pre-prepare for a sequence number. It \
+                 must be authentic, carry the digest of its request, and have an unused number between the water \
+                 marks. (1.4, 1.5)"
             }
             Call::Prepares { .. } => {
-                "a replica that is not changing views commits once, when it has the pre-prepare and equal, authentic \
-                 prepares of a quorum - 1 of the backups (1.4, 1.5)"
+                "A replica sends one `Commit` when it has the pre-prepare and equal, authentic prepares from at \
+                 least quorum - 1 backups. It sends none during a view change. (1.4, 1.5)"
             }
             Call::Commits { .. } | Call::Commit { .. } => {
-                "a request is prepared by a quorum - 1 of the backups, and then committed by equal, authentic commits of \
-                 a quorum (1.4)"
+                "A request is prepared by its pre-prepare and equal prepares from quorum - 1 backups. It is \
+                 committed when it is prepared and a quorum has sent equal, authentic commits. (1.4)"
             }
             Call::Execute => EXECUTION,
             Call::Checkpoint { .. } => {
-                "a checkpoint is stable once a quorum, this replica included, has sent an equal one (1.4)"
+                "A checkpoint is stable once a quorum that includes this replica has sent an equal one. (1.4)"
             }
             Call::StartViewChange(_) => {
-                "a replica asks only for a later view than before, and reports what it has prepared (1.5)"
+                "A replica asks only for a view that is later than its own and than any that it has asked for. \
+                 Its `ViewChange` proves its last stable checkpoint and every request that it has prepared \
+                 since. (1.5)"
             }
             Call::ViewChanges { .. } => {
-                "a replica joins more than f valid view-changes; with a quorum, the primary repeats for each \
-                 sequence number what was prepared in the latest view, or the null request (1.5)"
+                "A replica joins a view change when more than f others validly ask for one. With a quorum of \
+                 them, the new primary repeats at each sequence number the request prepared in the latest view, \
+                 or else the null request. (1.5)"
             }
             Call::NewView { .. } => ENTERING,
         };
@@ -481,7 +487,7 @@ impl Side<Call> for OneReplica {
         view.equal(
             "is_primary()",
             self.replica.is_primary(),
-            "the primary is the replica `view % total_nodes` (1.2)",
+            "The primary of a view is the replica whose id is `view % total_nodes`. (1.2)",
         );
     }
 }

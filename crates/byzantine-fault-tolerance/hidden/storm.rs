@@ -193,10 +193,11 @@ impl<'a> Simulation<'a> {
             .map(|(count, kind)| format!("{count} {kind}"))
             .collect();
         Err(format!(
-            "after a time of lost messages, the faulty replica is silent and all messages between the three correct \
-             replicas of four arrive. The clients repeat their requests, and the replicas ask for the next view \
-             {PATIENCE} times. They get {}, and end in the views {views:?}. Requests that each has executed: got \
-             {done:?}, expected all {}: three of four replicas are a quorum in every phase (1.4, 1.5)",
+            "After a period of lost messages, the faulty replica is silent, and all messages between the three \
+             correct replicas arrive. The clients repeat their requests, and the replicas ask for the next view \
+             {PATIENCE} times. They receive {}, and end in the views {views:?}. The number of requests that each \
+             has executed: got {done:?}, expected all {}, because three of four replicas are a quorum in every \
+             phase (1.4, 1.5)",
             sent.join(", "),
             self.requests ).into())
     }

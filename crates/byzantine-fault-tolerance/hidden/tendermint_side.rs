@@ -118,15 +118,20 @@ impl Side<Call> for OneReplica {
     fn apply(&mut self, call: &Call, view: &mut View) {
         let rule = match call {
             Call::Proposal(..) => {
-                "in phase Propose a replica prevotes the value, or nil if its lock forbids it; nothing while it lacks the \
-                 prevotes of `valid_round` (1.7)"
+                "In phase `Propose`, a replica prevotes the proposed value, or nil if its lock forbids that \
+                 value. If the proposal names a `valid_round`, the replica sends nothing until it has that \
+                 round's quorum of prevotes. (1.7)"
             }
             Call::Votes { .. } => {
-                "after its prevote, a quorum of equal prevotes in this round brings the precommit; a quorum of \
-                 precommits in one round decides (1.7)"
+                "After its own prevote, a replica precommits whatever a quorum has prevoted in the current \
+                 round. A quorum of precommits for a value in any one round decides it. (1.7)"
             }
-            Call::AdvanceRound => "the next round begins, unless a value is decided (1.7)",
-            Call::Commit => "the next height begins with round 0, no lock and no votes (1.7)",
+            Call::AdvanceRound => {
+                "`advance_round` starts the next round in phase `Propose`, unless a value has been decided. (1.7)"
+            }
+            Call::Commit => {
+                "`commit` starts the next height in round 0, with no lock and no votes. (1.7)"
+            }
         };
         // A replica that has decided may still precommit for the others.
         let is_open = self.replica.phase == TendermintPhase::Commit;
@@ -153,13 +158,15 @@ impl Side<Call> for OneReplica {
             _ => view.equal(
                 name,
                 lock,
-                "a replica locks the value that it precommits, in that round (1.7)",
+                "A replica locks the value that it precommits, and records that round. A precommit for nil \
+                 leaves the lock unchanged. (1.7)",
             ),
         }
         view.equal(
             "`decided()`",
             replica.decided(),
-            "a quorum of precommits in one round (1.7)",
+            "`decided()` returns a value once a quorum has precommitted it in one round of the current height, \
+             and `None` until then. (1.7)",
         );
     }
 }

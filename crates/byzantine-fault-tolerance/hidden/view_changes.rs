@@ -99,7 +99,8 @@ fn a_new_primary_does_not_number_again_what_it_has_repeated() {
         "the sequence numbers for the timestamps 5 and 6, at a primary whose NewView has repeated the timestamp 5 as \
          sequence number 1",
         &numbers,
-        "[None, Some(2)]: a timestamp is new if it is greater than all in this view, those of its NewView included (1.4)",
+        "[None, Some(2)]. A primary orders a request only if its timestamp is greater than all of that client's \
+         in this view, including those in the NewView. (1.4)",
     );
 }
 
@@ -138,14 +139,15 @@ fn a_new_view_repeats_a_full_log_after_a_late_checkpoint() {
             );
         }
         let action = format!(
-            "a replica has executed 60 requests when checkpoint 30 becomes stable, commits 62 to 130, and starts view \
-             {view}: sequence numbers whose requests it repeats"
+            "a replica has executed 60 requests when checkpoint 30 becomes stable. It then commits 62 to 130, \
+             and starts view {view} as its primary. The sequence numbers whose requests its NewView repeats"
         );
         check_items(
             &action,
             &repeated,
             &expected,
-            "all that it has prepared after its stable checkpoint (1.5)",
+            "A `NewView` must repeat every request that was prepared after the last stable checkpoint, including \
+             those that were already executed. (1.5)",
         );
     }
 }
@@ -164,13 +166,15 @@ fn a_returning_primary_orders_again_only_what_was_lost() {
     let new_view = take_over(&mut primary, 4);
     let numbers =
         [1, 3].map(|number| Some(primary.on_request(&drafts::request(number))?.ballot()?.1));
-    let action = "a primary has a stable checkpoint after request 1, orders 2 and 3 in vain, and leads view 4 too: the \
-                  sequence numbers for the requests 1 and 3";
+    let action = "a primary has a stable checkpoint after request 1, orders the requests 2 and 3, which are \
+                  never prepared, and then leads view 4. The sequence numbers that it gives to the requests 1 \
+                  and 3 there";
     check_eq(
         action,
         numbers,
         [None, Some(2)],
-        "a request is new unless it is executed, or ordered in this view (1.4)",
+        "A primary orders a request unless it has been executed, or has been ordered in the current view. A \
+         request that was lost in an earlier view gets a new number. (1.4)",
     );
     new_view
         .iter()
@@ -179,9 +183,10 @@ fn a_returning_primary_orders_again_only_what_was_lost() {
         .on_request(&drafts::request(2))
         .and_then(|it| Some(it.ballot()?.1));
     check_eq(
-        "its next sequence number after its NewView has arrived again",
+        "the next sequence number that the primary assigns after its own NewView has arrived a second time",
         number,
         Some(3),
-        "a NewView must be for a later view (1.5)",
+        "A replica accepts a `NewView` only for a view later than its own, so a duplicate must not reset its \
+         sequence numbers. (1.5)",
     );
 }

@@ -14,7 +14,7 @@ fn a_replica_without_a_lock_votes_for_the_proposal() {
     };
     let vote = hotstuff
         .process(proposal)
-        .expect("nothing speaks against it");
+        .expect("a replica without a lock should vote for the first proposal of a view");
     assert_eq!(
         (vote.view, vote.node),
         (1, [7; 32]),

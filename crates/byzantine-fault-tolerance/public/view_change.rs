@@ -12,7 +12,9 @@ fn a_prepared_request_is_reported() {
         operation: b"pay".to_vec(),
         timestamp: 1,
     };
-    let pre_prepare = primary.on_request(&request).expect("it is the primary");
+    let pre_prepare = primary
+        .on_request(&request)
+        .expect("the primary should answer a new request with a pre-prepare");
     let prepares = [1, 2].map(|id| PbftReplica::new(id, 4).on_pre_prepare(&pre_prepare));
     let mut backup = PbftReplica::new(3, 4);
     backup.on_pre_prepare(&pre_prepare);
@@ -20,7 +22,7 @@ fn a_prepared_request_is_reported() {
         backup.on_prepare(prepare);
     }
     let Some(PbftMessage::ViewChange { prepared, .. }) = backup.start_view_change(1) else {
-        panic!("a replica can always ask for the next view");
+        panic!("`start_view_change` should return a `ViewChange` for a later view");
     };
     assert!(
         prepared.contains(&pre_prepare),
@@ -52,7 +54,7 @@ fn the_new_primary_repeats_the_latest_certificate() {
     let mut primary = PbftReplica::new(2, 4);
     let own = primary
         .start_view_change(2)
-        .expect("view 2 is later than view 0");
+        .expect("`start_view_change` should accept view 2, which is later than view 0");
     primary.on_view_change(&own);
     let older = view_change(2, 0, certificate(pre_prepare(0, 2, b'y')));
     assert!(
