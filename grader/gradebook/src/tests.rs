@@ -385,7 +385,7 @@ fn rules_that_cannot_hold_are_refused_with_what_to_write() {
 
 #[test]
 fn the_example_in_the_manual_is_understood() {
-    let manual = include_str!("../../../docs/class-grading.md");
+    let manual = include_str!("../../../docs/reference/class-grading.md");
     let (_, rest) = manual.split_once("```toml\n").unwrap();
     let (example, _) = rest.split_once("```").unwrap();
     let rules = parsed(example);

@@ -23,7 +23,7 @@ pub fn the_manual_shows_todays_verdict() -> Result<(), String> {
     let found = render_brief(&[verdict], &style);
     let found = found.trim_end();
 
-    let path = root().join("docs/grading.md");
+    let path = root().join("docs/reference/grading.md");
     let manual = std::fs::read_to_string(&path).map_err(|error| error.to_string())?;
     let command = format!("$ cargo xtask grade vector-clock --submission {SHOWN_AT}\n");
     let (before, rest) = manual

@@ -5,7 +5,7 @@ use crate::marked;
 use rules::outline::{Hours, Outline, Placement};
 use verdict::course::{Course, Entry};
 
-const PAGES: [&str; 3] = ["README.md", "docs/teaching.md", mutant_counts::PAGE];
+const PAGES: [&str; 3] = ["README.md", "docs/reference/plans.md", mutant_counts::PAGE];
 
 /// The path of each file, and what it must hold.
 pub(super) fn files(course: &Course) -> Vec<(String, String)> {
@@ -71,13 +71,13 @@ fn plan(outline: &Outline, name: &str) -> Option<String> {
     });
     for (number, week) in (1..).zip(weeks) {
         let hours: Hours = week.exercises.iter().filter_map(share).sum();
-        let exercises = links("../", week.exercises.iter());
+        let exercises = links("../../", week.exercises.iter());
         text += &format!("| {number} | {} | {exercises} | {hours} |", week.topic);
         if has_chapters {
             let links = week
                 .chapters
                 .iter()
-                .map(|name| format!("[{name}](book/{name}.md)"));
+                .map(|name| format!("[{name}](../book/{name}.md)"));
             text += &format!(" {} |", Vec::from_iter(links).join(", "));
         }
         text.push('\n');
@@ -124,7 +124,7 @@ mod tests {
         });
         let outline = serde_json::from_value(outline).unwrap();
         let plan = super::plan(&outline, "short").unwrap();
-        let end = "| 3 to 6 hours |\n| 2 | Two | [b](../crates/b/README.md) | 2 to 4 hours |\n\n\
+        let end = "| 3 to 6 hours |\n| 2 | Two | [b](../../crates/b/README.md) | 2 to 4 hours |\n\n\
                    These 2 exercises take an estimated 5 to 10 hours.";
         assert!(plan.ends_with(end), "{plan}");
         let row = "| **1. Votes.** Agree. | [a](crates/a/README.md) | [b](crates/b/README.md) |";
