@@ -82,7 +82,7 @@ fn only_an_answer_of_2xx_is_success() {
         "whether export() is Ok after a redirect to a page that answers 200",
         JaegerExporter::new(endpoint).export(one_span()).is_ok(),
         false,
-        "any status but 2xx is a failure (1.14)",
+        "`export` must treat any status other than 2xx as a failure, and that includes a redirect. (1.14)",
     );
 }
 
@@ -97,7 +97,7 @@ fn a_receiver_that_never_answers_is_given_up() {
         "whether export() is Ok with a timeout of 100 ms",
         jaeger.export(one_span()).is_ok(),
         false,
-        "a request without an answer fails after the timeout, so that it does not block later exports (1.14)",
+        "If the receiver does not answer within the timeout, `export` must fail, so that later exports are not blocked. (1.14)",
     );
 }
 
@@ -137,7 +137,7 @@ fn what_the_receiver_has_is_not_sent_again() {
             &format!("whether export() is Ok after 2xx with {what}"),
             is_ok,
             true,
-            "the 2xx status means that the receiver has the spans, and a retry would duplicate them (1.14)",
+            "A 2xx status is a success whatever the body is. The receiver has the spans, and a retry would duplicate them. (1.14)",
         );
     }
 }
@@ -159,12 +159,13 @@ fn what_is_refused_for_a_while_is_sent_again() {
         let taken: Vec<String> = arrivals.try_iter().skip(1).flat_map(names).collect();
         check_eq(
             &format!(
-                "spans that are sent again by a second flush(), after `{:?}`",
+                "the spans that a second flush() sends again, after `{:?}`",
                 Answer(answer, "")
             ),
             runs(taken),
             numbers(0..2),
-            "a batch that fails is kept and retried: a receiver that is busy or restarting accepts it later (1.13)",
+            "When the receiver is busy or closes the connection, the tracer must keep the batch and retry it at \
+             the next flush. (1.13)",
         );
     }
 }
@@ -180,11 +181,11 @@ fn what_is_refused_for_good_is_sent_again_or_counted() {
         let taken = arrivals.try_iter().skip(1).flat_map(names).count();
         check_eq(
             &format!(
-                "accepted spans and dropped() together, after the answer {answer:?} and a second flush"
+                "the number of accepted spans plus dropped(), after the answer {answer:?} and a second flush"
             ),
             taken as u64 + tracer.dropped(),
             2,
-            "each span that has ended is exported, or counted in dropped() (1.13)",
+            "Every sampled span that has ended must be either exported or counted in `dropped()`. (1.13)",
         );
     }
 }

@@ -21,14 +21,14 @@ impl Exporter {
 impl Side<Answer> for Exporter {
     fn apply(&mut self, _: &Answer, view: &mut View) {
         let outcome = self.0.export(vec![SpanBuilder::new("x").start().end()]);
-        let rule =
-            "only a 2xx status means that the receiver has the spans, whatever its body (1.14)";
+        let rule = "`export` must return `Ok` for a 2xx status, whatever the body is, and an error for any other status \
+             or no answer. (1.14)";
         view.equal(
             "whether export() is Ok after this answer",
             outcome.is_ok(),
             rule,
         );
-        let rule = "rejectedSpans of all partial successes are added up (1.14)";
+        let rule = "`rejected()` must be the sum of the `rejectedSpans` in all partial successes so far. (1.14)";
         view.equal("rejected()", self.0.rejected(), rule);
     }
 }

@@ -8,8 +8,10 @@ use super::runs;
 use crate::{ExportError, Span, SpanExporter};
 
 /// Why a test may wait for an export.
-pub(super) const FULL_BATCH: &str = "a full batch is exported without a flush (1.11)";
-pub(super) const FLUSH: &str = "a flush exports the spans that have ended (1.12)";
+pub(super) const FULL_BATCH: &str =
+    "The tracer must export a full batch without waiting for a flush. (1.11)";
+pub(super) const FLUSH: &str =
+    "A flush must export every sampled span that has ended before it. (1.12)";
 
 /// The length of a pause is not graded, but a shorter time than this is no pause.
 pub(super) const SHORTEST_PAUSE: Duration = Duration::from_micros(500);
@@ -94,7 +96,7 @@ impl Backend {
             .unwrap();
         if wait.timed_out() {
             println!(
-                "{what} so far: {}, waiting for {least}: {rule}",
+                "{what} so far: {}, waiting for {least}. {rule}",
                 count(&state)
             );
         }

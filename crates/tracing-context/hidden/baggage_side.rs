@@ -24,33 +24,37 @@ impl Side<Call> for Luggage {
         }
         let mut entries: Vec<_> = baggage.iter().collect();
         entries.sort_unstable();
-        let rule =
-            "entries are kept as they were set or received; only malformed ones are skipped (1.7)";
+        let rule = "Baggage must keep its entries as they were set or received, until they are replaced or removed. \
+             Only malformed entries are skipped. (1.7)";
         view.equal("iter(), sorted,", &entries, rule);
         for key in ["a", "user", "p"] {
             let shown = (baggage.get(key), baggage.properties(key));
-            let rule = "the value and the properties of this very key (1.7)";
+            let rule = "`get` and `properties` must return the value and the properties of the entry with exactly this key. (1.7)";
             view.equal(format!("get({key:?}) and its properties()"), shown, rule);
         }
         let mut headers = Headers(Vec::new());
         BaggagePropagator.inject(baggage, &mut headers);
-        let rule = "without entries, no header is sent (1.7)";
+        let rule = "`inject` must send one `baggage` header if there are entries, and no header if there are none. (1.7)";
         view.equal(
             "the number of headers after inject()",
             headers.0.len(),
             rule,
         );
         let name = "each `%` in the header begins an encoded byte";
-        let rule = "the `%` itself is percent-encoded, too (1.7)";
+        let rule = "A `%` in a value must itself be percent-encoded, as `%25`. (1.7)";
         view.holds(name, are_encoded(&headers), rule);
         let name = "what the next service reads, as (key, value, properties),";
-        let rule = "values arrive as they were set, with their properties; all that a header does not \
-                    allow, and `%`, is percent-encoded (1.7)";
+        let rule = "Values and properties must arrive as they were set. To ensure this, percent-encode `%` and \
+                    every character that the header does not allow. (1.7)";
         view.equal(name, arrives(&headers), rule);
         let back = BaggagePropagator.extract(&headers);
         let mut entries: Vec<_> = back.iter().collect();
         entries.sort_unstable();
         let name = "iter() after inject() and extract(), sorted,";
-        view.equal(name, entries, "values arrive as they were set (1.7)");
+        view.equal(
+            name,
+            entries,
+            "After `inject` and `extract`, every value must be exactly as it was set. (1.7)",
+        );
     }
 }

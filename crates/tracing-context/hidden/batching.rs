@@ -14,7 +14,7 @@ fn ending_a_span_never_waits_for_the_exporter() {
     let stuck = backend.stick();
     // The exporter does not return. If the end of a span waits for it, the test ends at its deadline.
     println!(
-        "more spans end than the buffer holds, while the exporter is stuck: they must not wait (1.11)"
+        "More spans than the buffer holds now end while the exporter is stuck. Ending them must not wait. (1.11)"
     );
     end_all(&small_batches, 0..MANY);
     let mut failed = small_batches.span("failed").start();
@@ -27,7 +27,7 @@ fn ending_a_span_never_waits_for_the_exporter() {
         "whether the exporter was called on the thread that ends spans",
         held,
         false,
-        "ending a span never waits for the exporter: a slow backend must not slow down requests (1.11)",
+        "Ending a span must never call the exporter or wait for it, because a slow backend must not slow down requests. (1.11)",
     );
     // The same while another thread flushes.
     let backend = Backend::new();
@@ -38,7 +38,7 @@ fn ending_a_span_never_waits_for_the_exporter() {
         scope.spawn(|| tracer.flush());
         backend.await_calls(1, FLUSH);
         println!(
-            "spans end while a flush of another thread waits for the exporter: they must not wait too (1.11)"
+            "Spans now end while another thread's flush waits for the exporter. Ending them must not wait. (1.11)"
         );
         end_all(&tracer, 1..50);
         drop(stuck);
@@ -52,7 +52,7 @@ fn ending_a_span_never_waits_for_the_exporter() {
             end_all(&tracer, 0..spans);
             begin(scope, || tracer.shutdown());
             println!(
-                "spans end while a shutdown waits for the exporter: they must not wait too (1.11)"
+                "Spans now end while a shutdown waits for the exporter. Ending them must not wait. (1.11)"
             );
             end_all(&tracer, 1..3);
         });
@@ -68,22 +68,21 @@ fn full_batches_are_exported_without_a_flush() {
     backend.await_calls(1, FULL_BATCH);
     end_all(&tracer, 4..17); // three batches and one span, while the exporter is busy
     drop(stuck);
-    let rule =
-        "full batches that pile up during a slow export are exported without a flush too (1.11)";
+    let rule = "Full batches that pile up during a slow export must also be exported without a flush. (1.11)";
     backend.await_spans(16, rule);
     others_get_their_turn(16);
     check_eq(
-        "exported spans of 17, in batches of 4",
+        "the number of exported spans, when 17 have ended and a batch holds 4",
         backend.names().len(),
         16,
-        "spans that do not fill a batch wait for a flush (1.11)",
+        "Spans that do not fill a batch must wait in the buffer until the batch is full or the tracer is flushed. (1.11)",
     );
     let largest = backend.state().batches.iter().map(Vec::len).max();
     check_eq(
-        "spans in the largest batch",
+        "the number of spans in the largest batch",
         largest,
         Some(4),
-        "no batch is larger than `max_batch`, which is 4 (1.11)",
+        "A batch may hold at most `max_batch` spans, here 4. (1.11)",
     );
     tracer.flush();
     check_eq(
@@ -94,7 +93,7 @@ fn full_batches_are_exported_without_a_flush() {
     );
     // The tracer's thread has been idle for a while, so the next full batch has to wake it.
     end_all(&tracer, 17..21);
-    let rule = "a full batch is exported without a flush, also after a time without one (1.11)";
+    let rule = "The tracer must export a full batch without a flush, even after its thread has been idle for a while. (1.11)";
     backend.await_spans(21, rule);
 }
 
@@ -113,9 +112,10 @@ fn a_batch_is_full_by_what_waits() {
             &format!("dropped(), after a flush of {flushed} spans and 4 more, with room for 6"),
             tracer.dropped(),
             0,
-            "spans that were exported take no room, and only those that do not fit are dropped (1.13)",
+            "The tracer may drop a span only if the buffer is full. Spans that have been exported no longer take up room. (1.13)",
         );
-        let rule = "after a flush of fewer spans, the next 4 are a full batch, which is exported without a flush (1.11)";
+        let rule = "After a flush of a partial batch, the next 4 spans form a full batch, which must be exported \
+                    without another flush. (1.11)";
         backend.await_spans(flushed + 4, rule);
         check_eq(
             &format!("exported spans, after a flush of {flushed} and a batch of 4"),
@@ -138,7 +138,8 @@ fn full_batches_are_exported_again_after_every_outage() {
         backend.set_down(false);
         tracer.flush();
         end_all(&tracer, ended + 6..ended + 8);
-        let rule = "failed batches are kept, and after an outage full batches are exported automatically again (1.13)";
+        let rule = "The tracer must keep failed batches, and must export full batches automatically again once \
+                    the outage is over. (1.13)";
         backend.await_spans(ended + 8, rule);
     }
     let largest = backend.state().batches.iter().map(Vec::len).max();
@@ -146,13 +147,13 @@ fn full_batches_are_exported_again_after_every_outage() {
         "exported spans, after three outages",
         backend.taken(),
         numbers(0..24),
-        "failed batches are kept, and no span is exported twice (1.12, 1.13)",
+        "The tracer must keep and retry failed batches, and must not export any span twice. (1.12, 1.13)",
     );
     check_eq(
-        "spans in the largest batch, after three outages",
+        "the number of spans in the largest batch, after three outages",
         largest.unwrap_or(0),
         2,
-        "no batch is larger than `max_batch`, also if spans have piled up (1.11)",
+        "A batch may hold at most `max_batch` spans, even if more have piled up. (1.11)",
     );
 }
 
@@ -172,7 +173,7 @@ fn the_limits_are_the_given_ones_or_the_defaults() {
             &format!("dropped() after {buffer} spans, {with}"),
             tracer.dropped(),
             0,
-            "they fit (1.13)",
+            "The buffer holds `max_buffer` spans, so the tracer must not drop any of these. (1.13)",
         );
         backend.await_calls(1, FULL_BATCH);
         end_all(&tracer, buffer..buffer + batch + 1);
@@ -180,21 +181,25 @@ fn the_limits_are_the_given_ones_or_the_defaults() {
         check(
             (1..=batch + 1).contains(&dropped),
             &format!(
-                "dropped() after {} more, while the exporter is stuck, {with}",
+                "dropped() after {} more spans than the buffer holds have ended while the exporter is stuck, {with}",
                 batch + 1
             ),
             &dropped,
-            "those that do not fit; the batch that is being exported need not be counted (1.13)",
+            "the number of spans that did not fit. The batch that is being exported may or may not count towards \
+             `max_buffer`. (1.13)",
         );
         drop(stuck);
         backend.await_spans(buffer, FULL_BATCH);
         let is_ok = tracer.shutdown().is_ok();
         let largest = backend.state().batches.iter().map(Vec::len).max();
         check_eq(
-            &format!("the largest batch, the exported spans, and whether shutdown() is Ok, {with}"),
+            &format!(
+                "the size of the largest batch, the number of exported spans, and whether shutdown() is Ok, {with}"
+            ),
             (largest, backend.names().len(), is_ok),
             (Some(batch), buffer + batch + 1 - dropped, true),
-            "all spans that fit are exported, and no attempt has failed (1.11, 1.15)",
+            "Every span that fit into the buffer must be exported, in batches of up to `max_batch`. `shutdown` \
+             returns `Ok`, since no export has failed. (1.11, 1.15)",
         );
     }
 }

@@ -11,7 +11,8 @@ use super::backend::{Backend, FULL_BATCH};
 use super::{ROUNDS, begin, context, end_all, parent_header, tracer};
 use crate::{AlwaysOnSampler, Clock, Tracer};
 
-const RULE: &str = "a span that ends during a shutdown is exported, or counted in dropped() (1.13)";
+const RULE: &str =
+    "A span that ends during a shutdown must be either exported or counted in `dropped()`. (1.13)";
 
 #[test]
 fn what_ends_after_the_shutdown_is_counted() {
@@ -31,18 +32,19 @@ fn what_ends_after_the_shutdown_is_counted() {
         "the number of exported spans and dropped(), after shutdown(), the end of 3 sampled spans and an unsampled one, and flush()",
         (backend.names().len(), tracer.dropped()),
         (0, 3),
-        "a span that ends after the shutdown is counted in dropped(), and not exported (1.13)",
+        "A sampled span that ends after the shutdown must be counted in `dropped()`, and must not be exported. (1.13)",
     );
     let tracer = Arc::new(tracer);
     let (shared, rule) = (
         Arc::clone(&tracer),
-        "dropped() counts every span that ends after the shutdown (1.13)",
+        "`dropped()` must count every sampled span that ends after the shutdown, even when several threads end \
+         spans at once. (1.13)",
     );
     let rounds = testbed::race("ending spans", 2_000, rule, move |_, _| {
         end_all(&shared, 0..1)
     });
     check_eq(
-        &format!("dropped() after two threads have ended {rounds:?} more"),
+        &format!("dropped() after two threads have ended {rounds:?} more spans"),
         tracer.dropped() as usize,
         3 + rounds[0] + rounds[1],
         rule,
@@ -96,7 +98,8 @@ fn a_span_that_ends_as_slowly_as_a_shutdown_is_exported_or_counted() {
         clock.is_shut_down.store(true, Ordering::SeqCst);
     });
     let sum = backend.names().len() as u64 + tracer.dropped();
-    let action = "exported spans plus dropped(), after a shutdown while the only span read the clock for its end";
+    let action = "exported spans plus dropped(), after a shutdown that ran while the only span was reading the \
+                  clock for its end time";
     check_eq(action, sum, 1, RULE);
 }
 
@@ -147,10 +150,10 @@ fn two_shutdowns_at_a_time_end_the_exporter_once() {
         drop(tracer);
         let shutdowns = backend.state().shutdowns;
         check_eq(
-            "calls of the exporter's shutdown(), after two threads called shutdown() during an export",
+            "the number of calls of the exporter's shutdown(), after two threads called shutdown() during an export",
             shutdowns,
             1,
-            "the exporter is shut down once (1.12)",
+            "The tracer must call the exporter's `shutdown` exactly once, however often it is shut down or dropped. (1.12)",
         );
     }
 }
@@ -174,7 +177,7 @@ fn a_batch_that_fails_during_a_shutdown_is_exported_or_counted() {
             "exported spans plus dropped(), if a batch fails and a span ends while a shutdown waits",
             backend.names().len() + tracer.dropped() as usize,
             spans + 1,
-            "each span is exported or counted (1.13)",
+            "Every sampled span that has ended must be either exported or counted in `dropped()`. (1.13)",
         );
     }
 }

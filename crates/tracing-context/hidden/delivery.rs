@@ -51,11 +51,12 @@ fn all_spans_are_exported_and_none_twice() {
             };
             check_eq(
                 &format!(
-                    "exported spans after {how}, when {spans} have ended{before}, and one is still open"
+                    "the number of exported spans after {how}, when {spans} spans have ended{before}, and one is still open"
                 ),
                 backend.names().len(),
                 spans.saturating_sub(counted),
-                "all spans that have ended are exported, if the buffer has room and the backend is up (1.12)",
+                "A flush, a shutdown or dropping the tracer must export every span that has ended, provided that \
+                 the buffer had room and the backend is up. (1.12)",
             );
         }
     }
@@ -70,11 +71,11 @@ fn all_spans_are_exported_and_none_twice() {
     while backend.names().is_empty() && started.elapsed() < testbed::ms(1_100) {
         thread::sleep(testbed::ms(5));
     }
-    println!("a flush follows a second after one that failed: it must return (1.12)");
+    println!("A flush now follows about a second after one that failed. It must return. (1.12)");
     end_all(&tracer, 1..2);
     tracer.flush();
     check_eq(
-        "exported spans plus dropped(), of 2, after a failed flush, a pause and another flush",
+        "exported spans plus dropped(), after 2 spans have ended with a failed flush, a pause and another flush",
         backend.names().len() as u64 + tracer.dropped(),
         2,
         FLUSH,
@@ -98,7 +99,8 @@ fn a_span_that_is_lost_is_never_reported_as_exported() {
                 "dropped(), and whether shutdown() is Ok, if {lost} of 7 spans are not exported after an outage"
             ),
             &(tracer.dropped(), is_ok),
-            "a shutdown that loses spans counts them, and returns Err (1.13, 1.15)",
+            "at least that many dropped spans, and false. A shutdown that loses spans must count them and return \
+             `Err`. (1.13, 1.15)",
         );
     }
     let partial = r#"{"partialSuccess":{"rejectedSpans":"1"}}"#;
@@ -127,7 +129,8 @@ fn a_span_that_is_lost_is_never_reported_as_exported() {
             &format!("whether export() of `JaegerExporter` is Ok, if the receiver {answer}"),
             result.is_ok(),
             is_stored && arrivals.try_recv().is_ok(),
-            "only 2xx is success: after Ok the tracer forgets the spans, and after Err it sends them again (1.14)",
+            "`export` must return `Ok` exactly when the receiver has answered 2xx. The tracer forgets the spans \
+             after `Ok`, and sends them again after `Err`. (1.14)",
         );
     }
 }
@@ -152,7 +155,8 @@ fn a_shutdown_waits_for_the_batch_that_is_on_its_way() {
             drop(stuck);
         });
         let cut_off = backend.state().was_cut_off;
-        let rule = "shutdown() exports all spans, and calls the exporter's shutdown() after the last batch has returned (1.12)";
+        let rule = "`shutdown` must export all spans that have ended, and call the exporter's `shutdown` only \
+                    after the last export has returned. (1.12)";
         check_eq(
             "whether the exporter's shutdown() was called while its export() was running",
             cut_off,
@@ -194,13 +198,16 @@ fn a_flush_waits_for_spans_that_another_flush_exports() {
                 backend.taken()
             });
             drop(stuck);
-            second.join().expect("a flush returns")
+            second.join().expect("the flush should not panic")
         });
         check_eq(
-            &format!("exported spans when a flush returned that began during an export by {other}"),
+            &format!(
+                "the spans exported by the time a flush returned, when it began during an export by {other}"
+            ),
             exported,
             numbers(0..3),
-            "when flush() returns, all spans that had ended are exported once, also if another thread exports them (1.12)",
+            "When `flush` returns, every span that had ended must have been exported once, even if another \
+             thread was exporting it. (1.12)",
         );
     }
 }
@@ -229,15 +236,17 @@ fn concurrent_flushes_export_everything_once() {
     let different: HashSet<&String> = names.iter().collect();
     let action = "after 8 threads have ended 25 spans each, with a flush after every span";
     check_eq(
-        &format!("repeated exports of a span, {action}"),
+        &format!("the number of repeated exports of a span, {action}"),
         names.len() - different.len(),
         0,
-        "no span is exported twice (1.12)",
+        "The tracer must never export a span twice. (1.12)",
     );
     check_eq(
-        &format!("spans that were not exported when their flush returned, {action}"),
+        &format!(
+            "the number of spans that had not been exported when their flush returned, {action}"
+        ),
         missing.into_inner(),
         0,
-        "when flush() returns, all spans that had ended are exported, also if another thread exports them (1.12)",
+        "When `flush` returns, every span that had ended must have been exported, even if another thread was exporting it. (1.12)",
     );
 }

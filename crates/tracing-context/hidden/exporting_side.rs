@@ -110,31 +110,35 @@ impl Service {
         if !self.has_overflowed && !self.is_closed {
             // What becomes of a batch that was refused is another rule.
             let missing = (0..self.ended).filter(is_missing).count();
-            let rule = "all sampled spans that have ended are exported by the next flush, shutdown or drop (1.12)";
-            let name = "each span that has ended has reached the exporter, and before the exporter's shutdown()";
+            let rule = "Every sampled span that has ended must be exported by the next flush, shutdown or drop \
+                        of the tracer. (1.12)";
+            let name =
+                "every span that has ended reached the exporter before the exporter's shutdown()";
             view.holds(name, missing == 0, rule);
         }
         let different: HashSet<&String> = names.iter().collect();
-        let rule = "no span is exported twice (1.12)";
+        let rule = "The tracer must never export a span twice. (1.12)";
         view.holds(
             "all exported spans are different",
             different.len() == names.len(),
             rule,
         );
-        let rule = "no batch is larger than max_batch (1.11)";
+        let rule = "A batch may hold at most `max_batch` spans. (1.11)";
         view.equal(
             "whether all batches are small enough",
             state.largest_batch <= self.limits.0,
             rule,
         );
-        let rule = "shutdown() or the drop of the tracer shuts the exporter down, once (1.12)";
+        let rule = "The tracer must call the exporter's `shutdown` exactly once, when the tracer is first shut \
+                    down or dropped. (1.12)";
         view.equal(
             "the number of calls of the exporter's shutdown()",
             state.shutdowns,
             rule,
         );
         if !self.has_overflowed {
-            let rule = "a flush exports all spans that have ended, and a batch that fails is kept and retried (1.12, 1.13)";
+            let rule = "A flush must export every span that has ended. If a batch fails, the tracer must keep it \
+                        and retry it. (1.12, 1.13)";
             view.text(
                 "the list of exported spans (numbered as they end)",
                 runs(names.clone()),
@@ -142,9 +146,9 @@ impl Service {
             );
         }
         if let Some(tracer) = &self.tracer {
-            let rule = "each span that has ended is exported, or counted in dropped() (1.13)";
+            let rule = "Every sampled span that has ended must be either exported or counted in `dropped()`. (1.13)";
             let sum = names.len() as u64 + tracer.dropped();
-            view.equal("exported spans and dropped() together", sum, rule);
+            view.equal("the number of exported spans plus dropped()", sum, rule);
         }
     }
 }
@@ -183,7 +187,8 @@ impl Side<Call> for Service {
                 let kept = self.backend.state().taken.len() - before;
                 let (least, most) = (buffer - batch, buffer + batch);
 
-                let rule = "max_buffer spans are held, give or take a batch, and the others are dropped (1.13)";
+                let rule = "During an outage, the tracer must keep `max_buffer` spans, give or take one batch, \
+                            and drop the rest. (1.13)";
                 let shown = match (least..=most).contains(&kept) {
                     true => format!("{least} to {most}"),
                     false => kept.to_string(),
@@ -192,8 +197,8 @@ impl Side<Call> for Service {
             }
             Call::Shutdown => {
                 let Some(tracer) = &self.tracer else { return };
-                let rule =
-                    "Ok if all spans are exported, or the tracer was already shut down (1.15)";
+                let rule = "`shutdown` must return `Ok` if it has exported all remaining spans, or if the tracer was \
+                     already shut down. (1.15)";
                 view.equal("whether shutdown() is Ok", tracer.shutdown().is_ok(), rule);
             }
             Call::Drop => drop(self.tracer.take()),

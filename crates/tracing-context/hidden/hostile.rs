@@ -106,7 +106,7 @@ fn for_all_headers(name: &str, holds: &dyn Fn(Values) -> Result<(), String>) {
     for text in texts {
         if let Err(error) = holds((text.clone(), text.clone(), text.clone())) {
             panic!(
-                "{error:.600}\nAll three have {} bytes and begin with {:?}",
+                "{error:.600}\nAll three inputs have {} bytes and begin with {:?}",
                 text.len(),
                 format!("{text:.80}")
             );
@@ -144,8 +144,8 @@ fn no_header_makes_a_service_panic() {
             BaggagePropagator.inject(&read, &mut outgoing);
         });
         read.map_err(|_| {
-            "Reading these headers, and sending on what they say, caused a panic: any client could \
-             stop the service with them (1.8). The input is (traceparent, tracestate, baggage)"
+            "Reading these headers and passing on their contents caused a panic, so any client could stop the \
+             service with them (1.8). The input is (traceparent, tracestate, baggage)"
                 .to_string()
         })
     });
@@ -155,7 +155,7 @@ fn no_header_makes_a_service_panic() {
         "whether a valid traceparent is read",
         read.is_some(),
         true,
-        "the header is valid (1.4)",
+        "`extract` must return a context for a valid `traceparent` header. (1.4)",
     );
 }
 
@@ -195,6 +195,6 @@ fn nothing_is_sent_that_could_be_another_header() {
         "the values of traceparent after inject()",
         outgoing.0.into_iter().map(|(_, value)| value).collect(),
         vec![parent_header("01")],
-        "a valid context is sent (1.6)",
+        "`inject` must send a valid context in exactly one `traceparent` header. (1.6)",
     );
 }

@@ -16,13 +16,17 @@ fn ids_are_random_in_every_bit() {
         ids.collect::<Vec<_>>()
     };
     let mut all = ids();
-    all.extend(thread::spawn(ids).join().expect("generate() returns"));
+    all.extend(
+        thread::spawn(ids)
+            .join()
+            .expect("generate() should not panic"),
+    );
     let (mut traces, mut spans) = ((0, u128::MAX), (0, u64::MAX));
     for (trace, span) in &all {
         traces = (traces.0 | trace.0, traces.1 & trace.0);
         spans = (spans.0 | span.0, spans.1 & span.0);
     }
-    let rule = "in 200 random ids each bit is sometimes 1 and sometimes 0 (1.3)";
+    let rule = "Every bit of an id must be random, so among 200 ids each bit must be 1 in some and 0 in others. (1.3)";
     let constant = [
         ("TraceId", !traces.0 | traces.1),
         ("SpanId", u128::from(!spans.0 | spans.1)),
@@ -34,10 +38,10 @@ fn ids_are_random_in_every_bit() {
     let traces: HashSet<TraceId> = all.iter().map(|(trace, _)| *trace).collect();
     let spans: HashSet<SpanId> = all.iter().map(|(_, span)| *span).collect();
     check_eq(
-        "different trace ids and span ids among 200 of two threads",
+        "the numbers of distinct trace ids and distinct span ids, when two threads generate 200 of each",
         (traces.len(), spans.len()),
         (200, 200),
-        "no two ids are equal (1.3)",
+        "Ids must be random, so no two may be equal, even if they come from different threads. (1.3)",
     );
     let parts = || {
         Vec::from_iter((0..MANY).flat_map(|_| {
@@ -56,10 +60,10 @@ fn ids_are_random_in_every_bit() {
         .flat_map(|thread| thread.join().unwrap_or_default())
         .collect();
     check_eq(
-        "different span ids and halves of trace ids, of many roots and their children on two threads",
+        "the number of distinct span ids and halves of trace ids, among many roots and their children on two threads",
         parts.len(),
         8 * MANY,
-        "all their bytes are random (1.3)",
+        "Every byte of a new trace id or span id must be random, so no 64-bit value should occur twice. (1.3)",
     );
 }
 

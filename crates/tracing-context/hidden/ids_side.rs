@@ -9,8 +9,9 @@ pub struct Ids;
 
 impl Side<Call> for Ids {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        let written = "an id is written with all its digits, zeros in front included (1.3)";
-        let read = "from_hex accepts exactly 32 (16) hexadecimal digits, but no id of zeros (1.3)";
+        let written = "`to_hex` must write all the digits of an id, including leading zeros: 32 for a trace id and 16 for a span id. (1.3)";
+        let read = "`from_hex` must accept exactly 32 hexadecimal digits for a trace id and 16 for a span id, \
+                    and must reject an id that is all zeros. (1.3)";
         match call {
             Call::WriteTrace(id) => view.equal("to_hex()", TraceId(*id).to_hex(), written),
             Call::WriteSpan(id) => view.equal("to_hex()", SpanId(*id).to_hex(), written),

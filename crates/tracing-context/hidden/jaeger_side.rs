@@ -98,13 +98,13 @@ fn span(sent: &Sent) -> Span {
 impl Side<Vec<Sent>> for Exporter {
     fn apply(&mut self, spans: &Vec<Sent>, view: &mut View) {
         let outcome = self.jaeger.export(spans.iter().map(span).collect());
-        let rule = "the receiver has answered 200 (1.14)";
+        let rule = "`export` must return `Ok` when the receiver answers 200. (1.14)";
         view.equal("whether export() is Ok", outcome.is_ok(), rule);
         let request = self.arrivals.try_recv().ok();
         view.equal(
             "whether a request has arrived",
             request.is_some(),
-            "export sends a request (1.14)",
+            "`export` must send its request before it returns. (1.14)",
         );
         if let Some(request) = request {
             show(&request, view);

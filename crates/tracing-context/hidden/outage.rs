@@ -26,10 +26,10 @@ fn outages_pass_as_with_the_reference_and_failed_batches_are_kept() {
     backend.set_down(false);
     tracer.flush();
     check_eq(
-        &format!("exported spans after {flushes} flushes that failed, and one more"),
+        &format!("exported spans after {flushes} flushes that failed and one that succeeded"),
         backend.taken(),
         numbers(0..3),
-        "a batch that fails is kept (1.13)",
+        "The tracer must keep a failed batch, however often it fails, and retry it at the next flush. (1.13)",
     );
 }
 
@@ -55,11 +55,12 @@ fn a_backend_that_is_down_is_not_called_all_the_time() {
         check(
             hasty_retries <= 20,
             &format!(
-                "calls of export() less than {SHORTEST_PAUSE:?} after a failed one, in outage {} and without a flush",
+                "the number of calls of export() less than {SHORTEST_PAUSE:?} after a failed one, in outage {} \
+                 and without a flush",
                 outage + 1
             ),
             &hasty_retries,
-            "at most 20: after a failure there is a pause before the next automatic attempt (1.13)",
+            "at most 20. After a failed export, the tracer must pause before its next automatic attempt. (1.13)",
         );
         tracer.flush();
     }
@@ -67,7 +68,7 @@ fn a_backend_that_is_down_is_not_called_all_the_time() {
         "exported spans, after two outages and a flush",
         backend.taken(),
         numbers(0..8),
-        "a batch that fails is kept, and the next flush retries it (1.13)",
+        "The tracer must keep a failed batch, and retry it at the next flush. (1.13)",
     );
 }
 
@@ -83,34 +84,35 @@ fn a_shutdown_without_a_backend_says_what_it_loses() {
         outcome.is_err(),
         &format!("shutdown() {action}"),
         &outcome,
-        "Err: the last attempt has failed (1.15)",
+        "Err, because the last attempt to export has failed (1.15)",
     );
     check_eq(
         &format!("dropped() after a shutdown {action}"),
         tracer.dropped(),
         7,
-        "it counts all spans that are left when the last attempt of a shutdown fails (1.13)",
+        "When the last attempt of a shutdown fails, `dropped()` must count all the spans that are left. (1.13)",
     );
     let shutdowns = backend.state().shutdowns;
     check_eq(
-        "calls of the exporter's shutdown()",
+        "the number of calls of the exporter's shutdown()",
         shutdowns,
         1,
-        "the exporter is shut down once, also if the last export fails (1.12)",
+        "The tracer must call the exporter's `shutdown` exactly once, even if the last export fails. (1.12)",
     );
     backend.set_down(false);
     tracer.flush();
     check_eq(
-        "spans that a flush after the shutdown exports, and dropped()",
+        "the spans that a flush after the shutdown exports, and dropped()",
         (backend.taken(), tracer.dropped()),
         ("none".to_string(), 7),
-        "no batch follows the shutdown, and dropped() counts what is never exported (1.12, 1.13)",
+        "After a shutdown, the tracer must export nothing more, and `dropped()` must keep counting the spans \
+         that were lost. (1.12, 1.13)",
     );
     check_eq(
         "whether a second shutdown() is Ok, and dropped()",
         (tracer.shutdown().is_ok(), tracer.dropped()),
         (true, 7),
-        "the tracer was already shut down (1.15)",
+        "Shutting down a tracer that is already shut down must return `Ok` and change nothing. (1.15)",
     );
     for (accepts, refuses) in [(1, usize::MAX), (2, usize::MAX), (0, 1), (1, 1), (4, 0)] {
         let backend = Arc::<super::doubles::submission_side::Backend>::default();
@@ -127,7 +129,8 @@ fn a_shutdown_without_a_backend_says_what_it_loses() {
             ),
             (tracer.dropped(), is_ok),
             (7_u64.saturating_sub(exported), exported == 7),
-            "what a shutdown cannot export is counted and reported (1.13, 1.15)",
+            "`shutdown` must count the spans that it could not export in `dropped()`, and return `Ok` only if \
+             there are none. (1.13, 1.15)",
         );
     }
 }

@@ -28,7 +28,7 @@ fn what_is_injected_is_extracted() {
             let read = W3CTraceContextPropagator.extract(&headers);
             check_eq(
                 &format!(
-                    "ids, sampled flag and state that were extracted from {:?}, behind 300 other headers",
+                    "the ids, sampled flag and state extracted from {:?}, which follow 300 other headers",
                     &headers.0[others.len()..]
                 ),
                 read.map(|read| {
@@ -45,7 +45,7 @@ fn what_is_injected_is_extracted() {
                     flags % 2 == 1,
                     sent.trace_state,
                 )),
-                "the next service extracts the context that was injected last (1.6)",
+                "The next service must extract exactly the context that was injected last, even if the carrier is reused. (1.6)",
             );
         }
     }

@@ -50,8 +50,8 @@ impl Side<Call> for Service {
                 sent.trace_state = state.clone();
                 W3CTraceContextPropagator.inject(&sent, &mut headers);
                 let name = "what the next service reads, as (trace id, span id, flags, state),";
-                let rule =
-                    "exactly the context that was injected (1.6), without a malformed state (1.8)";
+                let rule = "The next service must read exactly the context that was injected (1.6), except that a \
+                     malformed state must not be sent. (1.8)";
                 view.equal(name, arrives(&headers), rule);
             }
             Call::Extract(fields) => {
@@ -67,8 +67,9 @@ impl Side<Call> for Service {
                     (ids, read.flags.bits(), state)
                 });
                 let name = "extract(), as ((trace id, span id), flags, state),";
-                let rule = "names have no case; two traceparents are none; all tracestates form one list, \
-                            which is dropped if a member is malformed, and the traceparent is kept (1.6)";
+                let rule = "Header names are case-insensitive. Two `traceparent` headers give no context. All \
+                            `tracestate` headers form one list; if a member is malformed, only the list is \
+                            dropped. (1.6)";
                 view.equal(name, read, rule);
             }
             Call::Compose(parts) => {
@@ -77,11 +78,12 @@ impl Side<Call> for Service {
                     .map(|(number, found)| Arc::new(Part(number, *found)) as Arc<dyn Propagator>);
                 let all = CompositePropagator::new(parts.collect());
                 all.inject(&context(1, 2, 0), &mut headers);
-                let rule = "all propagators inject (1.6)";
+                let rule =
+                    "`CompositePropagator` must inject with every one of its propagators. (1.6)";
                 headers.0.sort_unstable();
                 view.equal("headers after inject()", &headers.0, rule);
                 let found = all.extract(&headers).map(|found| found.span_id.0);
-                let rule = "the first propagator that finds a context extracts it (1.6)";
+                let rule = "`CompositePropagator` must extract with the first of its propagators that finds a context. (1.6)";
                 view.equal("the span id of extract()", found, rule);
             }
         }

@@ -31,7 +31,7 @@ fn a_child_is_sampled_exactly_if_its_parent_is() {
             &format!("the trace of a grandchild of a parent with flags {flags}"),
             grandchild.context().trace_id,
             parent.trace_id,
-            "the trace is continued, sampled or not (1.10)",
+            "A child must keep the trace id of its parent, whether or not the trace is sampled. (1.10)",
         );
         check_eq(
             &format!("is_sampled() of child and grandchild of a parent with flags {flags}"),
@@ -40,7 +40,8 @@ fn a_child_is_sampled_exactly_if_its_parent_is() {
                 grandchild.context().flags.is_sampled(),
             ),
             (sampled, sampled),
-            "a child is sampled exactly if its parent is: otherwise the trace has gaps (1.10)",
+            "A child must be sampled exactly if its parent is, whatever its own tracer's sampler would say. \
+             Otherwise the trace would have gaps. (1.10)",
         );
     }
 }
@@ -104,7 +105,7 @@ fn traces_are_sampled_as_by_the_reference_and_links_do_not_override_the_sampler(
         "is_sampled() of a root with a link to a sampled span, under `AlwaysOffSampler`",
         root.context().flags.is_sampled(),
         false,
-        "the sampler decides about a root (1.10)",
+        "Only the sampler decides whether a root span is sampled. A link to a sampled span makes no difference. (1.10)",
     );
 }
 

@@ -41,7 +41,7 @@ fn received(trace_id: u128, flags: u8) -> TraceContext {
 
 impl Service {
     fn show_decision(&self, context: &TraceContext, view: &mut View) {
-        let rule = "a child is sampled exactly if its parent is, and the sampler decides about a root (1.10)";
+        let rule = "A child is sampled exactly if its parent is. For a root span, the tracer's sampler decides. (1.10)";
         view.equal("is_sampled()", context.flags.is_sampled(), rule);
         let asked = std::mem::take(&mut *self.sampler.asked.lock().unwrap());
         let asked = asked
@@ -50,7 +50,7 @@ impl Service {
         let mut asked: Vec<_> = asked.collect();
         asked.dedup();
         let name = "what the sampler was asked, as (whether it is the span's own trace, name),";
-        let rule = "only about a root, in the span's own context (1.10)";
+        let rule = "The sampler is asked only about root spans, and is given that span's own context. (1.10)";
         view.equal(name, asked, rule);
     }
 }
@@ -83,9 +83,10 @@ impl Side<Call> for Service {
                 context.parent_span_id.map(|id| id.0),
             );
             view.equal(
-                "flags, state and parent of the span",
+                "the flags, state and parent of the span",
                 shown,
-                "a context is propagated, sampled or not (1.4, 1.10)",
+                "A child must inherit its parent's flags and state, and record the parent's span id, whether or \
+                 not it is sampled. (1.4, 1.10)",
             );
         }
         self.contexts.push(context);
@@ -96,9 +97,9 @@ impl Side<Call> for Service {
         if self.shown == Shown::Exports {
             self.tracer.flush();
             let shown = (self.backend.state().taken.len(), self.tracer.dropped());
-            let rule =
-                "spans that are not sampled are neither exported nor counted in dropped() (1.10)";
-            view.equal("exported spans and dropped()", shown, rule);
+            let rule = "Sampled spans are exported. Spans that are not sampled must be neither exported nor counted in \
+                 `dropped()`. (1.10)";
+            view.equal("the number of exported spans, and dropped()", shown, rule);
         }
     }
 }
@@ -110,8 +111,12 @@ impl Side<Decision> for Ratios {
         let sampler = RatioSampler::new(decision.ratio);
         let sampled = [(0, "a"), (1, "a"), (3, "b")]
             .map(|(flags, name)| sampler.should_sample(&received(decision.trace_id, flags), name));
-        let rule = "a trace is sampled if the low 56 bits of its id, as a number, are at least \
-                    (1 - ratio) * 2^56; nothing else counts (1.10)";
-        view.equal("should_sample() with three flags and names", sampled, rule);
+        let rule = "`RatioSampler` samples a trace exactly if the low 56 bits of its id, as a number, are at \
+                    least (1 - ratio) * 2^56. Flags and names play no part. (1.10)";
+        view.equal(
+            "should_sample() with three different flags and names",
+            sampled,
+            rule,
+        );
     }
 }

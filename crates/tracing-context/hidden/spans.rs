@@ -20,7 +20,9 @@ fn a_span_is_exported_once_however_it_ends() {
     // Spans are Send: this one ends elsewhere.
     let elsewhere = tracer.span("2").start();
     let thread = std::thread::spawn(move || drop(elsewhere));
-    thread.join().expect("the thread ends");
+    thread
+        .join()
+        .expect("dropping a span on another thread should not panic");
     drop_in_a_panic(tracer.span("3").start());
     let mut parent = context(&parent_header("01"));
     parent.flags = TraceFlags::from_bits(3);
@@ -36,7 +38,7 @@ fn a_span_is_exported_once_however_it_ends() {
          has failed, and has both flags",
         backend.taken(),
         "0 to 4".to_string(),
-        "each span ends once, and is exported once (1.9)",
+        "A span must be exported exactly once, whether it ends by `end()` or by being dropped, on any thread. (1.9)",
     );
 }
 
@@ -228,9 +230,9 @@ fn spans_record_what_those_of_the_reference_do_and_large_spans_lose_nothing() {
         )
     });
     check_eq(
-        "links, events and attributes of a large span, and whether its long name and value are whole",
+        "the numbers of links, events and attributes of a large span, and whether its long name and value are intact",
         sizes,
         Some((MANY, MANY, 2 * MANY, true)),
-        "a span has all that was set on it (1.9)",
+        "A span must keep every link, event and attribute that was set on it, however many or long they are. (1.9)",
     );
 }

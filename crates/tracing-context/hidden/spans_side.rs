@@ -179,7 +179,9 @@ impl Service {
             }
             How::DropOnAnotherThread => {
                 let thread = std::thread::spawn(move || drop(ended.span));
-                thread.join().expect("the drop of a span returns");
+                thread
+                    .join()
+                    .expect("dropping a span on another thread should not panic");
                 None
             }
         };
@@ -188,7 +190,8 @@ impl Service {
         }
         self.tracer.flush();
         let exported = std::mem::take(&mut self.backend.state().taken);
-        let rule = "a span with a tracer is exported once, however it ends (1.9)";
+        let rule = "A span that has a tracer must be exported exactly once, however it ends. A span from \
+                    `SpanBuilder::new` is not exported. (1.9)";
         view.equal("the number of exported spans", exported.len(), rule);
         for span in &exported {
             self.show("the exported span", span, true, view);
@@ -196,7 +199,8 @@ impl Service {
     }
 
     fn show(&self, what: &str, span: &Span, traced: bool, view: &mut View) {
-        let rule = "a span has what was set on it; the last value of an attribute counts (1.9)";
+        let rule = "A span must record everything that was set on it. If the kind or an attribute is set more \
+                    than once, the last value counts. (1.9)";
         let shown = (
             &span.name,
             span.kind,
@@ -214,11 +218,11 @@ impl Service {
             .map(|link| link.context.trace_id.0)
             .collect();
         links.sort_unstable();
-        view.equal(format!("traces of the links of {what}"), links, rule);
+        view.equal(format!("the trace ids of the links of {what}"), links, rule);
         let events = span.events.iter();
         let events = events.map(|event| (&event.name, event.severity, sorted(&event.attributes)));
         view.equal(
-            format!("events of {what}"),
+            format!("the events of {what}"),
             events.collect::<Vec<_>>(),
             rule,
         );
@@ -231,12 +235,13 @@ impl Service {
         view.text(
             format!("the parent of {what}"),
             parent,
-            "the span it was started below (1.9)",
+            "A span's parent is the span that was last given to `with_parent`. A span that was given none has no parent. (1.9)",
         );
         if !traced {
             return;
         }
-        let rule = "all times come from the tracer's clock (1.9)";
+        let rule = "A span must read its times from the tracer's clock, at the moment when it starts, gets an \
+                    event or ends. (1.9)";
         let seconds = |time: SystemTime| time.duration_since(at(0)).ok();
         let events: Vec<_> = span
             .events
@@ -245,16 +250,16 @@ impl Service {
             .map(|event| seconds(event.timestamp.max(span.start_time)))
             .collect();
         view.equal(
-            format!("start and events of {what}, in seconds,"),
+            format!("the start time and event times of {what}, in seconds,"),
             (seconds(span.start_time), events),
             rule,
         );
         let now = *self.clock.0.lock().unwrap();
         if now >= span.start_time {
             let end = span.end_time.and_then(seconds);
-            view.equal(format!("end of {what}, in seconds,"), end, rule);
+            view.equal(format!("the end time of {what}, in seconds,"), end, rule);
         } else {
-            let rule = "the clock was set back, but a span never ends before it starts (1.9)";
+            let rule = "A span's `end_time` must never be before its `start_time`, even if the clock was set back. (1.9)";
             let is_after = span.end_time >= Some(span.start_time);
             view.equal(
                 format!("whether end_time is at least start_time in {what}"),
@@ -271,7 +276,7 @@ impl Side<Call> for Service {
             Call::SetClock(seconds) => *self.clock.0.lock().unwrap() = at(*seconds),
             Call::Start { .. } => {
                 self.start(call);
-                let rule = "the name that the tracer was given (1.2)";
+                let rule = "`service_name` must return the name that the tracer was given. (1.2)";
                 view.equal("service_name()", self.tracer.service_name(), rule);
             }
             Call::End(of, how) => self.end(*of, *how, view),

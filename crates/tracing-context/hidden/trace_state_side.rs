@@ -13,28 +13,30 @@ impl Side<Call> for State {
         let changed = match call {
             Call::Read(header) => {
                 let read = TraceState::from_header(header);
-                let rule = "a list with a malformed member (no `=`, an empty key or value, anything but \
-                            printable ASCII) is discarded as a whole (1.5)";
-                view.equal("whether from_header() is a list", read.is_some(), rule);
+                let rule = "`from_header` must return `None` exactly if a member is malformed: it has no `=`, an \
+                            empty key or value, or a character that is not printable ASCII. (1.5)";
+                view.equal("whether from_header() returns a list", read.is_some(), rule);
                 self.0 = read.unwrap_or_default();
                 ""
             }
             Call::Insert(key, value) => {
-                let rule = "true if the member is valid, also in a full list; commas, `=` and control characters are refused (1.5)";
+                let rule = "`insert` returns `true` for a valid member, even in a full list. It refuses a key or \
+                            value that is empty, or has a comma, `=` or anything but printable ASCII. (1.5)";
                 view.equal("insert()", self.0.insert(key, value), rule);
                 key
             }
             Call::Remove(key) => {
-                let rule = "whether there was such a member (1.5)";
+                let rule =
+                    "`remove` must return whether the list had a member with that key. (1.5)";
                 view.equal("remove()", self.0.remove(key), rule);
                 key
             }
         };
-        let rule = "a member that is inserted comes first, the others keep their order, and the last \
-                    one of more than 32 is dropped (1.5)";
+        let rule = "`insert` puts a member at the front of the list, and the others keep their order. If there \
+                    are then more than 32 members, the last is dropped. (1.5)";
         view.equal("to_header()", self.0.to_header(), rule);
         for key in [changed, "m", "m1"] {
-            let rule = "the value of this very key (1.5)";
+            let rule = "`get` must return the value of the member with exactly this key, if there is one. (1.5)";
             view.equal(format!("get({key:?})"), self.0.get(key), rule);
         }
     }

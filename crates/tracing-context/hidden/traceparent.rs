@@ -72,7 +72,7 @@ fn traceparents_agree_with_the_reference_and_malformed_ones_are_rejected() {
                     read.is_none(),
                     &format!("from_traceparent() of {header:.60}"),
                     &read,
-                    "None: it is malformed (1.4)",
+                    "None, because the header is malformed (1.4)",
                 );
             }
         }

@@ -23,21 +23,22 @@ impl Side<Call> for Contexts {
                     flags: TraceFlags::from_bits(*flags),
                     trace_state: "rojo=1".to_string(),
                 };
-                let rule =
-                    "version 00, the trace id, the context's own span id and the flags (1.4)";
+                let rule = "`to_traceparent` must write version 00, the trace id, the context's own span id and the \
+                     flags, separated by dashes. (1.4)";
                 view.equal("to_traceparent()", context.to_traceparent(), rule);
                 children(&context, view);
             }
             Call::Flags(bits) => {
                 let flags = TraceFlags::from_bits(*bits);
-                let rule = "0x01 means sampled and 0x02 random, whatever the other bits are (1.4)";
+                let rule = "Bit 0x01 of the flags means that the trace is sampled, and bit 0x02 that its id is \
+                            random, whatever the other bits are. (1.4)";
                 let shown = (flags.is_sampled(), flags.is_random());
                 view.equal("(is_sampled(), is_random())", shown, rule);
                 // Whether new flags say that the id is random is open.
                 let made =
                     [true, false].map(|sampled| TraceFlags::with_sampled(sampled).bits() & 0x01);
                 view.equal(
-                    "bit 0x01 in bits() of with_sampled(true) and (false)",
+                    "bit 0x01 in bits() of with_sampled(true) and with_sampled(false)",
                     made,
                     rule,
                 );
@@ -64,17 +65,18 @@ fn read(header: &str, view: &mut View) {
         .as_ref()
         .map(|context| (trace_text(context.trace_id), span_text(context.span_id)));
     let name = "from_traceparent(), as (trace id, span id),";
-    let rule = "a header of version 00 has exactly this form; in a later one, only what follows after a \
-                dash may be added; ids of zeros and version ff are malformed (1.4)";
+    let rule = "A version 00 header has exactly four hexadecimal fields, in 55 characters. Later versions may \
+                add a dash and more text. All-zero ids and version ff are invalid. (1.4)";
     view.equal(name, read, rule);
     let Some(context) = context else { return };
-    let rule = "the header has the id of the sender's own span, and none of its parent (1.4)";
+    let rule = "A `traceparent` header carries only the sender's own span id, so the context that is read from \
+                it has no parent span id. (1.4)";
     view.equal(
         "parent_span_id",
         context.parent_span_id.map(span_text),
         rule,
     );
-    let rule = "flag 0x01 means sampled (1.4)";
+    let rule = "The trace is sampled exactly if bit 0x01 of the header's flags is set. (1.4)";
     view.equal("is_sampled()", context.flags.is_sampled(), rule);
     let written = context.to_traceparent();
     // What becomes of flags without a meaning, and of those of later versions, is open.
@@ -84,7 +86,7 @@ fn read(header: &str, view: &mut View) {
     } else {
         written.len().min(53)
     };
-    let rule = "what was read is written again, as version 00 (1.4)";
+    let rule = "A context that was read from a header must be written with the same ids and flags, always as version 00. (1.4)";
     view.equal("to_traceparent()", written.get(..length), rule);
     if length > 53 {
         children(&context, view);
@@ -100,8 +102,8 @@ fn children(context: &TraceContext, view: &mut View) {
             (child.flags.is_sampled(), child.flags.is_random()),
             child.trace_state.clone(),
         );
-        let rule = "a child has the trace id, the flags and the state of its parent, whose span id \
-                    is its parent id (1.4)";
+        let rule = "`child` must keep the trace id, flags and state, and use the original context's span id as \
+                    the parent span id. (1.4)";
         view.equal(
             "child(), as (trace id, parent, (sampled, random), state),",
             shown,
@@ -111,9 +113,9 @@ fn children(context: &TraceContext, view: &mut View) {
     let mut ids = [&children[0], &children[1], context].map(|context| context.span_id.0);
     ids.sort_unstable();
     let are_new = ids[0] != ids[1] && ids[1] != ids[2];
-    let rule = "each child has a new span id (1.4)";
+    let rule = "Each call of `child` must generate a new span id. (1.4)";
     view.equal(
-        "whether two children have span ids of their own",
+        "whether two children and their parent all have different span ids",
         are_new,
         rule,
     );

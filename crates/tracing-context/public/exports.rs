@@ -151,7 +151,9 @@ fn the_exporter_closes_after_the_last_batch() {
     let (tracer, calls, hold) = hanging_tracer();
     drop(hold);
     tracer.span("last").start().end();
-    tracer.shutdown().expect("the exporter accepts all spans");
+    tracer
+        .shutdown()
+        .expect("`shutdown` should succeed, because the exporter accepts all spans");
     assert_eq!(
         calls.try_iter().collect::<Vec<_>>(),
         ["export", "shutdown"],

@@ -9,7 +9,8 @@ const HEADER: &str = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
 /// Section 1.4.
 #[test]
 fn the_example_of_the_specification_is_read_and_written() {
-    let context = TraceContext::from_traceparent(HEADER).expect("the header is valid");
+    let context =
+        TraceContext::from_traceparent(HEADER).expect("this valid header should be accepted");
     assert_eq!(
         context.trace_id.to_hex(),
         "4bf92f3577b34da6a3ce929d0e0e4736",
@@ -52,7 +53,7 @@ fn what_is_no_traceparent_is_refused() {
 /// Section 1.5.
 #[test]
 fn a_new_member_of_a_trace_state_comes_first() {
-    let mut state = TraceState::from_header("rojo=1").expect("the list is valid");
+    let mut state = TraceState::from_header("rojo=1").expect("this valid list should be accepted");
     assert!(
         state.insert("congo", "2"),
         "`insert` should accept a valid key and value"
@@ -60,7 +61,7 @@ fn a_new_member_of_a_trace_state_comes_first() {
     assert_eq!(
         state.to_header(),
         "congo=2,rojo=1",
-        "an inserted member should stand at the front of the list"
+        "an inserted member should be at the front of the list"
     );
     assert_eq!(
         state.get("rojo"),
@@ -90,7 +91,7 @@ fn baggage_is_encoded_where_it_must_be() {
 #[test]
 fn the_bank_continues_below_the_span_of_the_shop() {
     let mut shop = TraceContext::from_traceparent(HEADER)
-        .expect("the header is valid")
+        .expect("this valid header should be accepted")
         .child();
     shop.trace_state = "rojo=1".to_string();
     let mut headers = HashMap::new();
@@ -100,7 +101,7 @@ fn the_bank_continues_below_the_span_of_the_shop() {
     assert_eq!(
         (bank.trace_id, bank.parent_span_id),
         (shop.trace_id, Some(shop.span_id)),
-        "the bank's span should be a child of the very span that was injected"
+        "the bank's span should be a child of the span that was injected"
     );
     assert_eq!(
         (bank.flags.is_sampled(), bank.trace_state.as_str()),

@@ -41,7 +41,9 @@ fn a_shutdown_exports_what_has_ended() {
     let store = Arc::new(Store::default());
     let tracer = Tracer::new("test", Arc::new(AlwaysOnSampler), store.clone());
     tracer.span("first").start().end();
-    tracer.shutdown().expect("the exporter accepts all spans");
+    tracer
+        .shutdown()
+        .expect("`shutdown` should succeed, because the exporter accepts all spans");
     assert_eq!(
         store.0.lock().unwrap().len(),
         1,

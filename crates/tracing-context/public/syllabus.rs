@@ -202,12 +202,12 @@ fn baggage_is_set_read_and_removed() {
     assert_eq!(
         KEYS.map(|key| baggage.get(key)),
         [Some("12345"), Some("acme"), None],
-        "of {KEYS:?}, the two that were set should have their values"
+        "of the keys {KEYS:?}, the two that were set should have their values"
     );
     baggage.remove("user_id");
     assert_eq!(
         KEYS.map(|key| baggage.get(key)),
         [None, Some("acme"), None],
-        "of {KEYS:?}, `remove` should take out the first alone"
+        "of the keys {KEYS:?}, `remove` should remove only the first"
     );
 }
