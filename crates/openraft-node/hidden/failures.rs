@@ -18,11 +18,16 @@ async fn a_single_node_continues_from_its_disk() {
         "a read after a restart",
         read.as_deref(),
         Some("value"),
-        "the disk has it (1.7)",
+        "A node that is restarted on its old disk must continue with all the data that it had. (1.7)",
     );
     let after = cluster.node(1).metrics().current_term;
     let done = format!("the term after a restart in term {before}");
-    check(after >= before, &done, &after, "no earlier one (1.7)");
+    check(
+        after >= before,
+        &done,
+        &after,
+        "the same term or a later one, because a restarted node keeps its term (1.7)",
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -39,7 +44,7 @@ async fn a_killed_leader_is_replaced_and_follows() {
         done,
         read.as_deref(),
         Some("new"),
-        "it follows, and catches up (1.7)",
+        "When a failed leader returns, it must follow the new leader and catch up on the writes that it missed. (1.7)",
     );
 }
 
@@ -70,22 +75,29 @@ async fn a_node_that_was_away_for_long_gets_the_contents() {
             "a write",
             written,
             Ok(Response::Ok),
-            "two of three nodes run (1.6)",
+            "A write must succeed while a majority is running, and two of three nodes are a majority. (1.6)",
         );
     }
     cluster.start(away).await;
     cluster.agreement().await;
     let first = cluster.read_at(away, "key 0").await;
-    let done = "the first of 30 values at a node that was away, when the log begins later";
+    let done = "the first of 30 values that were written while a node was down, read at that node after the \
+                leader has purged them from its log";
     check_eq(
         done,
         first.as_deref(),
         Some("value"),
-        "it gets a snapshot, with its contents (1.7)",
+        "A node that needs entries which the leader has purged gets a snapshot instead, and must load the keys \
+         and values from it. (1.4, 1.7)",
     );
     let deleted = cluster.read_at(away, "deleted").await;
     let done = "a value that was deleted while the node was away";
-    check_eq(done, deleted, None, "a snapshot replaces the state (1.4)");
+    check_eq(
+        done,
+        deleted,
+        None,
+        "Installing a snapshot replaces the whole state, so a key that the snapshot lacks must be gone afterwards. (1.4)",
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -111,7 +123,13 @@ async fn no_power_failure_takes_back_an_acknowledged_write() {
         }
         let read = cluster.read("key").await;
         let done = format!("a read after a power failure at the nodes {failing:?}");
-        check_eq(&done, read, Some(value), "every acknowledged write (1.3)");
+        check_eq(
+            &done,
+            read,
+            Some(value),
+            "Every acknowledged write must survive power failures, so the storage may report as stored only what \
+             is on its disk. (1.3)",
+        );
     }
     for round in 0..8 {
         let read = cluster.read(&format!("key {round}")).await;
@@ -119,7 +137,8 @@ async fn no_power_failure_takes_back_an_acknowledged_write() {
             "an older value after several power failures",
             read.as_deref(),
             Some("value"),
-            "it stays (1.3)",
+            "Every acknowledged write must survive power failures, so the storage may report as stored only what \
+             is on its disk. (1.3)",
         );
     }
 }

@@ -70,7 +70,7 @@ async fn a_full_disk_stores_nothing_and_says_so() {
         &format!("{kept:?}, as on the disk: clones share everything (1.3)"),
     );
     disk.fill();
-    let rule = "`Err`: the disk is full (1.3)";
+    let rule = "`Err`, because the disk is full, and a failed write must be reported as a `StorageError` (1.3)";
     let stored = storage.blocking_append([blank(1)]).await;
     check(stored.is_err(), "append on a full disk", &stored, rule);
     for _ in 0..2 {
@@ -98,7 +98,7 @@ async fn a_full_disk_stores_nothing_and_says_so() {
         opened.is_err(),
         "open of a disk that cannot be read",
         &opened,
-        "`Err`: with an empty storage the node would vote again (1.3)",
+        "`Err`. If the node treated an unreadable disk as an empty one, it could vote a second time. (1.3)",
     );
 
     let disk = disk.after_crash();
@@ -118,8 +118,8 @@ async fn a_reader_sees_what_is_appended_later() {
     check(stored.is_ok(), "append", &stored, "`Ok`: the disk works");
     let read = reader.try_get_log_entries(0..200).await;
     let read = read.map_or(0, |entries| entries.len());
-    let done = "entries that an older reader finds after an append of 200";
-    let rule = "200: the library reads in one task and appends in another (1.3)";
+    let done = "the number of entries that a log reader finds, if it was created before 200 entries were appended";
+    let rule = "200. A reader must see later appends, because the library reads in one task while it appends in another. (1.3)";
     check(read == 200, done, &read, rule);
 }
 
@@ -132,10 +132,10 @@ async fn what_the_disk_has_refused_is_not_shown() {
         .await
         .expect("the disk works");
     check_eq(
-        "entries after one append",
+        "the indexes in the log after one append",
         indexes(&mut storage).await,
         vec![0],
-        "it is stored (1.3)",
+        "After a successful append, the log must contain the new entry. (1.3)",
     );
     disk.fill();
     let _ = storage.append_to_log(vec![blank(1)]).await;
@@ -145,10 +145,10 @@ async fn what_the_disk_has_refused_is_not_shown() {
         storage.read_vote().await.ok().flatten(),
     );
     check_eq(
-        "whether the entry is there, and the vote, after both failed on a full disk",
+        "whether the log has the entry, and what read_vote returns, after an append and a save_vote have failed on a full disk",
         found,
         (false, None),
-        "nothing is reported as stored (1.3)",
+        "When a write to the disk fails, the storage must not show that change as stored. (1.3)",
     );
 }
 
@@ -169,7 +169,8 @@ async fn a_long_log_has_no_hole_after_a_crash_at_any_write() {
         .await
         .expect("the disk works");
     let mut opened = MemStorage::open(disk.after_crash()).expect("the storage wrote this disk");
-    let rule = "what the storage reports as stored is on its disk (1.3)";
+    let rule = "Everything that the storage reports as stored must be on its disk. A crash at any moment must \
+                leave a log without a hole. (1.3)";
     check_eq(
         "the number of entries after one long append and a crash",
         indexes(&mut opened).await.len(),
@@ -207,7 +208,7 @@ async fn a_long_log_has_no_hole_after_a_crash_at_any_write() {
                 .find(|(index, right)| *index != right);
             check_eq(
                 &format!(
-                    "the first index that is neither purged nor there after a crash during {call}"
+                    "the first index that is neither purged nor in the log after a crash during {call}"
                 ),
                 hole.map(|(_, index)| index),
                 None,

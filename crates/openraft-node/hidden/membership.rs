@@ -24,20 +24,25 @@ async fn a_node_joins_with_the_whole_log() {
     for id in [2, 3] {
         cluster.start(id).await;
         let added = cluster.node(1).add_learner(info(id)).await;
-        check_eq("add_learner", added, Ok(()), "the node runs (1.8)");
+        check_eq(
+            "add_learner",
+            added,
+            Ok(()),
+            "`add_learner` at the leader must succeed if the new node is running and can be reached. (1.8)",
+        );
         let (log, all) = (cluster.node(id).metrics(), cluster.node(1).metrics());
         let done = "the last index at the new node when add_learner returns";
         check_eq(
             done,
             log.last_log_index,
             all.last_log_index,
-            "it has the log up to its own addition (1.8)",
+            "`add_learner` may return only when the new node has the log up to the entry that added it. (1.8)",
         );
         check_eq(
             "the voters",
             all.membership,
             vec![1],
-            "a learner has no vote (1.8)",
+            "A learner has no vote, so adding one must not change the list of voters. (1.8)",
         );
     }
     let changed = cluster.node(1).change_membership(vec![1, 2, 3]).await;
@@ -45,14 +50,14 @@ async fn a_node_joins_with_the_whole_log() {
         "change_membership([1, 2, 3])",
         changed,
         Ok(()),
-        "all three have the log (1.8)",
+        "`change_membership` must succeed if all the nodes that it names are running, and are voters or learners already. (1.8)",
     );
     settle().await;
     check_eq(
         "the voters",
         cluster.node(1).metrics().membership,
         vec![1, 2, 3],
-        "those that were named (1.8)",
+        "After `change_membership`, the voters are exactly the nodes that it named. (1.8)",
     );
     cluster.kill(1).await;
     let read = cluster.read("key").await;
@@ -61,7 +66,8 @@ async fn a_node_joins_with_the_whole_log() {
         done,
         read.as_deref(),
         Some("value"),
-        "two of three voters are a majority (1.8)",
+        "Two of the three new voters are a majority, so they must elect a leader and serve the data that was \
+         written before they joined. (1.8)",
     );
 }
 
@@ -83,7 +89,7 @@ async fn an_absent_node_is_not_reported_as_added() {
         let added = (cluster.node(1).add_learner(info(id)).await, start.elapsed());
         let is_network =
             matches!(added.0, Err(RaftError::Network(_))) && added.1.as_millis() <= 2_100;
-        let rule = "`Network` after 2 s: it does not have the log. With a vote it would stop the cluster (1.8)";
+        let rule = "`Network` after 2 s. The node does not have the log, and giving it a vote would stop the cluster. (1.8)";
         check(
             is_network,
             &format!("add_learner of a node {which}"),
@@ -102,10 +108,10 @@ async fn an_absent_node_is_not_reported_as_added() {
         .await;
     let written = cluster.node(1).client_write(set("key", "value")).await;
     check_eq(
-        "a write after that",
+        "a write after add_learner has failed for absent nodes",
         written,
         Ok(Response::Ok),
-        "a learner has no vote (1.8)",
+        "A learner has no vote, so an absent learner must not keep the cluster from committing writes. (1.8)",
     );
 }
 
@@ -121,14 +127,15 @@ async fn an_invalid_change_is_refused() {
             is_refused,
             &done,
             &changed,
-            "`Refused`: node 4 is unknown, and a cluster has voters (1.8)",
+            "`Refused`, because the new voters must not be an empty list, or include a node that is neither a \
+             voter nor a learner (1.8)",
         );
     }
     // By then the followers know the leader.
     cluster.agreement().await;
     let follower = cluster.others(leader)[0];
     let changed = cluster.node(follower).change_membership(vec![1, 2]).await;
-    let rule = "as for a write (1.8)";
+    let rule = "A follower refuses `add_learner` and `change_membership` with `NotLeader` and the id of the leader. (1.8)";
     check_eq(
         "change_membership at a follower",
         changed,
@@ -146,7 +153,7 @@ async fn an_invalid_change_is_refused() {
         "the voters",
         cluster.node(leader).metrics().membership,
         vec![1, 2, 3],
-        "nothing has changed (1.8)",
+        "A change that is refused must leave the voters as they were. (1.8)",
     );
     // The caller gives up between the two steps.
     cluster.links.delay(Duration::from_millis(5));
@@ -172,14 +179,19 @@ async fn a_change_that_takes_too_long_is_finished_later() {
     cluster.start(4).await;
     let leader = cluster.leader().await;
     let added = cluster.node(leader).add_learner(info(4)).await;
-    check_eq("add_learner", added, Ok(()), "the node runs (1.8)");
+    check_eq(
+        "add_learner",
+        added,
+        Ok(()),
+        "`add_learner` at the leader must succeed if the new node is running and can be reached. (1.8)",
+    );
     cluster.kill(4).await;
     let changed = cluster
         .node(leader)
         .change_membership(vec![leader, 4])
         .await;
     let is_network = matches!(changed, Err(RaftError::Network(_)));
-    let rule = "`Network`: a majority of the new voters must agree too (1.8)";
+    let rule = "`Network`, because a majority of the new voters must agree too, and one of the two is down (1.8)";
     check(
         is_network,
         "change_membership to two voters, one of which is absent",
@@ -189,7 +201,7 @@ async fn a_change_that_takes_too_long_is_finished_later() {
     let second = cluster.node(leader).change_membership(vec![leader]).await;
     check(
         matches!(second, Err(RaftError::Refused(_))),
-        "a change during that one",
+        "a second change_membership while the first one is unfinished",
         &second,
         "`Refused` (1.8)",
     );
@@ -198,7 +210,7 @@ async fn a_change_that_takes_too_long_is_finished_later() {
         voters.is_sorted_by(|a, b| a < b),
         "the voters during the change",
         &voters,
-        "each once, in ascending order (1.2)",
+        "each voter once, in ascending order (1.2)",
     );
     sleep(Duration::from_secs(12)).await;
     cluster.start(4).await;
@@ -210,10 +222,10 @@ async fn a_change_that_takes_too_long_is_finished_later() {
     sleep(Duration::from_secs(1)).await;
     let next = cluster.leader().await;
     check_eq(
-        "the next change",
+        "the next change_membership, after the slow one has finished",
         cluster.node(next).change_membership(vec![next]).await,
         Ok(()),
-        "no other one is under way (1.8)",
+        "Once a change has finished, the leader must accept the next one, even if the call for the first one timed out. (1.8)",
     );
 }
 
@@ -228,7 +240,7 @@ async fn a_leader_that_is_removed_makes_way() {
         "change_membership without the leader",
         changed,
         Ok(()),
-        "a majority of both sets runs (1.8)",
+        "A change must succeed if a majority of the old voters and a majority of the new voters are running. (1.8)",
     );
     let follows = async |cluster: &Cluster| (!cluster.node(leader).is_leader()).then_some(());
     cluster
@@ -237,17 +249,17 @@ async fn a_leader_that_is_removed_makes_way() {
     cluster.kill(leader).await;
     let read = cluster.read("key").await;
     check_eq(
-        "a read at the others",
+        "a read at the remaining nodes after the leader was removed",
         read.as_deref(),
         Some("value"),
-        "they elect a leader (1.8)",
+        "When the leader is removed, the remaining voters must elect a new leader and keep serving the data. (1.8)",
     );
     let next = cluster.leader().await;
     check_eq(
         "the voters",
         cluster.node(next).metrics().membership,
         others,
-        "those that were named (1.8)",
+        "After `change_membership`, the voters are exactly the nodes that it named. (1.8)",
     );
 }
 
@@ -264,7 +276,7 @@ async fn a_node_that_is_removed_gets_no_more_entries() {
         "change_membership without a follower",
         changed,
         Ok(()),
-        "a majority of both sets runs (1.8)",
+        "A change must succeed if a majority of the old voters and a majority of the new voters are running. (1.8)",
     );
     for n in 0..10 {
         cluster.write("key", &n.to_string()).await;
@@ -277,6 +289,8 @@ async fn a_node_that_is_removed_gets_no_more_entries() {
         found < all,
         done,
         &found,
-        &format!("less than {all}: it has left the cluster (1.8)"),
+        &format!(
+            "less than {all}, because a voter that is not named leaves the cluster, and gets no more entries (1.8)"
+        ),
     );
 }

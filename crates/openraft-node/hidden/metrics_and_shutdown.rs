@@ -25,7 +25,8 @@ async fn the_metrics_show_role_leader_and_log() {
         } else {
             RaftState::Follower
         };
-        let rule = "what the node knows (1.9)";
+        let rule = "`metrics`, `is_leader` and `current_leader` report what the node knows. In a stable cluster, \
+                    all nodes agree on the term, the leader, the voters and the log. (1.9)";
         check_eq("id", metrics.id, id, rule);
         check_eq("state", metrics.state, role, rule);
         check_eq("current_term", metrics.current_term, all.current_term, rule);
@@ -46,7 +47,8 @@ async fn the_metrics_show_role_leader_and_log() {
             rule,
         );
     }
-    let rule = "what the node knows (1.2, 1.9)";
+    let rule = "The metrics report the node's own role, term, leader and log. An empty node is a follower with \
+                zeros, and an entry without a majority is in the log but not applied. (1.2, 1.9)";
     cluster.start(4).await;
     settle().await;
     let new = cluster.node(4).metrics();
@@ -99,7 +101,12 @@ async fn a_stopped_node_leaves_no_task_and_answers_no_client() {
         sleep(Duration::from_millis(1)).await;
     }
     let written = node.client_write(set("key", "value")).await;
-    check_eq("a write", written, Ok(Response::Ok), "the node runs (1.6)");
+    check_eq(
+        "a write",
+        written,
+        Ok(Response::Ok),
+        "A cluster of one node is its own majority, so a write must succeed while that node is running. (1.6)",
+    );
     let (_near, far) = duplex(1 << 10);
     let answering = node.clone();
     let answering = tokio::spawn(async move { answering.answer(far).await });
@@ -107,8 +114,8 @@ async fn a_stopped_node_leaves_no_task_and_answers_no_client() {
     check(
         !answering.is_finished(),
         "`answer` while the node runs",
-        &"its end",
-        "that it waits for requests (1.9)",
+        &"it returned",
+        "it keeps waiting for requests until the connection ends or the node stops (1.9)",
     );
 
     let stopped = timeout(SOON, async {
@@ -118,9 +125,9 @@ async fn a_stopped_node_leaves_no_task_and_answers_no_client() {
     .await;
     check(
         stopped.is_ok(),
-        "shutdown, twice",
+        "shutdown, called twice",
         &stopped,
-        "its end (1.9)",
+        "the call to return, because the node has stopped (1.9)",
     );
     check_stopped(&node, "shutdown").await;
     let ended = timeout(SOON, node.stopped()).await;
@@ -128,21 +135,21 @@ async fn a_stopped_node_leaves_no_task_and_answers_no_client() {
         ended.is_ok(),
         "`stopped` after shutdown",
         &ended,
-        "its end (1.9)",
+        "the call to return, because the node has stopped (1.9)",
     );
     let ended = timeout(SOON, answering).await;
     check(
         ended.is_ok(),
         "`answer` after shutdown",
         &ended,
-        "its end, though the connection is open (1.9)",
+        "the call to return because the node has stopped, even though the connection is still open (1.9)",
     );
     sleep(SOON).await;
     check_eq(
-        "tasks that run after shutdown",
+        "the number of tasks that are alive after shutdown",
         tasks(),
         before,
-        "as many as before the node was made (1.9)",
+        "Soon after `shutdown`, none of the tasks that the node has started may still be running. (1.9)",
     );
 }
 
@@ -162,14 +169,14 @@ async fn check_stopped(node: &RaftNode, after: &str) {
             is_storage(&result),
             &format!("{call} after {after}"),
             &result,
-            "`Storage` (1.9)",
+            "`Storage`, which is how a stopped node answers every call of a client (1.9)",
         );
     }
     check_eq(
         &format!("is_leader() and the state after {after}"),
         (node.is_leader(), node.metrics().state),
         (false, RaftState::Follower),
-        "a stopped node counts as a follower (1.2, 1.9)",
+        "A node that has stopped is not the leader, and reports the state `Follower`. (1.2, 1.9)",
     );
     let (_near, far) = duplex(1 << 10);
     let ended = timeout(SOON, node.answer(far)).await;
@@ -177,7 +184,7 @@ async fn check_stopped(node: &RaftNode, after: &str) {
         ended.is_ok(),
         &format!("a new call of `answer` after {after}"),
         &ended,
-        "its end (1.9)",
+        "the call to return, because the node has stopped (1.9)",
     );
 }
 
@@ -194,7 +201,7 @@ async fn a_full_disk_stops_the_node() {
         ended.is_err(),
         "`stopped` at a node that runs",
         &ended,
-        "that it waits (1.9)",
+        "the call to keep waiting until the node stops (1.9)",
     );
     cluster.disk(1).fill();
     let written = node.client_write(set("key", "value")).await;
@@ -209,7 +216,7 @@ async fn a_full_disk_stops_the_node() {
         ended.is_ok(),
         "`stopped` after the disk has failed",
         &ended,
-        "its end (1.9)",
+        "the call to return, because the node has stopped (1.9)",
     );
     settle().await;
     check_stopped(node, "the disk has failed").await;

@@ -13,7 +13,8 @@ use crate::{Config, MAX_REQUEST_BYTES, REQUEST_TIMEOUT, RaftError, Request, Resp
 async fn a_leader_answers_with_the_state_machine() {
     let cluster = Cluster::new(1).await;
     let node = cluster.node(1);
-    let rule = "the response of the state machine (1.6)";
+    let rule = "At the leader, `client_write` returns the state machine's response: `Ok` for a `Set`, and \
+                `Value` with the removed value for a `Delete`. (1.4, 1.6)";
     let written = node.client_write(set("key", "value")).await;
     check_eq("a set", written, Ok(Response::Ok), rule);
     settle().await;
@@ -23,14 +24,14 @@ async fn a_leader_answers_with_the_state_machine() {
         "last_applied after a write",
         applied,
         last,
-        "the write is applied when it returns (1.6)",
+        "`client_write` may return only after the write has been applied on this node. (1.6)",
     );
     let read = node.client_read("key").await;
     check_eq(
         "a read",
         read,
         Ok(Some(b"value".to_vec())),
-        "the last write (1.6)",
+        "A read at the leader must return the value of the last write that returned before the read began. (1.6)",
     );
     let written = node.client_write(set("", "value")).await;
     let is_error = matches!(written, Ok(Response::Error(_)));
@@ -38,7 +39,7 @@ async fn a_leader_answers_with_the_state_machine() {
         is_error,
         "a set with an empty key",
         &written,
-        "`Ok(Error)`: the response of the state machine (1.6)",
+        "`Ok(Error)`, because the state machine answers an empty key with `Response::Error` (1.4, 1.6)",
     );
     let deleted = node.client_write(delete("key")).await;
     check_eq(
@@ -52,7 +53,7 @@ async fn a_leader_answers_with_the_state_machine() {
         "a read after the deletion",
         read,
         Ok(None),
-        "`None`: the key is gone (1.6)",
+        "A read of a key that has been deleted must return `None`. (1.6)",
     );
 }
 
@@ -60,7 +61,7 @@ async fn a_leader_answers_with_the_state_machine() {
 async fn a_follower_names_the_leader() {
     let cluster = Cluster::new(3).await;
     let leader = cluster.leader().await;
-    let rule = "only the leader answers clients (1.6)";
+    let rule = "Only the leader serves reads and writes. A follower returns `NotLeader` with the id of the leader. (1.6)";
     for id in cluster.others(leader) {
         let heard = async |cluster: &Cluster| {
             (cluster.node(id).current_leader() == Some(leader)).then_some(())
@@ -105,7 +106,8 @@ async fn a_leader_that_was_cut_off_confirms_no_write() {
     let follows = async |cluster: &Cluster| (!cluster.node(leader).is_leader()).then_some(());
     cluster.until("the old leader follows", follows).await;
     let read = cluster.read("key").await;
-    let rule = "the value that a majority has stored (1.6)";
+    let rule = "After a partition heals, a read must return the last value that a majority has stored. The \
+                writes of the isolated leader are discarded. (1.6)";
     check_eq(
         "a read after the partition",
         read.as_deref(),
@@ -124,7 +126,7 @@ async fn a_leader_that_was_cut_off_shows_no_old_value() {
         "a read at the leader",
         read,
         Ok(Some(b"old".to_vec())),
-        "the last write (1.6)",
+        "A read at the leader must return the value of the last write that returned before the read began. (1.6)",
     );
     cluster.cut(&[leader]);
     let replaced = async |cluster: &Cluster| {
@@ -137,7 +139,7 @@ async fn a_leader_that_was_cut_off_shows_no_old_value() {
         "a write at the next leader",
         written,
         Ok(Response::Ok),
-        "two of three are a majority (1.6)",
+        "The new leader reaches two of three nodes, which are a majority, so its write must succeed. (1.6)",
     );
     let _ = cluster.node(next).client_write(set("new key", "new")).await;
     for key in ["key", "new key", "key"] {
@@ -149,7 +151,7 @@ async fn a_leader_that_was_cut_off_shows_no_old_value() {
             read.is_err(),
             &done,
             &read,
-            "an error: a read asks a majority first (1.6)",
+            "an error, because a leader must confirm with a majority that it still leads before it serves a read (1.6)",
         );
     }
     let next = cluster.node(next);
@@ -158,7 +160,7 @@ async fn a_leader_that_was_cut_off_shows_no_old_value() {
         "a read of an empty value",
         next.client_read("key").await,
         Ok(Some(Vec::new())),
-        "the last write (1.6)",
+        "A read at the leader must return the value of the last write that returned before the read began. (1.6)",
     );
 }
 
@@ -173,13 +175,18 @@ async fn a_new_leader_shows_what_the_old_one_acknowledged() {
             "a write at the leader",
             written,
             Ok(Response::Ok),
-            "all nodes run (1.6)",
+            "A write at the leader must succeed while all nodes are running. (1.6)",
         );
         cluster.kill(leader).await;
         let read = cluster.read("key").await;
         let done =
             "the first read at a new leader, after the old one acknowledged a write and failed";
-        check_eq(done, read, Some(value), "every acknowledged write (1.6)");
+        check_eq(
+            done,
+            read,
+            Some(value),
+            "A read must show every write that was acknowledged before it began, even by an earlier leader. (1.6)",
+        );
         cluster.start(leader).await;
     }
 }
@@ -197,7 +204,7 @@ async fn a_leader_waits_until_it_has_applied_what_was_acknowledged() {
         "a write at the leader",
         written,
         Ok(Response::Ok),
-        "all nodes run (1.6)",
+        "A write at the leader must succeed while all nodes are running. (1.6)",
     );
     cluster.kill(leader).await;
     let next = loop {
@@ -215,7 +222,7 @@ async fn a_leader_waits_until_it_has_applied_what_was_acknowledged() {
         is_new,
         done,
         &read.map(|value| value.map(text)),
-        "\"new\": the state must have reached that point (1.6)",
+        "\"new\", or an error. A new leader must apply everything that was acknowledged before it serves a read. (1.6)",
     );
 }
 
@@ -264,8 +271,9 @@ async fn a_restarted_leader_shows_what_it_acknowledged() {
             "the first read after leader {leader} acknowledged the values 1 to {WRITES}, and the nodes {restarted:?} \
              restarted"
         );
-        let rule = "every acknowledged write: a restarted leader leads again at once, and knows what is committed only \
-                    from `read_committed` (1.6)";
+        let rule = "A read must show every acknowledged write. A restarted leader leads again at once, so it \
+                    must restore its commit point with `read_committed`, or delay reads until its log is \
+                    applied. (1.6)";
         check_eq(&done, read, Some(WRITES.to_string()), rule);
     }
 }
@@ -296,9 +304,9 @@ async fn without_a_majority_each_call_ends_in_time() {
         );
         check(
             (REQUEST_TIMEOUT * 9 / 10..=limit).contains(&start.elapsed()),
-            "the time until then",
+            "the time until a write without a majority returns",
             &start.elapsed(),
-            "2 s (1.6)",
+            "2 s, which is `REQUEST_TIMEOUT` (1.6)",
         );
         let start = Instant::now();
         let read = node.client_read("key").await;
@@ -311,7 +319,7 @@ async fn without_a_majority_each_call_ends_in_time() {
         );
         check(
             start.elapsed() <= limit,
-            "the time until then",
+            "the time until a read without a majority returns",
             &start.elapsed(),
             "at most 2 s (1.6)",
         );
@@ -341,7 +349,7 @@ async fn a_request_that_is_too_large_is_refused() {
         "a write of 1 MiB",
         written,
         Ok(Response::Ok),
-        "that much is allowed (1.6)",
+        "A request whose key and value together have at most `MAX_REQUEST_BYTES`, which is 1 MiB, must be accepted. (1.6)",
     );
     settle().await;
     let before = node.metrics().last_log_index;
@@ -368,15 +376,15 @@ async fn a_request_that_is_too_large_is_refused() {
         "the last index after a refused write",
         after,
         before,
-        "nothing is written (1.6)",
+        "A request of more than 1 MiB must be refused without adding anything to the log. (1.6)",
     );
     let read = node.client_read("key").await.map(|value| value.map(text));
     let length = read.map(|value| value.map(|value| value.len()));
     check_eq(
-        "the length of the value",
+        "the length of the stored value after the larger writes were refused",
         length,
         Ok(Some(MAX_REQUEST_BYTES - 3)),
-        "that of the first write",
+        "A refused write changes nothing, so the key keeps the value of the last write that was accepted. (1.6)",
     );
 }
 
@@ -403,7 +411,8 @@ async fn no_request_blocks_later_ones() {
                 &format!("the last index after {done}"),
                 node.metrics().last_log_index,
                 before,
-                "nothing is written: an entry that fits in no message blocks all later ones (1.6)",
+                "An oversized request must not be added to the log, because an entry that fits in no message \
+                 would block all later ones. (1.6)",
             );
         }
         let written = node.client_write(set("key", "value")).await;

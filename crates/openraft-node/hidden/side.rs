@@ -257,14 +257,12 @@ impl Side<LogCall> for Log {
             .runtime
             .block_on(self.storage.get_log_state())
             .expect("the disk works");
-        let rule = "after a purge, and in a log without entries too (1.3)";
-        view.text(
-            "the last purged place",
-            place(state.last_purged_log_id),
-            rule,
-        );
-        view.text("the last place", place(state.last_log_id), rule);
-        let rule = "what was appended, and neither truncated nor purged (1.3)";
+        let rule = "`get_log_state` returns the last purged `LogId` and the last `LogId` of the log. If no \
+                    entries are left, both are the last purged one. (1.3)";
+        view.text("last_purged_log_id", place(state.last_purged_log_id), rule);
+        view.text("last_log_id", place(state.last_log_id), rule);
+        let rule = "`try_get_log_entries` returns exactly those entries in the range that were appended, and \
+                    have been neither truncated nor purged. (1.3)";
         view.equal(
             "the (index, term) of all entries",
             self.read(&self.storage, ..),
@@ -290,7 +288,11 @@ impl Side<LogCall> for Log {
             .runtime
             .block_on(self.storage.read_vote())
             .expect("the disk works");
-        view.equal("the vote", vote, "the one that was saved last (1.3)");
+        view.equal(
+            "the vote",
+            vote,
+            "`read_vote` returns the vote that was saved last, even after a restart. (1.3)",
+        );
 
         let opened = api::MemStorage::open(self.disk.after_crash())
             .expect("this disk was written by the storage");
@@ -306,7 +308,8 @@ impl Side<LogCall> for Log {
                 .entries
                 .iter()
                 .all(|(&index, &term)| found.contains(&(index, term)));
-        let rule = "what the storage reports as stored is on its disk (1.3)";
+        let rule = "Everything that the storage reports as stored must be on its disk. A crash at any moment \
+                    must leave a log without a hole. (1.3)";
         view.holds("the disk has all entries that were stored", has_all, rule);
         let vote = self
             .runtime
@@ -319,9 +322,9 @@ impl Side<LogCall> for Log {
             .expect("the disk works");
         let is_same = found == state;
         view.holds(
-            "the disk has the same first and last place",
+            "a storage that is reopened on this disk returns the same get_log_state()",
             is_same,
-            "a restart changes nothing (1.3)",
+            "The last purged `LogId` and the last `LogId` must be on the disk, so that a restart does not change them. (1.3)",
         );
     }
 }
@@ -442,15 +445,17 @@ impl Side<StateCall> for State {
     fn apply(&mut self, call: &StateCall, view: &mut View) {
         let runtime = self.runtime.handle().clone();
         let _entered = runtime.enter();
-        let rule =
-            "a snapshot holds everything that the entries up to its last one have led to (1.4)";
+        let rule = "A snapshot holds the keys and values, the last applied entry and the members. It must be on the \
+             disk before `build_snapshot` or `install_snapshot` returns, and installing it replaces the whole \
+             state. (1.4)";
         match call {
             StateCall::Apply(ops) => {
                 let responses = self.apply_all(ops);
                 view.equal(
                     "the responses",
                     responses,
-                    "one for each entry, in order (1.4)",
+                    "`apply` returns one response for each entry, in order: `Value` with the removed value for a \
+                     `Delete`, `Error` for an empty key, and `Ok` for anything else. (1.4)",
                 );
             }
             StateCall::Snapshot(meanwhile) => {
@@ -483,7 +488,7 @@ impl Side<StateCall> for State {
                 view.equal(
                     "whether `get_current_snapshot` returns the snapshot that was built",
                     is_same,
-                    "the newest one (1.4)",
+                    "`get_current_snapshot` returns the newest snapshot that was built or installed. (1.4)",
                 );
                 // The receiver has other data. The library installs only a snapshot that is newer than they are.
                 let disk = Arc::<TestDisk>::default();
@@ -513,7 +518,11 @@ impl Side<StateCall> for State {
                     rule,
                 );
                 let found = self.see(&open(&disk.after_crash()));
-                view.holds("the disk of the receiver has it too", found == sent, rule);
+                view.holds(
+                    "the receiver's disk has the installed snapshot",
+                    found == sent,
+                    rule,
+                );
                 for mut machine in [clone, open(&disk.after_crash())] {
                     let current = self
                         .runtime
@@ -526,7 +535,7 @@ impl Side<StateCall> for State {
                             .is_ok()
                     });
                     view.holds(
-                        "the receiver can pass it on with `get_current_snapshot`, also after a restart",
+                        "the receiver can pass the snapshot on with `get_current_snapshot`, even after a restart",
                         is_installed && self.see(&third) == sent,
                         rule
                     );
@@ -552,17 +561,20 @@ impl Side<StateCall> for State {
         view.equal(
             "the values",
             state.data,
-            "those that the entries lead to (1.4)",
+            "`Set` stores a value and `Delete` removes it, but a request with an empty key changes nothing. A \
+             snapshot or a restart must preserve all values. (1.4)",
         );
         view.text(
-            "the last applied place",
+            "the last applied LogId",
             state.last,
-            "that of the last entry, whatever its kind (1.4)",
+            "`applied_state` returns the `LogId` of the last applied entry, even if that entry is blank, invalid \
+             or a membership change. (1.4)",
         );
         view.text(
             "the members",
             state.members,
-            "those of the last membership entry, with its place (1.4)",
+            "`applied_state` returns the members from the last membership entry that was applied, together with \
+             the `LogId` of that entry. (1.4)",
         );
     }
 }
