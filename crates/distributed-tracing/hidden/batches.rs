@@ -23,7 +23,10 @@ fn each_exporter_gets_a_span_after_its_end_with_all_its_data() {
         .tracer("mailer")
         .start_with_context("mail", &remote);
     fixture.flush(HOUR);
-    fixture.probes[0].expect_batches(&[], "no span has ended, and no batch is empty (1.6)");
+    fixture.probes[0].expect_batches(
+        &[],
+        "The exporter must never be called with an empty batch, and no span has ended yet. (1.6)",
+    );
 
     order.set_attribute("user", "ada");
     mail.end();
@@ -39,7 +42,7 @@ fn each_exporter_gets_a_span_after_its_end_with_all_its_data() {
     };
     for probe in &fixture.probes {
         check_text(
-            "service, tracer, name, attribute and end of the spans of an exporter",
+            "the service, tracer, name, attribute and presence of an end time of the spans that an exporter received",
             probe
                 .spans()
                 .iter()
@@ -48,7 +51,8 @@ fn each_exporter_gets_a_span_after_its_end_with_all_its_data() {
                 .join(", ")
                 .as_str(),
             r#"shop/mailer/mail None true, shop/orders/order Some("ada") true"#,
-            "each exporter gets each span once, with `service_name` and `tracer_name`, in the order of their ends (1.6)",
+            "Each exporter must get each ended span once, with `service_name` and `tracer_name` set, in the \
+             order in which the spans ended. (1.6)",
         );
     }
 }
@@ -69,7 +73,7 @@ fn unsampled_spans_are_neither_exported_nor_counted() {
         "the exported spans and the counts, after spans with the flags 0 to 3",
         (fixture.probes[0].names().join(", "), fixture.stats()),
         ("flags 1, flags 3".to_owned(), vec![stats(0, 2, 0, 0)]),
-        "bit 0x01 alone says that a span is sampled (1.6)",
+        "A span is sampled exactly if bit 0x01 of its flags is set. Unsampled spans are neither exported nor counted. (1.6)",
     );
     fixture.shutdown(HOUR);
     let mut parent = SpanContext::new(TraceId::generate(), SpanId::generate());
@@ -79,7 +83,7 @@ fn unsampled_spans_are_neither_exported_nor_counted() {
         "the counts after a shutdown and another unsampled span",
         fixture.stats(),
         vec![stats(0, 2, 0, 0)],
-        "it is not counted as dropped (1.6)",
+        "An unsampled span must not be counted as dropped, even after a shutdown. (1.6)",
     );
 }
 
@@ -93,25 +97,26 @@ fn full_batches_leave_without_a_flush_and_the_rest_waits() {
     fixture.end_spans(1..100);
     probe.expect_batches(
         &[100],
-        "with a `max_batch_size` of 100, a batch waits until it is full, and leaves then (1.6)",
+        "A batch must wait until it has `max_batch_size` spans, here 100, and must then be exported without a flush. (1.6)",
     );
     fixture.end_spans(100..1250);
     probe.release();
-    let rule = "so are full batches that pile up, while the rest waits for its batch to fill (1.6)";
+    let rule = "Full batches that pile up must be exported without a flush. The remaining spans must wait until \
+                their batch is full. (1.6)";
     probe.expect_batches(&[100; 12], rule);
     let_threads_run();
     probe.expect_batches(&[100; 12], rule);
     check(
         probe.names() == names(0..1200),
-        "the first of the exported spans",
+        "the first three exported spans",
         &probe.names()[..3],
-        "the spans 0 to 1199, in the order of their ends (1.6)",
+        "the spans 0 to 1199, in the order in which they ended (1.6)",
     );
     let fixture = Fixture::new(limits(MANY, MANY), 1);
     fixture.end_spans(0..MANY);
     fixture.probes[0].expect_batches(
         &[MANY],
-        "a batch is full at `max_batch_size`, however large that is (1.6)",
+        "A batch is full when it has `max_batch_size` spans, however large that number is. (1.6)",
     );
 }
 
@@ -132,15 +137,16 @@ fn a_lone_span_leaves_after_the_delay_each_time() {
             let ended = Instant::now();
             span.end();
             let rule = format!(
-                "a span waits for `scheduled_delay`, here {millis} ms, from its end, and no batch is empty (1.6)"
+                "A span that does not fill a batch must be exported `scheduled_delay` after its end, here \
+                 {millis} ms. Batches are never empty. (1.6)"
             );
             fixture.probes[0].expect_batches(&vec![1; round + 1], &rule);
             let waited = ended.elapsed();
             check(
                 waited >= scheduled_delay * 9 / 10,
-                "the wait of a lone span",
+                "how long a single span waited to be exported",
                 &waited,
-                &format!("a longer one: {rule}"),
+                &format!("a longer wait. {rule}"),
             );
         }
     }
@@ -174,7 +180,8 @@ fn new_spans_do_not_postpone_the_export_of_the_oldest() {
         exported > before_stall,
         "the number of spans exported in 4 s, while a span ends every 2 ms and `scheduled_delay` is 250 ms",
         &exported.saturating_sub(before_stall),
-        "some: the delay counts for the oldest span (1.6)",
+        "at least one. The delay is counted from the end of the oldest waiting span, so newer spans must not \
+         postpone the export. (1.6)",
     );
 }
 
@@ -193,7 +200,7 @@ fn wait_of_an_overdue_span(scheduled_delay: Duration) -> Duration {
     std::thread::sleep(scheduled_delay);
     let released = Instant::now();
     probe.release();
-    let rule = "a span leaves when it has waited for `scheduled_delay` (1.6)";
+    let rule = "A span must be exported once it has waited for `scheduled_delay` and the exporter is free. (1.6)";
     eventually_lists("the exported spans", || probe.names(), names(0..5), rule);
     released.elapsed()
 }
@@ -212,9 +219,9 @@ fn the_delay_counts_while_a_span_waits_behind_other_batches() {
         });
     check(
         in_time,
-        "`scheduled_delay`, and how long a span that had already waited for it stayed after the exporter was free",
+        "`scheduled_delay`, and how long an overdue span still waited after the exporter became free",
         &waits,
-        "no second delay: it counts from the span's end, not from the previous batch (1.6)",
+        "no further delay. The delay is counted from the end of the span, not from the previous batch. (1.6)",
     );
 }
 
@@ -227,20 +234,20 @@ fn a_flush_waits_for_the_answer_to_its_last_batch_and_no_longer() {
     let flush = fixture.in_background(|provider| provider.force_flush(HOUR));
     probe.expect_batches(
         &[10, 10, 5],
-        "a flush also exports a batch that is not full (1.6)",
+        "A flush must export all spans that ended before it, even if the last batch is not full. (1.6)",
     );
     let_threads_run();
-    let what = "whether the flush has returned while the second exporter has its last batch";
+    let what = "whether the flush has returned while the second exporter is still working on its last batch";
     check_eq(
         what,
         flush.has_returned(),
         false,
-        "it waits for each exporter's answer (1.6)",
+        "`force_flush` must wait until every exporter has returned from its last batch. (1.6)",
     );
 
     fixture.end_spans(25..35);
     probe.hold_after(3);
-    let rule = "a flush does not wait for spans that end after its call (1.6)";
+    let rule = "`force_flush` must not wait for spans that end after it was called. (1.6)";
     let what = "`force_flush` while the exporter holds a later batch";
     check_eq(what, flush.result(what, rule), true, rule);
 }
@@ -256,16 +263,21 @@ fn a_flush_that_times_out_says_so_and_loses_nothing() {
         what,
         fixture.flush(Duration::from_millis(20)),
         false,
-        "spans are pending (1.6)",
+        "`force_flush` must return `false` if earlier spans are still pending when its timeout expires. (1.6)",
     );
     probe.release();
     let what = "the next flush, after the exporter has answered";
-    check_eq(what, fixture.flush(HOUR), true, "no span is pending (1.6)");
+    check_eq(
+        what,
+        fixture.flush(HOUR),
+        true,
+        "`force_flush` must return `true` once no earlier span is pending. (1.6)",
+    );
     check_eq(
         "the exported spans",
         probe.names(),
         names(0..15),
-        "a flush drops nothing (1.6)",
+        "A flush that times out must not drop any spans. (1.6)",
     );
     probe.hold_after(2);
     fixture.end_spans(15..16);
@@ -275,7 +287,7 @@ fn a_flush_that_times_out_says_so_and_loses_nothing() {
     for flush in flushes {
         flush.result(
             "one of three flushes that wait for the same batch",
-            "the exporter has answered (1.6)",
+            "Every waiting flush must return once the exporter has answered for its spans. (1.6)",
         );
     }
 }
@@ -291,14 +303,15 @@ fn batches_fill_again_after_a_flush_even_if_it_failed() {
         what,
         fixture.flush(HOUR),
         true,
-        "a failed span is no longer pending (1.6)",
+        "`force_flush` returns `true` once the earlier spans are no longer pending, even if their export failed. (1.6)",
     );
     fixture.end_spans(3..4);
     let_threads_run();
     fixture.end_spans(4..13);
     probe.expect_batches(
         &[3, 10],
-        "a flush exports the 3 spans before it; the 10 after it wait for a full batch (1.6)",
+        "A flush exports only the spans that ended before it, here 3. Later spans must wait for a full batch \
+         again, even if the flush's batch failed. (1.6)",
     );
 }
 
@@ -361,21 +374,22 @@ fn the_spans_of_an_exporter_itself_are_not_exported() {
         "the exported spans and the counts, with an exporter that ends nested spans in each call, and panics in the first",
         (fixture.probes[0].names(), fixture.stats()),
         (names(0..2), vec![stats(0, 1, 1, 0)]),
-        "spans that end inside `export` are neither exported nor counted, even inside an entered span (1.6)",
+        "Spans that end on an exporter's thread must be neither exported nor counted, even inside an entered \
+         span or after a panic. (1.6)",
     );
     check_eq(
         "the counts of another provider, whose span has ended inside that exporter",
         other.stats(),
         vec![stats(0, 0, 0, 0)],
-        "the thread on which a span ends decides (1.6)",
+        "A span that ends on an exporter's thread is ignored, wherever it started and whichever provider it belongs to. (1.6)",
     );
 }
 
 #[test]
 fn a_flush_without_time_still_makes_the_batches_of_all_exporters_leave() {
     let fixture = Fixture::new(limits(8, 2), 2);
-    let rule =
-        "it returns whether no earlier span is pending, and their batches leave in any case (1.6)";
+    let rule = "Even with a timeout of 0, `force_flush` must start the export of all earlier spans. It returns `true` \
+         only if none of them is pending. (1.6)";
     check_eq(
         "`force_flush(0 s)` without spans",
         fixture.flush(Duration::ZERO),
@@ -401,8 +415,8 @@ fn each_of_several_flushes_returns_when_its_own_spans_are_no_longer_pending() {
     let fixture = Fixture::new(limits(8, 8), 1);
     let probe = &fixture.probes[0];
     let flush = || fixture.in_background(|provider| provider.force_flush(HOUR));
-    let rule =
-        "a flush returns as soon as the spans that ended before it are no longer pending (1.6)";
+    let rule = "`force_flush` must return `true` exactly when the spans that ended before its call are no longer \
+         pending, or `false` at its timeout. (1.6)";
     probe.hold_after(0);
     fixture.end_spans(0..2);
     let first = flush();
@@ -428,7 +442,7 @@ fn each_of_several_flushes_returns_when_its_own_spans_are_no_longer_pending() {
     );
     fixture.shutdown(Duration::ZERO);
     for flush in later.into_iter().chain([flush()]) {
-        let what = "a flush whose spans a shutdown has given up";
+        let what = "a flush whose spans were abandoned by a shutdown";
         check_eq(what, flush.result(what, rule), true, rule);
     }
 }

@@ -114,7 +114,7 @@ fn the_parent_is_the_named_span_or_none_or_the_current_span() {
             "payment < order",
             "root",
         ],
-        "`parent:` decides, and without it the current span (1.5)",
+        "A span's parent is the one named by `parent:`, none for `parent: None`, and otherwise the current span. (1.5)",
     );
 }
 
@@ -146,7 +146,7 @@ fn a_span_started_inside_an_entered_span_of_tracing_is_its_child() {
                 handler,
                 Some(remote.span_id.clone()),
             ],
-            "a new span is a child of the entered span, whether that is sampled or not (1.3, 1.5)",
+            "A new span must be a child of the current span, whether or not that span is sampled. (1.3, 1.5)",
         );
     }
 }
@@ -171,15 +171,15 @@ fn both_kinds_of_spans_share_one_current_span() {
     drop(span);
     let named = recorder.closed_span("named");
     check_eq(
-        "flags and state of a span with `parent:`",
+        "the flags and state of a span created with `parent:`",
         (named.trace_flags, &*named.trace_state),
         (0, "vendor=1"),
-        "a child has those of its parent (1.3)",
+        "A child must inherit the flags and the state of its parent. (1.3)",
     );
 
     let handler = recorder.closed_span("handler");
     check_eq(
-        "trace, parent, flags and state of a span of `tracing` inside an entered `SpanContext`",
+        "the trace, parent, flags and state of a `tracing` span inside an entered `SpanContext`",
         (
             &handler.trace_id,
             handler.parent_id.as_ref(),
@@ -187,19 +187,19 @@ fn both_kinds_of_spans_share_one_current_span() {
             &*handler.trace_state,
         ),
         (&remote.trace_id, Some(&remote.span_id), 0, "vendor=1"),
-        "it is a child of the current span (1.5)",
+        "A `tracing` span without `parent:` must be a child of the current span, and inherit its trace id, flags and state. (1.5)",
     );
     check_text(
-        "`SpanContext::current()` inside that span",
+        "`SpanContext::current()` inside an entered `tracing` span",
         format!("{current:?}"),
         format!("{:?}", Some(SpanContext::from_span(&handler))),
-        "entering a span of `tracing` makes it the current span (1.5)",
+        "Entering a `tracing` span must make it the current span. (1.5)",
     );
     check_eq(
         "the parent of a span inside a `SpanContext` that was entered inside a span of `tracing`",
         recorder.closed_span("query").parent_id,
         Some(inner.span_id),
-        "the span that was entered last, of either kind (1.5)",
+        "The current span is the one that was entered last, whether it is a `tracing` span or a `SpanContext`. (1.5)",
     );
 }
 
@@ -226,13 +226,13 @@ fn fields_become_attributes() {
         "the attributes in `on_new_span`",
         opened.iter().map(|span| pairs(&span.attributes)).collect(),
         vec![r#"{"items": "2", "user": "ada"}"#.to_owned()],
-        "the fields that have a value (1.5)",
+        "When a span is created, each field that has a value must become an attribute, before `on_new_span` is called. (1.5)",
     );
     check_text(
         "the attributes in `on_close`, after `record` of four fields",
         pairs(&recorder.closed_span("order").attributes).as_str(),
         r#"{"code": "200", "items": "3", "message": "é", "user": ""}"#,
-        "`record` adds or replaces an attribute (1.5)",
+        "`record` must add the attribute, or replace its value if it exists. (1.5)",
     );
 }
 
@@ -256,10 +256,11 @@ fn events_belong_to_their_span_and_errors_set_its_status() {
     });
     let session = recorder.closed_span("session");
     check_text(
-        "status of a span with 200 errors and then one without a message, and whether it has at least 128 events",
+        "the status of a span with 200 errors and then one without a message, and whether it has at least 128 events",
         format!("{:?}, {}", session.status, session.events.len() >= 128),
         r#"Error(""), true"#,
-        "each `ERROR` sets the status (1.5)",
+        "Every `ERROR` event must set the span's status to `Error(name)`, even if its name is empty or the span \
+         has no room for more events. (1.5)",
     );
     let summary = |name: &str| {
         let span = recorder.closed_span(name);
@@ -269,17 +270,18 @@ fn events_belong_to_their_span_and_errors_set_its_status() {
             .collect();
         format!("{:?}: {}", span.status, events.join(", "))
     };
-    let rule = "the message is the name, other fields are attributes, and only `ERROR` sets the status (1.5)";
+    let rule = "An event joins its own span. Its `message` field becomes its name, and its other fields become \
+                attributes. Only level `ERROR` sets the span's status. (1.5)";
     let expected = r#"Error("card 7 refused"): card 7 refused{"attempt": "1"}, giving up{}"#;
     check_text(
-        "status and events of `payment`",
+        "the status and events of `payment`",
         summary("payment").as_str(),
         expected,
         rule,
     );
     let expected = r#"Unset: slow{}, {"items": "2"}"#;
     check_text(
-        "status and events of `order`",
+        "the status and events of `order`",
         summary("order").as_str(),
         expected,
         rule,
@@ -300,12 +302,12 @@ fn each_layer_sees_a_span_end_once_when_its_last_handle_is_dropped() {
     span.in_scope(|| ());
     span.in_scope(|| ());
     drop(span);
-    let what = "the calls of `on_new_span` and `on_close` of two layers";
+    let what = "the numbers of calls of `on_new_span` and `on_close` in each of two layers";
     check_eq(
         what,
         calls(),
         [(1, 0); 2],
-        "leaving a span does not end it (1.5)",
+        "Each layer's `on_new_span` is called once, when the span is created. Leaving a span must not close it. (1.5)",
     );
     let before_the_drop = std::time::Instant::now();
     drop(handle);
@@ -313,10 +315,10 @@ fn each_layer_sees_a_span_end_once_when_its_last_handle_is_dropped() {
         what,
         calls(),
         [(1, 1); 2],
-        "the drop of the last handle ends it (1.5)",
+        "When the last handle of a span is dropped, the span ends and each layer's `on_close` is called once. (1.5)",
     );
     let end_time = layers[1].closed_span("order").end_time;
-    let expected = "the time of the last drop (1.5)";
+    let expected = "the time at which the span's last handle was dropped (1.5)";
     check(
         end_time >= Some(before_the_drop),
         "`end_time` in `on_close`",
@@ -348,7 +350,7 @@ fn two_threads_may_be_inside_one_span() {
     });
     recorder.expect_tree(
         &["left", "shared", "still inside < shared"],
-        "a thread that leaves a span changes only its own current span (1.5)",
+        "When a thread leaves a span, only that thread's current span changes. Other threads may still be inside the span. (1.5)",
     );
 }
 
@@ -367,7 +369,8 @@ async fn instrumented_futures_keep_their_spans_across_awaits() {
     );
     recorder.expect_tree(
         &["one", "step", "step < one", "step < two", "two"],
-        "`tracing` enters the span for each poll (1.5)",
+        "`tracing` enters an instrumented future's span for each poll, so the span must be current during its \
+         polls and at no other time. (1.5)",
     );
 }
 
@@ -383,7 +386,7 @@ fn levels_below_info_are_ignored() {
         );
         drop(tracing::info_span!("payment"));
     });
-    let rule = "spans and events below `INFO` are ignored, so the entered span `order` stays the current one (1.5)";
+    let rule = "Spans and events below level `INFO` must be ignored, so `order` remains the current span and gets no event. (1.5)";
     recorder.expect_tree(&["order", "payment < order"], rule);
     check_eq(
         "the number of events",
@@ -416,10 +419,11 @@ fn each_opentelemetry_layer_exports_sampled_spans_through_its_provider() {
         let origin =
             |span: &Span| format!("{}/{}/{}", span.service_name, span.tracer_name, span.name);
         check_eq(
-            "service, tracer and name of the exported spans",
+            "the service, tracer and name of the exported spans",
             fixture.probes[0].spans().iter().map(origin).collect(),
             vec![format!("shop/{name}/order")],
-            "each sampled span once, with the layer's name as its tracer (1.5)",
+            "Each `OpenTelemetryLayer` must hand each sampled span to its provider once, with the layer's name \
+             as `tracer_name`. (1.5)",
         );
     }
 }
@@ -438,7 +442,8 @@ impl<F: Fn()> fmt::Debug for Calls<F> {
 fn a_span_started_while_a_value_is_recorded_is_a_child_of_the_entered_span() {
     let recorder = Recorder::default();
     let dispatch = recorder.dispatch();
-    let rule = "`record` returns, and the entered span stays the current one meanwhile (1.3, 1.5)";
+    let rule = "A value's `Debug` may log or start spans, so `record` must format it outside any lock, with the \
+                entered span still current. (1.3, 1.5)";
     Background::start(move || {
         let _subscriber = set_default(&dispatch);
         let order = tracing::info_span!("order", user = tracing::field::Empty).entered();
@@ -491,10 +496,11 @@ fn events_and_fields_of_two_threads_all_reach_their_span() {
     drop(order);
     let order = recorder.closed_span("order");
     check_eq(
-        "events and attributes of a span, if another thread adds one of each while an event and a `record` format a value",
+        "the numbers of events and attributes of a span, when another thread adds one of each while an event and \
+         a `record` are formatting a value",
         (order.events.len(), order.attributes.len()),
         (3, 3),
-        "several threads may be inside one span (1.5)",
+        "Several threads may add events and attributes to one span at the same time, and none of their changes may be lost. (1.5)",
     );
 }
 
@@ -516,7 +522,8 @@ fn the_provider_of_each_setup_counts_the_spans_that_follow_it() {
             counts.iter().any(|count| *count != Default::default()),
             &format!("the counts of the provider of `setup_tracing` number {number}, after a span"),
             &counts,
-            "the span in one of them: a layer without a provider uses that of the latest setup (1.5, 1.7)",
+            "the span in one of the counts. A layer without a provider must use the provider of the latest \
+             `setup_tracing`. (1.5, 1.7)",
         );
     }
 }
@@ -531,10 +538,10 @@ fn the_first_init_and_the_latest_setup_count() {
     TracingSubscriber::new().with_layer(second.clone()).init();
     drop(tracing::info_span!("before the setup"));
     check_eq(
-        "the spans that the layers of the first and of the second `init` have seen",
+        "the numbers of spans seen by the layers of the first and of the second `init`",
         (first.closed().len(), second.closed().len()),
         (1, 0),
-        "a second `init` changes nothing (1.5)",
+        "The first `init` installs the subscriber, and a second `init` must change nothing. (1.5)",
     );
 
     let collector = Collector::started();
@@ -553,7 +560,7 @@ fn the_first_init_and_the_latest_setup_count() {
     bank.shutdown(GUARD);
     let spans = collector.spans().into_iter();
     check_eq(
-        "service, tracer and name of the spans at the collector, after two calls of `setup_tracing`",
+        "the service, tracer and name of the spans at the collector, after two calls of `setup_tracing`",
         spans
             .map(|span| format!("{}/{}/{}", span.service, span.scope, span.item.name))
             .collect(),
@@ -561,7 +568,8 @@ fn the_first_init_and_the_latest_setup_count() {
             "shop/orders/order".to_owned(),
             "bank/orders/order".to_owned(),
         ],
-        "only a layer without a provider uses that of the latest setup, as of the span's close (1.5)",
+        "A layer without a provider uses the provider of the latest `setup_tracing` at the moment when the span \
+         closes. A layer with its own provider keeps it. (1.5)",
     );
 }
 
@@ -627,8 +635,9 @@ fn spans_of_both_kinds_may_be_left_in_any_order_at_any_depth() {
         let expected = entered.last().map(|it| it.0);
         assert!(
             parents == [expected; 2],
-            "the parents of a new span of a `Tracer` and of `tracing`, with {} open guards, after {:?}: got {parents:?}, expected \
-             {expected:?}: the span that was entered last and not left. 0 and 1 are of the `Tracer`, 2 and 3 of `tracing` (1.3, 1.5)",
+            "the parents of a new `Tracer` span and a new `tracing` span, with {} open guards, after {:?}: got \
+             {parents:?}, expected {expected:?}. Spans 0 and 1 come from the `Tracer`, and 2 and 3 from \
+             `tracing`. The parent must be the span that was entered last and has not been left. (1.3, 1.5)",
             entered.len(),
             &calls[calls.len().saturating_sub(12)..]
         );

@@ -26,28 +26,29 @@ fn a_span_started_inside_an_entered_span_is_its_child() {
     let tracer = fixture.provider.tracer("checkout");
     let place = |span: &Span| (span.trace_id.clone(), span.parent_id.clone());
     let below = |span: &Span| (span.trace_id.clone(), Some(span.span_id.clone()));
-    let rule = "the trace of the current span, and that span as the parent (1.3)";
+    let rule = "A new span must have the trace id of the current span, and that span as its parent. The current \
+                span is the one entered last and not yet left. (1.3)";
 
     let order = tracer.start("order");
     let in_order = order.enter();
     let payment = tracer.start("payment");
     check_eq(
-        "trace and parent of a span inside `order`",
+        "the trace and parent of a span inside `order`",
         place(&payment),
         below(&order),
         rule,
     );
     let in_payment = payment.enter();
-    let what = "trace and parent of a span inside `order` and `payment`";
+    let what = "the trace and parent of a span inside `order` and `payment`";
     check_eq(what, place(&tracer.start("card")), below(&payment), rule);
     drop(in_payment);
-    let what = "trace and parent of a span after `payment` was left";
+    let what = "the trace and parent of a span after `payment` was left";
     check_eq(what, place(&tracer.start("mail")), below(&order), rule);
     drop(in_order);
     let next = tracer.start("next order");
     check(
         next.parent_id.is_none() && next.trace_id != order.trace_id,
-        "trace and parent of a span after all spans were left",
+        "the trace and parent of a span after all spans were left",
         &place(&next),
         "a new trace and no parent (1.3)",
     );
@@ -55,7 +56,7 @@ fn a_span_started_inside_an_entered_span_is_its_child() {
     let _in_outer = outer.enter();
     outer.end();
     check_eq(
-        "trace and parent of a span inside one that has ended but was not left",
+        "the trace and parent of a span inside one that has ended but was not left",
         place(&tracer.start("late")),
         below(&outer),
         rule,
@@ -72,7 +73,7 @@ fn a_span_started_inside_an_entered_span_is_its_child() {
     ];
     for span in inside {
         check_eq(
-            "trace and parent of a span inside an unsampled one",
+            "the trace and parent of a span inside an unsampled one",
             place(&span),
             below(&unsampled),
             rule,
@@ -85,7 +86,7 @@ fn a_span_started_inside_an_entered_span_is_its_child() {
         }))
     }));
     check_eq(
-        "trace and parent of a span after an instrumented future has entered a span and panicked",
+        "the trace and parent of a span after an instrumented future has entered a span and panicked",
         place(&tracer.start("next")),
         below(&outer),
         rule,
@@ -114,7 +115,8 @@ async fn tasks_on_one_thread_keep_their_own_current_span() {
             "the current span of one of 200 tasks, before each of its three yields",
             task.await.unwrap(),
             vec![id; 3],
-            "an instrumented task has its own span, and any other task has none (1.3)",
+            "An instrumented task must see its own span as current in every poll. Other tasks on the same thread \
+             must not see that span. (1.3)",
         );
     }
 }
@@ -139,14 +141,15 @@ fn a_task_keeps_its_span_when_it_moves_to_another_thread() {
         "the current span of a thread after it has polled an instrumented future",
         current_id(),
         Some(thread_span.span_id.clone()),
-        "the future's span is current only during a poll (1.3)",
+        "An instrumented future's span is current only during a poll. Afterwards, the thread's previous span \
+         must be current again. (1.3)",
     );
     let second = thread::spawn(move || task.as_mut().poll(&mut Context::from_waker(Waker::noop())));
     check_eq(
         "the current span during two polls on two threads",
         second.join().unwrap(),
         Poll::Ready(vec![expected; 2]),
-        "the span follows the future (1.3)",
+        "An instrumented future's span must be current during each poll, whichever thread polls it. (1.3)",
     );
 }
 
@@ -160,10 +163,10 @@ fn each_thread_has_its_own_current_span() {
         std::mem::forget(theirs.enter());
         (before, current_id())
     });
-    let rule = "`enter` concerns only the thread that calls it (1.3)";
+    let rule = "Each thread has its own current span, so `enter` must affect only the thread that calls it. (1.3)";
     let what = "the current span of a new thread, before and after it enters one";
     check_eq(what, other.join().unwrap(), expected, rule);
-    let what = "the current span of the first thread then";
+    let what = "the current span of the first thread, after another thread has entered a span";
     check_eq(what, current_id(), Some(ours.span_id.clone()), rule);
 }
 
@@ -237,10 +240,12 @@ fn parents_and_current_spans_agree_with_the_reference() {
         testbed::lockstep_with(calls, |_, expected, found| {
             let (right, shown) = lines.next().unwrap();
             for (view, (started, current)) in [(expected, right), (found, shown)] {
-                let rule = "a child has the trace, the flags and the state of its parent (1.3)";
+                let rule = "A child has its parent's trace id, flags and state. `start` takes the current span \
+                            as the parent, or begins a new sampled trace; `start_with_context` takes the given \
+                            one. (1.3)";
                 view.text("the new span", started, rule);
-                let rule =
-                    "the span that was entered last and not left, in any order of drops (1.3)";
+                let rule = "The current span is the one that was entered last and has not been left. Guards may be \
+                     dropped in any order. (1.3)";
                 view.text("the current span", current, rule);
             }
             testbed::Step::Compare

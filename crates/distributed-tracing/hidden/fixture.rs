@@ -79,7 +79,7 @@ impl Probe {
             "whether the exporter was called",
             was_called,
             true,
-            "a full batch is exported at once (1.6)",
+            "A full batch must be exported as soon as the exporter is free. (1.6)",
         );
         self.batch_sizes()[0]
     }
@@ -182,7 +182,10 @@ impl Fixture {
     pub fn end_spans(&self, numbers: std::ops::Range<usize>) {
         let what = format!("ending {} spans", numbers.len());
         self.in_background(move |provider| end_spans(provider, numbers))
-            .result(&what, "ending a span never waits for an exporter (1.7)");
+            .result(
+                &what,
+                "Ending a span must never wait for an exporter. (1.7)",
+            );
     }
 
     #[track_caller]
@@ -190,7 +193,7 @@ impl Fixture {
         self.in_background(move |provider| provider.force_flush(timeout))
             .result(
                 &format!("`force_flush({timeout:?})`"),
-                "it returns when the spans are exported, or after its timeout (1.6)",
+                "`force_flush` must return when the earlier spans are no longer pending, or at its timeout. (1.6)",
             )
     }
 
@@ -199,14 +202,16 @@ impl Fixture {
         self.in_background(move |provider| provider.shutdown(timeout))
             .result(
                 &format!("`shutdown({timeout:?})`"),
-                "it returns when no span is pending, or after its timeout (1.8)",
+                "`shutdown` must return when no span is pending, or at its timeout. (1.8)",
             )
     }
 
     #[track_caller]
     pub fn stats(&self) -> Vec<ExportStats> {
-        self.in_background(TracerProvider::stats)
-            .result("`stats()`", "it never waits for an exporter (1.7)")
+        self.in_background(TracerProvider::stats).result(
+            "`stats()`",
+            "`stats` must never wait for an exporter. (1.7)",
+        )
     }
 }
 

@@ -22,14 +22,16 @@ impl Meters {
 
 impl Side<Call> for Meters {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        let finite = "the finite values under this name in this meter, the oldest first (1.10)";
+        let finite = "`values` must return the finite values recorded under this name in this meter or its \
+                      clones, the oldest first. (1.10)";
         self.runtime.block_on(async {
             match *call {
                 Call::Add(meter, name, value) => {
                     self.meters[meter].counter(name).add(value).await;
                     let total = self.meters[meter].counter(name).get().await;
                     let rule =
-                        "the sum under this name in this meter, without negative values (1.10)";
+                        "`get` must return the sum of the values added under this name in this meter or its \
+                         clones. Negative values are ignored. (1.10)";
                     view.equal("get()", total, rule);
                 }
                 Call::Record(meter, name, value) => {
@@ -47,7 +49,8 @@ impl Side<Call> for Meters {
                 }
                 Call::Percentile(meter, name, p) => {
                     let found = self.meters[meter].histogram(name).percentile(p).await;
-                    view.equal("percentile()", found, "by nearest rank, from 1 to n (1.10)");
+                    view.equal("percentile()", found, "`percentile` sorts the n values and returns the one at rank ceil(p * n / 100). The rank \
+                         is at least 1 and at most n. (1.10)");
                 }
             }
         });

@@ -27,7 +27,7 @@ fn shutdown(provider: &Arc<MeterProvider>, timeout: Duration) -> Result<(), Stri
     let provider = Arc::clone(provider);
     Background::start(move || provider.shutdown(timeout).map_err(|error| error.0)).result(
         &format!("`shutdown({timeout:?})`"),
-        "it returns with the collector's answer, or after its timeout (1.11)",
+        "`shutdown` must return when the collector answers, or at its timeout. (1.11)",
     )
 }
 
@@ -67,7 +67,7 @@ async fn shutdown_delivers_the_totals_of_each_meter() {
         "`get` after 2, -1 and 3 were added through three calls of `meter(\"checkout\")`",
         provider.meter("checkout").counter("calls").get().await,
         5,
-        "one name, one meter (1.11)",
+        "Calls of `meter` with equal names must return the same meter, even on different threads. (1.11)",
     );
     let counter = |number| provider.meter(&format!("meter{number}")).counter("calls");
     in_step(300, |number| testbed::block_on(counter(number).add(1)));
@@ -76,11 +76,11 @@ async fn shutdown_delivers_the_totals_of_each_meter() {
             "`get` after two threads have each asked for the same new meter and added 1",
             counter(number).get().await,
             2,
-            "one name, one meter (1.11)",
+            "Calls of `meter` with equal names must return the same meter, even on different threads. (1.11)",
         );
     }
-    let rule =
-        "a shutdown exports each counter as a monotonic sum, under its meter and service (1.11)";
+    let rule = "`shutdown` must export each counter's total as a monotonic sum, under the names of its meter and \
+         service, and return `Ok` once that is confirmed. (1.11)";
     check_eq("`shutdown`", shutdown(&provider, HOUR), Ok(()), rule);
     let totals = ["checkout", "stock"].map(|meter| total(&collector, meter, "calls"));
     check_eq(
@@ -92,7 +92,12 @@ async fn shutdown_delivers_the_totals_of_each_meter() {
     let service = collector
         .metric("stock", "calls")
         .map(|metric| metric.service);
-    check_eq("the service", service.as_deref(), Some("shop"), rule);
+    check_eq(
+        "the service name at the collector",
+        service.as_deref(),
+        Some("shop"),
+        rule,
+    );
 
     provider.meter("checkout").counter("calls").add(1).await;
     let _ = shutdown(&provider, HOUR);
@@ -101,7 +106,7 @@ async fn shutdown_delivers_the_totals_of_each_meter() {
         what,
         total(&collector, "checkout", "calls"),
         Some(5),
-        "it exports nothing (1.11)",
+        "A second `shutdown` must not export anything. (1.11)",
     );
 }
 
@@ -135,28 +140,32 @@ async fn histograms_arrive_with_their_buckets_and_all_values() {
     meter.histogram_with_bounds("none", &[]).record(1.0).await;
     let _ = shutdown(&provider, HOUR);
     check_eq(
-        "bounds, values and sum of -1 and 0, with 300 tiny bounds around 0, and also -0 and minus infinity",
+        "the number of bounds, the number of values and their sum, after -1 and 0 were recorded with 300 tiny \
+         bounds around 0, plus -0 and minus infinity",
         buckets(&collector, "signed")
             .map(|(bounds, counts, sum)| (bounds.len(), counts.iter().sum(), sum)),
         Some((300, 2_u64, -1.0)),
-        "only duplicates and bounds that are not finite are removed (1.11)",
+        "Only duplicate and non-finite bounds may be removed from a histogram's bounds. (1.11)",
     );
     check_eq(
         "the bounds of a histogram whose first call gave an empty list",
         buckets(&collector, "none").map(|it| it.0),
         Some(Vec::new()),
-        "the first call decides (1.11)",
+        "The first call for a histogram decides its bounds, even if it gives an empty list. (1.11)",
     );
     let expected = Some((vec![10.0, 100.0], vec![2000, 1, 1], 20_550.0));
     check_eq(
-        "bounds, counts and sum at the collector after 2,000 times 10, and 50, NaN, 500 and infinity",
+        "the bounds, counts and sum at the collector, after recording 10 (2,000 times), 50, NaN, 500 and infinity",
         buckets(&collector, "latency"),
         expected.clone(),
-        "the bounds of the first call, and all finite values (1.11)",
+        "A histogram keeps the bounds of the first call for its name, and must export every finite value that \
+         was recorded. (1.11)",
     );
-    let rule = "bounds are sorted, without duplicates, and finite (1.11)";
+    let rule = "A histogram's bounds must be sorted, and duplicate and non-finite bounds must be removed. (1.11)";
     check_eq(
-        &format!("the same with the bounds {untidy:?}"),
+        &format!(
+            "the bounds, counts and sum at the collector, for a histogram created with the bounds {untidy:?}"
+        ),
         buckets(&collector, "untidy"),
         expected,
         rule,
@@ -167,7 +176,7 @@ async fn histograms_arrive_with_their_buckets_and_all_values() {
         what,
         plain,
         Some((15, 20_550.0)),
-        "the SDK's default buckets (1.11)",
+        "A histogram that was first created without bounds must keep the SDK's default buckets. (1.11)",
     );
 }
 
@@ -183,13 +192,13 @@ async fn totals_arrive_in_each_interval_and_an_outage_loses_no_count() {
         what,
         latest,
         Some(1),
-        "it is exported in each interval (1.11)",
+        "The provider must export the totals once in each `interval`. (1.11)",
     );
 
     collector.always(Answer::Refuse(Code::Internal));
     orders.add(10).await;
     let calls = collector.calls();
-    let rule = "exports go on after a failure (1.11)";
+    let rule = "Periodic exports must continue after one has failed. (1.11)";
     eventually(
         "whether two more exports were tried",
         || collector.calls() >= calls + 2,
@@ -198,12 +207,12 @@ async fn totals_arrive_in_each_interval_and_an_outage_loses_no_count() {
     );
     collector.always(Answer::Accept);
     orders.add(100).await;
-    let what = "the total at the collector after 1, 10 during an outage, and 100";
+    let what = "the total at the collector after adding 1, then 10 during an outage, then 100";
     eventually(
         what,
         latest,
         Some(111),
-        "each export has the total since the start (1.11)",
+        "Each export must contain the total since the start, so that an outage loses no count. (1.11)",
     );
 }
 
@@ -217,7 +226,8 @@ async fn exports_go_on_after_a_call_that_is_never_answered() {
         "the total at a collector that never answers its first call",
         || total(&collector, "checkout", "orders"),
         Some(1),
-        "with an interval of 20 ms, a call is given up after 1 s (1.11)",
+        "An unanswered call must time out so that later exports can go on. With an `interval` of 20 ms, the call \
+         timeout is 1 s. (1.11)",
     );
 }
 
@@ -231,7 +241,7 @@ async fn a_call_may_take_longer_than_a_short_interval() {
         "the total at a collector that needs 200 ms for each call",
         || total(&collector, "checkout", "orders"),
         Some(1),
-        "with an interval of 20 ms, a call still has 1 s (1.11)",
+        "The call timeout must be at least 1 s, even if `interval` is only 20 ms. (1.11)",
     );
 }
 
@@ -259,7 +269,12 @@ async fn shutdown_reports_in_time_that_the_totals_were_not_confirmed() {
 async fn a_provider_needs_a_valid_endpoint_but_no_collector_and_exports_when_dropped() {
     let invalid = MeterProvider::new("shop", "no endpoint", HOUR).is_err();
     let what = "whether `MeterProvider::new` fails for \"no endpoint\"";
-    check_eq(what, invalid, true, "the endpoint is invalid (1.11)");
+    check_eq(
+        what,
+        invalid,
+        true,
+        "`MeterProvider::new` must fail if the endpoint is invalid. (1.11)",
+    );
 
     let mut collector = Collector::not_started();
     let provider = provider(&collector, HOUR);
@@ -271,6 +286,6 @@ async fn a_provider_needs_a_valid_endpoint_but_no_collector_and_exports_when_dro
         "the total at a collector that started late, after the provider was dropped",
         total(&collector, "checkout", "orders"),
         Some(3),
-        "a drop exports a last time, while the connection still exists (1.11)",
+        "Dropping the provider must export the totals one last time, so the `Connection` must still exist at that point. (1.11)",
     );
 }

@@ -35,7 +35,10 @@ fn start_export(
 
 #[track_caller]
 fn export(exporter: &Arc<OtlpExporter>, names: Vec<String>) -> Result<(), String> {
-    start_export(exporter, names).result("`export`", "it ends with an answer or its timeout (1.9)")
+    start_export(exporter, names).result(
+        "`export`",
+        "`export` must return when the collector gives a final answer, or at its timeout. (1.9)",
+    )
 }
 
 #[tokio::test]
@@ -64,7 +67,8 @@ async fn the_collector_has_the_spans_when_export_returns_even_in_async_code() {
 
     let result = exporter(&collector.endpoint, Duration::from_secs(8)).export(vec![span]);
     let spans = collector.spans();
-    let rule = "the batch arrives in one request, as `encode` makes it (1.9)";
+    let rule = "`export` must send the batch in one request, as built by `encode`, and return `Ok` once the \
+                collector has confirmed it. (1.9)";
     let what = "the result of `export`, and the number of spans at the collector";
     check_eq(
         what,
@@ -80,12 +84,17 @@ async fn the_collector_has_the_spans_when_export_returns_even_in_async_code() {
             .collect::<String>()
     };
     let found = [&span.trace_id, &span.span_id, &span.parent_span_id].map(hex);
-    check_eq("the ids of trace, span and parent", found, ids, rule);
+    check_eq(
+        "the trace id, span id and parent id at the collector",
+        found,
+        ids,
+        rule,
+    );
     let status = span.status.clone().unwrap_or_default();
     let events: Vec<_> = span.events.iter().map(|event| &event.name).collect();
     let user = text_of(&span.attributes, "user");
     check_text(
-        "service, tracer, attribute, events and status",
+        "the service, tracer, attribute, events and status at the collector",
         format!(
             "{} {} {user:?} {events:?} {} {}",
             received.service, received.scope, status.code, status.message
@@ -100,9 +109,9 @@ async fn the_collector_has_the_spans_when_export_returns_even_in_async_code() {
         .all(|time| time.abs_diff(before) < HOUR.as_nanos() as u64);
     check(
         near,
-        "start and end",
+        "the start and end times at the collector",
         &times,
-        "the time of day in nanoseconds since 1970 (1.9)",
+        "the current time in nanoseconds since 1970 (1.9)",
     );
 }
 
@@ -112,20 +121,20 @@ fn the_same_batch_is_sent_again_after_unavailable_but_not_after_a_refusal() {
     let exporter = exporter(&collector.endpoint, HOUR);
     collector.script([Answer::Refuse(Code::Unavailable); 2]);
     check_eq(
-        "result and calls, if the collector answers `Unavailable` twice",
+        "the result of `export` and the number of calls, if the collector answers `Unavailable` twice",
         (
             export(&exporter, names(0..testbed::MANY)),
             collector.calls(),
         ),
         (Ok(()), 3),
-        "the batch is retried (1.9)",
+        "`Unavailable` is a temporary failure, so the exporter must send the batch again. (1.9)",
     );
     collector.script([Answer::Refuse(Code::InvalidArgument)]);
     check_eq(
-        "whether the next export fails, and all calls, if the collector answers `InvalidArgument`",
+        "whether the next export fails, and the total number of calls, if the collector answers `InvalidArgument`",
         (export(&exporter, names(0..1)).is_err(), collector.calls()),
         (true, 4),
-        "a refused batch is not retried (1.9)",
+        "`InvalidArgument` is a final refusal, so `export` must fail without retrying. (1.9)",
     );
     let arrived = collector.span_names();
     let what = "the number of spans at the collector";
@@ -133,7 +142,7 @@ fn the_same_batch_is_sent_again_after_unavailable_but_not_after_a_refusal() {
         arrived == names(0..testbed::MANY),
         what,
         &arrived.len(),
-        "all of the first batch, once (1.9)",
+        "every span of the first batch, exactly once (1.9)",
     );
 }
 
@@ -156,9 +165,13 @@ fn a_span_counts_as_exported_only_if_the_collector_has_it() {
         });
         let provider = TracerProvider::builder().with_exporter(exporter).build();
         end_spans(&provider, 0..2);
-        let rule = "`export` is `Ok` only after the collector has confirmed the batch, so each lost span is counted (1.7, 1.9)";
+        let rule = "`export` may return `Ok` only if the collector has confirmed the batch. Otherwise, lost \
+                    spans would be counted as exported. (1.7, 1.9)";
         let counts = Background::start(move || provider.shutdown(Duration::from_millis(500)));
-        let counts = counts.result("`shutdown`", "it returns after its timeout (1.8)");
+        let counts = counts.result(
+            "`shutdown`",
+            "`shutdown` must return by its timeout, even if an exporter never returns. (1.8)",
+        );
         let how = match answer {
             Some(Answer::Refuse(code)) => format!("always answers `{code:?}`"),
             Some(_) => "never answers".to_owned(),
@@ -181,23 +194,24 @@ fn rejected_spans_are_an_error_and_a_mere_warning_is_not() {
     let exporter = exporter(&collector.endpoint, HOUR);
     collector.script([Answer::Reject(1), Answer::Reject(0)]);
     check_eq(
-        "whether `export` fails, and its calls, if `partial_success` rejects 1 of 3 spans",
+        "whether `export` fails, and the number of calls, if `partial_success` rejects 1 of 3 spans",
         (export(&exporter, names(0..3)).is_err(), collector.calls()),
         (true, 1),
-        "the batch is not confirmed, and a retry would duplicate the other spans (1.9)",
+        "If the collector rejects some spans, `export` must fail without retrying, because a retry would \
+         duplicate the other spans. (1.9)",
     );
     check_eq(
         "`export`, if `partial_success` has a message and rejects no span",
         export(&exporter, names(0..3)),
         Ok(()),
-        "that is a warning (1.9)",
+        "A `partial_success` that rejects no spans is only a warning, so `export` must return `Ok`. (1.9)",
     );
     collector.script([Answer::Reject(3)]);
     check_eq(
-        "whether a third `export` fails, and all calls, if `partial_success` rejects all spans without a message",
+        "whether a third `export` fails, and the total number of calls, if `partial_success` rejects all spans without a message",
         (export(&exporter, names(0..3)).is_err(), collector.calls()),
         (true, 3),
-        "that is an error too, and is not retried (1.9)",
+        "If `partial_success` rejects any spans, `export` must fail without retrying, even if there is no message. (1.9)",
     );
 }
 
@@ -205,7 +219,8 @@ fn rejected_spans_are_an_error_and_a_mere_warning_is_not() {
 fn a_batch_survives_a_late_start_and_a_crash_of_the_collector() {
     let mut collector = Collector::not_started();
     let exporter = exporter(&collector.endpoint, HOUR);
-    let rule = "the batch is retried until the collector is there (1.9)";
+    let rule = "If the collector is unreachable or the connection breaks, the exporter must retry the batch \
+                until it is confirmed or the timeout expires. (1.9)";
     let early = start_export(&exporter, names(0..2));
     let_threads_run();
     collector.start();
@@ -214,7 +229,12 @@ fn a_batch_survives_a_late_start_and_a_crash_of_the_collector() {
 
     collector.script([Answer::Never]);
     let interrupted = start_export(&exporter, names(2..4));
-    eventually("the calls at the collector", || collector.calls(), 2, rule);
+    eventually(
+        "the number of calls at the collector",
+        || collector.calls(),
+        2,
+        rule,
+    );
     collector.crash_and_restart();
     let what = "an export during which the collector crashed";
     check_eq(what, interrupted.result(what, rule), Ok(()), rule);

@@ -39,7 +39,7 @@ fn ending_a_span_never_waits_for_an_exporter() {
     let fixture = Fixture::new(limits(64, 8), 1);
     let probe = &fixture.probes[0];
     probe.hold_after(0);
-    let never_waits = "ending a span never waits for an exporter (1.7)";
+    let never_waits = "Ending a span must never wait for an exporter. (1.7)";
     let end = |count| {
         let ending = fixture.in_background(move |provider| end_spans(provider, 0..count));
         ending.must_return(&format!("ending {count} spans"), never_waits);
@@ -50,7 +50,7 @@ fn ending_a_span_never_waits_for_an_exporter() {
         let _ = fixture.in_background(|provider| provider.force_flush(Duration::ZERO));
         !probe.batch_sizes().is_empty()
     };
-    let rule = "ended spans reach the exporter (1.6)";
+    let rule = "Spans that have ended must be passed to the exporter. (1.6)";
     eventually(
         "whether the exporter was called",
         exporter_is_busy,
@@ -74,7 +74,8 @@ fn ending_a_span_does_not_wait_for_a_flush_or_a_shutdown() {
     // Only the flush makes this batch leave.
     wait_briefly(|| !fixture.probes[0].batch_sizes().is_empty());
     let_threads_run();
-    let rule = "it never waits, not even while another thread waits for the exporter (1.7)";
+    let rule = "Ending a span must never wait for an exporter, even while another thread is waiting for it in a \
+                flush or shutdown. (1.7)";
     fixture
         .in_background(|provider| end_spans(provider, 2..4))
         .must_return(
@@ -116,7 +117,10 @@ fn each_span_is_exported_once_or_counted_as_lost() {
     wait_briefly(|| early.iter().all(|thread| thread.has_returned()));
     probe.release();
     for thread in early.into_iter().chain(end_on_four_threads(2000)) {
-        thread.result("ending 500 spans", "the exporter answers at once (1.7)");
+        thread.result(
+            "ending 500 spans",
+            "Ending a span must never wait, even when several threads end spans at once. (1.7)",
+        );
     }
     let counts = fixture.shutdown(HOUR);
 
@@ -131,7 +135,7 @@ fn each_span_is_exported_once_or_counted_as_lost() {
         what,
         confirmed.len(),
         distinct,
-        "no span is exported twice (1.7)",
+        "A span must never be exported twice. (1.7)",
     );
     let confirmed = distinct as u64;
     check_eq(
@@ -141,7 +145,8 @@ fn each_span_is_exported_once_or_counted_as_lost() {
             .map(|count| (count.exported, count.failed + count.dropped))
             .collect(),
         vec![(confirmed, 4000 - confirmed)],
-        "a span is confirmed by the exporter, or it is counted as lost (1.7)",
+        "`exported` must count exactly the spans that the exporter has confirmed. Every other span must be \
+         counted as `failed` or `dropped`. (1.7)",
     );
 }
 
@@ -161,15 +166,16 @@ fn each_exporter_has_each_span_in_exactly_one_count() {
             &format!("the sum of the counts of each of four exporters {when}, in {counts:?}"),
             counts.iter().map(sum).collect(),
             vec![ended; 4],
-            "each ended span is in exactly one count: also a failed or large one, one with more flags, and one of `tracing` \
-             that is never entered or ends in a panic (1.7)",
+            "Every sampled span that has ended must be in exactly one count. That includes failed and large \
+             spans, spans with extra flags, and `tracing` spans that are never entered or end in a panic. (1.7)",
         );
     };
     fixture.end_spans(0..26);
     let unusual = || {
-        fixture
-            .in_background(end_unusual_spans)
-            .result("ending 4 spans", "it never waits (1.7)")
+        fixture.in_background(end_unusual_spans).result(
+            "ending 4 spans",
+            "Ending a span must never wait for an exporter. (1.7)",
+        )
     };
     unusual();
     let_threads_run();
@@ -202,7 +208,7 @@ fn each_exporter_has_each_span_in_exactly_one_count() {
                 count.pending + count.exported + count.failed + count.dropped == MANY as u64,
                 "the counts while the exporter works through 4,200 spans",
                 &count,
-                "each span in exactly one of them at any moment (1.7)",
+                "counts that add up to 4,200. At every moment, each span must be in exactly one count. (1.7)",
             );
             (changes, idle) = if count.pending == last {
                 (changes, idle + 1)
@@ -231,7 +237,7 @@ fn a_full_queue_drops_new_spans_and_takes_spans_again_when_it_has_room() {
         &format!("the counts after 1,500 spans, with room for 1,100 and {in_flight} in flight"),
         fixture.stats(),
         vec![stats(pending, 0, 0, dropped)],
-        "spans beyond `max_queue_size` are dropped and counted (1.7)",
+        "At most `max_queue_size` spans may wait, besides the batch in flight. Further spans must be counted as `dropped`. (1.7)",
     );
     probe.release();
     fixture.flush(HOUR);
@@ -243,14 +249,15 @@ fn a_full_queue_drops_new_spans_and_takes_spans_again_when_it_has_room() {
         what,
         fixture.stats(),
         expected,
-        "the queue has room again (1.7)",
+        "A queue that was full must accept new spans again as soon as it has room. (1.7)",
     );
     check(
         probe.names() == [names(0..kept), names(1500..1510)].concat(),
         "the span that was exported after the first batch",
         &probe.names().get(in_flight),
         &format!(
-            "\"{in_flight}\", and all spans but {kept} to 1499: a full queue drops the new span (1.7)"
+            "\"{in_flight}\", with all spans exported except {kept} to 1499. A full queue must drop the new \
+             span, not an older one. (1.7)"
         ),
     );
 }
@@ -268,7 +275,7 @@ fn a_batch_that_fails_or_panics_is_counted_and_the_next_one_is_exported() {
             ),
             || probe.names(),
             names(0..40),
-            "the queue goes on with the next batch, and repeats none (1.7)",
+            "After an export fails or panics, the queue must go on with the next batch. It must never repeat a batch. (1.7)",
         );
         let sizes = probe.batch_sizes();
         let failed = sizes.iter().take(3).step_by(2).sum::<usize>() as u64;
@@ -276,7 +283,7 @@ fn a_batch_that_fails_or_panics_is_counted_and_the_next_one_is_exported() {
             &format!("the counts after the batches {sizes:?}, of which the first and third {how}"),
             || fixture.stats(),
             vec![stats(0, 40 - failed, failed, 0)],
-            "the spans of such a batch are `failed` (1.7)",
+            "The spans of a batch whose export returns `Err` or panics must be counted as `failed`. (1.7)",
         );
     }
 }
@@ -286,7 +293,8 @@ fn a_stuck_exporter_costs_the_others_nothing() {
     for stuck in 0..2 {
         let fixture = Fixture::new(limits(10, 1), 2);
         fixture.probes[stuck].hold_after(0);
-        let rule = "each exporter has its own queue, thread and counts (1.7)";
+        let rule = "Each exporter must have its own queue, thread and counts, so that a stuck exporter does not \
+                    affect the others. (1.7)";
         for round in 1..=5 {
             fixture.end_spans(0..10);
             fixture.probes[1 - stuck].expect_batches(&vec![1; round * 10], rule);

@@ -39,7 +39,8 @@ fn sampled_and_unsampled_contexts_travel_with_their_state() {
         let expected = [("traceparent", &*traceparent), ("tracestate", state)];
         let mut headers = carrier(&[("tracestate", "old=1")]);
         TraceContextPropagator::new().inject(&sent, &mut headers);
-        let rule = "ids, sampled flag and state travel (1.4)";
+        let rule = "`inject` and `extract` must carry the ids, the sampled flag and the state unchanged, whether \
+                    or not the context is sampled. (1.4)";
         check_eq(
             &format!("the headers for {sent:?}"),
             headers,
@@ -60,7 +61,7 @@ fn sampled_and_unsampled_contexts_travel_with_their_state() {
             &format!("the sampled bit of a sampled context with further flags, from {headers:?}"),
             sampled,
             Some(1),
-            "it travels (1.4)",
+            "The sampled bit must be preserved, even if other flags are set too. (1.4)",
         );
     }
 }
@@ -81,7 +82,8 @@ fn inject_replaces_an_earlier_context() {
             &format!("the headers {before:?} after `inject` of a context without a state"),
             headers,
             carrier(&[("accept", "*/*"), ("traceparent", &traceparent)]),
-            "no `tracestate` remains, and other headers stay (1.4)",
+            "After `inject` of a context without a state, the carrier must have no `tracestate` header, not even \
+             an old one. Unrelated headers must stay. (1.4)",
         );
     }
 }
@@ -98,7 +100,8 @@ fn only_a_well_formed_traceparent_is_extracted() {
     for header in accepted {
         for state in ["", "no equals sign"] {
             let headers = [("traceparent", &*header), ("tracestate", state)];
-            let rule = "later versions are read, and a malformed state is left out (1.4)";
+            let rule = "`extract` must accept version 00 and later versions of `traceparent`. If the \
+                        `tracestate` is malformed, only the state is left out. (1.4)";
             check_text(
                 &format!("`extract` of {headers:?}"),
                 extract(&headers),
@@ -133,11 +136,12 @@ fn only_a_well_formed_traceparent_is_extracted() {
         "`extract` without headers",
         extract(&[]).as_str(),
         "None",
-        "there is no context (1.4)",
+        "`extract` must return `None` if there is no `traceparent` header, even if a span is current. (1.4)",
     );
     for header in refused {
         let found = extract(&[("traceparent", &header)]);
-        let rule = "the header is malformed (1.4)";
+        let rule = "`extract` must reject a malformed header. It needs fields of 2, 32, 16 and 2 hex digits, \
+                    non-zero lower-case ids, a version other than ff, and no fifth field in version 00. (1.4)";
         check_text(
             &format!("`extract` of {header:?}"),
             found.as_str(),

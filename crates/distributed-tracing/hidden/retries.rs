@@ -46,23 +46,31 @@ async fn only_the_six_temporary_codes_are_retried() {
     for code in (1..=16).map(Code::from_i32) {
         let started = Instant::now();
         let found = after_two_failures(Status::new(code, "bad span")).await;
-        let what = format!("result and attempts if the first two fail with {code:?}");
+        let what =
+            format!("the result and the number of attempts, if the first two fail with {code:?}");
         if temporary.contains(&code) {
-            check_eq(&what, found, (Ok(7), 3), "this code is retried (1.9)");
+            check_eq(
+                &what,
+                found,
+                (Ok(7), 3),
+                "`retry` must repeat an attempt that fails with `Cancelled`, `DeadlineExceeded`, `Aborted`, \
+                 `OutOfRange`, `Unavailable` or `DataLoss`. (1.9)",
+            );
         } else {
             let refused = matches!(&found, (Err(text), 1) if text.contains("bad span"));
             check(
                 refused,
                 &what,
                 &found,
-                "one attempt, and an error with the status's message (1.9)",
+                "one attempt, and an error that contains the status's message. This code is final, so it must \
+                 not be retried. (1.9)",
             );
             let what = format!("the time until `retry` returns {code:?}");
             check_eq(
                 &what,
                 started.elapsed(),
                 Duration::ZERO,
-                "there is nothing to wait for (1.9)",
+                "After a status that is not retried, `retry` must return the error at once, without a backoff. (1.9)",
             );
         }
     }
@@ -74,10 +82,12 @@ async fn a_broken_connection_is_retried_under_any_code() {
         let mut status = Status::new(code, "transport error");
         status.set_source(Arc::new(std::io::Error::other("connection reset")));
         check_eq(
-            &format!("result and attempts if the first two fail with {code:?} and a `source()`"),
+            &format!(
+                "the result and the number of attempts, if the first two fail with {code:?} and a `source()`"
+            ),
             after_two_failures(status).await,
             (Ok(7), 3),
-            "the collector has not refused the batch (1.9)",
+            "A status with a `source()` means that the connection broke, so `retry` must try again whatever the code is. (1.9)",
         );
     }
 }
@@ -110,7 +120,7 @@ async fn the_timeout_covers_all_attempts_and_waits() {
                 "whether `retry` has failed, and after how many milliseconds, if attempts {how}"
             ),
             &(failed, millis),
-            "an error at the timeout of 10 s, or one wait before it (1.9)",
+            "an error at the timeout of 10 s, or at most one backoff earlier. The timeout covers all attempts and waits. (1.9)",
         );
     }
     for limit in [0, 1_500].map(Duration::from_millis) {
@@ -171,12 +181,13 @@ async fn waits_double_up_to_the_limit_for_any_number_of_attempts() {
         let times = times.into_inner();
         check_eq(
             &format!(
-                "whether the error has the last message, the attempts, and the time of the first, if each takes {each_takes:?} and \
-                 number {count} is the first with a final status"
+                "whether the error has the last message, the number of attempts, and the time of the first, if \
+                 each takes {each_takes:?} and number {count} is the first with a final status"
             ),
             (is_refused, times.len(), times.first()),
             (true, count, Some(&Duration::ZERO)),
-            "the first attempt is made at once, and only the timeout, here 2,000 h, limits them (1.9)",
+            "`retry` must make its first attempt at once, and keep trying until it gets a final status. Only the \
+             timeout, here 2,000 h, limits the attempts. (1.9)",
         );
         let mut backoff = initial_backoff;
         for (index, pair) in times.windows(2).enumerate() {
@@ -189,7 +200,8 @@ async fn waits_double_up_to_the_limit_for_any_number_of_attempts() {
             };
             assert!(
                 backoff / 2 <= wait + ms(1) && wait <= most + ms(2),
-                "wait {} with {policy:?}: got {wait:?}, expected {backoff:?} or down to half of it: the backoff doubles (1.9)",
+                "wait {} with {policy:?}: got {wait:?}, expected between half of {backoff:?} and all of it. The \
+                 backoff starts at `initial_backoff` and doubles up to `max_backoff`. (1.9)",
                 index + 1
             );
             backoff = max_backoff.min(backoff * 2);

@@ -32,14 +32,14 @@ fn shutdown_delivers_the_spans_that_have_ended() {
     probe.release();
     shutdown.result(
         "`shutdown(3 s)`",
-        "it returns after its timeout at the latest (1.8)",
+        "`shutdown` must return by its timeout at the latest. (1.8)",
     );
     let arrived: HashSet<String> = probe.names().into_iter().collect();
     check_eq(
         "the number of spans that the exporter has when `shutdown` returns",
         arrived.len(),
         MANY + 1,
-        "all spans that had ended are exported (1.8)",
+        "`shutdown` must export all the spans that had ended before it was called. (1.8)",
     );
     for how in ["`shutdown`", "a drop", "a drop during a panic"] {
         let answers = Arc::new(AtomicUsize::new(0));
@@ -61,11 +61,12 @@ fn shutdown_delivers_the_spans_that_have_ended() {
         }));
         check_eq(
             &format!(
-                "the batches that an exporter which needs 20 ms has confirmed after {how}, with a timeout of 2 s"
+                "the number of batches that an exporter which needs 20 ms has confirmed after {how}, with a timeout of 2 s"
             ),
             answers.load(Ordering::Relaxed),
             1,
-            "a shutdown delivers the last span, and a drop is a shutdown even while a layer or an open span exists (1.8)",
+            "A shutdown must deliver the spans that have ended. Dropping the provider is a shutdown too, even \
+             while a layer or an open span still exists. (1.8)",
         );
     }
 }
@@ -76,7 +77,7 @@ fn shutdown_returns_although_the_exporter_never_does() {
         let shutdown = fixture.in_background(move |provider| provider.shutdown(timeout));
         shutdown.must_return(
             &format!("`shutdown({timeout:?})`"),
-            "it returns after its timeout (1.8)",
+            "`shutdown` must return by its timeout, even if an exporter never returns. (1.8)",
         );
     };
     let fixture = Fixture::new(limits(100, 10), 1);
@@ -91,7 +92,7 @@ fn shutdown_returns_although_the_exporter_never_does() {
         what,
         || was_called() || was_counted(),
         true,
-        "spans do not vanish (1.8)",
+        "A shutdown must either pass the waiting spans to the exporter or count them as `dropped`. (1.8)",
     );
     shut_down(&fixture, SHORT);
 
@@ -115,7 +116,7 @@ fn shutdown_returns_although_the_exporter_never_does() {
     })
     .must_return(
         "a drop with a stuck exporter",
-        "it is a shutdown with `drop_timeout`, here 0 (1.8)",
+        "Dropping the provider is a shutdown with `drop_timeout`, here 0, so it must not wait for a stuck exporter. (1.8)",
     );
 }
 
@@ -133,7 +134,8 @@ fn shutdown_delivers_the_spans_behind_a_failed_batch_and_beside_a_stuck_exporter
         "the number of spans given to an exporter whose first 300 calls fail or panic, while two others are stuck",
         || probe.names().into_iter().collect::<HashSet<_>>().len(),
         625,
-        "a shutdown gives each exporter all spans that had ended (1.8)",
+        "A shutdown must give each exporter all the spans that had ended, even after failed batches and while \
+         other exporters are stuck. (1.8)",
     );
 }
 
@@ -167,7 +169,8 @@ fn shutdown_returns_although_slow_exporters_keep_answering() {
             .in_background(|provider| provider.shutdown(Duration::from_millis(250)))
             .must_return(
                 "`shutdown(250 ms)` with 20 exporters that each need 10 s for their batches",
-                "the timeout counts from the call: no answer and no other exporter extends it (1.8)",
+                "The timeout of `shutdown` starts with the call and covers all exporters. It must not restart \
+                 after an answer or for the next exporter. (1.8)",
             );
         let kept_answering = answers.load(Ordering::Relaxed) - before >= 100;
         if kept_answering && started.elapsed() < Duration::from_millis(350) {
@@ -184,15 +187,19 @@ fn shutdown_says_what_it_lost_and_a_late_answer_changes_nothing() {
         probe.script([Outcome::Confirm, late_answer]);
         probe.hold_after(1);
         fixture.end_spans(0..45);
-        probe.expect_batches(&[10, 10], "a full batch is exported at once (1.6)");
+        probe.expect_batches(
+            &[10, 10],
+            "A full batch must be exported as soon as the exporter is free. (1.6)",
+        );
         let expected = vec![stats(0, 10, 10, 25)];
         check_eq(
             "`shutdown(20 ms)` with 10 spans confirmed, 10 in flight and 25 waiting",
             fixture.shutdown(SHORT),
             expected.clone(),
-            "the batch in flight is `failed`, and waiting spans are `dropped` (1.8)",
+            "When a shutdown times out, the batch in flight must be counted as `failed`, and the waiting spans \
+             as `dropped`. (1.8)",
         );
-        let rule = "a second shutdown has nothing to wait for (1.8)";
+        let rule = "After a shutdown nothing is pending, so a second shutdown must return the same counts at once. (1.8)";
         check_eq(
             "a second shutdown",
             fixture.shutdown(HOUR),
@@ -201,14 +208,13 @@ fn shutdown_says_what_it_lost_and_a_late_answer_changes_nothing() {
         );
         probe.release();
         eventually(
-            "the exporter's answers",
+            "whether the exporter has answered twice",
             || probe.answers() >= 2,
             true,
-            "the test has released it",
+            "The test has released the exporter, so its call of `export` should now return.",
         );
         let_threads_run();
-        let rule =
-            "what a shutdown has counted as lost is neither exported nor counted again (1.8)";
+        let rule = "After a shutdown has timed out, a late answer must not change any count, and no further batch may be exported. (1.8)";
         check_eq(
             "the counts after the exporter's late answer",
             fixture.stats(),
@@ -229,7 +235,7 @@ fn shutdown_waits_for_the_last_answer_and_goes_on_after_a_failed_batch() {
     let shutdown = fixture.in_background(|provider| provider.shutdown(HOUR));
     let_threads_run();
     probe.hold_after(2);
-    let rule = "a shutdown goes on until no span is pending, and returns then (1.8)";
+    let rule = "A shutdown must keep exporting until no span is pending, even after a failed batch, and must then return. (1.8)";
     probe.expect_batches(&[10, 10, 5], rule);
     let_threads_run();
     probe.release();
@@ -248,10 +254,13 @@ fn one_timeout_covers_all_exporters() {
     fixture.probes.iter().for_each(|probe| probe.hold_after(0));
     fixture.end_spans(0..1);
     for probe in &fixture.probes {
-        probe.expect_batches(&[1], "a full batch is exported at once (1.6)");
+        probe.expect_batches(
+            &[1],
+            "A full batch must be exported as soon as the exporter is free. (1.6)",
+        );
     }
     let timeout = Duration::from_millis(250);
-    let rule = "the timeout counts from the call, for all exporters together (1.8)";
+    let rule = "A flush or shutdown has one timeout, which starts with the call and is shared by all exporters. (1.8)";
     let what = "`force_flush(250 ms)` with 20 stuck exporters";
     let flush = fixture.in_background(move |provider| provider.force_flush(timeout));
     check_eq(what, flush.result(what, rule), false, rule);
@@ -271,7 +280,7 @@ fn a_stuck_exporter_does_not_use_up_the_time_of_the_others() {
     fixture.probes.iter().for_each(|probe| probe.hold_after(0));
     fixture.end_spans(0..3);
     let shutdown = fixture.in_background(|provider| provider.shutdown(HOUR));
-    let rule = "all exporters get their last spans at the same time (1.8)";
+    let rule = "During a shutdown, all exporters must get their remaining spans at the same time, not one after another. (1.8)";
     fixture
         .probes
         .iter()
@@ -294,11 +303,14 @@ fn spans_that_end_after_the_call_of_shutdown_are_dropped() {
     let mut open = fixture.provider.tracer("checkout").start("open");
     fixture.end_spans(0..2);
     let shutdown = fixture.in_background(|provider| provider.shutdown(HOUR));
-    probe.expect_batches(&[2], "a shutdown exports the waiting spans (1.8)");
+    probe.expect_batches(
+        &[2],
+        "A shutdown must export the waiting spans, even if they do not fill a batch. (1.8)",
+    );
     fixture.end_spans(2..3);
     fixture.stats();
     probe.release();
-    let rule = "from the call of `shutdown` on, spans are dropped and counted (1.8)";
+    let rule = "Every span that ends after `shutdown` was called must be counted as `dropped`, and must not be exported. (1.8)";
     let what = "a shutdown during which one span has ended";
     check_eq(
         what,
@@ -329,7 +341,12 @@ fn no_span_vanishes_while_threads_race_with_a_shutdown() {
         fixture.shutdown(HOUR);
         fixture.end_spans(0..1);
         stop.store(true, Ordering::Relaxed);
-        let results = threads.map(|thread| thread.result("ending spans", "it never waits (1.7)"));
+        let results = threads.map(|thread| {
+            thread.result(
+                "ending spans",
+                "Ending a span must never wait for an exporter. (1.7)",
+            )
+        });
         let (ended, arrived) = (
             results.iter().sum::<u64>() + 1,
             fixture.probes[0].spans().len() as u64,
@@ -344,7 +361,7 @@ fn no_span_vanishes_while_threads_race_with_a_shutdown() {
                 .map(|it| (it.exported, it.failed + it.dropped))
                 .collect(),
             vec![(arrived, ended.saturating_sub(arrived))],
-            "each span is exported or counted as lost (1.7, 1.8)",
+            "Every span must be either exported or counted as lost, even if it ends at the same moment as a shutdown. (1.7, 1.8)",
         );
     }
 }
@@ -363,7 +380,8 @@ fn dropping_the_provider_delivers_its_spans_and_ends_its_threads() {
     let subscriber = TracingSubscriber::new().with_layer(layer);
     end_spans(&provider, 0..3);
     probes[1].hold_after(0);
-    let rule = "a drop is a shutdown with `drop_timeout`, even while a layer exists (1.8)";
+    let rule = "Dropping the provider is a shutdown: it must export the waiting spans and wait up to \
+                `drop_timeout` for the answers, even while a layer still exists. (1.8)";
     let dropping = Background::start(move || drop(provider));
     probes
         .iter()
@@ -378,7 +396,7 @@ fn dropping_the_provider_delivers_its_spans_and_ends_its_threads() {
         "whether the exporters were dropped after the provider and its layer",
         || probes.each_ref().map(Probe::exporter_was_dropped),
         [true; 2],
-        "their threads end (1.8)",
+        "After the provider is dropped, each exporter's thread must end and drop its exporter. (1.8)",
     );
     let idle = [Probe::default()];
     let provider = build_provider(limits(8, 8), &idle);
@@ -388,7 +406,8 @@ fn dropping_the_provider_delivers_its_spans_and_ends_its_threads() {
         "whether an exporter that never got a span was dropped",
         || idle[0].exporter_was_dropped(),
         true,
-        "its thread ends (1.8)",
+        "After the provider is dropped, an exporter's thread must end and drop its exporter as soon as no call \
+         of `export` is running. (1.8)",
     );
 }
 
@@ -407,21 +426,26 @@ fn dropping_the_provider_waits_for_a_stuck_exporter_only_until_the_timeout() {
         let probe = probes[0].clone();
         let dropping = Background::start(move || {
             end_spans(&provider, 0..1);
-            probe.expect_batches(&[1], "a full batch is exported at once (1.6)");
+            probe.expect_batches(
+                &[1],
+                "A full batch must be exported as soon as the exporter is free. (1.6)",
+            );
             if shut_down_before {
                 provider.shutdown(SHORT);
             }
         });
         dropping.result(
             &format!("a drop with a `drop_timeout` of {drop_timeout:?}; shut down before: {shut_down_before}"),
-            "it waits for `drop_timeout` at most, and not at all after a shutdown (1.8)",
+            "Dropping the provider may wait for at most `drop_timeout`, and must not wait at all if it was \
+             already shut down. (1.8)",
         );
         probes[0].release();
         eventually(
             "whether the exporter was dropped after its late answer",
             || probes[0].exporter_was_dropped(),
             true,
-            "its thread ends (1.8)",
+            "After the provider is dropped, an exporter's thread must end and drop its exporter as soon as no \
+             call of `export` is running. (1.8)",
         );
     }
 }

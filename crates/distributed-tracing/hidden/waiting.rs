@@ -96,7 +96,7 @@ impl<T: Send + 'static> Background<T> {
             Ok(result) => result,
             Err(RecvTimeoutError::Disconnected) => resume_unwind(self.thread.join().unwrap_err()),
             Err(RecvTimeoutError::Timeout) => {
-                panic!("{what}: still running after {GUARD:?}, expected it to return: {rule}")
+                panic!("{what}: still running after {GUARD:?}, expected it to return. {rule}")
             }
         }
     }

@@ -47,7 +47,7 @@ async fn two_requests_do_not_swap_their_parents() {
     assert_eq!(
         parents,
         (Some(ada.span_id), Some(bob.span_id)),
-        "expected each payment below its own order: a span is current only during a poll"
+        "expected each payment to be a child of its own order, because a span is current only during a poll"
     );
 }
 

@@ -195,9 +195,12 @@ fn the_last_span_leaves_with_the_shutdown() {
     };
     let shutdown = move || provider.shutdown(LONG * 2);
     assert_eq!(
-        soon("expected a return once nothing is pending", shutdown),
+        soon(
+            "expected the shutdown to return once nothing is pending",
+            shutdown
+        ),
         [expected],
-        "expected the first batch as failed, and the last span as exported"
+        "expected the first batch to be counted as failed, and the last span as exported"
     );
 }
 
@@ -220,7 +223,7 @@ fn a_shutdown_ends_in_time() {
     assert_eq!(
         soon("expected the shutdown to return after 20 ms", shutdown),
         [expected],
-        "expected the batch in flight as failed, and the waiting span as dropped"
+        "expected the batch in flight to be counted as failed, and the waiting span as dropped"
     );
 }
 

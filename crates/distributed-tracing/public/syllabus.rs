@@ -159,7 +159,7 @@ async fn a_histogram_has_its_values_and_their_median() {
     assert_eq!(
         durations.values().await,
         values,
-        "expected the oldest first"
+        "expected the recorded values, the oldest first"
     );
     assert_eq!(
         durations.percentile(50.0).await,
