@@ -44,7 +44,10 @@ async fn the_orders_of_a_dead_node_have_three_copies_again() {
     cluster.machines.kill(2, 1);
     cluster.machines.kill(4, 1);
     cluster
-        .check_all(&orders, "after one node failed, and 2.1 s later two more")
+        .check_all(
+            &orders,
+            "after one node failed, and two more crashed 2.1 s later",
+        )
         .await;
 }
 
@@ -69,7 +72,8 @@ async fn few_copies_move_when_a_node_dies() {
         }
         cluster.machines.start(dead);
         sleep(Duration::from_secs(1)).await;
-        let done = format!("copies, of 300, that moved when node {dead} of five failed");
+        let done =
+            format!("the number of copies, out of 300, that moved when node {dead} of five failed");
         check(
             moved <= 90,
             &done,
@@ -111,7 +115,7 @@ async fn a_node_that_restarts_with_its_disk_does_not_wait_for_all_others() {
     let node = cluster.node(0).clone();
     let _ = tokio::spawn(async move { node.place_order("BTC/USD", f64::NAN, 1.0).await }).await;
     let placed = cluster.try_order(0, "after").await;
-    let rule = "status 201: such a price affects no other trade, in a node's log either (1.3)";
+    let rule = "status 201, because a price of NaN must not affect any other record in the node's log (1.3)";
     check(
         placed.0 == 201,
         "POST /orders after place_order() with the price NaN",
@@ -129,10 +133,10 @@ async fn a_short_silence_moves_nothing() {
         config.heartbeat_timeout.as_millis(),
     );
     testbed::check_eq(
-        "OrderConfig::default()",
+        "(number of nodes, sync_interval, heartbeat_timeout in ms) of OrderConfig::default()",
         found,
         (0, 50, 100),
-        "no nodes; 50 ms and 100 ms (1.2)",
+        "The default configuration has no nodes, a `sync_interval` of 50 ms and a `heartbeat_timeout` of 100 ms. (1.2)",
     );
     let cluster = ThreeRegions::new().await;
     let orders = place(&cluster, 30).await;
@@ -152,12 +156,12 @@ async fn a_short_silence_moves_nothing() {
         .zip(&before)
         .filter(|(now, before)| now != before)
         .count();
-    let done = "orders with other homes after a node was silent for 0.5 s";
+    let done = "the number of orders whose homes changed after a node was silent for 0.5 s";
     check(
         moved == 0,
         done,
         &moved,
-        "0: a node fails only after 1 s of silence",
+        "0, because a node is `Failed`, and is replaced as a home, only after 1 s of silence (1.5)",
     );
     drop(cluster);
 
@@ -171,7 +175,8 @@ async fn a_short_silence_moves_nothing() {
         let all = cluster.node(0).get_replication_status();
         let found = all.iter().find(|it| it.node == 4).map(|it| it.status);
         let done = format!("the status of a node that was cut off {millis} ms ago");
-        let rule = "it fails after ten times the `heartbeat_timeout` of 600 ms (1.5)";
+        let rule = "A node is `Degraded` after it has been silent for `heartbeat_timeout`, which is 600 ms here, \
+                    and `Failed` after ten times as long. (1.5)";
         testbed::check_eq(&done, found, Some(expected), rule);
     }
 }
@@ -328,7 +333,7 @@ fn no_id_is_given_twice() {
     });
 }
 
-const TWO_DISKS: &str = "an accepted order, or status, is on two disks (1.5)";
+const TWO_DISKS: &str = "A node may confirm an order or a status only when it is on two disks, so that it survives the loss of either one. (1.5)";
 
 /// Changes at a node during a fault, and disks that fail after them.
 #[derive(Clone)]
@@ -621,7 +626,7 @@ async fn an_id_that_only_others_know_is_not_given_again() {
             placed.1["id"].as_u64().is_none_or(|id| given.insert(id)),
             &done,
             &placed,
-            &format!("another id: {UNIQUE_IDS}"),
+            &format!("an id that has not been used before. {UNIQUE_IDS}"),
         );
         cluster.machines.network().heal();
     }
@@ -643,7 +648,7 @@ async fn an_id_that_only_others_know_is_not_given_again() {
             old.is_none() || placed.1["id"].as_u64() != old,
             "POST /orders at a node with a new disk, while the only node with its last order is cut off",
             &placed,
-            &format!("503 until all other nodes have told it what exists: {UNIQUE_IDS}"),
+            &format!("503, or an id that has not been used before. {UNIQUE_IDS}"),
         );
     }
 }
@@ -685,7 +690,10 @@ async fn a_late_message_from_a_dead_disk_changes_no_accepted_order() {
                      of its old disk arrived, with another order"
                 ),
                 &symbol,
-                &format!("\"accepted\": {UNIQUE_IDS}"),
+                &format!(
+                    "\"accepted\". A late message from a node's old disk must not change an order that its \
+                          new disk has accepted. {UNIQUE_IDS}"
+                ),
             );
         }
     }
@@ -717,7 +725,7 @@ async fn nothing_is_confirmed_while_only_one_disk_works() {
                 answers.0.0 != 201 && answers.1.0 != 200,
                 &done,
                 &answers,
-                &format!("503 for both: {TWO_DISKS}"),
+                &format!("503 for both. {TWO_DISKS}"),
             );
         }
         cluster.restart(broken);
@@ -729,7 +737,7 @@ async fn nothing_is_confirmed_while_only_one_disk_works() {
         placed.0 != 201,
         "POST /orders after all other nodes have failed",
         &placed,
-        &format!("503: {TWO_DISKS}"),
+        &format!("503. {TWO_DISKS}"),
     );
 }
 
@@ -749,7 +757,12 @@ async fn a_new_disk_has_its_orders_within_a_second_each_time() {
         cluster.isolate(&[2]);
         for (id, order) in &own {
             cluster
-                .check_order(2, *id, order, "alone, 1 s after it got a new disk")
+                .check_order(
+                    2,
+                    *id,
+                    order,
+                    "while it is cut off, 1 s after it got a new disk",
+                )
                 .await;
         }
         cluster.machines.network().heal();

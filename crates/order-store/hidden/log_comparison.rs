@@ -73,7 +73,7 @@ impl Logs {
                 self.is_faulty = is_unsynced;
             }
         }
-        let rule = "it has the confirmed trades, and no others (1.3)";
+        let rule = "The engine must hold every confirmed trade, and no trade that returned an error. (1.3)";
         let (expected, shown) = (self.reference.last_trade(), self.submission.last_trade());
         right.equal("the number of trades", expected.0, rule);
         found.equal("the number of trades", shown.0, rule);
@@ -96,7 +96,8 @@ impl Logs {
             return;
         }
         self.unconfirmed.clear();
-        let rule = "ids are counted from 1 on (1.3)";
+        let rule = "`execute_trade` returns the id of the new trade. Ids start at 1 and increase by 1, even \
+                    across restarts. (1.3)";
         right.equal(
             "execute_trade",
             self.reference.trade(&stand_in(trade)),
@@ -112,7 +113,8 @@ impl Logs {
         // First what a failed trade has left.
         self.open(right, found);
         let id = self.reference.trades().len() as u64 + 1;
-        let rule = "sequence numbers are counted from 1 on (1.3)";
+        let rule = "`append` returns the sequence number of the new record. These numbers start at 1 and \
+                    increase by 1, even across restarts. (1.3)";
         right.equal("append", self.reference.append(trade, id), rule);
         found.equal("append", self.submission.append(trade, id), rule);
     }
@@ -136,7 +138,8 @@ impl Logs {
             let _ = self.reference.trade(&stand_in(&kept));
         }
         self.unconfirmed.clear();
-        let rule = "confirmed trades are there after any crash (1.3)";
+        let rule = "Every trade that was confirmed must still be in the log, unchanged and in order, after any \
+                    crash or restart. (1.3)";
         let texts = |trades: Vec<Entry>| trades.iter().map(text).collect::<Vec<_>>();
         let name = "the trades in the log";
         right.equal(name, Ok::<_, String>(texts(self.reference.trades())), rule);

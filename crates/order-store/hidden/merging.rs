@@ -41,7 +41,11 @@ fn a_status_only_climbs_in_whatever_order_it_comes() {
                 copy.merge(&order(third));
                 let right = order(ladder[one.max(other).max(last)]);
                 let done = format!("{first:?}, merged with {second:?}, then with {third:?}");
-                let rule = format!("the status {:?}, as in any other order", right.status);
+                let rule = format!(
+                    "the status {:?}. Whatever the order of the merges, the latest of `Pending`, `Failed`, \
+                     `Cancelled` and `Filled` wins. (1.4)",
+                    right.status
+                );
                 check(copy == right, &done, &copy, &rule);
             }
         }
@@ -115,7 +119,8 @@ async fn what_is_written_while_a_node_catches_up_is_there_too() {
         recovered.0 == 200 && in_time,
         "the answer to POST /replication/4 while clients place 480 orders, and whether it came before they had finished",
         &(recovered, in_time),
-        "status 200 before they have finished: it works while new orders arrive",
+        "status 200 before the clients have finished, because `recover_replica` must complete while new orders \
+         keep arriving (1.4)",
     );
     network.delay(Duration::from_millis(1)..Duration::from_millis(1));
     let written = clients.into_iter().flat_map(|(written, _)| written);
@@ -130,12 +135,13 @@ async fn what_is_written_while_a_node_catches_up_is_there_too() {
     // Node 4 can now return only its own copy.
     cluster.machines.part(&[4], &[0, 1, 2, 3]);
     for id in own {
-        let when = "alone, one of its homes, 1 s after POST /replication/4";
+        let when = "(one of the order's homes) while it is cut off, 1 s after POST /replication/4";
         cluster.check_order(4, id, &right[&id], when).await;
     }
 }
 
-const EQUAL_COPIES: &str = "copies become equal, and no confirmed change is reverted (1.4)";
+const EQUAL_COPIES: &str = "Once the faults have ended, every home must get the order, and all copies must reach the same status. A \
+     confirmed status must never be reverted. (1.4)";
 
 /// What happens to nodes and orders.
 #[derive(Clone)]
@@ -181,7 +187,7 @@ impl Debug for Event {
                 status,
             } => write!(
                 f,
-                "{} at node {node} for the order {order} before the last",
+                "the status {} is set at node {node}, for the order that was placed {order} orders before the last one",
                 STATUSES[*status]
             ),
             Self::CutOff(nodes) => write!(f, "the nodes {nodes:?} are cut off from the others"),
@@ -199,7 +205,7 @@ impl Debug for Event {
             ),
             Self::OldCopy { node } => write!(
                 f,
-                "node {node} and the next have an order Filled, receive it as Cancelled, and crash"
+                "node {node} and the next node have an order as Filled, receive an older copy that is Cancelled, and crash"
             ),
             Self::Compare => write!(f, "all faults end"),
         }
@@ -437,7 +443,7 @@ async fn any_two_nodes_take_orders_and_statuses() {
                 placed.0 == 201,
                 &done,
                 &placed,
-                "status 201: any other node will do (1.5)",
+                "status 201, because any other node may store the second copy if the homes cannot be reached (1.5)",
             );
         }
     }
@@ -452,9 +458,9 @@ async fn any_two_nodes_take_orders_and_statuses() {
     let set = cluster.set_status(0, id, "Filled").await;
     check(
         set.0 == 200,
-        "PUT …/status at a home that reaches one node, which is no home",
+        "PUT …/status at a home that can reach only one other node, which is not a home of this order",
         &set,
-        "status 200 (1.4, 1.5)",
+        "status 200, because any other node may store the second copy if the homes cannot be reached (1.4, 1.5)",
     );
 }
 
@@ -505,7 +511,7 @@ async fn a_large_backlog_reaches_a_home_that_was_away_for_long() {
     };
     let lost = join_all(ids.iter().map(is_lost)).await;
     let done = format!(
-        "the orders that a home still lacks long after a partition, of {} that it had missed",
+        "the number of orders that a home still lacks long after a partition, out of {} that were placed meanwhile",
         ids.len()
     );
     testbed::check_eq(

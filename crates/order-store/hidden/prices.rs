@@ -64,7 +64,9 @@ async fn a_price_replaces_what_was_confirmed_before_it() {
             found == Ok(vec![u64::from(second)]),
             &done,
             &found,
-            &format!("only {second}: {first} was confirmed before it"),
+            &format!(
+                "only {second}, because a price replaces every price that was confirmed before it, such as {first} (1.7)"
+            ),
         );
     }
 }
@@ -83,8 +85,13 @@ async fn the_next_price_replaces_all_that_were_set_at_the_same_moment() {
     let updates = listed.as_array().into_iter().flatten();
     let clocks: Vec<String> = updates.map(|update| update["seen"].to_string()).collect();
     let differ = clocks.iter().collect::<BTreeSet<_>>().len() == clocks.len();
-    let done = "`seen` of the first prices of a symbol, set at three nodes at once, two of them at one node";
-    check(differ, done, &clocks, "different clocks (1.7)");
+    let done = "the `seen` clocks of a symbol's first prices, which were set at three nodes at once, two of them at the same node";
+    check(
+        differ,
+        done,
+        &clocks,
+        "a different clock for each update, even if one node wrote two at once (1.7)",
+    );
     let found = shown(&cluster, 1, "").await;
     let has_both = found
         .as_ref()
@@ -94,7 +101,7 @@ async fn the_next_price_replaces_all_that_were_set_at_the_same_moment() {
         has_both,
         done,
         &found,
-        "2 and 3 among them: they conflict (1.7)",
+        "a list that includes 2 and 3, because prices that were set at the same moment conflict, and are all kept (1.7)",
     );
 
     set(&cluster, 1, 4).await;
@@ -104,7 +111,7 @@ async fn the_next_price_replaces_all_that_were_set_at_the_same_moment() {
         found == Ok(vec![4]),
         done,
         &found,
-        "only 4: the next price replaces them (1.7)",
+        "only 4, because a new price replaces all the conflicting prices before it (1.7)",
     );
 }
 
@@ -115,7 +122,9 @@ async fn check_shown(cluster: &ThreeRegions, node: usize, confirmed: &[u64], whe
         Ok(prices) => confirmed.iter().all(|price| prices.contains(price)),
         Err(status) => *status != 404,
     };
-    let expected = format!("503, or the confirmed {confirmed:?}: nothing has replaced them (1.7)");
+    let expected = format!(
+        "503, or a list that includes the confirmed prices {confirmed:?}, since no later price has replaced them (1.7)"
+    );
     let done = format!("GET /prices/BTC/USD at node {node} {when}");
     check(has_all, &done, &found, &expected);
 }
@@ -159,7 +168,7 @@ async fn a_confirmed_price_has_a_majority_and_is_not_lost() {
 #[tokio::test(start_paused = true)]
 async fn a_price_of_zero_is_refused() {
     let status = set(&ThreeRegions::new().await, 0, 0).await;
-    let rule = "a status of 4xx: a price is above 0 (1.6)";
+    let rule = "a 4xx status, because a price must be greater than 0 (1.6)";
     check(
         (400..500).contains(&status),
         "PUT /prices/BTC/USD with 0",
@@ -329,7 +338,8 @@ async fn conflicting_prices_survive_restarts_and_new_disks() {
         done,
         shown(&cluster, 1, "").await,
         Ok(vec![1, 2, 3, 4, 5]),
-        "every node keeps every price (1.7)",
+        "Every node must keep every price, including conflicting ones. It must get the prices that it has \
+         missed, or lost with its disk, from the other nodes. (1.7)",
     );
     set(&cluster, 0, 6).await;
     cluster.isolate(&[0, 1]);
@@ -337,7 +347,7 @@ async fn conflicting_prices_survive_restarts_and_new_disks() {
         "GET after the next price, at a node that has missed it",
         shown(&cluster, 4, "").await,
         Ok(vec![6]),
-        "it replaces them all (1.7)",
+        "A new price replaces all prices that were confirmed before it, and a read finds it by asking a majority. (1.7)",
     );
     set(&cluster, 4, 7).await;
     let disks = || [0, 1].map(|node| cluster.machines.machine(node).disk().bytes());
@@ -351,6 +361,7 @@ async fn conflicting_prices_survive_restarts_and_new_disks() {
         done,
         [0, 1].map(|node| after[node] != before[node]),
         [true; 2],
-        "every node keeps every price (1.7)",
+        "Every node must keep every price, including conflicting ones. It must get the prices that it has \
+         missed, or lost with its disk, from the other nodes. (1.7)",
     );
 }

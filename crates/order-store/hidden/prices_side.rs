@@ -56,19 +56,20 @@ impl Side<Pure> for Functions {
                 view.equal(
                     "the list of prices that remain",
                     prices,
-                    "those that no writer of another one had seen (1.2)",
+                    "`resolve` keeps exactly those updates that the writer of no other update had seen. (1.2)",
                 );
                 let is_same = PriceUpdate::resolve(reversed) == resolved;
                 view.equal(
                     "the result is the same for the reversed list",
                     is_same,
-                    "it does not depend on their order (1.2)",
+                    "The result of `resolve` must not depend on the order in which the updates are listed. (1.2)",
                 );
                 let latest = PriceUpdate::latest(&resolved).map(|update| update.price);
                 view.equal(
-                    "the latest of them",
+                    "the price that `latest` picks from the remaining updates",
                     latest,
-                    "by `written_at`, then by the greater writer's name (1.2)",
+                    "`latest` returns the update with the greatest `written_at`. If several are equal, it takes \
+                     the one whose writer has the greatest name. (1.2)",
                 );
             }
         }
@@ -86,7 +87,8 @@ fn cluster((nodes, write, read): (usize, usize, usize), view: &mut View) -> Opti
         format!("a panic with {text:?}")
     });
     let name = format!("the result of QuorumCluster::new({nodes}, {write}, {read})");
-    view.text(name, result, "a read must not miss a write (1.2)");
+    view.text(name, result, "`QuorumCluster::new` must panic with the given message unless W + R > N, because a read could otherwise \
+         miss a write. (1.2)");
     made.ok()
 }
 
@@ -119,7 +121,8 @@ fn show<T: std::fmt::Debug>(
         error.map_or("Ok".to_owned(), |(kind, _, quorum)| {
             format!("{kind}(_, {quorum})")
         }),
-        "it fails if fewer nodes answer than the quorum (1.2)",
+        "`write` and `read` succeed if a quorum of the nodes answers. Otherwise they fail with `WriteQuorum` or \
+         `ReadQuorum`, whose second number is the quorum. (1.2)",
     );
     if let Some((_, count, _)) = error {
         // It may fail as soon as no quorum is possible.
@@ -134,16 +137,18 @@ fn show<T: std::fmt::Debug>(
             view.equal(
                 "the number of nodes in the error",
                 count,
-                "those that answered (1.2)",
+                "The first number in a quorum error is the number of nodes that answered. (1.2)",
             );
         }
     } else {
         view.equal(
             "the result",
             result.ok(),
-            "as soon as there is a quorum (1.2)",
+            "As soon as a quorum has answered, `write` returns the number of confirmations so far, and `read` \
+             returns the answers so far. (1.2)",
         );
-        view.equal("the time", took, "it waits for no more than a quorum (1.2)");
+        view.equal("the time that the call took", took, "`write` and `read` wait for all nodes at once, and return as soon as a quorum has answered, without \
+             waiting for the rest. (1.2)");
     }
 }
 

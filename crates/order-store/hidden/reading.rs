@@ -115,7 +115,7 @@ async fn a_quorum_read_sees_the_last_confirmed_status() {
             right,
             &done,
             &Answer(status, order),
-            "status 200 and `Filled`: two homes have confirmed it, so one of any two has it",
+            "status 200 and `Filled`. Two homes have confirmed that status, so any two answers include it. (1.6)",
         );
         cluster.isolate(&[old]);
         let found = cluster
@@ -134,13 +134,14 @@ async fn a_quorum_read_sees_the_last_confirmed_status() {
     }
     check(
         tried > 0,
-        "orders for which some node is not a home",
+        "the number of orders for which some node is not a home",
         &tried,
         "at least one: each order has three homes, and five nodes are running",
     );
 }
 
-const NOT_FOUND: &str = "404 means that the order certainly does not exist (1.6)";
+const NOT_FOUND: &str = "A node may answer 404 only if the order certainly does not exist, that is, if at least four nodes say that \
+     they lack it. A node with a new disk does not count. (1.6, 1.8)";
 
 /// An order that two nodes have, and who can be asked for it.
 #[derive(Clone)]
@@ -314,8 +315,7 @@ async fn a_new_disk_does_not_say_that_there_is_nothing() {
             let done = format!(
                 "GET {path} at node {node}, {millis} ms after the disk of node 0 was replaced"
             );
-            let rule =
-                "any status but 404: other nodes have it, and a new disk does not know (1.8)";
+            let rule = "any status but 404. Other nodes have the data, and a node with a new disk cannot know yet what exists. (1.8)";
             check(found.0 != 404, &done, &found, rule);
         };
         // After 15 ms the near nodes have told node 0 what they know, and the far ones have not.

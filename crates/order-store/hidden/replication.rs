@@ -40,8 +40,14 @@ async fn the_lag_is_how_long_a_node_has_lacked_something() {
         cluster.ask(0, Method::PUT, path, "2").await;
     }
     let lag = reported(&cluster, 0, 4, "lag_ms").await;
-    let done = "lag_ms of a node that has lacked a price for half a second, and its successor and another price for a moment";
-    check(lag >= Some(400), done, &lag, "about 500 (1.6)");
+    let done =
+        "lag_ms of a node that missed a price half a second ago, and has just missed two more";
+    check(
+        lag >= Some(400),
+        done,
+        &lag,
+        "about 500, because the lag is measured from the oldest change that the node lacks (1.6)",
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -56,7 +62,7 @@ async fn the_nodes_count_three_copies_of_each_order() {
         counts.push(reported(&cluster, node, node, "orders").await.unwrap_or(0));
     }
     let done = "`orders` that each node reports of itself, 1 s after ten orders";
-    let rule = "30 or more in all: the three homes of an order soon have it (1.5)";
+    let rule = "at least 30 in total, because all three homes of an order must get it soon (1.5)";
     check(counts.iter().sum::<u64>() >= 30, done, &counts, rule);
     for (node, count) in counts.into_iter().enumerate() {
         let done = format!("`orders` of node {node}, as node 0 reports it");
@@ -65,7 +71,7 @@ async fn the_nodes_count_three_copies_of_each_order() {
             &done,
             found,
             Some(count),
-            "the number of orders that it has (1.2)",
+            "The field `orders` of a `ReplicaStatus` is the number of orders that the described node has. (1.2)",
         );
     }
 }
@@ -116,7 +122,7 @@ async fn recovering_a_node_sends_what_it_has_confirmed_before() {
     cluster.machines.start(4);
     cluster.ask(0, Method::POST, "/replication/4", "").await;
     cluster.isolate(&[4]);
-    let when = "alone, restored from an old backup, after POST /replication/4";
+    let when = "while it is cut off, after it was restored from an old backup and node 0 got POST /replication/4";
     cluster
         .check_order(4, id, &shown("BTC/USD", "Pending"), when)
         .await;

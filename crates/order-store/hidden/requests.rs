@@ -279,7 +279,8 @@ impl<N> Side<N> {
                     self.cluster.ask(node % 5, Method::PUT, &path, body).await.0
                 };
                 let set = tokio::join!(prices(*node, "1001"), prices(*node + 1, "1002"));
-                view.equal("PUT of two prices", set, "all nodes can be reached (1.7)");
+                view.equal("PUT of two prices", set, "While all nodes can be reached, two prices that are set at the same moment must both be \
+                     accepted with 200. (1.7)");
                 self.written = Instant::now();
             }
             Call::PutTwoPrices { .. } => {}
@@ -412,19 +413,20 @@ impl<N> Side<N> {
         view.text(
             name,
             status.clone(),
-            "201 if two nodes can store the order, else 503; 4xx for an invalid one (1.5, 1.6)",
+            "`POST /orders` answers 201 if two nodes can store the order, and 503 if they cannot. An invalid \
+             order gets 4xx. (1.5, 1.6)",
         );
         if let Some(id) = answer["id"].as_u64().filter(|_| status == "201") {
             view.equal(
-                "the node in the id",
+                "the id of the new order, divided by 2^40",
                 id >> 40,
-                "the node's number × 2^40 (1.5)",
+                "An order's id is the number of the node that accepted it × 2^40, plus a count that starts at 1. (1.5)",
             );
             if !self.is_faulty() {
                 view.equal(
                     "the number of homes",
                     homes(&answer),
-                    "an order has three homes (1.5)",
+                    "Every order has three different homes, which the answer lists in `homes`. (1.5, 1.6)",
                 );
             }
             self.written = Instant::now();
@@ -452,7 +454,8 @@ impl<N> Side<N> {
         let path = format!("/orders/{id}{query}");
         let (status, answer) = self.ask(node, Method::GET, &path, "").await;
         if is_certain {
-            let rule = "404 if it certainly does not exist, 503 if too few nodes answer (1.6)";
+            let rule = "A read answers 200 with the order, 404 if the order certainly does not exist, and 503 if \
+                        too few nodes answer to be sure. An invalid id gets 4xx. (1.6)";
             view.text(
                 format!("the status of GET {order:?}{query} at node {node}"),
                 status.clone(),
@@ -461,7 +464,8 @@ impl<N> Side<N> {
         } else {
             let is_wrong = status == "404";
             let name = format!("GET {order:?}{query} at node {node} is not 404");
-            view.holds(name, !is_wrong, "the order exists (1.6)");
+            view.holds(name, !is_wrong, "An order that was accepted must never get 404. If the nodes that have it cannot be reached, the \
+                 answer is 503. (1.6)");
         }
         if is_certain && status == "200" {
             self.show_order(&id, &answer, view);
@@ -469,7 +473,8 @@ impl<N> Side<N> {
     }
 
     fn show_order(&self, id: &str, order: &Value, view: &mut View) {
-        let rule = "the fields of the order (1.6)";
+        let rule = "The answer must hold the order that was asked for, with the symbol, price and quantity that \
+                    it was placed with. (1.6)";
         view.equal(
             "the id is the one that was asked for",
             order["id"].as_u64() == id.parse().ok(),
@@ -479,14 +484,15 @@ impl<N> Side<N> {
             view.equal(format!("`{field}`"), Shown(&order[field]), rule);
         }
         let created = order["created_at"].as_f64().unwrap_or_default();
-        view.near("`created_at`", created, 100.0, "seconds since 1970 (1.2)");
+        view.near("`created_at`", created, 100.0, "`created_at` is the time at which the order was accepted, in seconds since 1970. (1.2)");
         let found = self
             .accepted
             .iter()
             .find(|known| known.id.to_string() == id);
         let is_back = self.healed.is_some_and(|healed| healed.elapsed() < SETTLED);
         if !is_back && found.is_some_and(|found| found.changed.elapsed() > SETTLED) {
-            let rule = "the latest status in the order of 1.4";
+            let rule = "A status only moves forward, in the order `Pending`, `Failed`, `Cancelled`, `Filled`. \
+                        After 1 s, every node must show the furthest one that was set. (1.4)";
             view.equal("`status`", Shown(&order["status"]), rule);
         } else {
             view.open("`status`");
@@ -495,7 +501,7 @@ impl<N> Side<N> {
             view.equal(
                 "the number of homes",
                 homes(order),
-                "an order has three homes (1.5)",
+                "Every order has three different homes, which the answer lists in `homes`. (1.5, 1.6)",
             );
         }
     }
@@ -516,8 +522,8 @@ impl<N> Side<N> {
         let path = format!("/orders/{id}/status");
         let (status, answer) = self.ask(node, Method::PUT, &path, body).await;
         let name = format!("the status of PUT {order:?}/status {body} at node {node}");
-        let rule = "200 if the order exists and two nodes can be reached, \
-                    4xx for an invalid request (1.6)";
+        let rule = "Setting a status answers 200 if the order exists and two nodes can be reached, and 503 if \
+                    too few can. An invalid request or an unknown order gets 4xx. (1.6)";
         view.text(name, status.clone(), rule);
         if status == "200" {
             self.show_order(&id, &answer, view);
@@ -539,7 +545,8 @@ impl<N> Side<N> {
         view.text(
             name,
             status.clone(),
-            "200 if a majority can store the price, else 503; 4xx for an invalid one (1.6, 1.7)",
+            "Setting a price answers 200 if a majority of the nodes can store it, and 503 if not. An invalid \
+             price gets 4xx. (1.6, 1.7)",
         );
         match &status[..] {
             "200" => {
@@ -561,7 +568,8 @@ impl<N> Side<N> {
     async fn get_prices(&self, node: usize, symbol: &'static str, view: &mut View) {
         let path = format!("/prices/{symbol}");
         let (status, answer) = self.ask(node, Method::GET, &path, "").await;
-        let rule = "the prices that a majority knows, or 404 (1.6, 1.7)";
+        let rule = "A read of a price asks a majority, and lists the prices that no later one has replaced. It \
+                    answers 404 if there are none, and 503 without a majority. (1.6, 1.7)";
         let name = format!("the status of GET {path} at node {node}");
         // A price that was refused may be there or not.
         if self.in_doubt.contains(symbol) {
@@ -584,8 +592,12 @@ impl<N> Side<N> {
         );
         if !self.without_version.contains(symbol) {
             let version = updates.iter().map(|update| update.version).max();
-            let rule = "one more than the highest version that the writer has seen (1.2)";
-            view.equal("their highest `version`", version.unwrap_or(0), rule);
+            let rule = "The `version` of an update is one more than the highest version that its writer has seen. (1.2)";
+            view.equal(
+                "the highest `version` among the listed prices",
+                version.unwrap_or(0),
+                rule,
+            );
         }
         let written = updates.iter().map(|update| update.written_at as f64);
         let written = written.fold(0.0, f64::max);
@@ -593,15 +605,16 @@ impl<N> Side<N> {
             "`written_at`",
             written,
             100_000.0,
-            "milliseconds since 1970 (1.2)",
+            "`written_at` is the time at which the price was set, in milliseconds since 1970. (1.2)",
         );
         let query = format!("{path}?policy=last_write_wins");
         let (_, answer) = self.ask(node, Method::GET, &query, "").await;
         let latest = PriceUpdate::latest(&updates).map(|update| json!([update]));
         let is_latest = latest.is_some_and(|latest| same(&latest, &answer));
-        let rule = "only the update with the latest timestamp (1.7)";
+        let rule = "With `policy=last_write_wins`, the list holds only the update with the latest timestamp, as \
+                    chosen by `PriceUpdate::latest`. (1.7)";
         view.equal(
-            format!("GET {query} shows the latest of them"),
+            format!("whether GET {query} shows only the latest update"),
             is_latest,
             rule,
         );
@@ -612,20 +625,22 @@ impl<N> Side<N> {
         view.text(
             "the status of GET /replication",
             status,
-            "a list of all nodes (1.6)",
+            "`GET /replication` answers 200 with a list that has one `ReplicaStatus` for each node, including \
+             the one that is asked. (1.6)",
         );
         let mut list = list.as_array().cloned().unwrap_or_default();
         list.sort_by_key(|entry| entry["node"].as_u64());
         view.equal(
-            "the number of nodes in it",
+            "the number of entries in the answer to GET /replication",
             list.len(),
-            "one entry for each node (1.6)",
+            "`GET /replication` answers 200 with a list that has one `ReplicaStatus` for each node, including \
+             the one that is asked. (1.6)",
         );
         let unreachable = self.unreachable(node);
         for (other, entry) in list.iter().enumerate() {
             let name = |what: &str| format!("`{what}` of node {other} at node {node}");
-            view.equal(name("node"), Shown(&entry["node"]), "its index (1.2)");
-            view.equal(name("region"), Shown(&entry["region"]), "its region (1.2)");
+            view.equal(name("node"), Shown(&entry["node"]), "The field `node` of a `ReplicaStatus` is that node's index in the configured list of nodes. (1.2)");
+            view.equal(name("region"), Shown(&entry["region"]), "The field `region` of a `ReplicaStatus` is that node's region in the configuration. (1.2)");
             let (is_heard, since) = self
                 .contacts
                 .get(&(node, other))
@@ -634,18 +649,20 @@ impl<N> Side<N> {
             if is_heard && unreachable.contains(&other) {
                 // It gets no answers, and may send fewer messages for that.
                 let name = name("status") + " is not `Failed`";
-                let rule = "any message ends a silence (1.8)";
+                let rule = "Any message from a node ends its silence, so a node whose messages still arrive must \
+                            not be reported as `Failed`. (1.8)";
                 let is_new = since.elapsed() < SETTLED;
                 view.holds(name, is_new || entry["status"] != "Failed", rule);
             } else if is_certain(is_heard, since.elapsed()) {
-                let rule = "`Degraded` after `heartbeat_timeout` of silence, `Failed` after ten times as long (1.5)";
+                let rule = "A node is `Healthy` while its messages arrive, `Degraded` after `heartbeat_timeout` \
+                            of silence, and `Failed` after ten times as long. (1.5)";
                 view.equal(name("status"), Shown(&entry["status"]), rule);
             } else {
                 view.open(name("status"));
             }
             let lag = entry["lag_ms"].as_u64().map(Duration::from_millis);
             let lag = lag.unwrap_or(Duration::MAX);
-            let rule = "how long it has lacked a change, or 0 (1.6)";
+            let rule = "`lag_ms` is how long a node has lacked a change that it should have, or 0 if it lacks nothing. (1.6)";
             let is_silent = !is_heard && unreachable.len() <= 2 && self.one_way.is_empty();
             // A node that fell silent later may have the price. Only the writer is certain to have it at once.
             if let Some((writer, priced)) = self.priced.filter(|(_, at)| is_silent && since <= *at)
@@ -670,7 +687,8 @@ impl<N> Side<N> {
             view.holds(
                 name,
                 orders <= self.tried as u64,
-                "the orders that it has (1.2)",
+                "The field `orders` counts the orders that a node has, each once, so it cannot exceed the number \
+                 of orders that were placed. (1.2)",
             );
         }
     }

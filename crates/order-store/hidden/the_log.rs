@@ -21,7 +21,8 @@ use crate::{
 fn a_record_may_be_of_any_kind() {
     let log = WriteAheadLog::new(Arc::new(MemoryDisk::new()));
     let number = log.and_then(|mut log| log.append_record(&[255]));
-    let rule = "Ok(1): a record may be of any kind (1.2)";
+    let rule =
+        "Ok(1), because `append_record` accepts any bytes, and sequence numbers start at 1 (1.2)";
     check(
         matches!(number, Ok(1)),
         "append_record([255]) on a new disk",
@@ -94,7 +95,7 @@ fn survives(
         what: "the list of symbols in the log after the restart".to_owned(),
         found,
         expected: format!("the confirmed trades, {}", shorts(confirmed)),
-        rule: "confirmed records survive a crash at any moment (1.3)",
+        rule: "Every trade that was confirmed must still be in the log, unchanged and in order, after any crash or restart. (1.3)",
     };
     let found = machine
         .open()
@@ -147,7 +148,7 @@ impl Debug for Damage {
         let Self { symbols, bytes, .. } = self;
         write!(
             f,
-            "trades with symbols of {symbols:?} bytes; {} bytes before the last are overwritten",
+            "trades with symbols of {symbols:?} bytes; {} bytes somewhere before the last record are overwritten",
             bytes.len()
         )
     }
@@ -202,12 +203,12 @@ fn damage_is_an_error_and_never_a_shorter_log() {
             match attempts.iter().flatten().map(Vec::len).min() {
                 Some(found) if found != whole => Err(BrokenRule {
                     what: format!(
-                        "recovering or repeatedly opening a log whose bytes from {place} on, of {length}, \
-                         have changed"
+                        "recovering or repeatedly opening a log of {length} bytes that was overwritten from byte {place} on"
                     ),
                     found: format!("Ok with {found} trades"),
-                    expected: format!("an error, or all {whole}"),
-                    rule: "whole records follow, so the cause was no crash (1.3)",
+                    expected: format!("an error, or all {whole} trades"),
+                    rule: "If a whole record follows an invalid one, the log was damaged, and not torn by a \
+                           crash. Opening it must return an error, and never a shorter log. (1.3)",
                 }),
                 _ => Ok(()),
             }
@@ -281,10 +282,12 @@ async fn a_node_with_a_damaged_log_does_not_start_without_its_orders() {
         let opened = open_alone(Arc::new(MemoryDisk::with(damaged)));
         let found = opened.as_ref().map(orders).map_err(ToString::to_string);
         let done = format!(
-            "the orders of a node whose log has another byte at {place} of {}",
+            "the number of orders of a node whose log has a flipped bit in byte {place} of {}",
             bytes.len()
         );
-        let rule = format!("an error, or all {whole} orders: damage is never a shorter log (1.3)");
+        let rule = format!(
+            "an error, or all {whole} orders. A damaged log must never be treated as a shorter one. (1.3)"
+        );
         check(found.is_err() || found == Ok(whole), &done, &found, &rule);
     }
 }
@@ -342,7 +345,7 @@ fn check_kept(disk: &MemoryDisk, confirmed: &[String], after: &str) {
         &done,
         lost,
         Ok(None),
-        "confirmed records survive a crash (1.3)",
+        "Every trade that was confirmed must still be in the log, unchanged and in order, after any crash or restart. (1.3)",
     );
 }
 
@@ -373,7 +376,8 @@ fn a_refused_trade_does_not_count() {
             && engine.execute_trade("refused", "BUY", 1.0, 1.0).is_err()
         {
             let done = format!("the number of trades after the only one has failed, at {step}");
-            let rule = "after an error the trade does not count (1.3)";
+            let rule = "A trade for which `execute_trade` returned an error must not count, neither right away \
+                        nor after a restart. (1.3)";
             check_eq(&done, engine.get_trades().len(), 0, rule);
         }
     }
@@ -388,7 +392,8 @@ fn a_refused_trade_does_not_count() {
                 &done,
                 symbols_on(&disk),
                 Ok(confirmed),
-                "after an error the trade does not count (1.3)",
+                "A trade for which `execute_trade` returned an error must not count, neither right away nor \
+                 after a restart. (1.3)",
             );
         }
     }
@@ -406,7 +411,7 @@ fn a_torn_trade_is_removed() {
         "whether opening a log with a torn record changes the file",
         is_removed,
         true,
-        "it removes that record (1.3)",
+        "Opening a log must remove a torn last record from the file. (1.3)",
     );
 }
 
@@ -434,7 +439,7 @@ fn long_logs_and_unusual_records_survive_a_crash() {
             matches!(found, Err(_) | Ok(2)),
             done,
             &found,
-            "an error, or both (1.3)",
+            "an error, or both trades, because a damaged log must never be treated as a shorter one (1.3)",
         );
     }
 
@@ -516,7 +521,7 @@ async fn a_node_keeps_its_orders_whenever_its_disk_fails() {
     let disk = cluster.machines.machine(0).disk().clone();
     // Whether a node without peers shows its own copy is tested elsewhere.
     let shows = has_status(Arc::new(MemoryDisk::with(disk.bytes())), id, || false).await;
-    let rule = "a node's log keeps what was confirmed (1.3)";
+    let rule = "Everything that a node has confirmed must stay in its log, whenever its disk fails or the node crashes. (1.3)";
     for step in failing_steps(8) {
         let found = has_status(
             FailsOnce::new(&MemoryDisk::with(disk.bytes()), &step, false),
@@ -529,7 +534,7 @@ async fn a_node_keeps_its_orders_whenever_its_disk_fails() {
             found.is_err() || found == shows,
             &done,
             &found,
-            &format!("an error, or true: {rule}"),
+            &format!("an error, or true. {rule}"),
         );
     }
     // The next status takes the log past 256 KiB, most of which is outdated: a node may rewrite it then.
