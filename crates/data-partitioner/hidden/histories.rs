@@ -151,7 +151,7 @@ impl History {
             return match count {
                 0 | 1 => Ok(()),
                 _ => Err(format!(
-                    "{count} servers answer for key {}, expected at most one at any time (1.6)",
+                    "{count} servers answer for key {}, but at most one server may serve a key at any time (1.6)",
                     key_text(key)
                 )),
             };
@@ -165,7 +165,7 @@ impl History {
             return Ok(());
         }
         Err(format!(
-            "{}.get({}) returns {found:?}, expected {expected:?}, as the last accepted write left it (1.6)",
+            "{}.get({}) returns {found:?}, expected {expected:?}, the result of the last accepted write (1.6)",
             NODES[owner],
             key_text(key)
         ))
@@ -191,9 +191,10 @@ pub(super) fn check_histories(rule: Rule) {
             history.make(step);
             if let Err(fault) = keys.iter().try_for_each(|key| history.check(rule, *key)) {
                 let message = format!(
-                    "{fault}. Server a begins with all keys. A `Move` takes its keys up to the first that is on another server; \
-                     `hand_over` is called twice, and between the calls clients try to put the first key and delete the last. \
-                     `Repeat` gives both messages of a move to each server again. A `Write` tries each server; `None` deletes"
+                    "{fault}. Server a begins with all keys. A `Move` moves its keys, up to the first key that \
+                     is on another server. It calls `hand_over` twice, and between the calls clients try to put \
+                     the first key and delete the last. A `Repeat` sends both messages of an earlier move to \
+                     every server again. A `Write` tries every server, and deletes the key if its value is `None`"
                 );
                 return Err(Difference { after, message });
             }
@@ -224,8 +225,8 @@ pub(super) fn check_histories(rule: Rule) {
         }
         if let Err(fault) = (0..=9).try_for_each(|key| history.check(rule, key)) {
             panic!(
-                "key {key} moves from a to b, and is written; b gets an older `Handover` of the keys 0..=9, and a is asked to hand \
-                 them over to c, which both must refuse: {fault}"
+                "key {key} moves from a to b, and is written; then b gets an older `Handover` of the keys 0..=9, \
+                 and a is asked to hand those keys over to c; both servers must refuse: {fault}"
             );
         }
     }

@@ -175,7 +175,8 @@ fn large_calls() -> Vec<Call> {
 
 #[track_caller]
 fn check_large(mut rows: Vec<u32>, in_partition_1: impl Fn(char) -> usize) {
-    let action = "the rows 0 to 4,199 of 300 partitions have one key, and partition 0 has 1,100 more keys; it moves to 1, and row 3,000 is removed";
+    let action = "the rows 0 to 4,199, in 300 partitions, are indexed under one key, and partition 0 has 1,100 more keys; \
+         the entries of partition 0 move to partition 1, and row 3,000 is removed";
     rows.sort_unstable();
     check_items(
         &format!("{action}; `query`, sorted"),
@@ -191,9 +192,10 @@ fn check_large(mut rows: Vec<u32>, in_partition_1: impl Fn(char) -> usize) {
     );
 }
 
-const FULL_SCAN: &str = "the index must find what a search of all rows finds (1.7)";
-const COLLISION: &str =
-    "the rows that `query` finds for a key that only has the hash of an indexed one";
+const FULL_SCAN: &str =
+    "A query on an index must find exactly the rows that a search of all rows would find. (1.7)";
+const COLLISION: &str = "the number of rows that `query` finds for a key that is not indexed, but has the same \
+    hash as one that is";
 
 /// Fails unless `query` finds the same rows as a search of the table, after each change.
 fn finds_all_rows<I>(
@@ -214,8 +216,8 @@ fn finds_all_rows<I>(
             let expected = table.scan(key);
             if found != expected {
                 let message = format!(
-                    "a query for {key:?} finds the rows {found:?} (partition, row), expected {expected:?}: \
-                     the index must find what a search of all rows finds (1.7)"
+                    "a query for {key:?} finds the rows {found:?} (partition, row), expected {expected:?}. A \
+                     query on an index must find exactly the rows that a search of all rows would find. (1.7)"
                 );
                 return Err(Difference {
                     after: number + 1,
@@ -240,7 +242,8 @@ fn a_local_index_finds_what_a_full_scan_finds() {
             let by_partition: BTreeSet<u32> = rows.iter().map(|(_, row)| *row).collect();
             if found != by_partition {
                 return Err(format!(
-                    "`query({key:?})` finds the rows {found:?} and `query_partition` {by_partition:?}, expected the same: {FULL_SCAN}"
+                    "`query({key:?})` finds the rows {found:?}, but `query_partition` finds {by_partition:?}, \
+                     and they should be the same. {FULL_SCAN}"
                 ));
             }
             Ok(rows)

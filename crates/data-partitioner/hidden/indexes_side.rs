@@ -56,7 +56,8 @@ pub fn apply_global(index: &mut GlobalSecondaryIndex<char, u32>, call: &Call) ->
     apply!(index, call)
 }
 
-const REMOVED: &str = "whether the row was there (1.7)";
+const REMOVED: &str =
+    "`remove` must return whether the index had that entry (partition, key and row). (1.7)";
 
 impl Side<Call> for Local {
     fn apply(&mut self, call: &Call, view: &mut View) {
@@ -66,8 +67,8 @@ impl Side<Call> for Local {
         for key in KEYS {
             let mut rows = self.0.query(&key);
             rows.sort_unstable();
-            let rule =
-                "the rows of all partitions with this key, each once for each partition (1.7)";
+            let rule = "A local `query` must return the row of every entry with this key, in all partitions. A row \
+                 appears once for each partition that has such an entry. (1.7)";
             view.equal(format!("query({key:?}), sorted,"), rows, rule);
             for partition in PARTITIONS {
                 let mut rows = self.0.query_partition(partition, &key);
@@ -76,7 +77,7 @@ impl Side<Call> for Local {
                 view.equal(
                     name,
                     rows,
-                    "the rows of this partition with this key, each once (1.7)",
+                    "`query_partition` must return each row that has an entry with this key in this partition, once. (1.7)",
                 );
             }
         }
@@ -103,7 +104,8 @@ impl Side<Call> for Global {
                 rows.sort_unstable();
                 rows
             });
-            let rule = "the rows with this key and their partitions, each once; `None` if there is none (1.7)";
+            let rule = "A global `query` must return the partition and row of each entry with this key, once, or `None` \
+                 if there is no such entry. (1.7)";
             view.equal(format!("query({key:?}), sorted,"), rows, rule);
         }
     }

@@ -63,7 +63,7 @@ impl fmt::Debug for Order {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { keys, node, epoch } = *self;
         let call = if node == "a" {
-            "take_over, with the epoch in its last row,"
+            "take_over (with one row, which stores the epoch under the last key)"
         } else {
             "hand_over"
         };
@@ -179,10 +179,11 @@ fn a_client_with_an_old_map_finds_the_key() {
         };
     }
     check_eq(
-        "key 5 moved from a to b, c, a and c; the servers that a client asks which still has it on a, and which learns \
-         from each `Moved`",
+        "key 5 has moved from a to b, c, a and c; the servers that a client asks if its map still says a, and it \
+         learns from each `Moved`",
         asked,
         ["a", "c"].map(String::from).to_vec(),
-        "a server that has handed a key over names the node that it went to (1.6)",
+        "A server that has handed a key over must answer `Moved`, with the partition from its latest `hand_over` \
+         of that key. (1.6)",
     );
 }

@@ -61,8 +61,8 @@ impl Servers {
     }
 }
 
-const SERVED: &str = "`Ok` for a key that the server has, `Moved` for one that it has handed over, else `Unknown`; a begins \
-    with all keys at epoch 0 (1.6)";
+const SERVED: &str = "A server answers `Ok` for a key that it has, `Moved` for a key that it has handed over, and `Unknown` for \
+     any other. Server a starts with all keys at epoch 0. (1.6)";
 
 impl Side<Call> for Servers {
     fn apply(&mut self, call: &Call, view: &mut View) {
@@ -73,8 +73,9 @@ impl Side<Call> for Servers {
                 if self.has_taken_back(server, number) {
                     handover.take_if(|handover| self.sent.get(&number) == Some(handover));
                 }
-                let rule = "all rows, if the server has all these keys from smaller epochs or is asked again for this \
-                    epoch; else `None`; a begins with all keys at epoch 0 (1.6)";
+                let rule = "`hand_over` returns the partition's rows if the server has all its keys from smaller \
+                     epochs, or is asked again for the same epoch. Otherwise it returns `None`. Server a starts \
+                     with all keys at epoch 0. (1.6)";
                 let rows = handover
                     .as_ref()
                     .map(|handover| format!("a Handover with the rows {:?}", handover.rows));
@@ -89,8 +90,8 @@ impl Side<Call> for Servers {
             Call::TakeOver { server, number } => {
                 let handover = self.sent.get(&number).expect("`hand_over` has returned it");
                 let is_taken = self.servers[server].take_over(handover.clone());
-                let rule = "true if the partition is for this node, and its epoch is greater than those of all moves of \
-                    these keys that the server took part in (1.6)";
+                let rule = "`take_over` accepts a partition only if it is for this server's node, and its epoch is \
+                     greater than that of every move in which the server sent or received any of its keys. (1.6)";
                 view.equal("take_over()", is_taken, rule);
                 self.taken.extend(is_taken.then_some((server, number)));
             }
@@ -136,27 +137,29 @@ impl Side<Order> for Server {
             view.equal(
                 "hand_over() of this partition, just before,",
                 self.0.hand_over(&partition),
-                "on the new node itself, nothing changes (1.6)",
+                "If the partition's new node is this server itself, `hand_over` must change nothing and return `None`. (1.6)",
             );
             let rows = [(keys.1, epoch.to_string())].into();
             view.equal(
                 "take_over()",
                 self.0.take_over(Handover { partition, rows }),
-                "true if the epoch is greater than that of every move of any of these keys (1.6)",
+                "`take_over` accepts a partition only if its epoch is greater than that of every move in which \
+                 the server sent or received any of its keys. (1.6)",
             );
         } else {
             let has_row = |key: &&i64| {
                 (keys.0..=keys.1).contains(key) && matches!(self.0.get(**key), Ok(Some(_)))
             };
             partition.size = border_keys().iter().filter(has_row).count();
-            let rule = "the partition and its rows, if the server has all its keys from smaller \
-                epochs (1.6)";
+            let rule = "`hand_over` returns the partition with its rows if the server has all its keys, from moves with \
+                 smaller epochs. Otherwise it returns `None`, unless the call repeats an earlier one. (1.6)";
             view.equal("hand_over()", self.0.hand_over(&partition), rule);
         }
         for key in border_keys() {
             let action = format!("get({})", key_text(key));
-            let rule = "the row of the last message, `Moved` with the partition that `hand_over` \
-                got, or `Unknown` (1.6)";
+            let rule = "For a key that the server has, `get` answers from the rows of the last accepted `take_over`. \
+                 Otherwise it returns `Moved` with the partition that `hand_over` got, or `Unknown` if it never \
+                 had the key. (1.6)";
             view.text(action, show(self.0.get(key)), rule);
         }
     }

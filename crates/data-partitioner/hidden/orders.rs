@@ -140,7 +140,7 @@ impl Cluster {
             let serving: Vec<_> = serving.map(|(node, _)| node).collect();
             if serving.len() > 1 {
                 return Err(format!(
-                    "the servers {serving:?} answer for key {key}, expected at most one at any time (1.6)"
+                    "the servers {serving:?} all answer for key {key}, but at most one server may serve a key at any time (1.6)"
                 ));
             }
         }
@@ -161,9 +161,9 @@ impl Cluster {
             let found = cluster.server(node).get(key);
             if found != Ok(expected) {
                 return Err(format!(
-                    "then all messages are lost, and the coordinator repeats `hand_over` and `take_over` for each move that may have begun; \
-                     now {node}.get({key}) returns {found:?}, expected \
-                     {:?}, as the last accepted write left it (1.6)",
+                    "then all messages are lost, and the coordinator repeats `hand_over` and `take_over` for \
+                     each move that may have begun; now {node}.get({key}) returns {found:?}, expected {:?}, the \
+                     result of the last accepted write (1.6)",
                     Ok::<_, ()>(expected)
                 ));
             }

@@ -119,7 +119,8 @@ fn placement_agrees_with_the_reference_and_many_rows_keep_their_order() {
         "(partition, key) after `split_rows` of 4,200 shuffled rows into 300 ranges",
         &found,
         &Vec::from_iter(keys.iter().map(|&key| (key / 14, key))),
-        "the partitions ascend, and the rows keep their order (1.3)",
+        "`split_rows` must return the partitions in ascending order of id, and keep the rows of each partition \
+         in their original order. (1.3)",
     );
 }
 
@@ -141,7 +142,7 @@ fn the_same_partitions_are_hot() {
         "`detect_hot_spots` of a new detector",
         detector.detect_hot_spots(),
         vec![],
-        "no partition has an access (1.3)",
+        "No partition is hot before any access has been recorded. (1.3)",
     );
     (0..70_000).for_each(|_| detector.record_access(0));
     for partition in 1..1_100 {
@@ -154,10 +155,12 @@ fn the_same_partitions_are_hot() {
         (0..count).for_each(|_| detector.record_access(partition));
     }
     check_items(
-        "the hot ones of 1,100 partitions with a ratio of 2, after 70,000 accesses of 0, 147 each of 1 to 70, and 146 of 71",
+        "the hot partitions among 1,100, with a ratio of 2, after 70,000 accesses to partition 0, 147 to each of \
+         1 to 70, and 146 to partition 71",
         &detector.detect_hot_spots(),
         &Vec::from_iter(0..=70),
-        "twice the average is 146.2 (1.3)",
+        "A partition is hot if it has more than `threshold_ratio` times the average number of accesses. Here \
+         twice the average is 146.2. (1.3)",
     );
 }
 
@@ -186,7 +189,7 @@ fn with_consistent_hashing_keys_move_only_to_the_new_partition() {
             Partitioner::new(PartitionStrategy::ConsistentHash { virtual_nodes }, count);
         Vec::from_iter((0..200).map(|key| partitioner.partition_for_key(&Number(key))))
     };
-    let rule = "0 partitions or virtual nodes count as 1 (1.3)";
+    let rule = "A count of 0 partitions or 0 virtual nodes must be treated as 1. (1.3)";
     check_items(
         "the partitions of 200 keys with `ConsistentHash` and 0 partitions",
         &owners(100, 0),
@@ -213,11 +216,12 @@ fn with_consistent_hashing_keys_move_only_to_the_new_partition() {
             .find(|&(from, to)| from >= count || to != from && to != count);
         check_eq(
             &format!(
-                "a key's move between other partitions when partition {count} is added, with {virtual_nodes} virtual nodes"
+                "a key that moves (from, to) to a partition other than the new one when partition {count} is \
+                 added, with {virtual_nodes} virtual nodes"
             ),
             stray,
             None,
-            "keys move only to an added partition (1.3)",
+            "With `ConsistentHash`, adding a partition may move keys only to that new partition. (1.3)",
         );
     }
     let found = on_the_ring(20);
@@ -226,16 +230,16 @@ fn with_consistent_hashing_keys_move_only_to_the_new_partition() {
     );
     check(
         counts.iter().all(|count| (30..=250).contains(count)),
-        "the shares of 20 partitions in 2,000 keys, with 100 virtual nodes",
+        "how many of 2,000 keys each of 20 partitions gets, with 100 virtual nodes",
         &counts,
-        "about 100 each (1.3)",
+        "about 100 each, because all partitions must get about the same share (1.3)",
     );
     let greatest = owners(10, 400).into_iter().max();
     check(
         greatest > Some(300),
-        "the greatest of 400 partitions that has one of 200 keys",
+        "the highest of 400 partitions that gets any of 200 keys",
         &greatest,
-        "one above 300: all have a share (1.3)",
+        "a partition above 300, because every partition must get a share of the keys (1.3)",
     );
 
     for num_partitions in [1, 4, 9] {
@@ -251,7 +255,7 @@ fn with_consistent_hashing_keys_move_only_to_the_new_partition() {
                 "with `ConsistentHash`, the number of keys that move between old partitions when partition {num_partitions} is added"
             ),
             &others,
-            "0: a new partition takes keys from the others, and no other key moves (1.3)",
+            "0, because keys may move only to the new partition (1.3)",
         );
         let share = KEYS / (num_partitions as usize + 1);
         check(
@@ -260,7 +264,7 @@ fn with_consistent_hashing_keys_move_only_to_the_new_partition() {
                 "with `ConsistentHash`, the number of {KEYS} keys that move to the added partition {num_partitions}"
             ),
             &moved.len(),
-            &format!("about {share}: each partition has about the same share (1.3)"),
+            &format!("about {share}, because all partitions must get about the same share (1.3)"),
         );
     }
 }

@@ -53,7 +53,8 @@ impl Side<Call> for Tables {
         match call {
             Call::Range { boundaries, key } => {
                 let partition = by_range(boundaries).partition_for_key(&Key(key.clone()));
-                let rule = "a boundary is the first key of the next partition, and a key is its first eight bytes, filled up with 0, as a big-endian `i64` (1.3)";
+                let rule = "With `Range`, each boundary is the first key of the next partition. A key is compared by \
+                     its first eight bytes, padded with zeros and read as a big-endian `i64`. (1.3)";
                 view.equal("partition_for_key()", partition, rule);
             }
             Call::Hash {
@@ -64,7 +65,8 @@ impl Side<Call> for Tables {
                 let strategy = PartitionStrategy::Hash { num_partitions };
                 let partitioner = Partitioner::new(strategy, num_partitions);
                 let partition = partitioner.partition_for_key(&Key(key.clone()));
-                let rule = "`hash_key` modulo the number of partitions, 0 counting as 1 (1.3)";
+                let rule = "With `Hash`, a key's partition is its `hash_key` modulo the number of partitions. A count \
+                     of 0 is treated as 1. (1.3)";
                 view.equal("partition_for_key()", partition, rule);
             }
             Call::Rows { boundaries, keys } => {
@@ -82,7 +84,8 @@ impl Side<Call> for Tables {
                         rows.collect::<Vec<i64>>()
                     )
                 };
-                let rule = "each partition that has rows, by ascending id, with its rows in their order (1.3)";
+                let rule = "`split_rows` must return only the partitions that have rows, in ascending order of id, each \
+                     with its rows in their original order. (1.3)";
                 let shown: Vec<_> = partitions.iter().map(show).collect();
                 view.text("split_rows()", shown.join(", "), rule);
             }
@@ -102,7 +105,8 @@ impl Side<Call> for Tables {
                 };
                 let partitions: Vec<_> = has_row.iter().enumerate().map(partition).collect();
                 let row = VerticalPartition::join_row(&partitions, "row");
-                let rule = "the values of all partitions that have the row, by column (1.3)";
+                let rule = "`join_row` must return the row's values from every partition that has it, by column name, \
+                     or `None` if no partition has it. (1.3)";
                 view.equal("join_row()", row.map(BTreeMap::from_iter), rule);
             }
             Call::Watch(partition) => {
@@ -118,8 +122,8 @@ impl Side<Call> for Tables {
         if self.depends_on_rounding() {
             view.open(name);
         } else {
-            let rule = "those with more than so many times the average of all partitions that were watched or accessed, \
-                ascending (1.3)";
+            let rule = "`detect_hot_spots` lists, in ascending order, the partitions with more than `threshold_ratio` \
+                 times the average accesses. The average covers all watched or accessed partitions. (1.3)";
             view.equal(name, self.accesses.detect_hot_spots(), rule);
         }
     }

@@ -127,20 +127,24 @@ fn the_map_agrees_with_the_reference_and_splits_and_merges_hundreds_of_times() {
         &format!("{LARGE}; the first row and the size of each"),
         &found,
         &Vec::from_iter((0..512).map(|index| (index * 9, 9))),
-        "each splits at its median (1.4)",
+        "A partition must split at its median row: the lower half of its rows stay, and the new partition begins \
+         at the key of the next row. (1.4)",
     );
     (0..4_608).for_each(|key| _ = scheme.remove(key));
     let merges = (1..512).filter(|id| scheme.maybe_merge(*id)).count();
     check_eq(
-        &format!("{LARGE}, and emptied; the merges of the ids 1 to 511, and the last epoch"),
+        &format!(
+            "{LARGE}, and then emptied; how many of the ids 1 to 511 merge, and the last epoch"
+        ),
         (merges, scheme.partition_of(0).epoch),
         (511, 1_022),
-        "each split and merge has the next number (1.4)",
+        "An empty partition must merge with an empty neighbour on the same node, and every split or merge gets \
+         the next epoch. (1.4)",
     );
 }
 
 const LARGE: &str =
-    "the partitions of `new(10, 1)` with the rows 0 to 4,607 are all split, nine times over";
+    "in `new(10, 1)` with the rows 0 to 4,607, every partition is split, nine rounds in a row";
 
 fn large_table() -> DynamicPartitionScheme {
     let mut scheme = DynamicPartitionScheme::new(10, 1);
@@ -202,7 +206,8 @@ fn gap_or_overlap(partitions: &[DynamicPartition]) -> Result<(), String> {
         }
     }
     Err(format!(
-        "the partitions have the keys {ranges:?} (first and last), expected each key from i64::MIN to i64::MAX in exactly one of them (1.4)"
+        "the partitions have the key ranges {ranges:?} (first and last key), but each key from i64::MIN to \
+         i64::MAX must be in exactly one partition (1.4)"
     ))
 }
 
@@ -224,7 +229,7 @@ fn each_key_is_in_one_partition_after_any_five_changes() {
             let found = table.scheme.partition_of(key);
             if !(found.range_start..=found.range_end).contains(&key) {
                 return Err(format!(
-                    "partition_of({key}) returns {found:?}, expected the partition whose range has the key (1.4); {start}"
+                    "partition_of({key}) returns {found:?}, expected the partition whose range contains the key (1.4); {start}"
                 ));
             }
         }
@@ -260,13 +265,15 @@ fn each_key_is_in_one_partition_after_any_five_changes() {
     };
     check_eq(
         &format!(
-            "{LARGE}; whether there is a gap or an overlap, and the first key outside of its `partition_of`"
+            "{LARGE}; whether the ranges have a gap or an overlap, and the first key that lies outside the range \
+             of its `partition_of`"
         ),
         (
             gap_or_overlap(scheme.partitions()).is_err(),
             (0..4_608).find(is_misplaced),
         ),
         (false, None),
-        "each key belongs to exactly one partition (1.4)",
+        "Every key from `i64::MIN` to `i64::MAX` must belong to exactly one partition, and `partition_of` must \
+         return that partition. (1.4)",
     );
 }

@@ -30,7 +30,7 @@ impl Side<Call> for Table {
                 view.equal(
                     "insert() of each key",
                     is_new,
-                    "whether the key is new (1.4)",
+                    "`insert` must return `true` if the key is new, and `false` if the table already has it. (1.4)",
                 );
             }
             Call::Remove { first, last } => {
@@ -38,16 +38,17 @@ impl Side<Call> for Table {
                 view.equal(
                     "remove() of each key",
                     was_there,
-                    "whether there was such a row (1.4)",
+                    "`remove` must return whether the table had a row with that key. (1.4)",
                 );
             }
             Call::Split { at } => {
-                let rule = "the next id that was never used, if the partition has at least `split_threshold` rows (1.4)";
+                let rule = "A partition splits if it has at least `split_threshold` rows, and at least two. \
+                     `maybe_split` then returns the next id that has never been used, and otherwise `None`. (1.4)";
                 view.equal("maybe_split()", self.0.maybe_split(self.id(at)), rule);
             }
             Call::Merge { at } => {
-                let rule = "a partition with fewer rows than `merge_threshold` merges with a neighbour on its node, if together \
-                    they have at most half of `split_threshold` (1.4)";
+                let rule = "A partition with fewer than `merge_threshold` rows merges with a neighbour on the same \
+                     node, if together they have at most half of `split_threshold` rows. (1.4)";
                 view.equal("maybe_merge()", self.0.maybe_merge(self.id(at)), rule);
             }
             Call::Move { at, to } => {
@@ -55,7 +56,8 @@ impl Side<Call> for Table {
                 view.equal(
                     "move_partition()",
                     moved,
-                    "whether the partition has a new node (1.4)",
+                    "`move_partition` must return `true` if the partition moved, and `false` if it is already on \
+                     that node or the id is unknown. (1.4)",
                 );
             }
         }
@@ -80,7 +82,8 @@ impl Side<Call> for Table {
                 && partitions
                     .iter()
                     .all(|each| is_found(each.range_start) && is_found(each.range_end)),
-            "each key belongs to exactly one partition (1.4)",
+            "Every key from `i64::MIN` to `i64::MAX` must belong to exactly one partition, and `partition_of` \
+             must return that partition. (1.4)",
         );
         let shown = |show: fn(&DynamicPartition) -> String| {
             let texts: Vec<String> = partitions.iter().map(show).collect();
@@ -99,30 +102,32 @@ impl Side<Call> for Table {
                 key_text(*range_end)
             )
         });
-        let rule = "a split is at the median, a merged partition keeps the lower id, and the list is ascending (1.4)";
+        let rule = "A partition splits at its median row. It merges with its lower neighbour first, and the result \
+             keeps the lower partition's id. `partitions()` is ordered by range. (1.4)";
         view.text("the list of ids and ranges", ranges, rule);
         let sizes = shown(|partition| partition.size.to_string());
         view.text(
             "the list of the partitions' sizes",
             sizes,
-            "the number of rows in the range (1.4)",
+            "A partition's `size` must be the number of rows in its range. (1.4)",
         );
         let nodes = shown(|partition| partition.node.clone());
         view.text(
             "the list of the partitions' nodes",
             nodes,
-            "only a move changes a node (1.4)",
+            "The first partition is on `node-0`, and a split or merge keeps the node. Only `move_partition` \
+             changes a partition's node. (1.4)",
         );
         let epochs = shown(|partition| partition.epoch.to_string());
-        let rule =
-            "each change has the next number, and the partitions that it changes get it (1.4)";
+        let rule = "Splits, merges and moves are numbered 1, 2 and so on. The partitions that result from a change get \
+             its number as their epoch. (1.4)";
         view.text("the list of the partitions' epochs", epochs, rule);
         for key in [i64::MIN, 3, 7, i64::MAX] {
             let id = self.0.partition_of(key).id;
             view.equal(
                 format!("the id of partition_of({})", key_text(key)),
                 id,
-                "the partition whose range has the key (1.4)",
+                "`partition_of` must return the partition whose range contains the key. (1.4)",
             );
         }
     }

@@ -32,7 +32,7 @@ impl fmt::Debug for Call {
             Some(capacities) => write!(f, " by the capacities {capacities:?}"),
             None => write!(
                 f,
-                " with MinimumMovement, for which capacities (a: 0, b: 5) do not count"
+                " with MinimumMovement, which must ignore the capacities (a: 0, b: 5)"
             ),
         }
     }
@@ -91,8 +91,8 @@ fn check_shares(call: &Call, after: &HashMap<u32, String>) -> Result<(), String>
                 format!("{least} or {most}")
             };
             return Err(format!(
-                "leaves {count} partitions on {node:?}, expected {expected}: each node gets its share, rounded up or \
-                 down, and nodes that are not listed keep nothing"
+                "leaves {count} partitions on {node:?}, expected {expected}, because each listed node must get \
+                 its share, rounded up or down, and other nodes keep nothing"
             ));
         }
     }
@@ -101,7 +101,10 @@ fn check_shares(call: &Call, after: &HashMap<u32, String>) -> Result<(), String>
 
 fn check_plan(call: &Call, current: &HashMap<u32, String>, moves: &[Move]) -> Result<(), String> {
     if !moves.is_sorted_by(|one, other| one.0 < other.0) {
-        return Err("is out of order, expected each partition at most once, ascending".to_owned());
+        return Err(
+            "is out of order, but it must list each partition at most once, in ascending order"
+                .to_owned(),
+        );
     }
     let mut after = current.clone();
     for (partition, from, to) in moves {
@@ -115,15 +118,16 @@ fn check_plan(call: &Call, current: &HashMap<u32, String>, moves: &[Move]) -> Re
     let fewest = reference_side::plan(call, current).len();
     if moves.len() != fewest {
         return Err(format!(
-            "has {} moves, expected {fewest}: the fewest that give each node its share, and none without a node that can \
-             take partitions",
+            "has {} moves, expected {fewest}, because a plan must use the fewest moves that give each node its \
+             share, and no moves if no node can take partitions",
             moves.len()
         ));
     }
     let next = submission_side::plan(call, &after);
     if !next.is_empty() {
         return Err(format!(
-            "is followed by the plan {next:?} once it is carried out, expected no move: each node has its share"
+            "is followed by the plan {next:?} once it is carried out, but no more moves should be needed, \
+             because each node already has its share"
         ));
     }
     // A new map has another order.
@@ -198,7 +202,7 @@ fn drawn(seed: u64, current: &HashMap<u32, String>) -> BTreeMap<u32, String> {
         "the moves of a random plan without nodes",
         rebalancer.plan_rebalance(current, &[]).len(),
         0,
-        "there are none (1.9)",
+        "A plan must have no moves if the list of nodes is empty. (1.9)",
     );
     let mut last = None;
     for (partition, from, to) in rebalancer.plan_rebalance(current, &nodes) {
@@ -206,14 +210,14 @@ fn drawn(seed: u64, current: &HashMap<u32, String>) -> BTreeMap<u32, String> {
             last.replace(partition) < Some(partition) && from != to,
             "a move of a random plan",
             &(partition, &from, &to),
-            "moves to another node, by ascending partition (1.9)",
+            "a move to a different node, listed in ascending order of partition (1.9)",
         );
         let before = after.insert(partition, to);
         check(
             before.as_ref() == Some(&from),
             &format!("the node that partition {partition} leaves in a random plan"),
             &from,
-            &format!("{before:?}, where it is (1.9)"),
+            &format!("{before:?}, the node that the partition is on (1.9)"),
         );
     }
     after
@@ -236,7 +240,7 @@ fn a_random_plan_depends_on_the_seed_and_spreads_partitions() {
                 "partitions of {PARTITIONS} on {node} after a random plan for the nodes a, b, a, c, d, a"
             ),
             &count,
-            "about 250: each node is as likely as any other (1.9)",
+            "about 250, because every node must be equally likely, even if it is listed twice (1.9)",
         );
     }
     let few = (0..PARTITIONS)
@@ -247,10 +251,10 @@ fn a_random_plan_depends_on_the_seed_and_spreads_partitions() {
         .into_iter()
         .find(|(id, node)| first[id] != *node);
     check_eq(
-        "a partition that gets another node when most of the others are left out",
+        "a partition that gets a different node when most of the other partitions are left out of the input",
         differs,
         None,
-        "it depends on the seed, the partition and the nodes alone (1.9)",
+        "With `Random`, a partition's node may depend only on the seed, the partition and the list of nodes. (1.9)",
     );
     for seed in [0, u64::MAX] {
         let plan = drawn(seed, &few);
@@ -263,7 +267,8 @@ fn a_random_plan_depends_on_the_seed_and_spreads_partitions() {
                 plan == drawn(seed, &few),
             ),
             (4, true),
-            "all are equally likely, and the same input gives the same plan (1.9)",
+            "With `Random`, every node must be equally likely, and the same input must give the same plan, \
+             whatever the seed is. (1.9)",
         );
     }
     let unseeded = || {
@@ -274,19 +279,19 @@ fn a_random_plan_depends_on_the_seed_and_spreads_partitions() {
         "whether two random plans without `with_seed` are the same",
         unseeded() == unseeded(),
         true,
-        "the same input gives the same plan (1.9)",
+        "The same input must always give the same plan, even if no seed was set. (1.9)",
     );
     let same = drawn(seed, &on("gone"));
     check(
         same == first,
         "a random plan with the same seed, for partitions that were elsewhere before",
         "other nodes",
-        "the same nodes: they depend on the seed, the partition and the list of nodes alone (1.9)",
+        "the same nodes, because a partition's node may depend only on the seed, the partition and the list of nodes (1.9)",
     );
     check(
         drawn(other, &on("a")) != first,
         "a random plan with another seed",
         "the same nodes",
-        "others: the seed decides (1.9)",
+        "different nodes, because the plan must depend on the seed (1.9)",
     );
 }

@@ -65,10 +65,12 @@ fn fixed_partitions_are_found_at_their_nodes() {
     }
     let right = ids().filter(|id| scheme.get_node(*id) == Some(&id.to_string()));
     check_eq(
-        "each 64th of 70,000 partitions gets a node of its own: the right answers of `get_node`, and the length of `all_nodes`",
+        "every 64th of 70,000 partitions gets a node of its own: the number of correct answers from `get_node`, \
+         and the length of `all_nodes`",
         [right.count(), router.all_nodes().len()],
         [ids().count(); 2],
-        "each partition has the node that was last recorded (1.5)",
+        "`get_node` must return the node that was last assigned to the partition, and `all_nodes` must list \
+         every recorded node once. (1.5)",
     );
 }
 
@@ -117,7 +119,8 @@ fn a_map_of_hundreds_of_partitions_has_the_newest_of_each_key() {
         "the keys that `lookup` finds after `learn` of 1,100 partitions with one key each",
         (0..1_100).filter_map(|key| map.lookup(key)).count(),
         1_100,
-        "only a greater epoch ends what a client knows of a key (1.10)",
+        "A `PartitionMap` must remember the partition of a key until it learns of one with a greater epoch for \
+         that same key. (1.5)",
     );
 
     const KEYS: usize = 600;
@@ -150,7 +153,8 @@ fn a_map_of_hundreds_of_partitions_has_the_newest_of_each_key() {
                     &format!("the epoch of lookup({key}) after {learned} calls of learn()"),
                     epoch_of(key),
                     newest[key],
-                    "the partition with the greatest epoch that has the key (1.5)",
+                    "`lookup` must return the partition with the greatest epoch among all learned partitions \
+                     that include the key. (1.5)",
                 );
             }
         }

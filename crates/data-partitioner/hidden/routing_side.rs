@@ -46,8 +46,8 @@ impl Side<Call> for Fixed {
             Call::Learn(..) => {}
         }
         for partition in 0..6 {
-            let rule =
-                "the node that was assigned last; a scheme of 4 has the partitions 0 to 3 (1.5)";
+            let rule = "`get_node` must return the node that was last assigned to the partition. A scheme of 4 has only \
+                 the partitions 0 to 3, and ignores assignments of any others. (1.5)";
             view.equal(
                 format!("get_node({partition})"),
                 self.scheme.get_node(partition),
@@ -55,7 +55,8 @@ impl Side<Call> for Fixed {
             );
         }
         for key in [5, 10, 25, 99] {
-            let rule = "the node that was recorded last for the partition of the key (1.5)";
+            let rule = "`lookup` must return the node that was last recorded for the key's partition, or `None` \
+                if there is none. (1.5)";
             view.equal(
                 format!("lookup() of key {key}, with the boundaries 10, 20 and 30,"),
                 self.router.lookup(&Key(key)),
@@ -65,7 +66,7 @@ impl Side<Call> for Fixed {
         view.equal(
             "all_nodes()",
             self.router.all_nodes(),
-            "each node once, ascending (1.5)",
+            "`all_nodes` must list each node that has a partition once, in ascending order. (1.5)",
         );
     }
 }
@@ -95,7 +96,8 @@ impl Side<Call> for Ranges {
             view.equal(
                 "learn()",
                 self.0.learn(&partition),
-                "whether it is newer for any of its keys (1.5)",
+                "`learn` must return `true` if, for at least one of its keys, the partition has a greater epoch \
+                 than any that the map knew. (1.5)",
             );
         }
         for key in border_keys() {
@@ -106,7 +108,8 @@ impl Side<Call> for Ranges {
                     known.id, known.node, known.epoch
                 )
             });
-            let rule = "the partition with the greatest epoch that has the key (1.5)";
+            let rule = "`lookup` must return the partition with the greatest epoch among all learned partitions that \
+                 include the key. (1.5)";
             view.text(
                 format!("lookup({})", key_text(key)),
                 shown.unwrap_or("None".to_owned()),

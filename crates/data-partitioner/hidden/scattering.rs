@@ -93,10 +93,9 @@ async fn check_many_slow_partitions() {
     limited.scatter_until(&all, ask, sleep(LONG * 3 / 2)).await;
     for (call, query) in [("scatter", plain), ("scatter_until", limited)] {
         let action = format!(
-            "`gather` after `{call}` had one and a half times as long as each of 4,200 \
-             partitions takes"
+            "`gather` after `{call}` asked 4,200 slow partitions, and was given 1.5 times as long as one answer takes"
         );
-        let rule = "all are asked at the same time (1.8)";
+        let rule = "All partitions must be asked at the same time, not one after another. (1.8)";
         check_items(&action, &query.gather(), &all, rule);
     }
 }
@@ -107,10 +106,10 @@ async fn check_calls_add_up() {
     query.scatter_until(&[2, 3], |_| pending(), ready(())).await;
     _ = timeout(LONG, query.scatter(&[1, 3], |_| pending())).await;
     check_eq(
-        "1 and 2 answer at once; then 2 and 3 are asked with a deadline that is over, and the \
-         caller gives up a call for 1 and 3: `missing` and `gather`",
+        "1 and 2 answer at once; then 2 and 3 are asked with a deadline that has already passed, and the caller \
+         cancels a call that asks 1 and 3: `missing` and `gather`",
         (query.missing(), query.gather()),
         (vec![3], vec![1, 2]),
-        "calls add up, and the last answer of a partition counts (1.8)",
+        "The results of several calls add up. A partition's last answer is kept, even if it does not answer a later call. (1.8)",
     );
 }

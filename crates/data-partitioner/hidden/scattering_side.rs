@@ -68,17 +68,17 @@ impl Side<Call> for Query {
         view.equal(
             "the sorted list of the partitions that were asked",
             asked,
-            "each once (1.8)",
+            "Each call must ask every listed partition exactly once, even if it is listed twice. (1.8)",
         );
-        let rule =
-            "the time of the slowest answer, or the deadline: all are asked at the same time (1.8)";
+        let rule = "All partitions are asked at the same time, so a call takes as long as the slowest answer, or until \
+             the deadline if that comes first. (1.8)";
         view.equal("its duration in milliseconds", took, rule);
-        let rule = "the partitions that were asked and have never answered, ascending (1.8)";
+        let rule = "`missing` must list the partitions that were asked and have never answered, in ascending order. (1.8)";
         view.equal("missing()", self.query.missing(), rule);
         if call.gather {
             let mut query = ScatterGather::new();
             std::mem::swap(&mut query, &mut self.query);
-            let rule = "the last answer of each partition, by ascending partition (1.8)";
+            let rule = "`gather` must return the last answer of each partition, in ascending order of partition. (1.8)";
             view.equal(
                 "gather(), where an answer is (partition, number of the call),",
                 query.gather(),

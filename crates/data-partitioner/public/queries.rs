@@ -79,7 +79,7 @@ async fn a_query_names_the_partitions_that_do_not_answer() {
     assert_eq!(
         query.gather(),
         [10, 20, 30],
-        "the answers of both calls should add up, by ascending partition"
+        "`gather` should return the answers of both calls, in ascending order of partition"
     );
 }
 

@@ -29,7 +29,9 @@ fn a_server_hands_its_rows_over() {
         "the first server should accept a `Handover` for its own node"
     );
 
-    let handover = a.hand_over(&all_keys("b", 1)).expect("a has all keys");
+    let handover = a
+        .hand_over(&all_keys("b", 1))
+        .expect("`hand_over` should succeed, because a has all keys");
     assert_eq!(
         a.put(1, "late"),
         Err(RouteError::Moved(all_keys("b", 1))),
@@ -54,8 +56,11 @@ fn a_move_under_way() -> (PartitionServer, PartitionServer, Handover) {
         partition: all_keys("a", 0),
         rows: [].into(),
     });
-    a.put(17, "open").expect("a has taken over all keys");
-    let handover = a.hand_over(&all_keys("b", 1)).expect("a has all keys");
+    a.put(17, "open")
+        .expect("the write should succeed, because a has taken over all keys");
+    let handover = a
+        .hand_over(&all_keys("b", 1))
+        .expect("`hand_over` should succeed, because a has all keys");
     (a, b, handover)
 }
 
@@ -75,7 +80,8 @@ fn a_lost_handover_can_be_sent_again() {
 fn a_duplicate_handover_undoes_no_write() {
     let (_, mut b, handover) = a_move_under_way();
     b.take_over(handover.clone());
-    b.put(17, "paid").expect("b has taken over all keys");
+    b.put(17, "paid")
+        .expect("the write should succeed, because b has taken over all keys");
     let accepted = b.take_over(handover);
     assert_eq!(
         b.get(17),
@@ -93,8 +99,12 @@ fn a_duplicate_handover_undoes_no_write() {
 fn a_partition_comes_back_without_its_deleted_rows() {
     let (mut a, mut b, handover) = a_move_under_way();
     b.take_over(handover);
-    b.delete(17).expect("b has taken over all keys");
-    a.take_over(b.hand_over(&all_keys("a", 2)).expect("b has all keys"));
+    b.delete(17)
+        .expect("the write should succeed, because b has taken over all keys");
+    a.take_over(
+        b.hand_over(&all_keys("a", 2))
+            .expect("`hand_over` should succeed, because b has all keys"),
+    );
     assert_eq!(
         a.get(17),
         Ok(None),

@@ -95,8 +95,7 @@ fn test_local_secondary_index() {
     assert_eq!(
         index.query(&"status".to_string()).len(),
         3,
-        "a local query should return the rows of all partitions: two of partition 0, one of \
-         partition 1"
+        "a local query should return the rows of all partitions: two from partition 0 and one from partition 1"
     );
 }
 
@@ -110,6 +109,6 @@ fn test_global_secondary_index() {
     assert_eq!(
         rows.map(Vec::len),
         Some(2),
-        "a global query should return both rows of the key, one of each partition"
+        "a global query should return both rows with the key, one from each partition"
     );
 }
