@@ -85,13 +85,19 @@ impl Side<Call> for Node {
         sender.addresses = Vec::from_iter(call.port.map(|port| format!("port {port}")));
         let answer = self.0.handle_message(sender, message);
         let rule = match call.message {
-            Message::Ping => "a `Ping` gets a `Pong` (1.5)",
-            Message::FindNode { .. } => "the k nearest nodes of the table, without the asker (1.5)",
-            Message::Store { .. } => "a `Store` gets a `StoreAck` (1.5)",
-            Message::FindValue { .. } => {
-                "the last value that was stored, or else the k nearest nodes of the table, without the asker (1.5)"
+            Message::Ping => "A node must answer a `Ping` with a `Pong`. (1.5)",
+            Message::FindNode { .. } => {
+                "A node must answer `FindNode` with the k nodes in its table that are nearest to the target, not \
+                 counting the node that asks. (1.5)"
             }
-            Message::StrayAnswer(_) => "to an answer, `handle_message` returns `None` (1.5)",
+            Message::Store { .. } => "A node must answer a `Store` with a `StoreAck`. (1.5)",
+            Message::FindValue { .. } => {
+                "A node answers `FindValue` with the value that was last stored under the key. If it has none, \
+                 it names the k nearest nodes in its table, not counting the node that asks. (1.5)"
+            }
+            Message::StrayAnswer(_) => {
+                "`handle_message` must return `None` for a message that is itself an answer. (1.5)"
+            }
         };
         view.text(
             "the answer of node 00…00 with k = 3",
@@ -101,7 +107,8 @@ impl Side<Call> for Node {
         view.text(
             "all_nodes() of its table",
             nodes_text(&self.0.routing_table().all_nodes()),
-            "the sender of each message enters the table with its new addresses, and nodes that are only named do not (1.5)",
+            "The sender of every message must be added to the table, with the addresses from that message. Nodes \
+             that a message only names must not be added. (1.5)",
         );
     }
 }

@@ -51,7 +51,8 @@ fn buckets_agree_with_the_reference_and_k_newcomers_wait() {
         "`nodes` with k = 70, after `add` of nodes 0 to 199 and 75 calls of `replace_oldest`",
         &Vec::from_iter(bucket.nodes().iter().map(|node| node.id.0[31])),
         &Vec::from_iter((130..200).rev()),
-        "k newcomers wait, and the newest comes first (1.4)",
+        "A full bucket remembers only the k newest newcomers, and `replace_oldest` gives the oldest node's place \
+         to the newest of them. (1.4)",
     );
 }
 
@@ -161,17 +162,19 @@ fn check_places(events: &[Event], is_exact: bool) -> Result<(), Difference> {
             BTreeSet::from_iter(nodes.map(|node| node.id.0[31])),
         );
         let expected = if !must_stay.is_subset(&found) {
-            format!("at least {must_stay:?}: a node that answers is never displaced")
+            format!("at least {must_stay:?}, because a node that answers must never be displaced")
         } else if is_exact && found != exact {
             format!(
-                "{exact:?}: in each bucket, the newest newcomer replaces the oldest node if that fails a ping"
+                "{exact:?}, because in each bucket, the newest newcomer must replace the oldest node if that \
+                 node does not answer a ping"
             )
         } else {
             continue;
         };
         let message = format!(
-            "with k = 2 and nodes 0, 1, 2, 3, … in the buckets {BUCKETS:?} by turns (a failed node is silent if even, and \
-             answers with `StoreAck` if odd), the table has {found:?}, expected {expected} (1.4)"
+            "with k = 2, and nodes 0, 1, 2, 3, … placed in the buckets {BUCKETS:?} in turn (a failed node is \
+             silent if its number is even, and answers with `StoreAck` if it is odd), the table has {found:?}, \
+             expected {expected} (1.4)"
         );
         return Err(Difference { after, message });
     }
@@ -190,10 +193,11 @@ fn nodes_that_answer_keep_their_places() {
         run(local.check_oldest());
     }
     check_eq(
-        "the table after nodes 1 to 9 and 4,200 more of one bucket with k = 3 sent a message, all of which answer, and 300 calls of `check_oldest`",
+        "the table with k = 3 after nodes 1 to 9 and 4,200 more, all in one bucket and all answering, each sent \
+         a message, and `check_oldest` was called 300 times",
         known(&local),
         BTreeSet::from([1, 2, 3]),
-        "a node that answers keeps its place (1.4)",
+        "A node that answers must keep its place in the bucket, however many newcomers are waiting. (1.4)",
     );
     testbed::compare("kept places", 45, events, |events| {
         check_places(events, false)
@@ -219,7 +223,7 @@ fn a_node_that_does_not_answer_makes_room() {
         "the nodes that three calls of `check_oldest` pinged, in a bucket that had nodes 1, 2 and 3",
         pings,
         vec![1, 2, 3],
-        "only the oldest node of a bucket is pinged (1.4)",
+        "`check_oldest` must ping only the oldest node of a bucket. If that node answers, it becomes the newest. (1.4)",
     );
 }
 
@@ -234,7 +238,7 @@ fn the_oldest_node_is_pinged_only_if_a_newcomer_waits() {
         "the number of pings in `check_oldest`, while the only bucket has room",
         world.requests().len(),
         0,
-        "the oldest node is pinged only if a newcomer waits (1.4)",
+        "`check_oldest` must ping a bucket's oldest node only if a newcomer is waiting for a place in that bucket. (1.4)",
     );
     run(local.check_oldest());
     let count = world.requests().len();
@@ -242,6 +246,6 @@ fn the_oldest_node_is_pinged_only_if_a_newcomer_waits() {
         "the number of pings in `check_oldest`, after nine nodes of one bucket with k = 3 sent a message",
         count,
         1,
-        "newcomers wait, so the oldest node is pinged (1.4)",
+        "`check_oldest` must send one ping, to the oldest node, for each bucket in which newcomers are waiting. (1.4)",
     );
 }

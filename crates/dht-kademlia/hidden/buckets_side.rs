@@ -37,7 +37,7 @@ impl Side<Call> for Bucket {
                 view.holds(
                     format!("after `add`, the bucket with k = {} is not empty, and still has all its nodes", self.1),
                     all_stay,
-                    "a newcomer takes no place (1.4)",
+                    "`add` must never displace a node. A newcomer is appended if the bucket has room, and otherwise waits. (1.4)",
                 );
             }
             Call::ReplaceOldest => self.0.replace_oldest(),
@@ -46,18 +46,19 @@ impl Side<Call> for Bucket {
         view.text(
             format!("nodes() with k = {}", self.1),
             format!("[{}]", nodes.join(", ")),
-            "at most k, by their last message, the oldest first; `replace_oldest` takes the newest of the k newcomers that wait (1.4)",
+            "A bucket lists at most k nodes, ordered by their last message with the oldest first. \
+             `replace_oldest` replaces the oldest with the newest of up to k waiting newcomers. (1.4)",
         );
         view.equal(
             format!("is_full() with k = {}", self.1),
             self.0.is_full(),
-            "whether it has k nodes (1.4)",
+            "A bucket is full when it has k nodes. A k of 0 counts as 1. (1.4)",
         );
         let oldest = self.0.oldest().map(shown);
         view.equal(
             format!("oldest() with k = {}", self.1),
             oldest,
-            "the first node, if a newcomer waits (1.4)",
+            "`oldest` must return the bucket's oldest node if a newcomer is waiting, and `None` otherwise. (1.4)",
         );
     }
 }

@@ -81,7 +81,7 @@ fn wrong_data_is_not_stored_and_does_not_end_a_fetch() {
                 matches!(kept, Some(KademliaMessage::ValueFound { .. })),
             ),
             (None, false),
-            "it stores nothing whose hash is not the key (1.9)",
+            "A `Dht` must refuse a `Store` whose value does not hash to its key: it returns `None` and stores nothing. (1.9)",
         );
     }
 
@@ -107,7 +107,8 @@ fn wrong_data_is_not_stored_and_does_not_end_a_fetch() {
         action,
         run(dht.fetch(&key)),
         Ok(Vec::new()),
-        "other data counts as no answer, and the search continues (1.9)",
+        "`fetch` must treat data that does not hash to the key as no answer, even the node's own copy, and \
+         continue the search. (1.9)",
     );
     let requests = world.requests();
     let mut copies = requests[30..].iter().map(|copy| {
@@ -126,7 +127,7 @@ fn wrong_data_is_not_stored_and_does_not_end_a_fetch() {
             },
             true,
         )),
-        "a node that answered `ValueNotFound` gets a copy (1.8)",
+        "After a lookup finds a value, the nearest node that answered `ValueNotFound` must be sent a copy. (1.8)",
     );
 }
 
@@ -142,7 +143,7 @@ fn fetch_and_store_fail_when_no_node_answers() {
         ),
         "`fetch` and `store` while no known node answers",
         &results,
-        "`Network` (1.8)",
+        "a `Network` error from both, because the node knows other nodes and none of them answers (1.8)",
     );
 }
 
@@ -151,10 +152,11 @@ fn by_default_k_is_20_and_alpha_is_3() {
     let (mut dht, world) = dht_among(30, |_, request| Some(answer_with(request, Vec::new())));
     let found = run(dht.node().find_node(addr(1).id)).len();
     check_eq(
-        "`known_peers` of a `Dht` among 30 nodes, the nodes that it finds, and its most open requests",
+        "`known_peers` of a `Dht` among 30 nodes, the number of nodes that it finds, and the most requests that \
+         it has open at once",
         (dht.known_peers(), found, world.most_open()),
         (30, 20, 3),
-        "k = 20, α = 3 (1.2)",
+        "A `Dht` must use k = 20 and α = 3, so a lookup returns 20 nodes and has 3 requests open at a time. (1.2)",
     );
     let mut node = KademliaNode::new(addr(0).id);
     (128..160).for_each(|id| _ = node.handle_message(addr(id), KademliaMessage::Ping));
@@ -162,7 +164,7 @@ fn by_default_k_is_20_and_alpha_is_3() {
         "the nodes that `KademliaNode::new` keeps of 32 in one bucket",
         node.routing_table().all_nodes().len(),
         20,
-        "k = 20 (1.2)",
+        "`KademliaNode::new` must use k = 20, so a bucket holds 20 nodes. (1.2)",
     );
 }
 
@@ -210,7 +212,7 @@ fn forgeries() -> Vec<(String, Key, Vec<u8>)> {
 
 #[test]
 fn fetch_returns_no_other_data() {
-    let expected = "an error: `fetch` returns only data whose hash is the key (1.9)";
+    let expected = "an error, because `fetch` may return only data whose hash is the key (1.9)";
     for (what, key, value) in forgeries() {
         let answer = KademliaMessage::ValueFound {
             value: value.clone(),
@@ -246,7 +248,7 @@ fn fetch_returns_no_other_data() {
         &testbed::in_setup("`fetch` while the only other node has the data"),
         run(dht.fetch(&key)),
         Ok(b"a page".to_vec()),
-        "its hash is the key (1.9)",
+        "`fetch` must return the data if a node that it asks has data whose hash is the key. (1.9)",
     );
     let (mut alone, _) = dht_among(0, |_, _| None);
     _ = (
@@ -299,22 +301,22 @@ fn an_address_is_checked() {
                     is_valid,
                     &format!("`Dht::new({address:?})`"),
                     &format_args!("Ok"),
-                    "`Network`: this is no IP address with a TCP port (1.9)",
+                    "a `Network` error, because this is not an IP address with a TCP port (1.9)",
                 );
                 let local = &dht.local_addr().addresses;
                 check(
                     local.iter().any(|local| local == address),
                     &format!("the addresses of `local_addr()` after `Dht::new({address:?})`"),
                     local,
-                    "the address at which it listens (1.2)",
+                    "a list that includes the address that was passed to `new` (1.2)",
                 );
             }
             Err(error) => {
                 let is_right = !is_valid && matches!(error, DhtError::Network(_));
                 let expected = if is_valid {
-                    "`Ok`: it is an address (1.9)"
+                    "`Ok`, because this is an IP address with a TCP port (1.9)"
                 } else {
-                    "`Network` (1.9)"
+                    "a `Network` error (1.9)"
                 };
                 check(
                     is_right,
@@ -329,20 +331,22 @@ fn an_address_is_checked() {
 
 #[test]
 fn a_node_alone_keeps_its_data() {
-    let mut dht = run(Dht::new("/ip4/127.0.0.1/tcp/4001")).expect("the address is valid");
-    let twin = run(Dht::new("/ip4/127.0.0.1/tcp/4001")).expect("the address is valid");
+    let mut dht =
+        run(Dht::new("/ip4/127.0.0.1/tcp/4001")).expect("`Dht::new` should accept a valid address");
+    let twin =
+        run(Dht::new("/ip4/127.0.0.1/tcp/4001")).expect("`Dht::new` should accept a valid address");
     let id = dht.local_addr().id;
     check(
         id != twin.local_addr().id,
-        "the id of two nodes from `Dht::new`",
+        "the id that two nodes from `Dht::new` both got",
         &id,
-        "a random one for each (1.2)",
+        "a different random id for each node (1.2)",
     );
     check_eq(
         "`bucket_index` of the id of `local_addr()`",
         dht.node().routing_table().bucket_index(&id),
         256,
-        "it is the local id (1.3)",
+        "The routing table must be built around the id in `local_addr()`, and the `bucket_index` of the local id is 256. (1.3)",
     );
     for data in [Vec::new(), vec![7; 70_000]] {
         let fetched = run(dht.store(&data)).and_then(|key| run(dht.fetch(&key)));
@@ -350,7 +354,7 @@ fn a_node_alone_keeps_its_data() {
             "the length of what `fetch` returns after `store`",
             fetched.map(|data| data.len()),
             Ok(data.len()),
-            "data has any length (1.9)",
+            "`fetch` must return the data that was stored, whether it is empty or very long. (1.9)",
         );
     }
     let key = Key::from_bytes(b"a page");
@@ -359,28 +363,28 @@ fn a_node_alone_keeps_its_data() {
         "`known_peers` of a new node",
         peers,
         0,
-        "the nodes in the table (1.9)",
+        "`known_peers` must return the number of nodes in the routing table. (1.9)",
     );
     let missing = run(dht.fetch(&key));
     check_eq(
         "`fetch` before `store`, at a node that knows no other",
         missing,
         Err(DhtError::NotFound),
-        "no node has it (1.9)",
+        "`fetch` must fail with `NotFound` if no node has the data. (1.9)",
     );
     let stored = run(dht.store(b"a page"));
     check_eq(
         "`store` at a node that knows no other",
         stored,
         Ok(key),
-        "such a node stores the data itself, under its hash (1.8, 1.9)",
+        "A node that knows no other nodes must store the data itself, and return the data's hash as its key. (1.8, 1.9)",
     );
     let fetched = run(dht.fetch(&key));
     check_eq(
         "`fetch` after `store`, at a node that knows no other",
         fetched,
         Ok(b"a page".to_vec()),
-        "such a node stores values itself (1.8)",
+        "A node that knows no other nodes must store a value itself, so that it can find the value again. (1.8)",
     );
     dht.handle_message(addr(2), KademliaMessage::Ping);
     let peers = dht.known_peers();
@@ -388,6 +392,6 @@ fn a_node_alone_keeps_its_data() {
         "`known_peers` after a `Ping`",
         peers,
         1,
-        "the nodes in the table (1.9)",
+        "`known_peers` must return the number of nodes in the routing table. (1.9)",
     );
 }

@@ -112,7 +112,11 @@ impl Side<Call> for Network {
         match call {
             Call::Store(data) => {
                 let key = run(self.writer.store(&[*data]));
-                view.equal("store()", key, "the hash of the data (1.9)");
+                view.equal(
+                    "store()",
+                    key,
+                    "`store` must return the key of the data, which is its SHA-256 hash. (1.9)",
+                );
             }
             Call::Fetch { data, liars } => {
                 let key = Key::from_bytes(&[*data]);
@@ -121,7 +125,8 @@ impl Side<Call> for Network {
                 nearest.truncate(if *liars { 3 } else { 0 });
                 lock(&self.others).liars = nearest;
                 let fetched = run(self.reader.fetch(&key));
-                let rule = "the data if it was stored, also if three of ten nodes lie; else `NotFound` (1.9)";
+                let rule = "`fetch` must return the data if it was stored, even if three of ten nodes lie. If it was \
+                     never stored, `fetch` must fail with `NotFound`. (1.9)";
                 view.equal("fetch()", fetched, rule);
             }
             Call::StoreMessage { data, value } => {
@@ -133,13 +138,14 @@ impl Side<Call> for Network {
                 view.equal(
                     "the answer to `Store`",
                     answer,
-                    "`StoreAck` if the value has this key, else `None` (1.9)",
+                    "A `Dht` must answer a `Store` with `StoreAck` if the value hashes to the key, and with \
+                     `None` otherwise. (1.9)",
                 );
                 let kept = run(self.writer.fetch(&key));
                 view.equal(
                     "fetch() at the node that was asked to store",
                     kept,
-                    "a `Store` is kept only if its value has this key (1.9)",
+                    "A `Dht` must keep the value of a `Store` if it hashes to the key, and must not keep it otherwise. (1.9)",
                 );
             }
         }

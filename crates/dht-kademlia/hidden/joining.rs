@@ -97,7 +97,7 @@ fn nodes_that_join_one_by_one_find_each_other() {
                 "`bootstrap` with a node that is up",
                 joined,
                 Ok(()),
-                "the node joins (1.7)",
+                "`bootstrap` must succeed if the given node answers. (1.7)",
             );
             let known = node.routing_table().all_nodes();
             let known: Vec<NodeId> = known.iter().map(|node| node.id).collect();
@@ -111,8 +111,8 @@ fn nodes_that_join_one_by_one_find_each_other() {
                     ),
                     &format_args!("[{}]", ids_text(&known)),
                     &format!(
-                        "a node in bucket {shared}, such as {}: `bootstrap` looks up its own id and one id of each farther \
-                         bucket, and adds the nodes that answer (1.7)",
+                        "a node in bucket {shared}, such as {}, because `bootstrap` must look up its own id and \
+                         one id in each farther bucket, and add the nodes that answer (1.7)",
                         ids_text(&[other])
                     ),
                 );
@@ -141,7 +141,8 @@ fn nodes_that_join_one_by_one_find_each_other() {
             ),
             ids_text(&found),
             ids_text(&expected),
-            "the k nearest other nodes (1.6); the neighbours of a node learn of it when it joins (1.7)",
+            "`find_node` must return the k nearest other nodes. A joining node must look up its own id, so that \
+             its neighbours learn of it. (1.6, 1.7)",
         );
         cluster.insert(*id, node);
     }
@@ -170,7 +171,7 @@ fn check_join_among_near_nodes() {
         action,
         run(node.bootstrap(member(185))),
         Ok(()),
-        "the given node answers (1.7)",
+        "`bootstrap` must succeed if the given node answers, even if other requests get no answer. (1.7)",
     );
     let (mut answered, mut missing) = (BTreeSet::new(), BTreeSet::from_iter((0..198).chain([256])));
     for request in world.requests() {
@@ -183,14 +184,15 @@ fn check_join_among_near_nodes() {
         &format!("{action}; the first bucket without a lookup"),
         missing.first(),
         None,
-        "it looks up its own id, and one of each bucket that is farther than the nearest node that answered (1.7)",
+        "`bootstrap` must look up the node's own id, and then one id in each bucket that is farther away than \
+         the nearest node that answered. (1.7)",
     );
     let known = node.routing_table().all_nodes();
     check_eq(
-        &format!("{action}; the known nodes, each by its bits that are 1"),
+        &format!("{action}; the nodes in the table, each shown as the positions of its 1 bits"),
         BTreeSet::from_iter(known.iter().map(|node| bits(&node.id.0))),
         answered,
-        "each node that answers is added, and none that is only named (1.5, 1.7)",
+        "`bootstrap` must add every node that answers to the table, but no node that was only named in an answer. (1.5, 1.7)",
     );
 }
 
@@ -218,14 +220,15 @@ fn a_node_cannot_join_without_an_answer() {
                 &action,
                 run(node.bootstrap(addr(NodeId([contact; 32])))),
                 Err(DhtError::BootstrapFailed),
-                "the given node must be another one, and answer (1.7)",
+                "`bootstrap` must fail with `BootstrapFailed` if the given node is the local node itself, or \
+                 does not give a proper answer. (1.7)",
             );
             if contact != 3 {
                 check_eq(
                     &format!("the number of known nodes after {action}"),
                     node.routing_table().all_nodes().len(),
                     others,
-                    "only nodes that answer are added (1.7)",
+                    "`bootstrap` must add only other nodes that answered to the table. (1.7)",
                 );
             }
         }

@@ -92,8 +92,8 @@ impl Trace {
         let is_missing = |id: &&u8| !self.answered.contains(id);
         let missing = nearest.iter().find(is_missing)?;
         Some(format!(
-            "ended without an answer of node {missing}, expected answers of the nearest known nodes {nearest:?}: \
-             a lookup ends when the k nearest nodes have answered (1.6)"
+            "ended without an answer from node {missing}, one of the nearest known nodes {nearest:?}. A lookup \
+             may end only when the k nearest nodes that it knows have answered. (1.6)"
         ))
     }
 }
@@ -257,7 +257,8 @@ fn a_lookup_ends_when_the_nearest_nodes_have_answered() {
         world.requests().iter().any(|request| request.to == id(0)),
         "the number of requests of `find_node` in a chain of 301 nodes, each of which names the next and a silent one",
         &world.requests().len(),
-        "a request to the last node: a lookup ends only when the k nearest have answered (1.6)",
+        "enough requests to reach the last node, because a lookup may end only when the k nearest nodes that it \
+         knows have answered (1.6)",
     );
 
     let world =
@@ -272,10 +273,12 @@ fn a_lookup_ends_when_the_nearest_nodes_have_answered() {
             .any(|request| request.to == id(*number) && request.outcome.is_some())
     };
     check_eq(
-        "`find_node` with k = 70, while the nearest 99 nodes of the table are silent: the answers of the next 70",
+        "`find_node` with k = 70, while the nearest 99 nodes in the table are silent: how many of the next 70 \
+         were asked and answered",
         (100..170).filter(has_answered).count(),
         70,
-        "the next node takes the place of one that does not answer (1.6)",
+        "When a node does not answer, the lookup must drop it and let the next nearest node take its place among \
+         the k nearest. (1.6)",
     );
 }
 
@@ -289,26 +292,29 @@ fn each_lookup_follows_the_rules() {
             unanswered
         } else if let Some(node) = trace.too_far {
             Some(format!(
-                "asked node {node} when it knew k nearer ones, expected only requests to the k nearest at that moment (1.6)"
+                "asked node {node} although it knew k nearer nodes. A lookup may ask only nodes that are among \
+                 the k nearest at that moment. (1.6)"
             ))
         } else if let Some(found) = trace.found.as_ref().filter(|found| **found != expected) {
             Some(format!(
-                "returned {found:?}, expected {expected:?}: the k nearest nodes that answered, the nearest first (1.6)"
+                "returned {found:?}, expected {expected:?}. A lookup must return the k nearest nodes that \
+                 answered, nearest first. (1.6)"
             ))
         } else if distinct.contains(&LOCAL) {
             Some(format!(
-                "asked {:?}, expected other nodes only (1.6)",
+                "asked the nodes {:?}. A lookup must never ask the local node itself. (1.6)",
                 trace.asked
             ))
         } else if distinct.len() < trace.asked.len() {
             Some(format!(
-                "asked {:?}, expected each node once (1.6)",
+                "asked the nodes {:?}. A lookup must ask each node at most once. (1.6)",
                 trace.asked
             ))
         } else if trace.most_open > alpha {
             let open = trace.most_open;
             Some(format!(
-                "had {open} open requests, expected at most {alpha}: α is their limit (1.6)"
+                "had {open} requests open at once, expected at most {alpha}. A lookup must never have more than \
+                 α requests open. (1.6)"
             ))
         } else {
             None
@@ -392,7 +398,8 @@ fn a_thousand_nodes_are_searched_in_few_steps() {
                 "the addresses of a node that `find_node` asks or returns",
                 addresses,
                 addr(id(0)).addresses,
-                "a `NodeAddr` says where the node can be reached (1.2)",
+                "A lookup must keep each node's addresses together with its id, and use them in its requests and \
+                 in its result. (1.2)",
             );
         }
         let found: Vec<u64> = found.into_iter().map(|node| narrow(node.id)).collect();
@@ -400,16 +407,18 @@ fn a_thousand_nodes_are_searched_in_few_steps() {
         let pairs = found.iter().zip(&expected);
         let right = pairs.take_while(|(one, other)| one == other).count();
         check_eq(
-            "`find_node` in a network of 1,000 nodes, the number of nodes returned and of those before the first wrong one",
+            "`find_node` in a network of 1,000 nodes: the number of nodes returned, and how many of them come \
+             before the first wrong one",
             (found.len(), right),
             (K, K),
-            "the 20 nearest of all nodes, the nearest first (1.6)",
+            "`find_node` must return the k = 20 nodes of the network that are nearest to the target, nearest first. (1.6)",
         );
         rounds += time.as_millis() / ROUND_TRIP.as_millis();
         requests += world.requests().len();
     }
     let rounds = rounds as f64 / LOOKUPS as f64;
-    let expected = "at most 10: a search among 1,000 nodes takes about eight (1.1), since α requests are open together (1.6)";
+    let expected = "at most 10, because a lookup that keeps α requests open at once takes about eight round trips among \
+         1,000 nodes (1.1, 1.6)";
     check(
         rounds <= 10.0,
         "the mean duration of `find_node` among 1,000 nodes with k = 20 and α = 3, in round trips",
@@ -417,7 +426,7 @@ fn a_thousand_nodes_are_searched_in_few_steps() {
         expected,
     );
     let requests = requests as f64 / LOOKUPS as f64;
-    let expected = "at most 32: only nodes that may be among the 20 nearest are asked (1.6)";
+    let expected = "at most 32, because a lookup may ask only nodes that are among the 20 nearest that it knows (1.6)";
     check(
         requests <= 32.0,
         "the mean number of requests of `find_node` among 1,000 nodes with k = 20 and α = 3",
@@ -460,7 +469,7 @@ fn a_node_that_names_thousands_does_not_stop_a_lookup() {
         "`find_node` with k = 3, while one of three nodes names 2,000 that do not exist",
         found,
         vec![1, 2, 3],
-        "nodes that do not answer are left out (1.6)",
+        "A lookup must leave out the nodes that do not answer, and return the k nearest that did. (1.6)",
     );
     _ = run(node_that_knows(&world, &[1, 2]).get(&Key([0; 32])));
     let asked = world
@@ -468,10 +477,10 @@ fn a_node_that_names_thousands_does_not_stop_a_lookup() {
         .into_iter()
         .map(|request| narrow(request.to));
     check_eq(
-        "the requests of `find_node` and `get` with k = 3 to nodes that an answer names after its first three",
+        "the number of requests that `find_node` and `get` with k = 3 send to nodes that an answer lists after its first three",
         asked.filter(|number| *number < 1_998).count(),
         0,
-        "only the first k nodes of an answer count (1.6)",
+        "A lookup must use only the first k nodes of an answer, and ignore the rest. (1.6)",
     );
 }
 
@@ -490,9 +499,9 @@ fn only_the_right_kind_of_answer_counts() {
         "`find_node`, while node 1 answers with `Pong`, node 2 with `ValueNotFound`, and node 3 with `NodesFound`",
         found,
         vec![3],
-        "another kind of answer counts as none (1.5)",
+        "An answer of the wrong kind for its request must be treated as no answer. (1.5)",
     );
-    let rule = "another kind of answer counts as none (1.5)";
+    let rule = "An answer of the wrong kind for its request must be treated as no answer. (1.5)";
     check_eq(
         "`find_node`, while node 0 answers with `ValueFound`, and node 3 with `NodesFound`",
         found_from(&world, &[0, 3]),
@@ -504,6 +513,6 @@ fn only_the_right_kind_of_answer_counts() {
         value.is_err(),
         "`get`, while the only nodes answer with `Pong` and `NodesFound`",
         &value,
-        &format!("`Network`: {rule}"),
+        &format!("a `Network` error. {rule}"),
     );
 }

@@ -25,7 +25,7 @@ pub(crate) fn id_text(bits: &[usize]) -> String {
 }
 
 /// What a message says of the ids that it shows.
-pub(crate) const NOTATION: &str = "id{0, 8} has the bits 0 and 8 set";
+pub(crate) const NOTATION: &str = "an id is shown by its 1 bits, so id{0, 8} has bits 0 and 8 set";
 
 pub(crate) fn ids_text(ids: impl IntoIterator<Item = Bits>) -> String {
     let ids: Vec<String> = ids.into_iter().map(|bits| id_text(&bits)).collect();

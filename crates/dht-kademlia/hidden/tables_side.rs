@@ -26,18 +26,18 @@ impl Side<Call> for Table {
                 view.text(
                     format!("xor_distance() ({NOTATION})"),
                     id_text(&distance),
-                    "bitwise exclusive or (1.3)",
+                    "The distance between two ids is their bitwise exclusive or. (1.3)",
                 );
                 let shared = one.common_prefix_length(&other);
                 view.equal(
                     format!("common_prefix_length() ({NOTATION})"),
                     shared,
-                    "the leading bits that are equal (1.3)",
+                    "`common_prefix_length` must return the number of leading bits that are the same in both ids. (1.3)",
                 );
                 view.equal(
                     format!("cmp() ({NOTATION})"),
                     one.cmp(&other),
-                    "an id is a number, whose first byte is the most significant (1.2)",
+                    "Ids must compare as numbers whose first byte is the most significant. (1.2)",
                 );
             }
             Call::BitAt(id, position) => {
@@ -45,12 +45,17 @@ impl Side<Call> for Table {
                 view.equal(
                     format!("bit_at() ({NOTATION})"),
                     bit,
-                    "position 0 is the most significant bit, and from 256 on it is false (1.2, 1.12)",
+                    "`bit_at` counts from the most significant bit, which is at position 0. From position 256 \
+                     on, it returns `false`. (1.2, 1.12)",
                 );
             }
             Call::PublicKey(key) => {
                 let id = NodeId::from_public_key(key);
-                view.equal("from_public_key()", id, "the SHA-256 hash of the key (1.2)");
+                view.equal(
+                    "from_public_key()",
+                    id,
+                    "`from_public_key` must return the SHA-256 hash of the public key. (1.2)",
+                );
             }
             Call::Add(id) => {
                 let id = NodeId(bytes(id));
@@ -61,7 +66,8 @@ impl Side<Call> for Table {
                         id_text(&LOCAL)
                     ),
                     index,
-                    "the leading bits shared with the local id (1.3)",
+                    "The bucket index of an id is the number of leading bits that it shares with the local id, \
+                     which is 256 for the local id itself. (1.3)",
                 );
                 self.0.add(NodeAddr {
                     id,
@@ -80,7 +86,7 @@ impl Side<Call> for Table {
                         id_text(&LOCAL)
                     ),
                     ids_text(all),
-                    "each node once, without the local one (1.3)",
+                    "`all_nodes` must list each node in the table once. The local node is never added to the table. (1.3)",
                 );
             }
             Call::Closest { to, count } => {
@@ -88,7 +94,8 @@ impl Side<Call> for Table {
                 view.text(
                     format!("closest() in the table of {} ({NOTATION})", id_text(&LOCAL)),
                     ids_text(closest.iter().map(|node| bits(&node.id.0))),
-                    "the nearest of all known nodes, the nearest first (1.3)",
+                    "`closest` must return up to `count` nodes from all buckets that are nearest to the target \
+                     by XOR distance, nearest first. (1.3)",
                 );
             }
         }

@@ -193,7 +193,12 @@ impl Network {
     fn put(&mut self, key: u8) -> BTreeSet<u8> {
         let result = run(self.node.put(Key(bytes(key)), value_of(key)));
         let action = testbed::no_progress(format!("`put` of key {key}, while most nodes answer"));
-        check_eq(&action, result, Ok(()), "the value is stored (1.8)");
+        check_eq(
+            &action,
+            result,
+            Ok(()),
+            "`put` must store the value and return `Ok` when enough nodes answer. (1.8)",
+        );
         self.stored(key)
     }
 
@@ -212,8 +217,8 @@ impl Network {
             return Ok(());
         }
         Err(format!(
-            "the value of key {key} was at the nodes {before:?} and is now at {stored:?}, expected it to be stored at \
-             {owners:?}: {rule}"
+            "the value of key {key} was at the nodes {before:?} and is now at {stored:?}, expected it to be \
+             stored at {owners:?}. {rule}"
         ))
     }
 
@@ -227,15 +232,17 @@ impl Network {
         let expected = Ok((!before.is_empty()).then(|| value_of(key)));
         if found != expected && (must_be_found || found != Ok(None)) {
             return Err(format!(
-                "`get` returned {found:?}, expected {expected:?}, since the value is at the nodes {before:?}: it returns \
-                 the value of the node itself or of one of the k nearest, and `None` if no node has one (1.8)"
+                "`get` returned {found:?}, expected {expected:?}, since the value is at the nodes {before:?}. \
+                 `get` must return the value if the node itself or one of the k nearest nodes has it, and `None` \
+                 if no node has it. (1.8)"
             ));
         }
         let mut has_value = before.contains(&LOCAL);
         for request in self.world.requests() {
             if has_value && matches!(request.message, KademliaMessage::FindValue { .. }) {
                 return Err(format!(
-                    "`get` asked node {} when it had the value, expected it to end with the first value (1.8)",
+                    "`get` asked node {} although it already had the value. The lookup must end with the first \
+                     value that it finds. (1.8)",
                     request.to.0[0]
                 ));
             }
@@ -258,8 +265,9 @@ impl Network {
         copies.retain(|id| *id != LOCAL);
         if copies != expected {
             return Err(format!(
-                "`get` returned {found:?} and stored a copy at the nodes {copies:?}, expected at {expected:?}: of the nodes \
-                 that answered `ValueNotFound`, {lacked_it:?}, the nearest gets a copy of a value that was found (1.8)"
+                "`get` returned {found:?} and stored a copy at the nodes {copies:?}, expected {expected:?}. If \
+                 `get` finds a value, it must send a copy to the nearest node that answered `ValueNotFound`, and \
+                 these nodes did: {lacked_it:?}. (1.8)"
             ));
         }
         Ok(())
@@ -267,10 +275,11 @@ impl Network {
 
     fn check_republish(&mut self) -> Result<(), String> {
         let before = KEYS.map(|key| (key, self.stored(key)));
-        let rule = "`republish` does what `put` does for each value that the node has (1.8)";
+        let rule =
+            "`republish` must store each of the node's values again, just as `put` would. (1.8)";
         if let Err(error) = run(self.node.republish()) {
             return Err(format!(
-                "`republish` returned {error:?}, expected `Ok`: {rule}"
+                "`republish` returned {error:?}, expected `Ok`. {rule}"
             ));
         }
         let mut held = before.iter().filter(|(_, nodes)| nodes.contains(&LOCAL));
@@ -282,7 +291,8 @@ impl Network {
             Call::Put(key) => {
                 let before = self.stored(*key);
                 self.put(*key);
-                let rule = "`put` stores it at the k nearest of the nodes that answer and the local node (1.8)";
+                let rule = "`put` must store the value at the k nodes nearest to the key, chosen from the nodes that \
+                     answer and the local node itself. (1.8)";
                 return self.check_owners(*key, &before, rule);
             }
             Call::Get(key) => return self.check_get(*key),
@@ -348,7 +358,7 @@ fn get_ends_with_the_first_value() {
         "`get` while one node is silent, one has no value, and one has it",
         value,
         Ok(Some(vec![7])),
-        "the lookup ends with the first value (1.8)",
+        "`get` must return the first value that its lookup finds, without waiting for other nodes. (1.8)",
     );
     let request_to = |id| {
         world
@@ -365,7 +375,7 @@ fn get_ends_with_the_first_value() {
             "whether `get`, when it had the value, still waited for an earlier request to a silent node",
             returned >= silent.ends,
             false,
-            "the lookup ends with the first value (1.8)",
+            "`get` must return the first value that its lookup finds, without waiting for other nodes. (1.8)",
         );
     }
 }
@@ -383,10 +393,10 @@ fn republish_stores_each_of_many_values_again() {
             _ => None,
         });
     check_eq(
-        "the keys that the only other node gets by `republish` of 1,100 values",
+        "the number of keys that the only other node receives when `republish` is called with 1,100 values",
         BTreeSet::from_iter(stored).len(),
         1_100,
-        "it does what `put` does for each value (1.8)",
+        "`republish` must store each of the node's values again, just as `put` would. (1.8)",
     );
 }
 
@@ -394,7 +404,7 @@ fn republish_stores_each_of_many_values_again() {
 #[track_caller]
 fn check_survival(network: &mut Network, key: u8, failures: usize, history: &str) {
     let stored = network.stored(key);
-    let rule = "a value is found after any k - 1 nodes have failed (1.8)";
+    let rule = "A stored value must still be found after any k - 1 nodes have failed. (1.8)";
     let action = format!(
         "node {LOCAL} with k = {K} (ids and keys by their first byte): {history}, for key {key} and the value {:?}",
         value_of(key)
@@ -403,7 +413,7 @@ fn check_survival(network: &mut Network, key: u8, failures: usize, history: &str
         stored.len() > failures,
         &format!("{action}; the nodes that have it"),
         &stored,
-        &format!("more than {failures}: {rule}"),
+        &format!("more than {failures} nodes. {rule}"),
     );
     // No node takes a copy, so that each round begins alike.
     lock(&network.others).full = MEMBERS.to_vec();
@@ -442,7 +452,7 @@ fn a_value_survives_the_failure_of_all_its_nodes_but_one() {
             ),
             &stored,
             &format!(
-                "one of {:?} too, where other nodes search if {failed:?} fail (1.8)",
+                "a set that includes one of {:?}, because other nodes will search there if {failed:?} fail (1.8)",
                 &left[..K]
             ),
         );
@@ -520,7 +530,7 @@ fn a_value_survives_the_failure_of_all_its_nodes_but_one() {
                 "the copies after `put` of 70,000 bytes under key {key} at node 0, with k = {k} and the other nodes 1 to {others}"
             ),
             &copies,
-            "k: a value is found after any k - 1 nodes have failed (1.8)",
+            "at least k, because a value must still be found after any k - 1 nodes have failed (1.8)",
         );
     }
 
@@ -533,7 +543,7 @@ fn a_value_survives_the_failure_of_all_its_nodes_but_one() {
         "the values that `FindValue` finds after a `Store` of 4,200, of which one is empty and one has 2 MB",
         kept.count(),
         MANY,
-        "copies never expire, and each may be the last one (1.8)",
+        "A node must keep every value that it was asked to store. Copies never expire, and any copy may be the last one. (1.8)",
     );
 
     check_no_confirmed_value_is_lost();
@@ -548,16 +558,16 @@ fn check_no_confirmed_value_is_lost() {
         result.is_err(),
         "`put` while none of nine known nodes answers",
         &result,
-        "an error: no other node has the value, so it would not survive a single failure (1.8)",
+        "an error, because no other node has the value, so it would not survive a single failure (1.8)",
     );
 
     let (mut alone, _) = node_among(0, K);
     let result = run(alone.put(key, vec![1]));
     check_eq(
-        "whether a node that knows no other returns `Ok` from `put`, and does not have the value",
+        "whether a node that knows no other nodes returns `Ok` from `put` without having stored the value",
         result.is_ok() && !has_value(&mut alone, key, vec![1]),
         false,
-        "such a node stores values itself (1.8)",
+        "A node that knows no other nodes must store a value itself, so that it can find the value again. (1.8)",
     );
 
     let mut dht = Dht::with_transport(addr(LOCAL), Arc::new(World::new(|_, _| None)));
@@ -568,7 +578,8 @@ fn check_no_confirmed_value_is_lost() {
         "whether a `Dht` still has the data of a `Store`, after a `Store` of other data under the same key",
         has_value(dht.node(), key, b"a page".to_vec()),
         true,
-        "otherwise a single node that lies can destroy all k copies (1.8, 1.9)",
+        "A `Dht` must ignore a `Store` whose value does not hash to its key. Otherwise a single lying node could \
+         overwrite all k copies. (1.8, 1.9)",
     );
 }
 
@@ -620,10 +631,11 @@ fn a_node_without_a_connection_reports_it() {
             Err(error) => format!("Err({error:?})"),
         };
         let is_right = matches!(result, Err(DhtError::Network(_)));
-        let expected = "`Network`: the node knows others, but none answers (1.8)";
+        let expected =
+            "a `Network` error, because the node knows other nodes and none of them answers (1.8)";
         check(
             is_right,
-            &format!("`{call}` without an answer"),
+            &format!("`{call}` while no node answers"),
             &format_args!("{shown}"),
             expected,
         );
@@ -632,15 +644,15 @@ fn a_node_without_a_connection_reports_it() {
     let result = run(network.node.republish());
     check(
         result.is_err(),
-        "`republish` of a value without an answer",
+        "`republish` of a value while no node answers",
         &result,
-        "`Network`: it does what `put` does (1.8)",
+        "a `Network` error, as `put` would return (1.8)",
     );
     check_eq(
         "`get` of a value that the node has, while no other answers",
         run(network.node.get(&entry(0).0)),
         Ok(Some(Vec::new())),
-        "it returns the value that the node has itself (1.8)",
+        "If the node has the value itself, `get` must return it without needing any other node. (1.8)",
     );
 
     let mut alone = KademliaNode::new(NodeId([0; 32]));
@@ -649,21 +661,21 @@ fn a_node_without_a_connection_reports_it() {
         "`get` of a node that knows no other",
         missing,
         Ok(None),
-        "no node has a value (1.8)",
+        "`get` must return `Ok(None)` if the node has no value for the key and knows no other node to ask. (1.8)",
     );
     let stored = run(alone.put(key, vec![1]));
     check_eq(
         "`put` of a node that knows no other",
         stored,
         Ok(()),
-        "such a node stores values itself (1.8)",
+        "A node that knows no other nodes must store a value itself, so that it can find the value again. (1.8)",
     );
     let found = run(alone.get(&key));
     check_eq(
         "`get` after `put`, at a node that knows no other",
         found,
         Ok(Some(vec![1])),
-        "such a node stores values itself (1.8)",
+        "A node that knows no other nodes must store a value itself, so that it can find the value again. (1.8)",
     );
 }
 
@@ -683,7 +695,8 @@ fn a_new_value_replaces_the_old_one() {
             ),
             found,
             Ok(Some(new)),
-            "`put` replaces or drops an earlier value of the node (1.8)",
+            "`put` must replace or drop any earlier value that the local node has for the key, so that `get` \
+             does not return the old value. (1.8)",
         );
     }
 }

@@ -109,7 +109,7 @@ fn test_kademlia_messages() {
         assert_eq!(
             node.handle_message(addr(id(1)), message.clone()),
             expected,
-            "the answer to {message:?} of a node that knows only the asker"
+            "a node that knows only the sender should give this answer (right) to {message:?}"
         );
     }
 }
