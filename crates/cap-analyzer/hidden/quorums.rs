@@ -66,7 +66,8 @@ fn quorums_agree_with_the_reference() {
                     found.equal("the result", result, rule);
                 }
                 Call::Strong(n) => {
-                    let rule = "`strong(n)` must return the smallest read and write quorums that are equal in size and overlap. (1.3)";
+                    let rule = "`strong(n)` must return the smallest read and write quorums that are equal in \
+                        size and overlap. (1.3)";
                     right.equal("the result", reference::QuorumConfig::strong(n), rule);
                     found.equal("the result", QuorumConfig::strong(n), rule);
                 }

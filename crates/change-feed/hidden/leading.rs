@@ -400,7 +400,8 @@ impl<N: Replica> Side<Call> for Leading<N> {
                     match self.is_restarted {
                         true => view.open(name),
                         false => {
-                            view.text(name, metrics.text(name), "At the leader, `changes_pending` equals `outbox_drift`, and `active_followers` \
+                            view.text(name, metrics.text(name), "At the leader, `changes_pending` equals \
+                                `outbox_drift`, and `active_followers` \
                                  counts the followers that sent a request within the last 10 s. (1.8)")
                         }
                     }

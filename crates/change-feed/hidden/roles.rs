@@ -419,7 +419,7 @@ impl Debug for Event {
                 " while it is cut off",
             ),
             Self::Lead { node, late } => (
-                format!("another node takes over as leader ({node} after the current one)"),
+                format!("node (old leader + {node}) % 3 takes over as leader"),
                 *late,
                 ", and the old one stays down",
             ),

@@ -179,7 +179,8 @@ impl Side<Call> for Ring {
                 self.members.remove(id);
                 if self.shown.contains(&Shown::Forecast) {
                     let moving = self.ring.simulate_remove(id, &self.keys);
-                    let rule = "A simulation must return the fraction of the keys, from 0.0 to 1.0, whose primary would change. (1.13)";
+                    let rule = "A simulation must return the fraction of the keys, from 0.0 to 1.0, whose \
+                        primary would change. (1.13)";
                     view.near(
                         "simulate_remove() of this node, before it was removed,",
                         moving,
@@ -188,7 +189,8 @@ impl Side<Call> for Ring {
                     );
                 }
                 let moved = self.ring.remove_node(id);
-                let rule = "`remove_node` must return the positions that the node had, or an empty set if no member has that id. (1.10)";
+                let rule = "`remove_node` must return the positions that the node had, or an empty set if no \
+                    member has that id. (1.10)";
                 self.show_moved("remove_node()", id, moved, rule, view);
             }
             Call::Sample { count } => self.keys = keys(*count),

@@ -25,7 +25,8 @@ fn nothing() -> String {
 }
 
 impl Subject for GCounter {
-    const RULE: &'static str = "A counter must count every increment that it has seen exactly once, unless a removal from a map has \
+    const RULE: &'static str = "A counter must count every increment that it has seen exactly once, unless a \
+        removal from a map has \
          seen that increment. (1.4, 1.7)";
     const CHANGES: &'static [fn(u8) -> Change] = &[Change::Add];
 
@@ -56,7 +57,8 @@ impl Subject for GCounter {
 }
 
 impl Subject for GSet<u8> {
-    const RULE: &'static str = "A `GSet` must contain every element that it added itself or got through a merge, once each. (1.4)";
+    const RULE: &'static str = "A `GSet` must contain every element that it added itself or got through a \
+        merge, once each. (1.4)";
     const CHANGES: &'static [fn(u8) -> Change] = &[Change::Add];
 
     fn describe(change: Change) -> String {
@@ -119,7 +121,8 @@ impl Subject for MVReg<u8> {
 }
 
 impl Subject for Orswot<u8> {
-    const RULE: &'static str = "A set contains an element as long as it has an addition of that element that no removal has seen. (1.6)";
+    const RULE: &'static str = "A set contains an element as long as it has an addition of that element that no \
+        removal has seen. (1.6)";
     const CHANGES: &'static [fn(u8) -> Change] = &[Change::Add, Change::Add, Change::Remove];
 
     fn describe(change: Change) -> String {
@@ -161,7 +164,8 @@ fn history(number: u8) -> [Change; 4] {
 }
 
 impl<V: Causal + Subject> Subject for CrdtMap<u8, V> {
-    const RULE: &'static str = "A change to a value stays in the map until a `remove` or `insert` of that key has seen it. `get` and \
+    const RULE: &'static str = "A change to a value stays in the map until a `remove` or `insert` of that key \
+        has seen it. `get` and \
          `keys` skip keys whose value is empty. (1.7)";
     const CHANGES: &'static [fn(u8) -> Change] = &[
         Change::Add,
@@ -303,7 +307,8 @@ impl<V: Causal + Elements> Elements for CrdtMap<u8, V> {
 pub struct Content<M>(M);
 
 impl<M: Subject + Elements> Subject for Content<M> {
-    const RULE: &'static str = "Each part of a value stays in the map until a removal or an `insert` that has seen it takes it away. (1.7)";
+    const RULE: &'static str = "Each part of a value stays in the map until a removal or an `insert` that has \
+        seen it takes it away. (1.7)";
     const CHANGES: &'static [fn(u8) -> Change] = &[
         Change::Add,
         Change::Add,
@@ -352,7 +357,8 @@ fn document_value(number: u8) -> Value {
 }
 
 impl Subject for AutoCommit {
-    const RULE: &'static str = "A key keeps every put that no other put has seen. The greatest counter comes first, then the greatest \
+    const RULE: &'static str = "A key keeps every put that no other put has seen. The greatest counter comes \
+        first, then the greatest \
          actor name. Replicas 0, 1 and 2 are the actors \"a10\", \"a9\" and \"B\". (1.10)";
     const CHANGES: &'static [fn(u8) -> Change] = &[Change::Add];
 
@@ -409,7 +415,8 @@ impl Subject for AutoCommit {
 pub struct Puts(AutoCommit);
 
 impl Subject for Puts {
-    const RULE: &'static str = "A document must keep every put that no other put to that key has seen, and show each of them once. (1.3, 1.10)";
+    const RULE: &'static str = "A document must keep every put that no other put to that key has seen, and show \
+        each of them once. (1.3, 1.10)";
     const CHANGES: &'static [fn(u8) -> Change] = AutoCommit::CHANGES;
 
     fn describe(change: Change) -> String {

@@ -104,7 +104,8 @@ impl Texts {
             .copied()
             .collect();
         if sorted != expected {
-            let rule = "An item must stay in the list until the replica has seen its deletion, and must not come back afterwards. (1.8)";
+            let rule = "An item must stay in the list until the replica has seen its deletion, and must not \
+                come back afterwards. (1.8)";
             return Err(format!(
                 "replica {at}: got {found:?}, expected the items {expected:?} in some order (each item is the \
                  number of the call that inserted it). {rule}"

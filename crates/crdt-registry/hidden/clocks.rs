@@ -52,7 +52,8 @@ fn value(register: &LWWRegister<u32>) -> String {
     register.get().map_or("nothing".to_owned(), u32::to_string)
 }
 
-const SEEN: &str = "A write must win against every write that its replica has already seen, whatever the replica's clock shows. (1.8)";
+const SEEN: &str = "A write must win against every write that its replica has already seen, whatever the \
+    replica's clock shows. (1.8)";
 
 #[test]
 fn a_write_wins_against_all_that_its_replica_had_merged() {

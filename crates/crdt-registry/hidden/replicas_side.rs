@@ -28,7 +28,8 @@ impl Side<Call> for Growing {
             Act::Merge { from } => merge(&mut self.0, replica, from),
             Act::Take(_) | Act::SetClock(_) | Act::Copy { .. } => {}
         }
-        let rule = "A counter's value is the sum of its counts for all replicas. A merge keeps the greater count for each replica. (1.4)";
+        let rule = "A counter's value is the sum of its counts for all replicas. A merge keeps the greater \
+            count for each replica. (1.4)";
         for (counter, at) in self.0.iter().zip(NAMES) {
             view.equal(format!("{at}.value()"), counter.value(), rule);
             let counts = NAMES.map(|of| counter.replica_value(&of.to_owned()));

@@ -107,7 +107,8 @@ impl Cluster {
             Call::Get { client, key } => {
                 let record = block_on(self.cluster.get(key));
                 self.got = record.clone().ok();
-                let rule = "`get` must fail with `QuorumNotReached` if fewer than R home nodes answer, and succeed otherwise. (1.6)";
+                let rule = "`get` must fail with `QuorumNotReached` if fewer than R home nodes answer, and \
+                    succeed otherwise. (1.6)";
                 view.equal(
                     "its result, without the record,",
                     record.as_ref().map(drop),

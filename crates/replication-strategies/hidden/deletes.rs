@@ -183,7 +183,8 @@ fn an_old_context_does_not_delete_what_was_written_after_a_purge() {
     let values: Vec<_> = get().values.into_iter().map(|value| value.value).collect();
     let has_it = values.iter().any(|value| value == "2");
     let done = "put \"1\", delete it, purge, put \"2\", then put \"3\" with the context of \"1\": the values";
-    let rule = "values that include \"2\", because the last client had not seen it, and a node must never reuse a write number (1.3)";
+    let rule = "values that include \"2\", because the last client had not seen it, and a node must never reuse \
+        a write number (1.3)";
     check(has_it, done, &values, rule);
 }
 

@@ -191,7 +191,8 @@ fn leaders_lose_no_concurrent_write() {
 
 #[test]
 fn leaders_bring_back_no_replaced_value() {
-    let rule = "A write replaces everything that its leader has under the key, and the replaced values must never come back. (1.3, 1.5)";
+    let rule = "A write replaces everything that its leader has under the key, and the replaced values must \
+        never come back. (1.3, 1.5)";
     let name = "a write replaces all that its leader has under the key, for good (1.3, 1.5)";
     check_final_values(name, rule, |is_left, is_replaced| is_left && is_replaced);
 }

@@ -33,7 +33,8 @@ impl Cluster {
 
 impl Side<Call> for Cluster {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        let unknown = "`write` and `exchange` must fail with `NoLeader` if they name an unknown leader, and succeed otherwise. (1.10)";
+        let unknown = "`write` and `exchange` must fail with `NoLeader` if they name an unknown leader, and \
+            succeed otherwise. (1.10)";
         match *call {
             Call::New { is_merged } => *self = Self::new(is_merged),
             Call::Write { leader, key, at } => {

@@ -2,17 +2,24 @@
 
 use spacetime::failure::Kind;
 
-pub(crate) const ANSWERS: &str = "Each request must get exactly one answer, and the answer must have the form that this kind of request calls for. (1.4)";
-pub(crate) const SERIALIZABLE: &str = "Transactions must be strictly serializable: all answers must fit one order, in which a transaction that was \
+pub(crate) const ANSWERS: &str = "Each request must get exactly one answer, and the answer must have the form \
+    that this kind of request calls for. (1.4)";
+pub(crate) const SERIALIZABLE: &str = "Transactions must be strictly serializable: all answers must fit one \
+    order, in which a transaction that was \
      answered comes before any that starts later. (1.4)";
 pub(crate) const ONCE: &str =
     "A transaction must not take effect more than once, however often it is retried. (1.4)";
-pub(crate) const PROGRESS: &str = "A request must be answered within ten seconds after its start or the end of the last fault, whichever is later. (1.4)";
-pub(crate) const DETERMINISM: &str = "Replicas that apply the same commands must have equal states, even if a state was encoded and decoded in between. (1.4)";
-pub(crate) const OWNERS: &str = "`Move` and `Owners` must be linearizable: each must take effect at a single moment between its start and its answer. (1.5)";
-pub(crate) const AVAILABLE: &str = "A transaction must finish within ten seconds if its client and the groups that it needs can reach each \
+pub(crate) const PROGRESS: &str = "A request must be answered within ten seconds after its start or the end of \
+    the last fault, whichever is later. (1.4)";
+pub(crate) const DETERMINISM: &str = "Replicas that apply the same commands must have equal states, even if a \
+    state was encoded and decoded in between. (1.4)";
+pub(crate) const OWNERS: &str = "`Move` and `Owners` must be linearizable: each must take effect at a single \
+    moment between its start and its answer. (1.5)";
+pub(crate) const AVAILABLE: &str = "A transaction must finish within ten seconds if its client and the groups \
+    that it needs can reach each \
      other, even while other groups are unreachable. (1.8)";
-pub(crate) const IDLE: &str = "An idle store must stop proposing commands within five seconds after the last answer and the last fault. (1.8)";
+pub(crate) const IDLE: &str = "An idle store must stop proposing commands within five seconds after the last \
+    answer and the last fault. (1.8)";
 
 pub(crate) type Outcome<T = ()> = Result<T, Violation>;
 
