@@ -80,6 +80,12 @@ pub(super) fn agree_with_the_reference(
     calls: impl FnOnce() -> BoxedStrategy<Vec<Call>> + Send + 'static,
     shown: &'static [Shown],
 ) {
+    // A mistake that shows on new clocks is reported without calls, since none would play a part in it.
+    let mut reference = reference_side::Clocks::new(shown);
+    let mut submission = submission_side::Clocks::new(shown);
+    if let Err(difference) = testbed::lockstep(&[()], &mut reference, &mut submission) {
+        panic!("{}", difference.message);
+    }
     testbed::compare_sides!(name, sequences, calls, Clocks::new(shown));
 }
 

@@ -80,6 +80,13 @@ impl Side<Call> for Clocks {
                 }
             }
         }
+        self.apply(&(), view);
+    }
+}
+
+/// Looks at the clocks without making a call.
+impl Side<()> for Clocks {
+    fn apply(&mut self, (): &(), view: &mut View) {
         for (number, clock) in self.clocks.iter().enumerate() {
             let name = |method: &str| format!("clock{number}.{method}");
             if self.shown.contains(&Shown::Counts) {

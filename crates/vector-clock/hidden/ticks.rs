@@ -51,7 +51,8 @@ fn a_full_count_stays_full() {
     ticked.tick(&b);
     TimestampedEvent::new(&mut ticked, a, ());
     check_eq(
-        "the counts of a, b and c after {{a: u64::MAX, b: u64::MAX - 1}} receives {c:1} at a, b ticks, and a creates an event",
+        "the counts of a, b and c after a clock with a at u64::MAX and b at u64::MAX - 1 receives {c:1} at a, b \
+         ticks, and a creates an event",
         ["a", "b", "c"].map(|node| ticked.get(&node.to_owned())),
         [u64::MAX, u64::MAX, 1],
         rule,
