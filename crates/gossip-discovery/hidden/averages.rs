@@ -52,7 +52,8 @@ fn averages_agree_with_the_reference_and_allow_tiny_weights() {
         "`cluster_average` after an exchange of the values 1 and 5 with the weights 2 and 0, all times 2^-100",
         now(b.cluster_average()),
         3.0,
-        "the mean estimate, divided by the mean weight (1.6)",
+        "An exchange gives both nodes the mean estimate and the mean weight. `cluster_average` is the estimate \
+         divided by the weight, however small the weight is. (1.6)",
     );
 }
 
@@ -75,7 +76,9 @@ fn the_mean_of_the_largest_numbers_is_finite() {
                     "estimate and weight after an exchange of the estimates {values:?} with the weights {weights:?}"
                 ),
                 &found,
-                &format!("{means:?}: both nodes get the means (1.6)"),
+                &format!(
+                    "{means:?}, because both nodes get the means, which are finite even if the sums are not (1.6)"
+                ),
             );
         }
     }
@@ -119,7 +122,7 @@ fn no_exchange_changes_the_sum() {
             (sum / (values[0] + values[1]) - 1.0).abs() < 1e-13,
             &action,
             &sum,
-            "the sum before (1.6)",
+            "the same sum as before the exchange (1.6)",
         );
     }
     with_each_lock(|nodes, lock| {
@@ -127,22 +130,22 @@ fn no_exchange_changes_the_sum() {
         let given_up = try_to_finish(&mut pin!(one.exchange(other))).is_none();
         drop(lock);
         let estimates = || nodes.each_ref().map(|node| *now(node.estimate.read()));
-        let rule = "an exchange gives both nodes the mean (1.6)";
-        let action = "the estimates 10 and 20 after an exchange whose caller gave up";
+        let rule = "An exchange gives both nodes the mean of their two estimates. (1.6)";
+        let action = "the estimates of two nodes that started with 10 and 20, after an exchange that the caller dropped early";
         let found = estimates();
         check(
             !given_up || found.iter().sum::<f64>() == 30.0,
             action,
             &found,
-            "a sum of 30: both nodes change, or neither (1.6)",
+            "a sum of 30, because an exchange must change both nodes or neither (1.6)",
         );
         now(other.exchange(one));
-        let action = "the estimates 10 and 20 after an exchange";
+        let action = "the estimates of two nodes that started with 10 and 20, after an exchange";
         check(
             estimates() != [10.0, 20.0],
             &testbed::no_progress(action),
             &estimates(),
-            "the mean (1.6)",
+            "the mean, 15, at both nodes (1.6)",
         );
         check_eq(action, estimates(), [15.0, 15.0], rule);
     });
@@ -157,10 +160,10 @@ fn an_exchange_that_was_given_up_changes_nothing() {
         let numbers = numbers.map(|number| *now(number.read()));
         check(
             numbers == [15.0, 0.5, 15.0, 0.5] || given_up && numbers == [10.0, 1.0, 20.0, 0.0],
-            "estimate and weight of two nodes, at first [10, 1, 20, 0], after an exchange that was dropped while it \
-             waited for a lock",
+            "the estimates and weights of two nodes, at first [10, 1, 20, 0], after an exchange that was dropped \
+             while it waited for a lock",
             &numbers,
-            "these numbers, or [15, 0.5, 15, 0.5]: all four change, or none (1.6)",
+            "the original numbers or [15, 0.5, 15, 0.5], because an exchange must change all four numbers or none (1.6)",
         );
     });
 }
@@ -173,21 +176,22 @@ fn exchanges_that_cross_end() {
         let ended = try_to_finish(&mut calls).is_some();
         drop(lock);
         let ended = ended || try_to_finish(&mut calls).is_some();
-        let action =
-            "whether two nodes that begin an exchange with each other at the same time end it";
+        let action = "whether both calls return when two nodes start an exchange with each other at the same time";
         check_eq(
             &testbed::no_progress(action),
             ended,
             true,
-            "no call waits forever (1.5)",
+            "Every call must return, even if calls overlap, two nodes call each other at the same time, or a \
+             node is its own peer. (1.5)",
         );
         let ended = try_to_finish(&mut pin!(one.exchange(one))).is_some();
-        let action = "whether an exchange of a node with itself ends";
+        let action = "whether an exchange of a node with itself returns";
         check_eq(
             &testbed::no_progress(action),
             ended,
             true,
-            "no call waits forever (1.5)",
+            "Every call must return, even if calls overlap, two nodes call each other at the same time, or a \
+             node is its own peer. (1.5)",
         );
     });
 }
@@ -211,8 +215,8 @@ fn an_average_is_of_one_moment() {
         }
         drop(lock);
         let found = try_to_finish(&mut average);
-        let expected =
-            "10 or 30, as the estimate changes from 20 to 90 and the weight from 2 to 3 (1.6)";
+        let expected = "10 or 30, because the estimate (which changes from 20 to 90) and the weight (from 2 to 3) must be \
+             read at the same moment (1.6)";
         check(
             matches!(found, Some(10.0 | 30.0)),
             "`cluster_average` during an exchange",

@@ -41,16 +41,18 @@ impl Side<Call> for Nodes {
                     rule,
                 );
             };
-            let rule = "an exchange gives both the mean, and a new value adds its difference (1.6)";
+            let rule = "An exchange gives both nodes the mean of their estimates. `set_value` adds the difference \
+                 between the new and the old value to the estimate. (1.6)";
             near("`estimate`", *now(node.estimate.read()), rule);
             near(
                 "`weight`",
                 *now(node.weight.read()),
-                "an exchange gives both the mean (1.6)",
+                "An exchange gives both nodes the mean of their weights, and nothing else changes a weight. (1.6)",
             );
-            let rule = "the value that was set last (1.6)";
+            let rule = "`local_value` holds the node's initial value until `set_value` replaces it. An exchange does \
+                 not change it. (1.6)";
             near("`local_value`", *now(node.local_value.read()), rule);
-            let rule = "the estimate, divided by the weight, or 0 without a weight (1.6)";
+            let rule = "`cluster_average` is the estimate divided by the weight, or 0 if the weight is 0. (1.6)";
             near("`cluster_average`", now(node.cluster_average()), rule);
         }
     }

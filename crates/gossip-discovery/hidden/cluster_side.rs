@@ -40,14 +40,21 @@ impl Side<Call> for Nodes {
         let states = now(node.node_states());
         let digest = now(node.digest());
         let rule = match call {
-            Call::Set { .. } => "each `set` raises the version by 1 (1.3)",
-            Call::Delete { .. } => "`delete` is a change if the key is there (1.4)",
+            Call::Set { .. } => {
+                "`set` stores the value in the node's own state, and raises the version of that state by 1. (1.3)"
+            }
+            Call::Delete { .. } => {
+                "`delete` removes the key and raises the version by 1. If the key is not there, nothing changes. (1.4)"
+            }
             Call::Purge { .. } => {
-                "if a key was deleted before that time and not set again, `purged` becomes the version of the last such tombstone, and \
-                 the version rises by 1 (1.4)"
+                "If the node has a tombstone of its own from before that time, `purge` sets `purged` to the \
+                 version of the latest such tombstone and raises the version by 1. Otherwise nothing changes. \
+                 (1.4)"
             }
             _ => {
-                "a node takes over the changes that it lacks, unless a rule makes it ignore the `NodeDelta` or start anew (1.3, 1.4)"
+                "A node applies the changes that are newer than its copy. It ignores a `NodeDelta` that is about \
+                 itself, is outdated or would leave a gap, and it resets a copy that has missed purged \
+                 tombstones. (1.3, 1.4)"
             }
         };
         for id in NAMES {
@@ -59,8 +66,8 @@ impl Side<Call> for Nodes {
             );
             let purged = digest.get(id).map(|known| known.purged.to_string());
             let name = format!("`purged` of {id} in {}.digest()", node.node_id);
-            let rule = "a digest names each known node, the own one included, with the version of the last \
-                        tombstone that was forgotten (1.3, 1.4)";
+            let rule = "A digest lists every node that is known, including the node itself. Its `purged` is the version \
+                 up to which that node's tombstones have been forgotten. (1.3, 1.4)";
             view.text(name, purged.unwrap_or("missing".to_owned()), rule);
         }
     }
@@ -91,14 +98,16 @@ impl Nodes {
                     let (own, found, id) = (keys(owner), keys(copy), &copy.node_id);
                     match checks_deleted {
                         true => view.holds(
-                            format!("{id} has no key that a has no more"),
+                            format!("{id} has no key that a no longer has"),
                             found.keys().all(|key| own.contains_key(key)),
-                            "a deleted key does not come back (1.4)",
+                            "A key that its owner has deleted must disappear from every copy that catches up, \
+                             and must not come back. (1.4)",
                         ),
                         false => view.holds(
                             format!("{id} has all keys and values of a"),
                             own.iter().all(|(key, value)| found.get(key) == Some(value)),
-                            "no change is skipped (1.3)",
+                            "A copy must not skip any change. Once it has caught up, it must have all of the \
+                             owner's keys and values. (1.3)",
                         ),
                     }
                 }
@@ -150,8 +159,8 @@ impl Nodes {
                 digest.extend(known);
                 let delta = now(self.nodes[from].delta(&digest, most));
                 let shown: Vec<String> = delta.iter().map(show_delta).collect();
-                let rule = "the changes that the digest lacks, in order of their versions; from 0 on if the \
-                            copy must start anew (1.3, 1.4)";
+                let rule = "A delta has the latest change of each key that the digest lacks, in order of version and up \
+                     to the limit. It starts from version 0 if the receiver's copy must be reset. (1.3, 1.4)";
                 view.text("the delta", format!("[{}]", shown.join(", ")), rule);
                 self.sent.push((to, delta));
                 self.deliver(self.sent.len() - 1)

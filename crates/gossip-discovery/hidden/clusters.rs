@@ -55,7 +55,7 @@ impl fmt::Debug for Call {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
             Call::CatchUp { .. } => {
-                f.write_str("b and c apply the answers of a to their digests, three times")
+                f.write_str("b and c each send their digest to a and apply its answer, three times")
             }
             Call::Set { node, key } => write!(f, "{}.set({key:?}, a value)", NAMES[node]),
             Call::Delete { node, key, now } => write!(f, "{}.delete({key:?}, {now})", NAMES[node]),

@@ -21,7 +21,7 @@ fn no_order_of_messages_brings_a_deleted_key_back() {
         &[Set("y"), Set("x"), Set("z"), Delete("x"), ForgetTombstones],
         5_000,
         |owner, copy| copy.keys().any(|key| !owner.contains_key(key)),
-        "a deleted key does not come back (1.4)",
+        "A key that its owner has deleted must disappear from every copy that catches up, and must not come back. (1.4)",
     );
     copies_catch_up("deleted keys", true);
     let [owner, copy] = ["a", "b"].map(|id| ChitchatCluster::with_generation(id.into(), 1));
@@ -36,7 +36,7 @@ fn no_order_of_messages_brings_a_deleted_key_back() {
             .get("a")
             .and_then(|state| state.key_values.get("x")),
         None,
-        "a deleted key does not come back (1.4)",
+        "A key that its owner has deleted must disappear from every copy that catches up, and must not come back. (1.4)",
     );
     for before in [0, 2_000, u64::MAX] {
         let [owner, relay, copy] =
@@ -62,9 +62,14 @@ fn no_order_of_messages_brings_a_deleted_key_back() {
             .get("a")
             .map_or(0, |state| state.key_values.len());
         let action = format!(
-            "keys in the copy of a copy after the owner has deleted all {count}, and called purge({before})"
+            "the number of keys in a copy of a copy, after the owner has deleted all {count} keys and called purge({before})"
         );
-        check_eq(&action, left, 0, "a deleted key does not come back (1.4)");
+        check_eq(
+            &action,
+            left,
+            0,
+            "A key that its owner has deleted must disappear from every copy that catches up, and must not come back. (1.4)",
+        );
     }
 }
 
@@ -85,27 +90,28 @@ fn nothing_is_kept_of_keys_that_were_deleted_long_ago() {
         let delta = now(node.delta(&crate::Digest::new(), ALL));
         let changes: usize = delta.iter().map(|delta| delta.changes.len()).sum();
         let action = format!(
-            "changes that node {} sends to a new node after 300 deletions",
+            "the number of changes that node {} sends to a new node after 300 deletions and a purge",
             node.node_id
         );
         check_eq(
             &action,
             changes,
             1,
-            "one key is left, and all tombstones are forgotten (1.4)",
+            "After a purge, the owner and every copy must forget the purged tombstones, so only the one \
+             remaining key is sent. (1.4)",
         );
         let names = format!("{:?}", now(node.node_states()))
             .matches("job ")
             .count();
         let action = format!(
-            "names of the 300 purged keys in the `Debug` text of the state of node {}",
+            "how many names of the 300 purged keys still appear in the `Debug` output of the state of node {}",
             node.node_id
         );
         testbed::check(
             names < 300,
             &action,
             &names,
-            "them to be forgotten: tombstones must not pile up (1.4)",
+            "the names to be forgotten, because tombstones must not pile up (1.4)",
         );
     }
 }
@@ -129,6 +135,7 @@ fn a_copy_that_starts_anew_gets_its_state_in_parts() {
         "the keys of a copy that has missed a deletion, after four deltas with two of eight keys each",
         keys,
         expected.iter().map(String::as_str).collect(),
-        "it starts anew once, and goes on from there (1.4)",
+        "A copy that has missed a purged deletion is reset only once. After that, each delta must continue where \
+         the previous one ended. (1.4)",
     );
 }

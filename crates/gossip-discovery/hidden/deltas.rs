@@ -25,7 +25,8 @@ fn nodes_agree_with_the_reference_and_merge_without_a_limit() {
         "the sum of the versions in the digest after a `merge` of 1,100 nodes with four keys each",
         changes,
         4_400,
-        "`merge` has no limit (1.3)",
+        "`merge` must apply everything that the node lacks from the other state, with no limit on the number of \
+         changes. (1.3)",
     );
 }
 
@@ -38,7 +39,7 @@ fn no_order_of_messages_hides_a_change() {
             history,
             5_000,
             |owner, copy| owner != copy,
-            "no change is skipped (1.3)",
+            "A copy must not skip any change. Once it has caught up, it must have all of the owner's keys and values. (1.3)",
         );
     }
 }
@@ -61,10 +62,15 @@ fn changes_of_many_nodes_arrive_in_parts() {
         let states = now(newcomer.node_states());
         let keys = |id: &str| states.get(id).map_or(0, |state| state.key_values.len());
         let action = format!(
-            "the keys that a new node has of four nodes with three each, after 20 deltas with up to {most} changes"
+            "how many keys a new node has from each of four nodes with three keys, after 20 deltas of up to {most} changes"
         );
         let known = nodes.each_ref().map(|node| keys(&node.node_id));
-        check_eq(&action, known, [3; 4], "no change is skipped (1.3)");
+        check_eq(
+            &action,
+            known,
+            [3; 4],
+            "A copy must not skip any change. Once it has caught up, it must have all of the owner's keys and values. (1.3)",
+        );
     }
     let [owner, copy] = ["a", "b"].map(|id| ChitchatCluster::with_generation(id.into(), 1));
     now(owner.set("x".into(), "old".into()));
@@ -78,7 +84,8 @@ fn changes_of_many_nodes_arrive_in_parts() {
             .get("a")
             .and_then(|state| state.key_values.get("x").cloned()),
         Some("new".to_owned()),
-        "no change is skipped (1.3), and setting a key again removes its tombstone (1.4)",
+        "A copy must not skip any change (1.3). Setting a deleted key again removes its tombstone, so a purge \
+         must not affect that key. (1.4)",
     );
     copies_catch_up("present keys", false);
     overlaps::of_keys(Demand::Result);
@@ -101,7 +108,7 @@ fn changes_of_many_nodes_arrive_in_parts() {
             &action,
             sizes,
             Some((MANY + 4, Some(1_200_000))),
-            "no change is skipped (1.3)",
+            "A copy must not skip any change. Once it has caught up, it must have all of the owner's keys and values. (1.3)",
         );
     }
 }
@@ -121,20 +128,21 @@ fn nodes_that_know_the_same_send_digests_only() {
     let lacking = now(other.delta(&now(one.digest()), usize::MAX));
     let changes: usize = lacking.iter().map(|delta| delta.changes.len()).sum();
     check_eq(
-        "changes for a node that knows none of 1,000 keys",
+        "the number of changes in a delta for a node that knows none of 1,000 keys",
         changes,
         1_000,
-        "all that it lacks (1.3)",
+        "A delta must contain all changes that the digest lacks, as long as they fit within `max_changes`. (1.3)",
     );
     now(one.apply(lacking));
     now(other.apply(now(one.delta(&now(other.digest()), usize::MAX))));
     for (from, to) in [(&one, &other), (&other, &one)] {
         let delta = now(from.delta(&now(to.digest()), usize::MAX));
         check_eq(
-            "the nodes that have a `NodeDelta` in the `delta` between two nodes that know the same",
+            "the ids of the `NodeDelta`s in a delta between two nodes that have the same information",
             delta.iter().map(|delta| delta.id.as_str()).collect(),
             Vec::new(),
-            "a digest names the own node too, and if nothing is missing, the delta is empty (1.3)",
+            "A digest lists every known node, including its sender. If the digest lacks nothing, the delta must \
+             be empty. (1.3)",
         );
     }
 }
@@ -155,7 +163,7 @@ fn a_limit_holds_for_all_nodes_together() {
         (50..=100).contains(&changes),
         "the number of changes in `delta(.., 100)` for a digest that lacks 50 keys of one node and 1,000 of another",
         &changes,
-        "50 to 100: a delta has at most `max_changes` changes in all (1.3)",
+        "50 to 100, because `max_changes` limits the changes of all nodes together (1.3)",
     );
 }
 
@@ -173,15 +181,16 @@ fn a_node_ignores_what_others_say_of_itself() {
     let own = now(node.self_node_state()).map(|own| own.key_values);
     let expected = Some([("y".to_owned(), "new".to_owned())].into());
     check_eq(
-        "own keys after a copy with a greater generation has arrived",
+        "a node's own keys after it has received a copy of its state with a greater generation",
         own,
         expected,
-        "only a node changes its own keys (1.3)",
+        "Only the owner changes its keys, so a node must ignore every `NodeDelta` about itself, even one with a \
+         greater generation. (1.3)",
     );
     check_eq(
-        "nodes that node a knows",
+        "the number of nodes that node a knows",
         now(node.node_states()).len(),
         2,
-        "itself and node b (1.3)",
+        "A node ignores only the `NodeDelta` about itself, and must still apply those about other nodes. (1.3)",
     );
 }

@@ -28,7 +28,10 @@ pub(super) fn check_every_order(
         Err(mut way) => {
             way.steps.extend(copies.failed);
             let picture = picture(&copies, &way.steps);
-            panic!("{}. No shorter run leads there.\n{picture}", way.message);
+            panic!(
+                "{} This is the shortest run that shows it.\n{picture}",
+                way.message
+            );
         }
     }
 }

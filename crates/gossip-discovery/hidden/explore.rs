@@ -196,7 +196,7 @@ impl Copies {
                     after: Some(copy),
                 });
                 return Err(format!(
-                    "{} has asked a for all that it lacks: got {found:?}, expected {expected:?}: {rule}",
+                    "{} has asked a for everything that it lacks: got {found:?}, expected {expected:?}. {rule}",
                     NODES[at]
                 ));
             }

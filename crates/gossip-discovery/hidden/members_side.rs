@@ -40,16 +40,16 @@ impl Nodes {
     fn show_node(&self, node: usize, view: &mut View) {
         let members = now(self.nodes[node].members());
         let name = format!("{}.members()", NAMES[node]);
-        let rule = "a node keeps the newest record of each other member; `announce` and each round raise its own \
-                    heartbeat by 1 (1.5, 1.7)";
+        let rule = "A node keeps the newest record of each other member, by generation and then by heartbeat. \
+             `announce` and each round raise its own heartbeat by 1. (1.5, 1.7)";
         view.text(name, show(&members), rule);
         if self.shows_states {
             let states: BTreeMap<_, _> = members
                 .iter()
                 .map(|member| (&member.id, &member.state))
                 .collect();
-            let rule = "a newer record makes a member Alive, whatever its sender thinks; it is Suspect 10 rounds \
-                        later, and Dead after 30 (1.7)";
+            let rule = "A newer record makes a member `Alive`, whatever state the sender gave it. Without another, the \
+                 member becomes `Suspect` after 10 rounds and `Dead` after 30. (1.7)";
             view.equal(
                 format!("the `state` of each of {}.members()", NAMES[node]),
                 states,
@@ -80,7 +80,8 @@ impl Side<Call> for Nodes {
                     gossip_interval,
                     ..
                 } = &self.nodes[node];
-                let rule = "3 members, and a second (1.2)";
+                let rule =
+                    "A new node has a `fanout` of 3 and a `gossip_interval` of 1 second. (1.2)";
                 view.equal(
                     "`fanout` and `gossip_interval`",
                     (fanout, gossip_interval),
@@ -93,7 +94,8 @@ impl Side<Call> for Nodes {
                 answer_is_lost,
             } => {
                 let message = now(self.nodes[from].open_exchange());
-                let rule = "`Push` and `PushPull` have all records, `Pull` their generations and heartbeats (1.5)";
+                let rule = "In `Push` and `PushPull` mode, `open_exchange` sends all records. In `Pull` mode, it sends \
+                     each member's generation and heartbeat. (1.5)";
                 view.text(
                     "the result of open_exchange()",
                     show_message(&message),
@@ -105,7 +107,8 @@ impl Side<Call> for Nodes {
                 if let GossipMessage::Push(members) = &mut shown {
                     members.retain(|member| member.id != NAMES[from]);
                 }
-                let rule = "a `Push` gets no records, and the other messages those that their sender lacks (1.5)";
+                let rule = "A `Push` is answered with no records. A `Pull` or `PushPull` is answered with the records \
+                     that its sender lacks or has only in an older version. (1.5)";
                 view.text("the answer", show_message(&shown), rule);
                 if !answer_is_lost {
                     self.deliver(from, answer);
@@ -121,13 +124,15 @@ impl Side<Call> for Nodes {
             }
             Call::CheckConvergence { node, with } => {
                 let same = now(self.nodes[node].check_convergence(&self.nodes[with]));
-                let rule = "both know the same members, generations and heartbeats (1.5)";
+                let rule = "`check_convergence` is true if, and only if, both nodes know the same members with the same \
+                     generations and heartbeats. (1.5)";
                 view.equal("check_convergence", same, rule);
             }
             Call::Rounds { node, count } => {
                 for _ in 0..count {
                     let sent = now(self.nodes[node].gossip_round()).len();
-                    let rule = "one to each member that is alive, up to `fanout`, and one to a member that is not (1.7)";
+                    let rule = "A round sends a message to up to `fanout` other members that are alive, and to one \
+                         member that is not alive, if there is one. (1.7)";
                     view.equal("the number of messages of a round", sent, rule);
                 }
                 self.show_node(node, view);

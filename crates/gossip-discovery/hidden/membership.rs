@@ -40,12 +40,12 @@ fn a_restarted_node_is_found_at_its_new_address() {
         let address = now(node.members.read())
             .get("a")
             .map(|member| member.address.clone());
-        let action = format!("the address that {name} has of a node that has restarted");
+        let action = format!("the address that {name} has for a node that has restarted");
         check_eq(
             &action,
             address,
             Some("10.0.0.9:80".into()),
-            "the later start counts, whatever the heartbeat (1.5)",
+            "A record with a greater generation is newer, even if its heartbeat is smaller. (1.5)",
         );
     }
 }
@@ -82,17 +82,18 @@ fn both_sides_of_a_partition_find_each_other_again() {
     };
     (0..40).for_each(|_| round(true));
     check_eq(
-        "the members that are alive for each of four nodes, 40 rounds after a partition into two pairs",
+        "how many members each of four nodes considers alive, 40 rounds after they were partitioned into two pairs",
         alive(&nodes),
         vec![2; 4],
-        "the other two are dead (1.7)",
+        "A member of which no newer record has arrived for 30 rounds is `Dead`, so each node should consider \
+         only its own pair alive. (1.7)",
     );
     (0..30).for_each(|_| round(false));
     check(
         alive(&nodes) == [4; 4],
-        "the members that are alive for each of four nodes, 30 rounds after the partition",
+        "how many members each of four nodes considers alive, 30 rounds after the partition has healed",
         &alive(&nodes),
-        "4 each: a round also asks a member that is not alive (1.7)",
+        "4 each, because every round also contacts one member that is not alive (1.7)",
     );
 }
 
@@ -132,17 +133,17 @@ fn dead_members_are_kept_and_asked_at_random() {
         }
     }
     check_eq(
-        "the members that are asked in over 200 rounds with one suspect and four dead ones",
+        "the number of different members that are contacted in over 200 rounds, with one suspect and four dead members",
         asked.len(),
         5,
-        "a random one that is not alive (1.7)",
+        "Each round must contact one member that is not alive, chosen at random from all suspect and dead members. (1.7)",
     );
     let asked = [testbed::MANY, 200].map(check_dead_members);
     testbed::check_items(
-        "the receivers of a second node with the same seed",
+        "the members that a second node with the same seed contacts",
         &asked[1],
         &asked[0],
-        "the same choices (1.5)",
+        "Two nodes with the same seed and the same calls must make the same random choices. (1.5)",
     );
 }
 
@@ -153,10 +154,10 @@ fn check_dead_members(rounds: usize) -> Vec<String> {
     let messages = (0..rounds).flat_map(|_| now(node.gossip_round()));
     let mut asked = Vec::from_iter(messages.map(|(peer, _)| peer.id));
     check_eq(
-        &format!("different members, of five dead ones, in the last 150 of {rounds} rounds"),
+        &format!("how many of five dead members are contacted in the last 150 of {rounds} rounds"),
         BTreeSet::from_iter(asked.iter().rev().take(150)).len(),
         5,
-        "a random one in each round (1.7)",
+        "Each round must contact one member that is not alive, chosen at random, however long it has been dead. (1.7)",
     );
     let (mut b, mut d) = (record("b"), record("d"));
     (b.heartbeat, b.last_seen) = (1 << 32, u64::MAX);
@@ -169,7 +170,7 @@ fn check_dead_members(rounds: usize) -> Vec<String> {
         ),
         ["b", "c", "d"].map(|id| now(node.members.read()).get(id).map(|it| it.state.clone())),
         [MemberState::Alive, MemberState::Dead, MemberState::Alive].map(Some),
-        "records are kept, and a newer one makes a member Alive (1.7, 1.8)",
+        "A node keeps the records of dead members forever, and a newer record makes a member `Alive` again. (1.7, 1.8)",
     );
     asked.truncate(60);
     asked
@@ -188,10 +189,10 @@ fn each_round_sends_a_new_heartbeat() {
             _ => None,
         };
         check_eq(
-            &format!("the own heartbeats in the messages of round {round}"),
+            &format!("the node's own heartbeat in the messages of round {round}"),
             BTreeSet::from_iter(now(node.gossip_round()).into_iter().map(own_heartbeat)),
             BTreeSet::from([Some(round + 1)]),
-            "it rises first (1.7)",
+            "`gossip_round` must raise the node's own heartbeat by 1 before it builds the round's messages. (1.7)",
         );
     }
 }
@@ -212,7 +213,7 @@ fn new_takes_the_time_and_a_random_seed() {
         is_now,
         "the generations of a new `GossipProtocol` and `ChitchatCluster`",
         &generations,
-        "the milliseconds since 1970 (1.9)",
+        "the current time in milliseconds since 1970 (1.9)",
     );
     let [one, other] = nodes.map(|node| {
         meet_five(&node);
@@ -224,8 +225,8 @@ fn new_takes_the_time_and_a_random_seed() {
     });
     check(
         one != other,
-        "the peers of two new nodes",
+        "the peers that two nodes created with `new` choose",
         &one,
-        "different choices: the seed is random (1.2)",
+        "different choices, because `new` picks a random seed (1.2)",
     );
 }

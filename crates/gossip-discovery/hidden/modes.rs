@@ -27,21 +27,24 @@ fn all_modes_agree_with_the_reference_and_handle_1100_members() {
     );
     now(hub.handle_data(GossipMessage::Push(records)));
     now(copy.handle_data(now(hub.handle_data(now(copy.open_exchange())))));
-    let action = "a node gets 1,100 records and one about itself. The members that another one pulls from it";
+    let action = "the number of members that a node pulls from another one, which has received 1,100 records and one about itself";
     check_eq(
         action,
         now(copy.members()).len(),
         1_100,
-        "all, and a node ignores records about itself (1.5)",
+        "A `Pull` must be answered with all records that are missing, however many there are. A node ignores \
+         records about itself. (1.5)",
     );
     for fanout in [0, 300, 5_000] {
         copy.fanout = fanout;
         let peers = BTreeSet::from_iter(now(copy.select_peers()).into_iter().map(|peer| peer.id));
         check_eq(
-            &format!("different peers of 1,100 with fanout {fanout}"),
+            &format!(
+                "the number of different peers that select_peers() chooses from 1,100 members with fanout {fanout}"
+            ),
             peers.len(),
             fanout.min(1_100),
-            "`fanout`, or all (1.5)",
+            "`select_peers` chooses `fanout` different members that are alive, or all of them if there are fewer. (1.5)",
         );
     }
     for mode in [GossipMode::Push, GossipMode::Pull, GossipMode::PushPull] {
@@ -53,10 +56,10 @@ fn all_modes_agree_with_the_reference_and_handle_1100_members() {
             GossipMessage::Ack => 0,
         };
         check_eq(
-            &format!("members in the `{mode:?}` of a node that knows 1,100"),
+            &format!("the number of members in the `{mode:?}` message of a node that knows 1,100"),
             sent,
             1_100,
-            "all of them (1.5)",
+            "The message from `open_exchange` must cover every member that the node knows, however many there are. (1.5)",
         );
     }
 }
@@ -111,7 +114,8 @@ fn a_thousand_nodes_learn_of_a_member() {
 fn lost_messages_only_delay_a_record() {
     let rounds = rounds_with_losses();
     let action = "rounds until 100 nodes know a new address, if every fifth message is lost";
-    let expected = "7 on average, and at most 20: every round asks other peers (1.5)";
+    let expected =
+        "7 on average, and at most 20, because each round chooses its peers at random again (1.5)";
     check(rounds <= 20, action, &rounds, expected);
 }
 
@@ -134,7 +138,12 @@ fn rounds_with_losses() -> usize {
         panic!("`open_exchange` in mode `PushPull` returned another message (1.5)");
     };
     let action = "the number of records in the `PushPull` of a node that knows 100 members";
-    check_eq(action, sent.len(), 100, "all of them (1.5)");
+    check_eq(
+        action,
+        sent.len(),
+        100,
+        "The message from `open_exchange` must cover every member that the node knows, however many there are. (1.5)",
+    );
     now(nodes[0].announce("new".into()));
     let knows = |node: &GossipProtocol| now(node.members.read())["node 0"].address == "new";
     let mut round = 0;
@@ -181,7 +190,7 @@ fn peers_are_chosen_at_random() {
             is_right,
             "`select_peers` with fanout 2",
             peers,
-            "two different members, and not itself (1.5)",
+            "two different members, neither of which is the node itself (1.5)",
         );
     }
     for member in ["b", "c", "d", "e", "f"] {
@@ -190,13 +199,14 @@ fn peers_are_chosen_at_random() {
             .flatten()
             .filter(|peer| *peer == member)
             .count();
-        let action =
-            format!("how often member {member:?} of five is among two peers, in 300 choices");
+        let action = format!(
+            "how often member {member:?} is chosen in 300 choices of two peers out of five"
+        );
         check(
             (60..=180).contains(&times),
             &action,
             &times,
-            "about 120 times (1.5)",
+            "about 120 times, because all members are equally likely (1.5)",
         );
     }
     let first = |choices: Vec<Vec<String>>| choices[..20].to_vec();
@@ -204,14 +214,14 @@ fn peers_are_chosen_at_random() {
         "the first choices with the same seed",
         first(choices(seed)),
         first(chosen.clone()),
-        "they are the same (1.5)",
+        "Two nodes with the same seed and the same calls must make the same random choices. (1.5)",
     );
     let other = first(choices(!seed));
     check(
         other != first(chosen),
         "the first 20 choices with another seed",
         &other,
-        "other choices than with the first seed: the seed decides them (1.5)",
+        "different choices than with the first seed, because the choices depend on the seed (1.5)",
     );
 }
 
@@ -234,10 +244,11 @@ fn comparisons_that_cross_end() {
     drop(locks);
     check_eq(
         &testbed::no_progress(
-            "whether two nodes that compare themselves with each other while both announce an address end it",
+            "whether all calls return when two nodes call check_convergence on each other while both announce an address",
         ),
         try_to_finish(&mut calls).is_some(),
         true,
-        "no call waits forever (1.5)",
+        "Every call must return, even if calls overlap, two nodes call each other at the same time, or a node is \
+         its own peer. (1.5)",
     );
 }

@@ -17,10 +17,11 @@ impl Demand {
     fn wants_result(self, (calls, have_ended): &(String, bool)) -> bool {
         if self == Self::End {
             check_eq(
-                &testbed::no_progress(format!("whether {calls} end")),
+                &testbed::no_progress(format!("whether {calls} all return")),
                 *have_ended,
                 true,
-                "no call waits forever (1.5)",
+                "Every call must return, even if calls overlap, two nodes call each other at the same time, or a \
+                 node is its own peer. (1.5)",
             );
         }
         self == Self::Result && *have_ended
@@ -64,7 +65,8 @@ pub(super) fn of_averages(demand: Demand) {
                 &format!("the sum of the estimates 16, 32 and 80 after {}", ran.0),
                 sum,
                 expected,
-                "only a new value changes it, by its difference (1.6)",
+                "Exchanges must not change the sum of all estimates, even if they overlap. Only `set_value` \
+                 changes it, by the difference between the new and the old value. (1.6)",
             );
         }
     }
@@ -108,7 +110,8 @@ pub(super) fn of_keys(demand: Demand) {
                 &format!("whether a copy gets x and y after {} at the owner", ran.0),
                 [has("x"), has("y")],
                 [pair.contains(&0), true],
-                "no change is skipped (1.3)",
+                "A copy must not skip any change. Once it has caught up, it must have all of the owner's keys \
+                 and values. (1.3)",
             );
         }
     }
@@ -157,12 +160,13 @@ pub(super) fn of_members(demand: Demand) {
             ];
             check_eq(
                 &format!(
-                    "the own heartbeat, at first 1, and that of b after {}",
+                    "the node's own heartbeat (at first 1) and its record of b's heartbeat after {}",
                     ran.0
                 ),
                 found,
                 expected,
-                "each rise counts, and the newest record stays (1.5, 1.7)",
+                "Even if calls overlap, every `announce` and every round must raise the heartbeat by 1, and the \
+                 newest record of a member must be kept. (1.5, 1.7)",
             );
         }
     }

@@ -167,6 +167,6 @@ async fn a_copy_that_missed_a_tombstone_is_reset() {
     assert_eq!(
         copy_of_api(&web).await,
         ["zone=north"],
-        "a copy at version 2 should start anew when the owner has purged up to version 3"
+        "a copy at version 2 should be reset when the owner has purged up to version 3"
     );
 }

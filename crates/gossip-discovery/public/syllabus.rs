@@ -56,7 +56,10 @@ async fn test_aggregate_gossip() {
 async fn test_chitchat_state() {
     let cluster = ChitchatCluster::new("node1".to_string());
     cluster.set("service".to_string(), "api".to_string()).await;
-    let state = cluster.self_node_state().await.expect("the own state");
+    let state = cluster
+        .self_node_state()
+        .await
+        .expect("`self_node_state` should return the node's own state");
     assert_eq!(
         state.key_values.get("service"),
         Some(&"api".to_string()),
