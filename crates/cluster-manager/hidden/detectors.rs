@@ -43,7 +43,7 @@ impl fmt::Debug for Call {
             Call::Heartbeats { count, interval_ms } => {
                 write!(
                     f,
-                    "{count} more heartbeat(s), after {interval_ms:?} ms in turn"
+                    "{count} more heartbeat(s), at intervals that alternate between {interval_ms:?} ms"
                 )
             }
             Call::Phi {
@@ -122,7 +122,9 @@ fn detectors_agree_with_the_reference_and_phi_follows_silence_and_mean_interval(
             phi.is_finite() && phi >= most - (0.05 * most).max(0.1),
             &format!("phi at {now} ms, after heartbeats at 0, 1000 and 2000 ms"),
             &phi,
-            &format!("a finite number of at least {most}: it never decreases (1.3)"),
+            &format!(
+                "a finite number of at least {most}, because φ never decreases while no heartbeat arrives (1.3)"
+            ),
         );
         most = most.max(phi);
     }
@@ -144,10 +146,11 @@ fn detectors_agree_with_the_reference_and_phi_follows_silence_and_mean_interval(
         check(
             (phi - 0.3).abs() < 0.05,
             &format!(
-                "phi after {mean} ms of silence, with `max_samples` 4,300 and so many intervals of so many ms: {intervals:?}"
+                "phi after {mean} ms of silence, with `max_samples` 4,300 and these intervals, given as (count, \
+                 length in ms): {intervals:?}"
             ),
             &phi,
-            "0.30: this is their mean (1.3)",
+            "0.30, because the silence is exactly as long as the mean interval (1.3)",
         );
     }
 }
@@ -163,6 +166,6 @@ fn heartbeat_records_the_present_time() {
         found[0] < 1.0 && found[1] > 8.0,
         "phi after 30 s and after 90 s of silence, if `heartbeat` came 60 s after the first heartbeat",
         &found,
-        "less than 1, and more than 8: the only interval is 60 s (1.3)",
+        "less than 1 and more than 8, because `heartbeat` records the current time, so the only interval is 60 s (1.3)",
     );
 }

@@ -115,25 +115,31 @@ impl Side<Call> for Detector {
                 let detector = self.current();
                 let phi = |silence_ms| detector.phi(last + Duration::from_millis(silence_ms), last);
                 let now = phi(silence_ms);
-                let rule = "φ is always a finite number, and never decreases while no heartbeat arrives (1.3)";
+                let rule = "φ must always be a finite number, and must never decrease while no heartbeat arrives. (1.3)";
                 view.holds("phi() is finite", now.is_finite(), rule);
                 // Before the first interval, only the mean is given: the deviation is open.
                 if self.heartbeats.len() == 1 {
-                    let rule = "after its first heartbeat, a node is expected to send the next one after 1 s (1.3)";
+                    let rule = "Until a second heartbeat arrives, the detector assumes a mean interval of 1 s, so φ is \
+                         0.30 after 1 s of silence. (1.3)";
                     view.near(
-                        "phi() after 1000 ms instead",
+                        "phi() after 1000 ms of silence",
                         phi(1_000),
                         tolerance(0.3),
                         rule,
                     );
                 } else {
-                    let rule = "−log10 of the probability of a later heartbeat, by the mean and the deviation of the \
-                        last `max_samples` intervals; the deviation is at least 100 ms (1.3)";
+                    let rule = "φ is −log10 of the probability that a heartbeat arrives even later, under a normal \
+                         distribution with the mean and deviation (at least 100 ms) of the last `max_samples` \
+                         intervals. (1.3)";
                     view.near("phi()", now, tolerance(now), rule);
                 }
                 for later in [silence_ms + 1, silence_ms * 2] {
                     let holds = phi(later) >= now - 2.0 * tolerance(now);
-                    view.holds(format!("phi() is no less after {later} ms"), holds, rule);
+                    view.holds(
+                        format!("phi() has not decreased after {later} ms"),
+                        holds,
+                        rule,
+                    );
                 }
             }
             Call::IsSuspected { silence_ms } => {
@@ -146,7 +152,8 @@ impl Side<Call> for Detector {
                 }
                 let last = self.last();
                 let now = last + Duration::from_millis(silence_ms);
-                let rule = "a node is suspected if φ has reached the threshold (1.2)";
+                let rule =
+                    "`is_suspected` is true if, and only if, φ has reached the threshold. (1.2)";
                 view.equal(name, self.current().is_suspected(now, last), rule);
             }
             Call::IsSuspectedAtThreshold { silence_ms } => {
@@ -154,7 +161,7 @@ impl Side<Call> for Detector {
                 let last = self.last();
                 let suspected =
                     detector.is_suspected(last + Duration::from_millis(silence_ms), last);
-                let rule = "a node is suspected from φ = `threshold` on (1.2)";
+                let rule = "A node is suspected as soon as φ reaches the threshold, so a φ that equals the threshold counts. (1.2)";
                 view.equal(
                     "is_suspected() of a detector whose threshold is exactly this φ",
                     suspected,

@@ -192,9 +192,9 @@ impl<N: Node> Cluster<N> {
         let is_rival = id < greater && self.leads(greater) && self.is_connected(id, greater);
         if is_rival && !was_leader && self.leads(id) && self.second_leader.is_none() {
             self.second_leader = Some(format!(
-                "after {input} of node {id}, is_leader() is true at nodes {id} and {greater}, expected only at node \
-                 {greater}, which is alive and has answered in time: all nodes that can reach each other follow one leader \
-                 (1.4)\n{}",
+                "after {input} at node {id}, is_leader() is true at nodes {id} and {greater}, expected only at \
+                 node {greater}, which is alive and has answered in time. All nodes that can reach each other \
+                 must follow one leader. (1.4)\n{}",
                 self.last_events()
             ));
         }
@@ -269,8 +269,9 @@ impl<N: Node> Cluster<N> {
                 self.settle(false);
                 let mut node = N::new(*id, self.is_ring);
                 node.handle(&others(&NODES, *id));
-                self.events
-                    .push(Event::Fault(format!("node {id} starts anew")));
+                self.events.push(Event::Fault(format!(
+                    "node {id} restarts with an empty memory"
+                )));
                 self.nodes.insert(*id, node);
                 self.change_ring();
                 self.start(*id);
@@ -278,7 +279,7 @@ impl<N: Node> Cluster<N> {
             Call::Partition(side) if !self.is_ring => {
                 self.settle(false);
                 self.one_side.clone_from(side);
-                let fault = format!("the network has the two sides {side:?} and all others");
+                let fault = format!("the network splits into the nodes {side:?} and all others");
                 self.events.push(Event::Fault(fault));
                 let alive = self.nodes.keys().copied();
                 let (one, other): (Vec<u64>, Vec<u64>) = alive.partition(|id| side.contains(id));
@@ -307,7 +308,8 @@ impl<N: Node> Cluster<N> {
                 }
                 format!(
                     "{when}, leader() of node {id} is {leader:?} and is_leader() is {leads}, expected the leader \
-                     {greatest:?}: all nodes that can reach each other follow the one with the greatest id (1.4)\n{}",
+                     {greatest:?}. All nodes that can reach each other must follow the one with the greatest id. \
+                     (1.4)\n{}",
                     self.last_events()
                 )
             })
@@ -322,8 +324,8 @@ impl<N: Node> Cluster<N> {
         let is_question = |mail: &&(u64, u64, Message)| matches!(mail.2, Message::Election { .. });
         let (id, ..) = self.mail.iter().find(is_question)?;
         Some(format!(
-            "after ten rounds of timeouts without a fault, node {id} still sends `Election`, expected no further election: an \
-             election ends when a leader is known (1.7)\n{}",
+            "after ten rounds of timeouts without a fault, node {id} still sends `Election`. An election must \
+             end once a leader is known. (1.7)\n{}",
             self.last_events()
         ))
     }
@@ -335,7 +337,7 @@ impl<N: Node> Cluster<N> {
             Event::Fault(text) => text.clone(),
         }));
         format!(
-            "The last events, with {algorithm}, without calls of on_timeout that sent nothing:{lines}"
+            "The last events ({algorithm} algorithm), leaving out calls of on_timeout that sent nothing:{lines}"
         )
     }
 }
@@ -376,7 +378,7 @@ impl<const ONLY_GREATER: bool> Pair<ONLY_GREATER> {
             let (id, rule) = (self.id, self.rule(input));
             let inputs = last_lines(self.inputs.iter().map(Input::to_string));
             self.difference = Some(format!(
-                "at {input}, node {id} {found}, expected {expected}: {rule}\nThe last calls of node {id}:{inputs}"
+                "at {input}, node {id} {found}, expected {expected}. {rule}\nThe last calls of node {id}:{inputs}"
             ));
         }
     }
@@ -402,32 +404,41 @@ impl<const ONLY_GREATER: bool> Pair<ONLY_GREATER> {
 
     fn rule(&self, input: &Input) -> &'static str {
         match input {
-            Input::Peers(_) => "`with_peers` sets the other nodes (1.2)",
+            Input::Peers(_) => "`with_peers` only tells a node which other nodes exist. (1.2)",
             Input::Start if self.is_ring => {
-                "a token goes to the next greater node, and from the greatest to the smallest (1.4)"
+                "A node starts a ring election by sending a token to the next greater node. The greatest node \
+                 sends it to the smallest. (1.4)"
             }
             Input::Start => {
-                "it sends `Election` to all greater nodes; if there are none, it becomes the leader (1.4)"
+                "A node starts an election by sending `Election` to all greater nodes. If there are none, it \
+                 becomes the leader and sends `Coordinator` to all nodes, including itself. (1.4)"
             }
             Input::Timeout => {
-                "after `Election`, it becomes the leader; after `Ok`, it starts again; after an election, it does nothing (1.4)"
+                "At a timeout, a node whose `Election` got no answer becomes the leader, and a node that got an \
+                 `Ok` starts again. If no election is in progress, the node does nothing. (1.4)"
             }
             Input::Message { message, .. } => match message {
                 Message::Election { .. } => {
-                    "it answers `Ok` and starts an election, unless one is in progress (1.4)"
+                    "A node that gets `Election` from a smaller node answers `Ok`, and starts an election of its \
+                     own unless one is already in progress. (1.4)"
                 }
-                Message::Ok { .. } => "it waits for the greater node (1.4)",
+                Message::Ok { .. } => {
+                    "A node that gets `Ok` sends nothing, and waits for the greater node to announce a leader. (1.4)"
+                }
                 Message::Coordinator { leader } if *leader == self.id => {
-                    "it follows itself, unless it follows a greater node by now (1.4)"
+                    "A node that gets its own `Coordinator` follows itself, unless it follows a greater node by now. (1.4)"
                 }
                 Message::Coordinator { .. } => {
-                    "it follows a greater node; a smaller one makes it start an election (1.4)"
+                    "A node follows the `Coordinator` of a greater node, and answers the `Coordinator` of a \
+                     smaller node by starting an election. (1.4)"
                 }
                 Message::Token { .. } => {
-                    "it adds its id and forgets its leader; after a round, it sends `Elected` (1.4)"
+                    "A node adds its id to a token, forgets its leader and passes the token on. If the token \
+                     already has its id, it sends `Elected` with the greatest id instead. (1.4)"
                 }
                 Message::Elected { .. } => {
-                    "it follows, and passes the message on unless it already did (1.4)"
+                    "A node that gets `Elected` follows that leader and passes the message on, unless it was \
+                     already following that leader. (1.4)"
                 }
             },
         }
@@ -630,7 +641,7 @@ fn the_greatest_that_lives_leads_whoever_begins() {
     for starter in [0, 5, 1 << 63] {
         one_leader_after(
             false,
-            "each node also knows 1,100 dead ones, with the ids from 10 on",
+            "each node also knows 1,100 dead nodes, with ids from 10 upwards",
             |cluster| {
                 cluster.set_peers(&Vec::from_iter((10..1_110).chain(NODES)));
                 cluster.start(starter);
@@ -641,7 +652,7 @@ fn the_greatest_that_lives_leads_whoever_begins() {
         one_leader_after(
             false,
             &format!(
-                "node {starter} is cut off while it sends `Election`, and no longer when its time is over"
+                "node {starter} is cut off while it sends `Election`, and is connected again when its timeout fires"
             ),
             |cluster| {
                 if has_leader {

@@ -142,7 +142,7 @@ fn members_agree_with_the_reference_and_defaults_suspicions_and_large_clusters_a
             config.num_shards,
         ),
         (Duration::from_secs(1), 8.0, 64),
-        "see the prototype (1.2)",
+        "By default, heartbeats are sent every second, a node is suspected at φ = 8, and there are 64 shards. (1.2)",
     );
     check_learning(start);
 
@@ -161,7 +161,8 @@ fn members_agree_with_the_reference_and_defaults_suspicions_and_large_clusters_a
         &format!("`members` after {LARGE}"),
         &found,
         &Vec::from_iter((0..150).map(|id| (id, state(id)))),
-        "all nodes that have ever joined (1.2, 1.6)",
+        "`members` lists every node that has ever joined, sorted by id, including those that are suspected or \
+         have left. (1.2, 1.6)",
     );
 }
 
@@ -194,7 +195,8 @@ fn check_learning(start: Instant) {
             &format!("{action}; `serving` after one more `check_members`, at {now} ms"),
             manager.serving(),
             healthy,
-            "φ follows each node's own intervals, and a suspicion ends only with a heartbeat, `leave` or `join` (1.3, 1.7)",
+            "The manager must compute φ from each node's own heartbeat intervals. A suspicion ends only with a \
+             heartbeat, `leave` or `join`. (1.3, 1.7)",
         );
     }
 }
@@ -223,10 +225,10 @@ fn live_members_own_all_shards() {
 
     let manager = large_cluster(start);
     check_eq(
-        &format!("shard counts of the ten other members after {LARGE}"),
+        &format!("the shard counts of the ten remaining members after {LARGE}"),
         Vec::from_iter((0..10).map(|id| manager.shards_of(NodeId(id)).len())),
         vec![16; 10],
-        "the healthy members own all shards, in equal shares (1.6)",
+        "The healthy members must own all shards, in equal shares. (1.6)",
     );
 }
 
@@ -284,7 +286,7 @@ fn requests_go_to_healthy_members_that_are_alive_and_ready() {
                 &format!("`serving` after node 1 {}", events[..=step].join(", then ")),
                 manager.serving(),
                 Vec::from_iter((step == 0 || (is_fit && may_serve)).then_some(node)),
-                "it lists the healthy members that are alive and ready, and no others (1.6)",
+                "`serving` must list exactly the healthy members whose latest probes say that they are alive and ready. (1.6)",
             );
         }
     }
@@ -402,7 +404,7 @@ fn threads_may_change_members_together() {
             &format!("shard counts of the members {members:?} {done}"),
             &counts,
             &format!(
-                "{share} of the 512 shards each: the healthy members own all shards, in equal shares (1.6)"
+                "{share} of the 512 shards each, because the healthy members must own all shards in equal shares (1.6)"
             ),
         );
     });
@@ -414,9 +416,9 @@ fn threads_may_change_members_together() {
     });
     let (node, later) = (NodeId(1), now + Duration::from_secs(60));
     manager.join(NodeId(0), "", later);
-    let rule = "the healthy members own all shards, also after several threads have changed the members (1.6)";
+    let rule = "The healthy members must own all shards, even when several threads change the members at the same time. (1.6)";
     testbed::race(
-        "node 1 joins, silent or not, and leaves, while all other methods are called",
+        "making node 1 join and leave while all other methods are called",
         500,
         rule,
         move |thread, round| match (thread, round % 4) {
@@ -424,18 +426,20 @@ fn threads_may_change_members_together() {
                 manager.join(node, "", now);
                 manager.join(node, "", later);
                 check_eq(
-                    "its shards after `join`",
+                    "the number of shards of node 1 after `join`",
                     manager.shards_of(node).len(),
                     1,
-                    "it gets its share",
+                    "A node that joins is healthy and must get its share of the shards, even while another \
+                     thread uses the manager. (1.6)",
                 );
                 manager.join(node, "", now);
                 _ = manager.leave(node);
                 check_eq(
-                    "its shards after `leave`",
+                    "the number of shards of node 1 after `leave`",
                     manager.shards_of(node).len(),
                     0,
-                    "only `join` brings it back",
+                    "A node that has left must own no shards. Only `join` brings it back, and a late heartbeat \
+                     does not. (1.6)",
                 );
             }
             (_, 0) => _ = manager.check_members(later),
@@ -467,9 +471,9 @@ fn subscribers_see_what_threads_have_changed() {
         let seen = manager.subscribe().borrow().clone();
         check(
             seen == *members,
-            &format!("list that a subscriber sees {done}"),
+            &format!("the list that a subscriber sees {done}"),
             &seen,
-            &format!("{members:?}: the healthy members (1.6)"),
+            &format!("{members:?}, which are the healthy members (1.6)"),
         );
     });
 }

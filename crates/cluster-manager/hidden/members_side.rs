@@ -118,7 +118,9 @@ impl Members {
                 }
                 match moves.len() {
                     0 => "no moves".to_owned(),
-                    count => format!("{count} moves, so many from {from:?} and to {to:?}"),
+                    count => format!(
+                        "{count} moves, counted by old owner {from:?} and by new owner {to:?}"
+                    ),
                 }
             }
             Err(error) => format!("the error \"{error}\""),
@@ -132,20 +134,21 @@ impl Members {
             let (id, addr, state) = (member.id.0, member.addr, member.state);
             format!("{id} at {addr}: {state:?}, liveness {liveness}, readiness {readiness}")
         });
-        let rule = "`join` replaces what is known, a silence makes a healthy node Suspected when φ reaches the \
-                    threshold, a heartbeat undoes that, and Left stays until `join` (1.3, 1.6)";
+        let rule = "`join` replaces all that is known about a node. A healthy node becomes `Suspected` when φ reaches \
+             the threshold, and a heartbeat undoes that. A node stays `Left` until it joins again. (1.3, 1.6)";
         view.equal(
             format!("members(){when}"),
             members.collect::<Vec<_>>(),
             rule,
         );
-        let rule = "shards move when the healthy members change, and no others than necessary; \
-            `NodeNotFound` if the node has never joined (1.6, 1.7)";
+        let rule = "When the healthy members change, the call must return the fewest moves that balance the shards. A \
+             call about a node that has never joined fails with `NodeNotFound`. (1.6, 1.7)";
         view.text(format!("the result{when}"), moves, rule);
-        let rule = "it lists healthy members that are alive and ready (1.6)";
+        let rule = "`serving` must list exactly the healthy members whose latest probes say that they are alive and ready. (1.6)";
         view.equal(format!("serving(){when}"), self.manager.serving(), rule);
         for id in NODES {
-            let rule = "the healthy members have equal shares; if there are none, the shards keep their owners (1.6)";
+            let rule = "The healthy members must own all shards, in equal shares. If no member is healthy, the shards \
+                 keep their owners. (1.6)";
             let count = self.manager.shards_of(NodeId(id)).len();
             view.equal(format!("shards_of({id}).len(){when}"), count, rule);
         }
@@ -161,13 +164,15 @@ impl Members {
             .iter()
             .filter(|count| **count * counts.len() != self.shards as usize);
         view.at_most(
-            format!("number of `Healthy` members with more or less than their share{when}"),
+            format!(
+                "number of `Healthy` members that own more or fewer shards than their share{when}"
+            ),
             uneven.count() as f64,
-            "the healthy members own all shards, in equal shares (1.6)",
+            "The healthy members must own all shards, in equal shares. (1.6)",
         );
         let changed = self.subscriber.has_changed();
         let changed = changed.map_or("an error".to_owned(), |changed| changed.to_string());
-        let rule = "subscribers see each change of the healthy members once (1.6)";
+        let rule = "Subscribers must be notified once of each change to the healthy members, and of nothing else. (1.6)";
         view.text(
             format!("has_changed() of a subscriber{when}"),
             changed,
@@ -177,10 +182,10 @@ impl Members {
         view.equal(
             format!("list that a subscriber sees{when}"),
             seen,
-            "the healthy members, sorted by id (1.6)",
+            "A subscriber sees the current healthy members, sorted by id. (1.6)",
         );
         let seen = self.manager.subscribe().borrow().clone();
-        let rule = "it shows the healthy members at once (1.6)";
+        let rule = "A new subscriber must see the current healthy members at once, without waiting for a change. (1.6)";
         view.equal(format!("list that a new subscriber sees{when}"), seen, rule);
     }
 
@@ -198,7 +203,7 @@ impl Members {
                 .map(|id| self.manager.shards_of(NodeId(*id)).len())
                 .sum();
             let name = format!("number of shards that none of the live members {live:?} owns");
-            let rule = "the healthy members own all shards (1.6)";
+            let rule = "After `check_members`, all shards must belong to members that are still sending heartbeats. (1.6)";
             view.at_most(name, self.shards as f64 - owned as f64, rule);
         }
     }

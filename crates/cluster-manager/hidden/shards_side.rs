@@ -73,7 +73,8 @@ impl Side<Call> for Shards {
         let after = &self.owners;
 
         if nodes.is_empty() {
-            let rule = "shards have no owner at first, and without nodes, nothing changes (1.2)";
+            let rule = "Shards have no owner at first, and `assign` or `rebalance` with an empty list of nodes must \
+                 change nothing. (1.2)";
             view.holds(
                 "all shards have the same owner as before",
                 before == *after,
@@ -85,13 +86,13 @@ impl Side<Call> for Shards {
         let counts = counts(after, &nodes);
         let others = after.len() - counts.iter().sum::<usize>();
         let name = "number of shards that none of these nodes owns";
-        view.at_most(name, others as f64, "each shard has one owner (1.5)");
+        view.at_most(name, others as f64, "After `assign` or `rebalance`, every shard must have exactly one owner, which is one of the given nodes. (1.5)");
         let difference = counts[0] - counts[counts.len() - 1];
         let name = "difference between the greatest and the smallest shard count";
         view.at_most(
             name,
             difference as f64,
-            "shard counts differ by one at most (1.5)",
+            "After `assign` or `rebalance`, the shard counts of any two of the given nodes may differ by at most one. (1.5)",
         );
 
         if let Some(mut moves) = moves {
@@ -102,8 +103,8 @@ impl Side<Call> for Shards {
             });
             let changes: Vec<ShardMove> = changes.collect();
             let unnecessary = changes.len().saturating_sub(fewest_moves(&before, &nodes));
-            let rule =
-                "no shard moves unnecessarily; the nodes that have the most keep one more (1.5)";
+            let rule = "`rebalance` must move as few shards as possible. If the shards do not divide evenly, the nodes \
+                 that already have the most keep one more. (1.5)";
             view.at_most(
                 "number of shards that move unnecessarily",
                 unnecessary as f64,
@@ -112,7 +113,7 @@ impl Side<Call> for Shards {
 
             moves.sort_by_key(|moved| moved.shard);
             view.at_most(
-                "number of returned moves beyond the fewest",
+                "number of returned moves beyond the minimum",
                 moves.len().saturating_sub(fewest_moves(&before, &nodes)) as f64,
                 rule,
             );
@@ -121,11 +122,11 @@ impl Side<Call> for Shards {
                 .iter()
                 .filter(|change| !has_move(&moves, change))
                 .collect();
-            let rule =
-                "rebalance() returns a `ShardMove` for each shard that changes its owner (1.2)";
+            let rule = "`rebalance` must return a `ShardMove` for each shard that changes its owner. (1.2)";
             view.equal("moves that rebalance() does not return", missing, rule);
             moves.retain(|moved| !has_move(&changes, moved));
-            let rule = "a `ShardMove` names the old and the new owner; a shard without an owner is assigned without one (1.5)";
+            let rule = "Each `ShardMove` must name the old and the new owner of a shard that really moved. A shard that \
+                 had no owner is assigned without a `ShardMove`. (1.5)";
             view.equal(
                 "moves that rebalance() returns, but that did not happen",
                 moves,
@@ -140,16 +141,16 @@ impl Side<Call> for Shards {
         view.at_most(
             "shards_of().len() of a node that is no longer listed",
             gone.map_or(0, |gone| self.manager.shards_of(*gone).len()) as f64,
-            "each shard has one owner (1.5)",
+            "After `assign` or `rebalance`, every shard must have exactly one owner, which is one of the given nodes. (1.5)",
         );
-        let rule = "it lists the shards of a node in ascending order (1.2)";
+        let rule = "`shards_of` must list exactly the shards that the node owns, in ascending order. (1.2)";
         view.equal(
             "whether shards_of() agrees with get_owner()",
             is_right,
             rule,
         );
         for shard in [after.len() as u32, u32::MAX].map(ShardId) {
-            let rule = "the shards are 0 to `num_shards` - 1 (1.2)";
+            let rule = "The shards are numbered from 0 to `num_shards` - 1, so any other shard has no owner. (1.2)";
             view.equal(
                 format!("get_owner({shard:?})"),
                 self.manager.get_owner(shard),

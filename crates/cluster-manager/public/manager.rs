@@ -43,7 +43,7 @@ fn shares(manager: &ClusterManager) -> [usize; 4] {
 fn heartbeat(manager: &ClusterManager, node: NodeId, now: Instant) {
     manager
         .on_heartbeat(node, now)
-        .expect("a heartbeat of a node that has joined is no error");
+        .expect("a heartbeat from a node that has joined should not be an error");
 }
 
 /// Section 1.6.
