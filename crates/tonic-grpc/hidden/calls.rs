@@ -28,7 +28,7 @@ async fn the_service_at_the_server_answers() {
             name.as_ref().ok() == Some(&expected),
             &format!("{method:?} with `Ada`, at a service that answers with a user `{expected}`"),
             &name,
-            "that user: the service that was given to `add_service` answers (1.3)",
+            "that user, because the service that was given to `add_service` must answer the call (1.3)",
         );
     }
     let _server = network.serve(answering(async |call: Call| {
@@ -89,7 +89,9 @@ async fn the_service_at_the_server_answers() {
         let got = call("7").await;
         check(
             matches!(&got, Ok(Ok(got)) if got.get_ref().name == round.to_string()),
-            &format!("a call after {round} equal ones, and as many that were refused and dropped"),
+            &format!(
+                "a call after {round} identical calls, and as many calls that were refused or dropped"
+            ),
             &got,
             &format!("the service's new answer, the user `{round}` (1.3)"),
         );
@@ -142,10 +144,10 @@ async fn the_client_sends_the_bytes_of_the_proto_file() {
         check(
             right,
             &format!(
-                "`{action}` at a server that is not yours, and answers with user 7, Ada, a@b.c"
+                "`{action}` at another implementation of the server, which answers with user 7, Ada, a@b.c"
             ),
             &result,
-            "user 7, Ada, a@b.c: the field numbers are those of `proto/users.proto` (1.3)",
+            "user 7, Ada, a@b.c, because the client must use the field numbers of `proto/users.proto` (1.3)",
         );
     }
 }
@@ -178,11 +180,12 @@ async fn the_server_answers_with_the_bytes_of_the_proto_file() {
         check(
             answer.as_ref().ok() == Some(&field(1, &user)),
             &format!(
-                "the bytes of the answer to {method} from a client that is not yours, at a service that returns user {id}, {name}, {email:?}"
+                "the bytes that another implementation of the client gets in answer to {method}, from a service \
+                 that returns user {id}, {name}, {email:?}"
             ),
             &format_args!("{shown}"),
             &format!(
-                "b\"{}\": each field arrives under its number in the `.proto` file (1.3)",
+                "b\"{}\", because each field must be sent under its number in the `.proto` file (1.3)",
                 field(1, &user).escape_ascii()
             ),
         );
@@ -214,10 +217,10 @@ async fn calls_of_one_client_run_at_the_same_time() {
         check(
             answers == 150,
             &format!(
-                "the answers to 150 calls of {method:?}, which wait for each other at the server"
+                "the number of answers to 150 calls of {method:?}, which wait for each other at the server"
             ),
             &answers,
-            "150: calls over one client run at the same time (1.3)",
+            "150, because calls over one client must run at the same time (1.3)",
         );
     }
 }
@@ -252,7 +255,7 @@ async fn a_server_on_a_tcp_port_answers() {
         matches!(&answer, Some(Ok(name)) if name == "Ada"),
         &action,
         &answer,
-        "that user: the server listens on the port, and the client connects to it (1.3)",
+        "that user, because the server must listen on the port and the client must connect to it (1.3)",
     );
     serving.abort();
 }

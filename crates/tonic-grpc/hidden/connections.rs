@@ -42,7 +42,7 @@ async fn a_client_outlives_its_server() {
                 answer.is_ok(),
                 &action,
                 &answer,
-                "an answer: the client connects again by itself (1.7)",
+                "an answer, because the client must reconnect by itself (1.7)",
             );
         }
         network.crash();
@@ -65,7 +65,7 @@ async fn without_a_server_a_call_is_unavailable() {
                 code(&answer) == Some(Code::Unavailable),
                 &format!("{method:?} at a server {round}"),
                 &answer,
-                "`Unavailable`: no server listens (1.7)",
+                "`Unavailable`, because no server is listening (1.7)",
             );
         }
         let _server = network.serve(ready());
@@ -97,7 +97,8 @@ async fn a_call_whose_connection_breaks_is_unavailable() {
             code(&answer) == Some(Code::Unavailable),
             &format!("{method:?}, during which the server crashes and starts again"),
             &answer,
-            "`Unavailable`: the call may have had its effect, so the client does not repeat it (1.7)",
+            "`Unavailable`, because the connection broke, and the client must not repeat a call that may already \
+             have taken effect (1.7)",
         );
     }
 }
@@ -124,11 +125,13 @@ async fn a_call_that_failed_is_not_repeated() {
         let answer = Call::new(method, "1").make(&network.client()).await;
         check_eq(
             &format!(
-                "calls that reach a server that refuses {method:?} with {refusal:?}, to which the client returned {answer:?}"
+                "the number of calls that reach a server which refuses {method:?} with {refusal:?} (the client \
+                 returned {answer:?})"
             ),
             calls.load(Ordering::Relaxed),
             1,
-            "the caller decides whether to repeat a call, since the first attempt may have created a user (1.7)",
+            "The client must send each call exactly once. Only the caller may decide to repeat it, because the \
+             first attempt may have taken effect. (1.7)",
         );
     }
 }
@@ -168,10 +171,13 @@ async fn one_call_creates_at_most_one_user() {
         };
         let _ = tokio::join!(timeout(600 * SECOND, call), crash);
         check_eq(
-            &format!("calls that reach the server for one `create_user`, if {outcome}"),
+            &format!(
+                "the number of calls that reach the server for one `create_user`, if {outcome}"
+            ),
             calls.load(Ordering::Relaxed),
             1,
-            "the client never repeats a call, since the first attempt may have created a user (1.7)",
+            "The client must send a `create_user` exactly once and never repeat it, because the first attempt \
+             may have created a user. (1.7)",
         );
     }
 }
@@ -213,13 +219,13 @@ async fn a_shutdown_finishes_the_calls_in_flight() {
             answer.is_ok(),
             &format!("{method:?}, which takes over an hour, while the server shuts down"),
             &answer,
-            "an answer: a shutdown waits for the calls in flight (1.7)",
+            "an answer, because a shutdown must wait for the calls in flight (1.7)",
         );
         check(
             matches!(&late, Ok(late) if code(late) == Some(Code::Unavailable)),
             &format!("{method:?} after the start of the shutdown"),
             &late,
-            "`Unavailable` (1.7)",
+            "`Unavailable`, because a server that is shutting down takes no more calls (1.7)",
         );
         check(
             matches!(served, Ok(Ok(Ok(())))),
@@ -231,7 +237,7 @@ async fn a_shutdown_finishes_the_calls_in_flight() {
             was_finished,
             &format!("`serve_with_incoming_shutdown`, while the service works on {method:?}"),
             &"it returned before the call was finished",
-            "it waits: the process may end after it, and with it the call (1.7)",
+            "it to wait for the call, because the process may exit as soon as it returns (1.7)",
         );
     }
 }
@@ -244,7 +250,7 @@ async fn a_client_is_there_before_its_server() {
         client.is_ok(),
         &format!("`connect(\"{endpoint}\")`, where no server listens"),
         &client.as_ref().map(|_| "a client"),
-        "a client: it connects with its first call (1.7)",
+        "a client, because the client connects only when it makes its first call (1.7)",
     );
 }
 
@@ -295,7 +301,7 @@ async fn a_dropped_server_closes_its_connections() {
         code(&after) == Some(Code::Unavailable),
         "a call 2 s after the future of `serve` was dropped",
         &after,
-        "`Unavailable`: the connections of a server end with it (1.7)",
+        "`Unavailable`, because a server whose future is dropped must close its connections (1.7)",
     );
 }
 

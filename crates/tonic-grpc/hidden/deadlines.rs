@@ -61,7 +61,7 @@ async fn a_call_without_an_answer_ends() {
                 matches!(result, Some(Err(_))),
                 &format!("{method:?} with a deadline of 1 s at a server {server}"),
                 &format_args!("{}", shown(&result, took)),
-                "an error: a call with a deadline ends (1.6)",
+                "an error, because a call with a deadline must end whatever the server does (1.6)",
             );
         }
     }
@@ -84,8 +84,8 @@ async fn a_call_without_an_answer_ends() {
                 &format!(
                     "{method:?} with a deadline of {deadline:?}, while 1,100 calls wait for the connection"
                 ),
-                &"no end",
-                "an error: a call with a deadline ends (1.6)",
+                &"the call did not end",
+                "an error, because a call with a deadline must end whatever the server does (1.6)",
             );
         }
     }
@@ -115,7 +115,8 @@ async fn a_late_answer_is_deadline_exceeded() {
                 in_time && code == Some(Code::DeadlineExceeded),
                 &format!("{method:?} with a deadline of 1 s at a server {server}"),
                 &format_args!("{}", shown(&result, took)),
-                "`DeadlineExceeded` after 1 s: the time counts from the call on (1.6)",
+                "`DeadlineExceeded` after 1 s, because the deadline counts from the start of the call, including \
+                 the time to connect (1.6)",
             );
         }
     }
@@ -152,9 +153,9 @@ async fn a_late_answer_is_deadline_exceeded() {
     let _ = timeout(60 * SECOND, client.get_user(request)).await;
     check(
         start.elapsed() >= SECOND,
-        "the time of a call 0.5 s after `set_timeout` with 1 s",
+        "how long a call takes that starts 0.5 s after `set_timeout` was called with 1 s",
         &start.elapsed(),
-        "1 s: it counts from the call on (1.6)",
+        "1 s, because the deadline counts from the start of the call, and not from `set_timeout` (1.6)",
     );
 }
 
@@ -181,7 +182,7 @@ async fn a_call_in_time_is_not_disturbed() {
         matches!(&refused, Some(Err(status)) if status.code() == Code::Cancelled),
         "CreateUser with a deadline of 1 s at a service that returns `Cancelled` after 0.5 s",
         &format_args!("{}", shown(&refused, took)),
-        "`Cancelled`: only a call whose time is over is `DeadlineExceeded` (1.6)",
+        "`Cancelled`, because a call is `DeadlineExceeded` only if its time has run out (1.6)",
     );
     let _server = network.serve(answering(async |_| {
         sleep(testbed::LONG).await;
@@ -222,7 +223,7 @@ async fn the_deadline_is_sent_to_the_server() {
             received.lock().unwrap().take() == Some(true),
             &format!("the headers of {method:?} with a deadline of 1 s"),
             &"no `grpc-timeout`",
-            "that header: `tonic::Request::set_timeout` sends the deadline to the server (1.6)",
+            "a `grpc-timeout` header, which `tonic::Request::set_timeout` adds to send the deadline to the server (1.6)",
         );
     }
 }
@@ -247,8 +248,8 @@ async fn the_service_stops_working_at_the_deadline() {
         check(
             stopped.is_ok(),
             &format!("what the service does 1 s after the deadline of {method:?}"),
-            &"it still works on the call",
-            "nothing: a caller that is gone needs no answer (1.6)",
+            &"it is still working on the call",
+            "it to have stopped working on the call, because the caller no longer waits for an answer (1.6)",
         );
     }
 }

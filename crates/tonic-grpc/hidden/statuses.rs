@@ -36,7 +36,7 @@ fn a_status_has_the_code_that_its_constructor_names() {
             &format!("`Code::{code:?} as usize`"),
             code as usize,
             number,
-            "as in the protocol (1.4)",
+            "Each `Code` must have the number that the gRPC protocol gives it, as shown in the prototype. (1.4)",
         );
     }
     let statuses = [
@@ -50,10 +50,11 @@ fn a_status_has_the_code_that_its_constructor_names() {
     for (status, code) in statuses {
         let got = (status.code(), status.message());
         check_eq(
-            "code and message of a status",
+            "the code and the message of a new status",
             got,
             (code, "why"),
-            "as they were given (1.4)",
+            "A `Status` must have the code that its constructor names or is given, and the message that was \
+             passed to it. (1.4)",
         );
     }
 }
@@ -65,7 +66,7 @@ async fn a_refused_call_is_an_error_at_the_caller() {
             result.is_some(),
             &action,
             &"an answer",
-            "an error: the service has refused (1.4)",
+            "an error, because the service has refused the call (1.4)",
         );
     }
 }
@@ -157,7 +158,7 @@ async fn the_client_returns_the_status_of_the_server() {
             got == Some(expected),
             &action,
             &got,
-            "that code and text (1.4)",
+            "the code and the text that the service returned (1.4)",
         );
     }
 }
@@ -173,7 +174,7 @@ async fn an_answer_without_a_user_is_an_internal_error() {
         matches!(&created, Err(status) if status.code() == Code::Internal),
         "`create_user` at a server that answers with an empty message",
         &created,
-        "`Internal`: `CreateUserResponse` has a user, and an empty one would be wrong (1.4)",
+        "`Internal`, because a `CreateUserResponse` must have a user, and the server sent none (1.4)",
     );
     let request = crate::Request::new(crate::GetUserRequest {
         user_id: "1".into(),
@@ -181,7 +182,7 @@ async fn an_answer_without_a_user_is_an_internal_error() {
     let found = network.client().get_user(request).await;
     check(
         matches!(&found, Ok(found) if found.get_ref().user.is_none()),
-        "`get_user` at the same server",
+        "`get_user` at a server that answers with an empty message",
         &found,
         "a response without a user, as it was sent (1.3)",
     );

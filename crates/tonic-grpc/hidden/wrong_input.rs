@@ -33,7 +33,7 @@ async fn addresses_that_are_none_are_refused() {
             code(&client) == Some(Code::InvalidArgument),
             &format!("`connect({endpoint:?})`"),
             &client.map(|_| "a client"),
-            "`InvalidArgument`: an endpoint has a scheme and a host (1.8)",
+            "`InvalidArgument`, because an endpoint must have a scheme and a host (1.8)",
         );
     }
     for address in [
@@ -51,7 +51,7 @@ async fn addresses_that_are_none_are_refused() {
                 .is_some_and(|status| status.code() == Code::InvalidArgument),
             &format!("the error of `serve({address:?})`"),
             &served,
-            "`InvalidArgument`: an address has a host and a port (1.8)",
+            "`InvalidArgument`, because an address must have a host and a valid port (1.8)",
         );
     }
     let server = Server::builder().add_service(UserServiceServer::new());
@@ -62,7 +62,7 @@ async fn addresses_that_are_none_are_refused() {
             || "localhost:0".to_socket_addrs().is_err(),
         "`serve(\"localhost:0\")`",
         &served,
-        "no `InvalidArgument`: it has a host and a port (1.8)",
+        "anything but `InvalidArgument`, because this address has a host and a port (1.8)",
     );
     for endpoint in [
         free_address().replace("127.0.0.1", "http://localhost"),
@@ -90,7 +90,7 @@ async fn a_taken_port_is_unavailable() {
             .is_some_and(|status| status.code() == Code::Unavailable),
         "the error of `serve` on a port that is taken",
         &served,
-        "`Unavailable`: the port may become free (1.8)",
+        "`Unavailable`, because the address is valid and the port may become free later (1.8)",
     );
 }
 
@@ -107,9 +107,9 @@ async fn a_message_over_the_limit_is_out_of_range() {
         let answer = Call::new(method, &too_long).make(&client).await;
         check(
             matches!(&answer, Err(status) if status.code() == Code::OutOfRange),
-            &format!("{method:?} with a text of 4 MiB, which its message exceeds"),
+            &format!("{method:?} with a text of 4 MiB, which makes the message larger than 4 MiB"),
             &answer,
-            "`OutOfRange`: a server limits what it keeps in memory (1.8)",
+            "`OutOfRange`, because a message may not be larger than 4 MiB (1.8)",
         );
         let code = code(&Call::new(method, "large").make(&client).await);
         check(
@@ -123,7 +123,7 @@ async fn a_message_over_the_limit_is_out_of_range() {
             answer.is_ok(),
             &format!("{method:?} after a message that was too long"),
             &answer,
-            "an answer: the connection lives on (1.8)",
+            "an answer, because a message that is too large must not end the connection (1.8)",
         );
     }
 }

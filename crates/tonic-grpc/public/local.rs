@@ -73,7 +73,8 @@ fn a_service_gets_both_of_its_stubs() {
     let text = "syntax = \"proto3\";
         message Parcel {}
         service Post { rpc Ship(Parcel) returns (Parcel); }";
-    let code = generate_code("post.proto", text).expect("the file is valid");
+    let code =
+        generate_code("post.proto", text).expect("`generate_code` should accept this valid file");
     for name in ["Parcel", "PostClient", "PostServer"] {
         assert!(code.contains(name), "the code should define `{name}`");
     }

@@ -231,7 +231,7 @@ async fn a_refusal_keeps_its_code_and_its_text() {
     let refused = timeout(LONG, call)
         .await
         .expect("the call should return")
-        .expect_err("the service refuses every new user");
+        .expect_err("the call should fail, because the service refuses every new user");
     assert_eq!(
         (refused.code(), refused.message()),
         (Code::ResourceExhausted, "no room"),
@@ -250,10 +250,10 @@ async fn a_request_id_travels_there_and_back() {
     let response = timeout(LONG, client.get_user(request))
         .await
         .expect("the call should return")
-        .expect("the service answers every `get_user`");
+        .expect("the call should succeed, because the service answers every `get_user`");
     assert_eq!(
         response.metadata().get("request-id").map(String::as_str),
         Some("42"),
-        "the metadata of the request should reach the service, and those of its response the caller"
+        "the request's metadata should reach the service, and the response's metadata should reach the caller"
     );
 }
