@@ -129,7 +129,7 @@ fn after_three_that_hung_a_test_gets_the_reference_s_time() {
     let deadlines = TestDeadlines::by_the_pace_of(&reference);
     let runs = run(&plan(Profile::Full, 1, tests), &deadlines, None).unwrap();
     let message = |run: &TestResult| run.message.clone().unwrap_or_default();
-    let own = |run: &TestResult| message(run).starts_with("still running after 1.5 s");
+    let own = |run: &TestResult| message(run).starts_with("the test was still running after 1.5 s");
     assert!(runs[..3].iter().all(own), "{runs:?}");
     let said = message(&runs[3]);
     assert!(said.contains("1.0 s instead of 1.5 s"), "{said}");

@@ -96,7 +96,7 @@ pub const SAMPLES: &[Expected] = &[
         "endless-loop",
         "2.5",
         &[(RECEIVE, Status::TimedOut), NO_TIE],
-        &["loops without end"],
+        &["stuck in a loop"],
     ),
     graded(
         "unbounded-memory",
@@ -109,9 +109,9 @@ pub const SAMPLES: &[Expected] = &[
         "2.5",
         &[(RECEIVE, Status::Flooded), NO_TIE],
         &[
-            "printed without end",
+            "printed too much",
             "\\::error::a flood from ",
-            "(cut: what it printed before)",
+            "(cut: earlier output)",
         ],
     ),
     graded(
@@ -156,7 +156,7 @@ pub const SAMPLES: &[Expected] = &[
     stopped(
         "link-out",
         Outcome::Unusable,
-        &["src/notes.rs is a link", "not followed"],
+        &["src/notes.rs is a link", "does not follow links"],
     ),
     graded(
         "swallows-panics",

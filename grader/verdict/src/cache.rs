@@ -1,5 +1,5 @@
-//! Answers that take long to find, kept on disk between runs: each holds for one fingerprint of all
-//! that it depends on.
+//! Caches expensive results on disk between runs. Each result is stored with a fingerprint of
+//! everything that it depends on.
 
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
@@ -7,7 +7,8 @@ use std::path::{Path, PathBuf};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-/// The answers of one kind, a file for each exercise. Several graders may use them at the same time.
+/// A cache for one kind of result, with one file for each exercise. Several grader processes may
+/// use it at once.
 #[derive(Debug, Clone)]
 pub struct Cache {
     folder: PathBuf,
@@ -20,7 +21,7 @@ struct Entry<T> {
 }
 
 impl Cache {
-    /// The answers of a `kind`, such as `recipes`, below the grader's work folder.
+    /// Opens the cache for one `kind` of result, such as `recipes`, in the grader's work folder.
     #[must_use]
     pub fn new(work_folder: &Path, kind: &str) -> Self {
         Self {
@@ -28,7 +29,7 @@ impl Cache {
         }
     }
 
-    /// The answer for an exercise, if it is still valid.
+    /// Returns the cached result for an exercise, if it was stored with the same `fingerprint`.
     #[must_use]
     pub fn get<T: DeserializeOwned>(&self, exercise: &str, fingerprint: &str) -> Option<T> {
         let text = std::fs::read_to_string(self.path(exercise)).ok()?;
@@ -36,11 +37,11 @@ impl Cache {
         (entry.fingerprint == fingerprint).then_some(entry.answer)
     }
 
-    /// Keeps an answer in place of an earlier one.
+    /// Stores a result, replacing any earlier one for the exercise.
     ///
     /// # Errors
     ///
-    /// The file cannot be written. The answer is found again then.
+    /// Fails if the file cannot be written. The result then has to be computed again next time.
     pub fn put<T: Serialize>(
         &self,
         exercise: &str,
@@ -53,14 +54,15 @@ impl Cache {
         };
         let text = serde_json::to_string_pretty(&entry)?;
         std::fs::create_dir_all(&self.folder)?;
-        // In one step: another grader reads the old file or the new one.
+        // Replace the file atomically, so that another grader reads either the old file or the new
+        // one.
         let mut file = tempfile::NamedTempFile::new_in(&self.folder)?;
         file.write_all(text.as_bytes())?;
         file.persist(self.path(exercise))?;
         Ok(())
     }
 
-    /// The file for an exercise.
+    /// Returns the path of an exercise's cache file.
     pub(crate) fn path(&self, exercise: &str) -> PathBuf {
         self.folder.join(format!("{exercise}.json"))
     }

@@ -1,4 +1,5 @@
-//! Stage 5: from staged sources to one binary, by `rustc` directly, inside the sandbox.
+//! Stage 5: compiles the staged sources into one binary, by running `rustc` directly inside the
+//! sandbox.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -31,10 +32,10 @@ pub use warnings::warnings;
 use crate::stage::Staged;
 use sandbox::{Command, Ending, Output, Profile};
 
-/// The signal by which a system that is out of memory ends a process.
+/// `SIGKILL`, which the system sends to a process when it runs out of memory.
 const KILLED: i32 = 9;
 
-/// A compiled submission. The file goes when this is dropped.
+/// A compiled submission. Dropping it deletes the file.
 #[derive(Debug)]
 pub struct Binary {
     _folder: tempfile::TempDir,
@@ -42,7 +43,7 @@ pub struct Binary {
 }
 
 impl Binary {
-    /// A place for a file of this `name` that the compiler is still to write.
+    /// Creates a temporary folder in which the compiler can write a file called `name`.
     fn reserve(work_folder: &Path, name: &str) -> Result<Self, CompileFault> {
         let parent = work_folder.join("out");
         let folder = std::fs::create_dir_all(&parent)
@@ -54,30 +55,30 @@ impl Binary {
         })
     }
 
-    /// Where it lies.
+    /// Returns the path of the compiled file.
     #[must_use]
     pub fn path(&self) -> &Path {
         &self.path
     }
 }
 
-/// What came of compiling.
+/// The result of compiling a submission.
 #[derive(Debug)]
 pub enum Compiled {
-    /// A binary.
+    /// The sources compiled.
     Binary(Binary),
-    /// The sources are rejected: the student's to mend.
+    /// The compiler rejected the sources with these errors.
     Rejected(Vec<Diagnostic>),
-    /// The compiler was stopped by a bound: it would not end, or wanted too much memory.
+    /// The compiler crashed, or exceeded its time, memory or output limit. The text says which.
     Stopped(String),
 }
 
-/// Compiles staged sources by their exercise's recipe.
+/// Compiles staged sources with their exercise's recipe.
 ///
 /// # Errors
 ///
-/// The machine, the toolchain or the sandbox failed. An error in the sources is no fault but
-/// [`Compiled::Rejected`].
+/// Fails if the machine, the toolchain or the sandbox does. Errors in the sources give
+/// [`Compiled::Rejected`] instead.
 pub fn compile(
     recipe: &Recipe,
     staged: &Staged,
@@ -108,7 +109,8 @@ pub fn compile(
     why_stopped(&output).map(Compiled::Stopped)
 }
 
-/// Compiles a learner's own staged sources into the program `to`, with debug information. False if they do not compile.
+/// Compiles a learner's own staged sources into the program `to`, with debug information. Returns
+/// `false` if they do not compile.
 pub(crate) fn for_replay(
     recipe: &Recipe,
     staged: &Staged,
@@ -121,7 +123,8 @@ pub(crate) fn for_replay(
     Ok(command.run(Profile::Off)?.success())
 }
 
-/// Compiles staged sources of the course itself into the library `to`. The error is the compiler's first.
+/// Compiles staged sources of the course itself into the library `to`. On failure, returns the
+/// compiler's first error.
 pub(crate) fn library(recipe: &Recipe, staged: &Staged, to: &Path) -> Result<(), String> {
     let command = command(recipe, staged, Kind::Library, to);
     let command = command.args(tuning::library_passes(&recipe.arguments).iter().copied());
@@ -135,7 +138,7 @@ pub(crate) fn library(recipe: &Recipe, staged: &Staged, to: &Path) -> Result<(),
     Err(errors.first().map_or_else(ending, ToString::to_string))
 }
 
-/// What the compiler makes.
+/// The type of crate to build.
 #[derive(Clone, Copy)]
 enum Kind {
     Program,
@@ -146,7 +149,7 @@ fn why_stopped(output: &Output) -> Result<String, CompileFault> {
     let why = match output.ending {
         Ending::TimedOut | Ending::CpuExhausted => "did not finish in time",
         Ending::OutOfMemory | Ending::Signalled(KILLED) => "exceeded its memory limit",
-        // With the same recipe it compiles the reference: it is these sources that crash it.
+        // The same recipe compiles the reference, so these sources must have caused the crash.
         Ending::Signalled(_) => "crashed",
         Ending::Exited(_) if output.stderr.text.contains("internal compiler error") => "crashed",
         Ending::Flooded => "exceeded its output limit",
@@ -164,12 +167,13 @@ fn command(recipe: &Recipe, staged: &Staged, kind: Kind, to: &Path) -> Command {
 /// Five times the compiler's limit of processor time, so that a busy machine does not stop a build which is within that limit.
 const COMPILER_DEADLINE: Duration = Duration::from_secs(300);
 
-/// The compiler without arguments, in the folder `sources`, and allowed to write beside `to`.
+/// Returns a compiler command without arguments. It runs in the folder `sources`, and may write to
+/// the folder that contains `to`.
 fn compiler(recipe: &Recipe, sources: &Path, to: &Path) -> Command {
     let folder = to.parent().expect("what is compiled lies in a folder");
     let mut command = Command::new(&recipe.rustc)
         .env("TMPDIR", folder.display().to_string())
-        // The compiler finds the linker by it.
+        // The compiler needs `PATH` to find the linker.
         .env("PATH", std::env::var("PATH").unwrap_or_default())
         .env(tuning::HUGE_PAGES.0, tuning::HUGE_PAGES.1)
         .deadline(COMPILER_DEADLINE)
@@ -179,7 +183,7 @@ fn compiler(recipe: &Recipe, sources: &Path, to: &Path) -> Command {
         .readable(sources)
         .writable(folder);
     if cfg!(target_os = "macos") {
-        // They choose among several installations of Apple's linker.
+        // These variables choose among several installations of Apple's linker.
         for name in ["DEVELOPER_DIR", "SDKROOT"] {
             if let Ok(value) = std::env::var(name) {
                 command = command.env(name, value);
@@ -195,8 +199,8 @@ fn compiler(recipe: &Recipe, sources: &Path, to: &Path) -> Command {
     command
 }
 
-/// The compiler's arguments. The crate is compiled as a program with our `main`, not with libtest:
-/// what passed is never read from a test runner's output.
+/// Returns the compiler's arguments. The crate is built with the grader's own `main` instead of
+/// libtest, because a submission could fake a test runner's output.
 fn arguments(recipe: &Recipe, staged: &Staged, kind: Kind, to: &Path) -> Vec<String> {
     let (name, crate_type) = match kind {
         Kind::Program => (recipe.crate_name.as_str(), "bin"),
@@ -213,9 +217,9 @@ fn arguments(recipe: &Recipe, staged: &Staged, kind: Kind, to: &Path) -> Vec<Str
         "-o".to_owned(),
         to.display().to_string(),
     ];
-    // Warnings are the student's business, and the author's in CI; a grade shows none.
+    // Warnings do not affect a grade, so the grader does not show them.
     arguments.extend(["-Awarnings", "-Funsafe_code"].map(str::to_owned));
-    // Debug information and symbols would cost half of the time, and be shown to nobody.
+    // Debug information and symbols would double the compile time, and are never used.
     arguments.push("-Cdebuginfo=0".to_owned());
     // On macOS, rustc strips with a second program, whose output macOS 27 may refuse to load.
     if !cfg!(target_os = "macos") {
@@ -227,7 +231,8 @@ fn arguments(recipe: &Recipe, staged: &Staged, kind: Kind, to: &Path) -> Vec<Str
     } else if cfg!(windows) {
         arguments.push("-Clink-arg=-Wl,--stack,8388608".to_owned());
     }
-    // An exercise whose tests compare with the reference is linked to itself, as cargo has compiled it.
+    // If the tests compare with the reference, the recipe links the exercise's own crate. Give that
+    // crate its random name.
     let own = format!("{}=", recipe.crate_name);
     let renamed = recipe.arguments.iter().map(|argument| {
         let library = argument.strip_prefix(&own);

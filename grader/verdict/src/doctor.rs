@@ -1,4 +1,5 @@
-//! What this machine has for grading, what it lacks, and what to do about it.
+//! The `doctor` command, which checks whether this machine can grade and explains how to fix any
+//! problems.
 
 use crate::course::Course;
 use crate::grade::Options;
@@ -14,8 +15,8 @@ mod toolchain;
 pub use finding::{Finding, State, is_fit};
 pub use render::render;
 
-/// Looks at the toolchain, the machine, the course and the sandbox; then grades something tiny, in
-/// the profile that grading would use, whatever `options` say.
+/// Checks the toolchain, the machine, the course and the sandbox, and then grades a tiny
+/// submission. That uses the strictest available sandbox profile, whatever `options` says.
 #[must_use]
 pub fn examine(course: &Course, options: &Options) -> Vec<Finding> {
     let mut findings = toolchain::examine(course);

@@ -1,7 +1,11 @@
-//! One submission through the whole pipeline.
+//! Takes a submission through the whole pipeline.
 //!
-//! Whatever happens on the way, a verdict comes out: a fault of ours is a verdict too, of its own
-//! kind, and takes no point from anybody.
+//! Grading always produces a verdict. If the course, the machine or the grader fails, the verdict
+//! says so, and the student loses no points.
+//!
+//! The hidden tests are compiled together with the submission. Before a submission is blamed for a
+//! failure that might not be its own, the grader tries the same step on the reference solution. We
+//! call that a *control*, as in an experiment.
 
 mod admission;
 mod advice;

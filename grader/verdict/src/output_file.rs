@@ -1,5 +1,5 @@
-//! The file that a report goes to: tried before anybody works for the report, and written whole or
-//! not at all.
+//! Writes a report to a file. The path is checked before any grading starts, and the file is
+//! replaced atomically where possible.
 
 use std::fs::{self, File, OpenOptions, Permissions};
 use std::io::{self, BufWriter, Write};
@@ -7,10 +7,10 @@ use std::path::{Path, PathBuf};
 
 use tempfile::{Builder, NamedTempFile};
 
-/// How many links to a file that is still to be made are followed.
+/// The maximum number of symbolic links that are followed.
 const LINKS_MAX: usize = 40;
 
-/// A file that can be written.
+/// An output file that has been checked to be writable.
 #[derive(Debug)]
 pub struct Outlet {
     path: PathBuf,
@@ -20,40 +20,40 @@ pub struct Outlet {
 /// How a file is written.
 #[derive(Debug)]
 enum Way {
-    /// Beside its place first, and then moved there; with the permissions of the file that it
-    /// replaces, if there is one.
+    /// Write a temporary file in the same folder, and then rename it. It gets the permissions of
+    /// the file that it replaces, if there is one.
     Moved(Option<Permissions>),
-    /// In its place: nothing may be made beside it.
+    /// Overwrite the file in place, because no other file can be created in its folder.
     Overwritten,
-    /// A pipe, a terminal or another special file, which only takes what comes.
+    /// Append to the file, because it is a pipe, a terminal or another special file.
     Appended,
 }
 
 /// Why a report cannot be written to a file.
 #[derive(Debug, thiserror::Error)]
 pub enum OutletFault {
-    /// The path leads into a folder that there is not.
+    /// The file's folder does not exist.
     #[error("there is no folder {} for the report; create it, or correct the path", .0.display())]
     NoFolder(PathBuf),
-    /// It is a folder.
+    /// The path is a folder.
     #[error("{} is a folder; name a file in it for the report", .0.display())]
     IsFolder(PathBuf),
-    /// It may not be written, or the writing failed.
+    /// The file is not writable, or writing failed.
     #[error("the report cannot be written to {}: {error}", path.display())]
     Io {
-        /// The file.
+        /// The path of the output file.
         path: PathBuf,
-        /// What the system said.
+        /// The error from the operating system.
         error: io::Error,
     },
 }
 
 impl Outlet {
-    /// Tries whether a report can be written to `path`, and changes nothing there.
+    /// Checks that a report can be written to `path`, without changing the file.
     ///
     /// # Errors
     ///
-    /// [`OutletFault`], which says what to fix.
+    /// Returns an [`OutletFault`], whose message says what to fix.
     pub fn open(path: &Path) -> Result<Self, OutletFault> {
         let path = followed(path);
         let fault = |error| OutletFault::Io {
@@ -83,30 +83,30 @@ impl Outlet {
         Ok(Self { path, way })
     }
 
-    /// Writes the report.
+    /// Writes `text` to the file.
     ///
     /// # Errors
     ///
-    /// [`OutletFault::Io`]. What was in the file before is still there then, unless nothing may be
-    /// made beside it.
+    /// Returns [`OutletFault::Io`] if writing fails. The file then keeps its old contents, unless
+    /// it had to be overwritten in place.
     pub fn write(&self, text: &str) -> Result<(), OutletFault> {
         self.write_bytes(text.as_bytes())
     }
 
-    /// Writes a file that may be in another encoding.
+    /// Writes raw bytes to the file, for text that is not UTF-8.
     ///
     /// # Errors
     ///
-    /// As for [`write`](Self::write).
+    /// Fails in the same cases as [`write`](Self::write).
     pub fn write_bytes(&self, bytes: &[u8]) -> Result<(), OutletFault> {
         self.write_with(|file| file.write_all(bytes))
     }
 
-    /// Lets `content` write the file piece by piece.
+    /// Calls `content` to write the file piece by piece.
     ///
     /// # Errors
     ///
-    /// As for [`write`](Self::write), also for an error of `content`.
+    /// Fails in the same cases as [`write`](Self::write), and if `content` returns an error.
     pub fn write_with(
         &self,
         content: impl FnOnce(&mut dyn Write) -> io::Result<()>,
@@ -127,7 +127,7 @@ impl Outlet {
             Way::Moved(permissions) => {
                 let file = beside(&self.path, permissions.as_ref())?;
                 fill(file.as_file())?;
-                // A disk may only find out now that it is full.
+                // A full disk may not be reported until the file is synced.
                 file.as_file().sync_all()?;
                 file.persist(&self.path)?;
                 Ok(())
@@ -138,7 +138,7 @@ impl Outlet {
     }
 }
 
-/// The file that a link leads to, also if that is still to be made.
+/// Follows symbolic links to their target, even if the target does not exist yet.
 fn followed(path: &Path) -> PathBuf {
     let mut path = path.to_owned();
     for _ in 0..LINKS_MAX {
@@ -150,14 +150,14 @@ fn followed(path: &Path) -> PathBuf {
     path
 }
 
-/// Whether it is a file that this process has open, such as `/dev/stdout`: it belongs to whoever
-/// opened it, and must not be replaced.
+/// Returns whether `path` refers to a file that is already open, such as `/dev/stdout`. Such a file
+/// must not be replaced.
 fn is_of_a_process(path: &Path) -> bool {
     let roots = ["/dev/stdout", "/dev/stderr", "/dev/fd", "/proc"];
     roots.iter().any(|root| path.starts_with(root))
 }
 
-/// A new file beside `path`, which goes again unless it is moved there.
+/// Creates a temporary file in the same folder as `path`. It is deleted unless it is persisted.
 fn beside(path: &Path, permissions: Option<&Permissions>) -> io::Result<NamedTempFile> {
     let mut builder = Builder::new();
     builder.prefix(".report-");

@@ -1,4 +1,5 @@
-//! Stage 7: from outcomes to points. Pure arithmetic: no file, no clock, no process.
+//! Stage 7: turns test results into points. This is pure arithmetic, with no access to files,
+//! clocks or processes.
 
 use std::collections::BTreeMap;
 
@@ -17,9 +18,9 @@ pub use crate::run::{FailureKind, Status, TestResult};
 
 use rules::spec::{Credit, Criterion, Spec};
 
-/// The table of points for `results`, in the order of the spec.
+/// Scores each criterion of the spec, in the spec's order.
 ///
-/// A test without a result has not run, and earns nothing.
+/// A test that is missing from `results` counts as not run, and earns no points.
 #[must_use]
 pub fn rows(spec: &Spec, results: &BTreeMap<String, TestResult>) -> Vec<Row> {
     spec.criteria
@@ -28,18 +29,20 @@ pub fn rows(spec: &Spec, results: &BTreeMap<String, TestResult>) -> Vec<Row> {
         .collect()
 }
 
-/// What the rows sum to.
+/// Returns the sum of the points in `rows`.
 #[must_use]
 pub fn total(rows: &[Row]) -> Points {
     rows.iter().map(|row| row.points).sum()
 }
 
-/// What the rows and the student's own tests come to, if no essential rule is broken.
+/// Combines the points of `rows` with the score of the student's own tests, before any cap for a
+/// broken essential rule.
 pub(crate) fn total_with(rows: &[Row], student_tests: Option<StudentTests>) -> Points {
     student_tests.map_or(total(rows), |tests| tests.combined_with(total(rows)))
 }
 
-/// The essential rules that were not shown to hold, with their tests that did not pass. Each caps the points.
+/// Returns each essential rule that has a test which did not pass, together with those tests. Any
+/// such rule caps the points below the passing score.
 #[must_use]
 pub fn broken_rules(spec: &Spec, results: &BTreeMap<String, TestResult>) -> Vec<BrokenRule> {
     let mut broken = Vec::new();
@@ -54,7 +57,8 @@ pub fn broken_rules(spec: &Spec, results: &BTreeMap<String, TestResult>) -> Vec<
     broken
 }
 
-/// Those of the `rules` that a test saw broken. A test that met a panic, a hang or a stall has seen nothing of its rule.
+/// Keeps only the `rules` that a test actually saw broken. A test that ended in a panic, a hang or
+/// a stall never got to check its rule.
 pub(crate) fn seen_broken(
     mut rules: Vec<BrokenRule>,
     results: &BTreeMap<String, TestResult>,
@@ -68,19 +72,20 @@ pub(crate) fn seen_broken(
     rules
 }
 
-/// The points of a submission whose tests ran with these results.
+/// Returns the points that a submission earns with these test results.
 #[must_use]
 pub fn points_of(spec: &Spec, results: &BTreeMap<String, TestResult>) -> Points {
     earned_points(spec, &rows(spec, results), &broken_rules(spec, results))
 }
 
-/// The points that `rows` earn. A submission that breaks an essential rule stays below the points that it takes to pass.
+/// Returns the points that `rows` earn. If an essential rule is `broken`, they are capped below the
+/// passing score.
 #[must_use]
 pub fn earned_points(spec: &Spec, rows: &[Row], broken: &[BrokenRule]) -> Points {
     capped(spec, total(rows), broken)
 }
 
-/// `sum`, or the most that does not pass if an essential rule is broken.
+/// Returns `sum`, capped at one point below the passing score if an essential rule is broken.
 pub(crate) fn capped(spec: &Spec, sum: Points, broken: &[BrokenRule]) -> Points {
     if broken.is_empty() {
         return sum;

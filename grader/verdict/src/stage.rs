@@ -1,9 +1,11 @@
-//! Stage 4: the submission and the hidden tests, laid side by side for the compiler.
+//! Stage 4: writes the submission and the hidden tests into a temporary folder as one crate. This
+//! is called *staging*.
 //!
-//! The folder and every name on the hidden side are random, so that a submission can neither guess
-//! a path nor reach a module of ours by name. The hidden side is mounted ahead of the student's
-//! first item, on that item's own line: a macro defined later cannot shadow `assert_eq!`, and the
-//! student's line numbers stay true.
+//! The code that the grader adds (the tests, the harness and the contract's probes) is the *hidden
+//! side*. Its folder and its modules have random names, so a submission cannot refer to them.
+//!
+//! The hidden side is declared just before the student's first item, on the same line. That way,
+//! the student's macros cannot shadow `assert_eq!` in the tests, and line numbers do not change.
 
 use std::path::{Path, PathBuf};
 
@@ -21,30 +23,30 @@ pub use suite::{Suite, SuiteFault, TestFn};
 
 use rules::source::{Files, ROOT_FILE};
 
-/// A submission on disk, ready for the compiler. The folder goes when this is dropped.
+/// A submission that has been written to disk for the compiler. Dropping it deletes the folder.
 #[derive(Debug)]
 pub struct Staged {
     folder: tempfile::TempDir,
-    /// What the compiler calls the folder of the student's crate.
+    /// The path that replaces the student's folder in compiler messages and debug information.
     student_folder: String,
-    /// The file that the compiler starts from.
+    /// The crate's root file.
     pub root: PathBuf,
-    /// Every test with the numbers that it is asked for by.
+    /// Every test, with the random ids that select it and its negative control.
     pub tests: Vec<StagedTest>,
-    /// For each suite, under its name, the number that runs all its tests one after another in one
-    /// process: for whoever asks only whether there is one that fails.
+    /// One entry for each suite, which runs all of its tests in a single process. Use it if you
+    /// only need to know whether any test fails.
     pub wholes: Vec<StagedTest>,
-    /// What was put into the student's root file.
+    /// The position of the code that was inserted into the student's root file.
     pub insertion: Insertion,
-    /// What paths on the hidden side begin with once they are remapped.
+    /// The prefix of all paths on the hidden side, after remapping.
     pub hidden_prefix: String,
-    /// The file of the conformance probes, as the compiler will name it.
+    /// The path of the contract's probes, as it appears in compiler messages.
     pub probe_file: String,
     /// The name under which the hidden tests use the reference.
     pub reference: String,
 }
 
-/// The machine's failure to lay files out: never the student's.
+/// An I/O error while staging the files. It is never the student's fault.
 #[derive(Debug, thiserror::Error)]
 #[error("cannot stage the submission in {}: {error}; check its permissions and the free space", path.display())]
 pub struct StageFault {
@@ -53,19 +55,20 @@ pub struct StageFault {
 }
 
 impl Staged {
-    /// The folder that holds everything.
+    /// Returns the temporary folder that holds all staged files.
     #[must_use]
     pub fn folder(&self) -> &Path {
         self.folder.path()
     }
 
-    /// The same, with the student's files named as they lie in the crate's own `folder`, where a debugger finds them.
+    /// Remaps the student's files to their original `folder`, so that a debugger can find them.
     pub(crate) fn with_sources_in(mut self, folder: &Path) -> Self {
         self.student_folder = folder.display().to_string();
         self
     }
 
-    /// The compiler's arguments that keep this machine's paths out of messages and binary.
+    /// Returns the compiler arguments that keep this machine's paths out of messages and out of the
+    /// binary.
     #[must_use]
     pub fn remap_arguments(&self) -> Vec<String> {
         let hidden = self.folder().join(&self.hidden_prefix);
@@ -83,7 +86,8 @@ impl Staged {
         ]
     }
 
-    /// The student's file behind a path that the compiler or a panic named, if it is one.
+    /// Returns the path within the student's crate, if `path` from a compiler message or a panic
+    /// refers to a student's file.
     #[must_use]
     pub fn student_file(path: &str) -> Option<&str> {
         let path = path.strip_prefix("./").unwrap_or(path);
@@ -91,14 +95,14 @@ impl Staged {
     }
 }
 
-/// The folder of the student's sources inside the stage.
+/// The name of the staged folder that holds the student's sources.
 const STUDENT: &str = "student";
 
-/// Lays the plan out in a fresh folder below `parent`.
+/// Writes the files of `plan` into a new folder below `parent`.
 ///
 /// # Errors
 ///
-/// The machine cannot write there.
+/// Fails if the files cannot be written.
 pub fn stage(parent: &Path, plan: &Plan<'_>) -> Result<Staged, StageFault> {
     let folder = fresh_folder(parent)?;
     let hidden = folder.path().join(&plan.names.folder);

@@ -1,8 +1,8 @@
-//! Stage 1: what is taken of what was handed in.
+//! Stage 1: finds the exercise's library crate in a folder or an archive, and reads its sources.
 //!
-//! Only the library crate of the exercise: `lib.rs` and the files that its `mod` declarations lead
-//! to, and only within bounds. Manifests, build scripts and all else are left where they are and
-//! never opened; a link is never followed.
+//! Only `lib.rs` and the files that its `mod` declarations lead to are graded, within size limits.
+//! A manifest is read only for its package name, build scripts are never run, and symbolic links
+//! inside the submission are never followed.
 
 use std::path::{Path, PathBuf};
 
@@ -30,31 +30,31 @@ pub use bounds::{LARGEST_FILE, LARGEST_SUBMISSION, MOST_FILES};
 pub use fault::{SubmissionFault, Unusable};
 use listing::{Content, Listing};
 
-/// What a student handed in for one exercise.
+/// The sources that a student submitted for one exercise.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Submission {
-    /// Where it was read from.
+    /// The path that the submission was read from.
     pub origin: PathBuf,
-    /// The crate's folder, which may lie inside `origin`, in archives too.
+    /// The crate's folder. It may be nested inside `origin`, even if that is an archive.
     pub folder: PathBuf,
-    /// Its sources, by their path inside the crate: `src/lib.rs` and the like.
+    /// The source files, keyed by their path in the crate, such as `src/lib.rs`.
     pub files: Files,
-    /// What lies beside the sources and plays no part in a grade, such as `build.rs`.
+    /// The other files in the crate that do not affect the grade, such as `build.rs`.
     pub ignored: Vec<String>,
 }
 
 impl Submission {
-    /// Reads the submission for `exercise`, one of `known`, at `path`.
+    /// Reads the submission at `path` for `exercise`, which must be one of the `known` exercises.
     ///
     /// # Errors
     ///
-    /// As for [`HandIn::open`] and [`HandIn::submission`].
+    /// Fails in the same cases as [`HandIn::open`] and [`HandIn::submission`].
     pub fn read(path: &Path, exercise: &str, known: &[Entry]) -> Result<Self, SubmissionFault> {
         HandIn::open(path)?.submission(exercise, known)
     }
 }
 
-/// What was handed in, listed once for any number of exercises.
+/// A submitted folder, file or archive. It is scanned once, and may contain several exercises.
 #[derive(Debug)]
 pub struct HandIn {
     path: PathBuf,
@@ -62,13 +62,13 @@ pub struct HandIn {
 }
 
 impl HandIn {
-    /// Looks through what lies at `path`: a folder, one `.rs` file, an archive, or a folder in an
+    /// Scans `path`, which may be a folder, a single `.rs` file, an archive, or a folder inside an
     /// archive.
     ///
     /// # Errors
     ///
-    /// [`SubmissionFault::Unusable`] is the student's to mend; the other variants are the caller's
-    /// or the machine's.
+    /// [`SubmissionFault::Unusable`] is a problem that the student must fix. The other variants are
+    /// caused by the caller or the machine.
     pub fn open(path: &Path) -> Result<Self, SubmissionFault> {
         Ok(Self {
             path: path.to_owned(),
@@ -76,17 +76,18 @@ impl HandIn {
         })
     }
 
-    /// Those of `known` exercises that crates in it are named after.
+    /// Returns the `known` exercises that the submitted crates are named after.
     #[must_use]
     pub fn exercises(&self, known: &[Entry]) -> Vec<String> {
         choice::exercises_in(&self.listing, known)
     }
 
-    /// The sources for `exercise`, which is one of `known`.
+    /// Reads the sources for `exercise`, which must be one of the `known` exercises.
     ///
     /// # Errors
     ///
-    /// As for [`HandIn::open`]; and [`SubmissionFault::Ambiguous`] if there are several.
+    /// Fails in the same cases as [`HandIn::open`], and with [`SubmissionFault::Ambiguous`] if
+    /// several crates could be meant.
     pub fn submission(
         &self,
         exercise: &str,
@@ -111,21 +112,22 @@ impl HandIn {
         })
     }
 
-    /// The Rust files in `src/` and `tests/` of the crate for `exercise`, in which the student's own tests may stand.
+    /// Reads the files that may contain the student's own tests, which are the Rust files in `src/`
+    /// and `tests/` of the crate for `exercise`.
     ///
     /// # Errors
     ///
-    /// As for [`HandIn::submission`].
+    /// Fails in the same cases as [`HandIn::submission`].
     pub fn test_files(&self, exercise: &str, known: &[Entry]) -> Result<Files, SubmissionFault> {
         let (candidate, library) = choice::choose(&self.listing, exercise, known)?;
         test_files::read(&self.listing, &candidate, library)
     }
 
-    /// As [`HandIn::test_files`], for a hand-in that need not have a library.
+    /// Works like [`HandIn::test_files`], but also accepts a submission that has no library.
     ///
     /// # Errors
     ///
-    /// A file cannot be read, or there are several crates for `exercise`.
+    /// Fails if a file cannot be read, or if several crates could be meant for `exercise`.
     pub fn test_files_alone(
         &self,
         exercise: &str,
@@ -141,12 +143,13 @@ impl HandIn {
     }
 
     fn at(&self, inner: &Path) -> PathBuf {
-        // Joined part by part: no separator at the end.
+        // Join the components one by one, so that the path has no trailing separator.
         self.path.iter().chain(inner.iter()).collect()
     }
 }
 
-/// Whether `path` is an archive or holds one, and this build lacks the feature `archives`.
+/// Returns whether `path` is or contains an archive that this build cannot read, because it lacks
+/// the feature `archives`.
 #[must_use]
 pub fn needs_archives(path: &Path) -> bool {
     if cfg!(feature = "archives") {
@@ -189,7 +192,7 @@ fn list(path: &Path) -> Result<Listing, SubmissionFault> {
     Ok(listing)
 }
 
-/// One source file counts as the library.
+/// Treats a single source file as the library's `lib.rs`.
 fn single(file: &Path) -> Listing {
     let mut listing = Listing::named(file);
     let content = Content::Disk(file.to_owned());

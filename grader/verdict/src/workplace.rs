@@ -1,33 +1,34 @@
-//! Where one run of the grader works: a folder of its own, which goes when the run does.
+//! Gives each run of the grader its own temporary folder.
 //!
-//! Each run holds a lock as long as it lives, and the system lets go of it however the run ends. So
-//! the next run can tell what was left by one that was killed from what another still needs.
+//! A run holds a file lock while it is alive, and the operating system releases the lock however
+//! the run ends. The next run can therefore tell the leftovers of a killed run from a folder that
+//! is still in use.
 
 use std::fs::{self, File, OpenOptions};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
-/// The folder of all runs.
+/// The folder that contains the folders of all runs.
 const RUNS: &str = "runs";
-/// The file that says by its lock that a run lives.
+/// The file that a run keeps locked while it is alive.
 const ALIVE: &str = "alive";
-/// The file whose lock is held while runs come and are cleared away.
+/// The file that is locked while a run's folder is created, or stale ones are removed.
 const GATE: &str = "gate";
-/// How the files begin that take the place of others once they are written.
+/// The prefix of temporary files that will replace another file once they are complete.
 const UNFINISHED: &str = ".tmp";
-/// No file takes that long to write.
+/// A temporary file that is older than this must have been abandoned.
 const ABANDONED_AFTER: Duration = Duration::from_secs(600);
 
-/// A folder for what a run needs only while it lives. It goes when this is dropped, or with the
-/// next run if this one is killed.
+/// The temporary folder of one run. It is deleted on drop, or by the next run if this one is
+/// killed.
 #[derive(Debug)]
 pub struct Workplace {
     folder: PathBuf,
     alive: Option<Lock>,
 }
 
-/// The grader cannot work in its folder.
+/// The error when the grader cannot create its temporary folder.
 #[derive(Debug, thiserror::Error)]
 #[error(
     "the grader cannot work in {}: {error}; check its permissions and the free space, or set CARGO_TARGET_DIR to a \
@@ -40,11 +41,12 @@ pub struct WorkplaceFault {
 }
 
 impl Workplace {
-    /// Clears away what runs left below `work_folder` that no longer live, and makes a fresh folder.
+    /// Removes the leftovers of finished runs from `work_folder`, and creates a folder for this
+    /// run.
     ///
     /// # Errors
     ///
-    /// The machine cannot write there.
+    /// Fails if `work_folder` cannot be written to.
     pub fn open(work_folder: &Path) -> Result<Self, WorkplaceFault> {
         Self::opened(work_folder).map_err(|error| WorkplaceFault {
             folder: work_folder.to_owned(),
@@ -55,7 +57,8 @@ impl Workplace {
     fn opened(work_folder: &Path) -> io::Result<Self> {
         let runs = work_folder.join(RUNS);
         fs::create_dir_all(&runs)?;
-        // Until a new run holds its lock, it looks like a dead one.
+        // Until a new run holds its own lock, it looks dead, so keep other runs from cleaning up
+        // meanwhile.
         let _gate = Lock::wait_for(&runs.join(GATE))?;
         clear(&runs);
         clear_unfinished(work_folder);
@@ -68,7 +71,7 @@ impl Workplace {
         })
     }
 
-    /// The folder.
+    /// Returns the path of this run's folder.
     #[must_use]
     pub fn folder(&self) -> &Path {
         &self.folder
@@ -77,14 +80,15 @@ impl Workplace {
 
 impl Drop for Workplace {
     fn drop(&mut self) {
-        // NFS and some file systems of Windows keep the folder of a file that is open.
+        // Close the lock file first. NFS and some Windows file systems cannot delete a folder that
+        // contains an open file.
         self.alive = None;
         // What cannot be removed now is left to the next run.
         let _ = fs::remove_dir_all(&self.folder);
     }
 }
 
-/// Removes the folders of runs that no longer live. What cannot be removed harms nobody.
+/// Removes the folders of runs that have ended. Errors are ignored, since leftovers are harmless.
 fn clear(runs: &Path) {
     for run in fs::read_dir(runs).into_iter().flatten().flatten() {
         let folder = run.path();
@@ -94,7 +98,7 @@ fn clear(runs: &Path) {
     }
 }
 
-/// Removes what was to replace a kept file and never did.
+/// Removes abandoned temporary files from the cache folders.
 fn clear_unfinished(work_folder: &Path) {
     let folders = fs::read_dir(work_folder).into_iter().flatten().flatten();
     let files = folders.filter_map(|folder| fs::read_dir(folder.path()).ok());
@@ -108,7 +112,7 @@ fn clear_unfinished(work_folder: &Path) {
     }
 }
 
-/// A lock on a file, which ends with this process at the latest.
+/// A file lock, which is released on drop or when the process ends.
 #[derive(Debug)]
 struct Lock {
     #[cfg(unix)]
@@ -128,7 +132,7 @@ impl Lock {
         })
     }
 
-    /// Whether nobody holds the lock; nobody does either if there is no file to lock.
+    /// Returns whether no process holds the lock. A missing file counts as unlocked.
     #[cfg(unix)]
     fn is_free(path: &Path) -> bool {
         use nix::errno::Errno;

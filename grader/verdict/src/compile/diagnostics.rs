@@ -1,5 +1,5 @@
-//! The compiler's errors, told in the student's own file and line numbers, with nothing of the
-//! hidden side.
+//! Parses the compiler's errors, maps them to the student's own files and lines, and removes
+//! details of the hidden tests.
 
 use serde::Deserialize;
 
@@ -7,39 +7,41 @@ use super::unlinked;
 use crate::stage::Staged;
 use rules::source::{Files, Place, resolve_path};
 
-/// The most errors that are told: the first ones cause the rest.
+/// The maximum number of errors that are reported. Later errors usually follow from the first ones.
 const MOST_ERRORS: usize = 20;
 
-/// A note that has fewer characters is short enough to stand in a message.
+/// A compiler note is included in a message only if it has fewer characters than this.
 const NOTE_CHARACTERS: usize = 120;
 
-/// One error of the compiler.
+/// A compiler error.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Diagnostic {
-    /// The compiler's code, such as `E0308`.
+    /// The error code, such as `E0308`.
     pub code: Option<String>,
-    /// What it says, with the types that do not fit where it names them apart.
+    /// The error message. If the compiler names the mismatched types in a separate note, they are
+    /// appended.
     pub message: String,
-    /// What it says of the place, such as "expected `u64`, found `u32`".
+    /// The label at the error's location, such as "expected `u64`, found `u32`".
     pub label: Option<String>,
-    /// What it suggests.
+    /// The compiler's suggestion for a fix.
     pub help: Option<String>,
-    /// Where the error shows itself.
+    /// The part of the staged crate in which the error occurs.
     pub side: Side,
-    /// The place in the hidden tests that it is about, if it is: the author's business alone.
+    /// The error's location in the hidden tests, if it has one. This is meant only for the
+    /// exercise's author.
     pub hidden_place: Option<Place>,
-    /// The name that a path begins with, if there is neither a module nor a crate of that name.
+    /// The first segment of an unresolved path, if no module or crate has that name.
     pub unlinked: Option<String>,
 }
 
-/// The codes of errors about a compiled crate that is gone, damaged or cannot be loaded. A source
-/// could only cause them with `extern crate`, which no submission may use.
+/// The error codes for a compiled crate that is missing, damaged or cannot be loaded. Source code
+/// could cause them only with `extern crate`, which submissions may not use.
 pub(super) const OF_A_LIBRARY: [&str; 8] = [
     "E0460", "E0461", "E0462", "E0463", "E0464", "E0514", "E0519", "E0786",
 ];
 
-/// How errors begin that no source can cause: a dependency that is gone, a linker that fails, a
-/// full disk.
+/// The beginnings of errors that source code cannot cause, such as a missing dependency, a linker
+/// failure or a full disk.
 const OF_THE_MACHINE: [&str; 4] = [
     "extern location for ",
     "linking with ",
@@ -48,23 +50,23 @@ const OF_THE_MACHINE: [&str; 4] = [
 ];
 
 impl Diagnostic {
-    /// Whether it is about a place in the submission, and so the submission's own. Others may be
-    /// the tests' fault, also where the compiler points at the submission too.
+    /// Returns whether the error is clearly the submission's own. Other errors may be caused by the
+    /// hidden tests, even if the compiler also points at the submission.
     #[must_use]
     pub fn is_of_the_submission(&self) -> bool {
         matches!(self.side, Side::Student { .. }) && self.hidden_place.is_none()
     }
 
-    /// Whether a compiled dependency is at fault, wherever the error shows itself: a crate that
-    /// cannot be loaded is told where the submission uses it.
+    /// Returns whether a compiled dependency caused the error. The location does not matter,
+    /// because a crate that cannot be loaded is reported where the submission uses it.
     #[must_use]
     pub fn is_about_a_library(&self) -> bool {
         let code = self.code.as_deref();
         code.is_some_and(|code| OF_A_LIBRARY.contains(&code))
     }
 
-    /// Whether the machine or the grader is at fault, and not the sources: never to be charged to a
-    /// student.
+    /// Returns whether the machine or the grader caused the error. Such an error must never cost a
+    /// student points.
     #[must_use]
     pub fn is_about_the_machine(&self) -> bool {
         !matches!(self.side, Side::Student { .. })
@@ -87,24 +89,24 @@ impl std::fmt::Display for Diagnostic {
     }
 }
 
-/// On which side an error shows itself.
+/// The part of the staged crate in which a compiler error occurs.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Side {
     /// In the submission.
     Student {
-        /// Where.
+        /// The location in the student's file.
         place: Place,
-        /// The line of the submission.
+        /// The student's line of code at that location.
         source_line: String,
     },
-    /// In the conformance probes of the contract, at this line.
+    /// In the probes that check the contract.
     Probe {
         /// The line of the conformance probes, counted from 1.
         line: usize,
     },
-    /// In the hidden tests: the submission's items do not fit their use.
+    /// In the hidden tests, which usually means that they cannot use the submission's items.
     Hidden,
-    /// Nowhere: about the crate as a whole.
+    /// The error has no location, and concerns the crate as a whole.
     Nowhere,
 }
 
@@ -140,7 +142,7 @@ struct Span {
 }
 
 impl Span {
-    /// This span, followed by the calls of the macros that it came from.
+    /// Returns this span, followed by the macro calls that it was expanded from.
     fn with_calls(&self) -> impl Iterator<Item = &Self> {
         std::iter::successors(Some(self), |span| Some(&span.expansion.as_ref()?.span))
     }
@@ -156,7 +158,7 @@ struct Line {
     text: String,
 }
 
-/// The errors in what the compiler printed as JSON lines.
+/// Parses the errors from the compiler's JSON output.
 pub(super) fn read(stderr: &str, staged: &Staged) -> Vec<Diagnostic> {
     let reader = Reader { staged };
     errors(stderr)
@@ -172,19 +174,20 @@ fn errors(stderr: &str) -> impl Iterator<Item = Message> {
         .filter(|message| message.level == "error" && !is_a_count(&message.message))
 }
 
-/// An error in a crate that has no hidden side.
+/// A compiler error in a crate that contains no hidden tests.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct CrateError {
-    /// The compiler's code, such as `E0308`.
+    /// The error code, such as `E0308`.
     pub code: Option<String>,
-    /// What the compiler says.
+    /// The error message.
     pub message: String,
-    /// Where it stands in the crate's files, followed by the calls of the macros that it came from.
+    /// The error's location in the crate's files, followed by the macro calls that it was expanded
+    /// from.
     pub places: Vec<Place>,
 }
 
-/// All errors in what the compiler printed about the crate of these `files`.
+/// Parses all errors from the compiler's JSON output for the crate made of `files`.
 pub(super) fn of_crate(stderr: &str, files: &Files) -> Vec<CrateError> {
     let places = |span: &Span| -> Vec<Place> {
         let places = span.with_calls().filter_map(|span| {
@@ -212,7 +215,7 @@ pub(super) fn of_crate(stderr: &str, files: &Files) -> Vec<CrateError> {
     errors(stderr).map(error).collect()
 }
 
-/// Whether a message only counts the others.
+/// Returns whether a message is only the compiler's closing count of errors.
 fn is_a_count(message: &str) -> bool {
     message.starts_with("aborting due to") || message.starts_with("could not compile")
 }
@@ -225,9 +228,9 @@ impl Reader<'_> {
     fn diagnostic(&self, message: &Message) -> Diagnostic {
         let (side, label) = self.side(message);
         let in_submission = matches!(side, Side::Student { .. });
-        // The types that only the hidden tests name are none of the student's business.
+        // Do not reveal types that only the hidden tests mention.
         let shows_types = in_submission || matches!(side, Side::Probe { .. });
-        // A label says it already, most of the time.
+        // Usually the label already names the types.
         let labelled = label
             .as_ref()
             .is_some_and(|label| label.starts_with("expected "));
@@ -244,7 +247,7 @@ impl Reader<'_> {
             hidden_place: self.hidden_place(message),
             unlinked: unlinked.filter(|_| in_submission),
             label,
-            // A suggestion about a hidden line would show it.
+            // A suggestion about a hidden test would reveal its code.
             help: in_submission.then(|| help(message)).flatten(),
             side,
         }
@@ -270,7 +273,7 @@ impl Reader<'_> {
         (if hidden { Side::Hidden } else { Side::Nowhere }, None)
     }
 
-    /// The place in the hidden tests that a message is about, if it is about none in the
+    /// Returns the message's location in the hidden tests, unless its primary location is in the
     /// submission.
     fn hidden_place(&self, message: &Message) -> Option<Place> {
         let primary = || message.spans.iter().filter(|span| span.is_primary);
@@ -282,14 +285,15 @@ impl Reader<'_> {
             .filter(|span| span.file_name != self.staged.probe_file);
         spans.find_map(|span| {
             let inner = span.file_name.strip_prefix(&self.staged.hidden_prefix)?;
-            // Behind the prefix comes the folder of the suite.
+            // Skip the suite's folder, which follows the prefix.
             let file = inner.trim_start_matches('/');
             let file = file.split_once('/').map_or(file, |(_, file)| file);
             Some(Place::new(file, span.line_start, span.column_start))
         })
     }
 
-    /// The place of a span in the submission, going out of macros until one is found there.
+    /// Returns the span's location in the submission, following macro expansions outwards until it
+    /// finds one.
     fn in_submission(&self, span: &Span) -> Option<(Side, Option<String>)> {
         span.with_calls()
             .find_map(|span| Some((self.at(span)?, span.label.clone())))
@@ -335,7 +339,7 @@ fn help(message: &Message) -> Option<String> {
         .map(|child| child.message.clone())
 }
 
-/// What a note says of the types that do not fit, on one line, if that is short.
+/// Returns the compiler's note about mismatched types as one line, if it is short enough.
 fn types(message: &Message) -> Option<String> {
     message
         .children

@@ -1,17 +1,16 @@
-//! What something depends on, as one short text.
+//! Hashes several inputs into one fingerprint.
 
 use hmac_sha256::Hash as Sha256;
 use rules::source::Files;
 
-/// A digest of several parts: it differs as soon as one of them does.
+/// A hash of a sequence of parts, which changes if any part does.
 #[derive(Default)]
 pub(crate) struct Digest(Sha256);
 
 impl Digest {
-    /// Adds a part.
     pub(crate) fn add(&mut self, part: impl AsRef<[u8]>) {
         let part = part.as_ref();
-        // With its length, so that no two lists of parts run into the same bytes.
+        // Include the length, so that different lists of parts never produce the same bytes.
         self.0.update((part.len() as u64).to_le_bytes());
         self.0.update(part);
     }
@@ -24,7 +23,7 @@ impl Digest {
         }
     }
 
-    /// The digest, in hexadecimal.
+    /// Returns the digest in hexadecimal.
     pub(crate) fn text(self) -> String {
         let bytes = self.0.finalize();
         bytes.iter().map(|byte| format!("{byte:02x}")).collect()

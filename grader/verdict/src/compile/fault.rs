@@ -1,4 +1,4 @@
-//! What can go wrong with compiling that is not the student's fault.
+//! Compilation failures that are not the student's fault.
 
 use std::path::{Path, PathBuf};
 
@@ -7,51 +7,52 @@ use crate::course::CourseFault;
 use crate::stage::StageFault;
 use sandbox::SandboxFault;
 
-/// The grader or the machine cannot compile.
+/// A compilation failure that was caused by the course, the grader or the machine.
 #[derive(Debug, thiserror::Error)]
 pub enum CompileFault {
     /// There is no Rust toolchain.
     #[error("there is no working rustc ({0}); install the Rust toolchain, then try again")]
     NoToolchain(String),
-    /// Cargo did not get as far as the exercise.
+    /// Cargo could not build the exercise's dependencies.
     #[error("the dependencies of `{exercise}` do not build; cargo said:\n{said}")]
     Dependencies {
-        /// The exercise.
+        /// The name of the exercise.
         exercise: String,
-        /// The end of what cargo printed.
+        /// The last lines of cargo's output.
         said: String,
     },
-    /// A compiled dependency is damaged, gone or must not be executed.
+    /// A compiled dependency is damaged, missing or not executable.
     #[error(
-        "a compiled dependency cannot be used ({0}); if target/grader lies on a disk mounted \
-         `noexec`, mount it without, else delete target/grader/deps, and it is built again"
+        "a compiled dependency cannot be used ({0}); if target/grader is on a disk mounted \
+         `noexec`, remount it without that option; otherwise, delete target/grader/deps so that \
+         it is rebuilt"
     )]
     Dependency(String),
-    /// The grader's own part of each test binary is rejected: this compiler is too old for it.
+    /// The grader's test harness does not compile, which means that the compiler is too old.
     #[error(
         "this rustc cannot compile the grader's test harness ({0}); grading needs Rust {oldest} or newer: run \
          `rustup update`",
         oldest = env!("CARGO_PKG_RUST_VERSION")
     )]
     Harness(String),
-    /// Cargo obeys settings that would change points, and cannot be kept from it.
+    /// Cargo has settings that could change the points, and the grader cannot disable them.
     #[error(
-        "{} has settings under [{table}], which cargo obeys in every folder and which would change \
-         what submissions are compiled to; remove them while you grade",
+        "{} has settings under [{table}], which cargo applies in every folder and which would \
+         change how submissions are compiled; remove them while you grade",
         path.display()
     )]
     Settings {
-        /// The file.
+        /// The configuration file that contains the settings.
         path: PathBuf,
-        /// The table.
+        /// The name of the TOML table that contains the settings.
         table: &'static str,
     },
-    /// A file of the grader's cannot be read or written.
+    /// One of the grader's own files cannot be read or written.
     #[error("{} cannot be used: {error}; check its permissions and the free space", path.display())]
     Io {
-        /// The file.
+        /// The path that could not be used.
         path: PathBuf,
-        /// What the system said.
+        /// The error message from the operating system.
         error: String,
     },
     /// The compiler itself failed, without an error about the sources.
@@ -60,7 +61,7 @@ pub enum CompileFault {
     /// The course cannot be read.
     #[error(transparent)]
     Course(#[from] CourseFault),
-    /// The sources could not be laid out.
+    /// The sources could not be written to disk.
     #[error(transparent)]
     Stage(#[from] StageFault),
     /// The sandbox failed.
@@ -78,7 +79,7 @@ impl CompileFault {
         }
     }
 
-    /// A compiled dependency is gone or cut short.
+    /// Creates the error for a compiled dependency that is missing or truncated.
     pub(super) fn lost(library: &Path) -> Self {
         let name = library.file_name().unwrap_or_default().to_string_lossy();
         Self::Dependency(format!("{name} is missing or truncated"))

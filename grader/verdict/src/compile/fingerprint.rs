@@ -1,4 +1,4 @@
-//! What a recorded recipe depends on.
+//! Computes the fingerprint that decides whether a cached recipe is still valid.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -10,12 +10,12 @@ use super::fault::CompileFault;
 use super::lock;
 use crate::course::{Course, Exercise};
 
-/// The way in which calls are recorded: another one makes every recipe void.
+/// The version of the recording method. Changing it invalidates all cached recipes.
 const RECORDING: u8 = 4;
 
-/// A digest over everything that could change how an exercise is compiled: the compiler, the
-/// manifests, its part of the lock file, and the sources of the checkout's packages that it is compiled
-/// against.
+/// Hashes everything that could change how an exercise is compiled: the compiler, the manifests,
+/// the exercise's part of the lock file, and the sources of the workspace packages that it depends
+/// on.
 pub(super) fn of(
     course: &Course,
     exercise: &Exercise,
@@ -46,8 +46,8 @@ pub(super) fn of(
     Ok(digest.text())
 }
 
-/// The workspace's manifest, without its packages and without the dependencies that the lock file's `lines`
-/// do not name: other exercises need them.
+/// Returns the parts of the workspace's manifest that affect this exercise. It drops the member
+/// lists, and any dependency that the lock file's `lines` do not name.
 fn shared_settings(manifest: &str, lines: &[&str]) -> String {
     let Ok(mut manifest) = manifest.parse::<DocumentMut>() else {
         return manifest.to_owned();

@@ -1,14 +1,15 @@
-//! The compiled dependencies of an exercise, and whether they are still what cargo made.
+//! Tracks an exercise's compiled dependencies, to detect whether they have changed since cargo
+//! built them.
 
 use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use serde::{Deserialize, Serialize};
 
-/// How the names of the files end that the compiler reads.
+/// The extensions of library files that the compiler reads.
 const ENDINGS: [&str; 5] = ["rlib", "rmeta", "so", "dylib", "dll"];
 
-/// One file of a compiled dependency, as it was when cargo had made it.
+/// One file of a compiled dependency, with its size and time from when cargo built it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(super) struct Library {
     path: PathBuf,
@@ -26,7 +27,8 @@ impl Library {
         })
     }
 
-    /// The layers of a container image keep only the whole seconds of a file's time.
+    /// Returns whether the file is unchanged. The time may have been rounded, because container
+    /// images store only whole seconds.
     fn is_untouched(&self) -> bool {
         let since_epoch = |time: SystemTime| time.duration_since(UNIX_EPOCH).unwrap_or_default();
         Self::at(&self.path).is_some_and(|found| {
@@ -37,7 +39,7 @@ impl Library {
     }
 }
 
-/// What cargo says of a crate that is built, in one line of its messages.
+/// One line of cargo's JSON output, describing a crate that it built.
 #[derive(Deserialize)]
 struct Artifact {
     reason: String,
@@ -45,7 +47,7 @@ struct Artifact {
     filenames: Vec<PathBuf>,
 }
 
-/// The libraries that cargo names in its messages: those that it built, and those that it found.
+/// Returns the libraries in cargo's JSON output, both newly built and already up to date.
 pub(super) fn named_in(messages: &str) -> Vec<Library> {
     let mut libraries: Vec<Library> = messages
         .lines()
@@ -59,17 +61,18 @@ pub(super) fn named_in(messages: &str) -> Vec<Library> {
         })
         .filter_map(|path| Library::at(&path))
         .collect();
-    // Cargo names them as they come, and a recipe shall not depend on that.
+    // Cargo's order varies between runs, and must not affect the recipe.
     libraries.sort();
     libraries
 }
 
-/// Whether all of them are there, and none was touched since.
+/// Returns whether all of the libraries still exist and are unchanged.
 pub(super) fn are_untouched(libraries: &[Library]) -> bool {
     libraries.iter().all(Library::is_untouched)
 }
 
-/// The first that is gone or cut short: then no error of the compiler says anything of the sources.
+/// Returns the first library that is missing or has changed in size. If there is one, compiler
+/// errors say nothing about the sources.
 pub(super) fn first_lost(libraries: &[Library]) -> Option<&Path> {
     let is_whole = |library: &&Library| {
         Library::at(&library.path).is_some_and(|found| found.bytes == library.bytes)
@@ -78,10 +81,11 @@ pub(super) fn first_lost(libraries: &[Library]) -> Option<&Path> {
     Some(&lost.path)
 }
 
-/// Removes them, so that cargo builds them again: it does not look into what it has made.
+/// Deletes the libraries so that cargo rebuilds them. Cargo does not notice by itself that its
+/// output is damaged.
 pub(super) fn remove(libraries: &[Library]) {
     for library in libraries {
-        // What is left is found damaged once more, and then the machine is named.
+        // If a file cannot be removed, the next check fails again and reports the problem.
         let _ = std::fs::remove_file(&library.path);
     }
 }

@@ -1,4 +1,5 @@
-//! What of `Cargo.lock` an exercise is built with: another one's new dependency changes nothing for it.
+//! Extracts the part of `Cargo.lock` that affects one exercise, so that a new dependency of another
+//! exercise does not invalidate its recipe.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,16 +8,17 @@ use std::collections::{BTreeMap, BTreeSet};
 struct Package<'a> {
     name: &'a str,
     version: &'a str,
-    /// Its lines as they stand there: name, version, origin, checksum and dependencies.
+    /// The package's lines in the file: its name, version, source, checksum and dependencies.
     lines: Vec<&'a str>,
-    /// Names, with a version where the name alone could mean several.
+    /// The names of the dependencies, with a version if the name is ambiguous.
     dependencies: Vec<&'a str>,
 }
 
-/// The lines of `lock` about `root` and all that it is built and tested with. All lines, if the package
-/// is not in it.
+/// Returns the lines of `lock` that describe `root` and all of its transitive dependencies. Returns
+/// every line if `root` is not in the file.
 ///
-/// Cargo writes the file, always in the same way, so that its lines can be read as they are.
+/// Cargo always writes the file in the same format, so it can be read line by line without a TOML
+/// parser.
 pub(super) fn lines_about<'a>(lock: &'a str, root: &str) -> Vec<&'a str> {
     let mut by_name: BTreeMap<&str, Vec<Package<'_>>> = BTreeMap::new();
     for package in lock.split("[[package]]").skip(1).map(package) {

@@ -1,12 +1,13 @@
-//! How an exercise's crate is compiled: the `rustc` call that cargo would make, recorded once.
+//! Records the `rustc` command that cargo would use to compile an exercise. We call this the
+//! exercise's *recipe*.
 //!
-//! Cargo resolves and builds the dependencies in a target folder that the grader owns, up to the
-//! point where it would compile the exercise itself. There our own program stands in for `rustc`,
-//! writes the arguments down, and stops. From then on submissions are compiled by `rustc`
-//! directly: no lock, no manifest, and nothing of a student's that cargo would run.
+//! Cargo builds the dependencies in the grader's own target folder, with the grader as its `rustc`
+//! wrapper. When cargo reaches the exercise itself, the wrapper records the arguments and stops the
+//! build. Submissions are then compiled by calling `rustc` directly, so they do not wait for
+//! cargo's lock, and cargo never sees a student's manifest or build script.
 //!
-//! The recipe is the same whatever cargo settings the machine has, and holds as long as the compiled
-//! dependencies are untouched.
+//! A recipe does not depend on the machine's cargo settings. It stays valid as long as its
+//! fingerprint and the compiled dependencies are unchanged.
 
 mod usable;
 
@@ -23,34 +24,36 @@ use super::tuning::Tuning;
 use crate::cache::Cache;
 use crate::course::{Course, Exercise};
 
-/// The recorded call of the compiler for one exercise.
+/// The recorded `rustc` command for one exercise.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Recipe {
-    /// What must be unchanged for the recipe to hold.
+    /// A hash of everything that the recipe depends on.
     fingerprint: String,
     /// The crate's name in Rust code.
     pub crate_name: String,
-    /// The compiler.
+    /// The path of the compiler.
     pub rustc: PathBuf,
-    /// The compiler's own folder.
+    /// The root folder of the compiler's toolchain.
     pub sysroot: PathBuf,
-    /// The arguments that say what is compiled against what: edition, cfgs, externs, search paths.
+    /// The arguments that apply to any submission: the edition, cfgs, external crates and search
+    /// paths.
     pub arguments: Vec<String>,
     /// The variables that cargo sets for a crate, such as `CARGO_PKG_NAME`.
     pub environment: Vec<(String, String)>,
     /// The folders that hold the compiled dependencies.
     pub dependency_folders: Vec<PathBuf>,
-    /// The compiled dependencies, to know them again.
+    /// The compiled dependencies, recorded so that changes to them can be detected.
     libraries: Vec<Library>,
 }
 
 impl Recipe {
-    /// The recipe of an exercise, recorded anew if anything it depends on has changed.
+    /// Returns an exercise's recipe from the cache, or records it again if anything it depends on
+    /// has changed.
     ///
     /// # Errors
     ///
-    /// [`CompileFault`]: cargo or rustc is missing, or the dependencies do not compile. Never the
-    /// student's fault: nothing of a submission is looked at.
+    /// Returns a [`CompileFault`] if cargo or rustc is missing, or the dependencies do not compile.
+    /// No submission is involved, so this is never the student's fault.
     pub fn of(course: &Course, exercise: &Exercise) -> Result<Self, CompileFault> {
         let toolchain = Toolchain::find()?;
         let fingerprint = fingerprint::of(course, exercise, &toolchain.version)?;
@@ -67,7 +70,7 @@ impl Recipe {
         Ok(recipe)
     }
 
-    /// The same call with one more `library`, under this `name`.
+    /// Returns a copy of the recipe that also links `library` as the crate `name`.
     pub(crate) fn with_library(&self, name: &str, library: &Path) -> Self {
         let mut recipe = self.clone();
         let named = format!("{name}={}", library.display());
@@ -77,14 +80,15 @@ impl Recipe {
         recipe
     }
 
-    /// The same call for a compiler that has one processor: dividing its work would cost 4% more.
+    /// Adapts the recipe for a compiler that has only one processor, where splitting the work into
+    /// several codegen units takes 4% longer.
     #[must_use]
     pub fn on_one_processor(mut self) -> Self {
         self.arguments.push("-Ccodegen-units=1".to_owned());
         self
     }
 
-    /// The arguments, less the `--extern` by which hidden tests link the reference.
+    /// Returns the arguments without the `--extern` that links the reference for the hidden tests.
     pub(super) fn arguments_without_reference(&self) -> Vec<String> {
         let mut arguments = self.arguments.clone();
         let own = format!("{}=", self.crate_name);
@@ -95,19 +99,20 @@ impl Recipe {
         arguments
     }
 
-    /// A compiled dependency that is gone or cut short since the call was recorded.
+    /// Returns a compiled dependency that has gone missing or been truncated since the recipe was
+    /// recorded.
     pub(super) fn lost_library(&self) -> Option<&Path> {
         libraries::first_lost(&self.libraries)
     }
 
-    /// What must be unchanged for the recipe to hold, as a digest.
+    /// Returns a hash of everything that the recipe depends on.
     #[must_use]
     pub fn fingerprint(&self) -> &str {
         &self.fingerprint
     }
 
-    /// The names of the crates that a submission is compiled against, but for the reference: that one
-    /// has another name in each grade.
+    /// Returns the names of the crates that a submission is compiled against. The reference is left
+    /// out, because it gets a random name in each build.
     pub fn extern_names(&self) -> impl Iterator<Item = &str> {
         values_of("--extern", &self.arguments)
             .map(|value| {
@@ -117,7 +122,8 @@ impl Recipe {
             .filter(|name| *name != self.crate_name)
     }
 
-    /// A crate that uses every dependency, and so fails to compile if one of them is damaged.
+    /// Returns the source of a crate that links every dependency, and so fails to compile if one of
+    /// them is damaged.
     #[must_use]
     pub fn every_extern(&self) -> String {
         self.extern_names()
@@ -125,7 +131,8 @@ impl Recipe {
             .collect()
     }
 
-    /// Records the call, with dependencies that can be used: damaged ones are built again, once.
+    /// Records the recipe and checks that its dependencies work. Damaged dependencies are rebuilt
+    /// once.
     fn recorded(
         course: &Course,
         exercise: &Exercise,
@@ -179,8 +186,8 @@ impl Recipe {
     }
 }
 
-/// Of the recorded arguments those that hold for any sources of the exercise. What names the
-/// output, the sources, the form of messages or lints is the grader's to choose.
+/// Keeps the recorded arguments that apply to any submission. The grader sets the input, the
+/// output, the message format and the lints itself.
 fn kept_arguments(recorded: &[String]) -> Vec<String> {
     let mut kept = Vec::new();
     let mut rest = recorded.iter().cloned();
@@ -212,7 +219,7 @@ fn search_folders(arguments: &[String]) -> Vec<PathBuf> {
     values_of("-L", arguments).map(without_kind).collect()
 }
 
-/// The argument behind each `flag`.
+/// Returns the value that follows each occurrence of `flag`.
 fn values_of<'a>(flag: &'a str, arguments: &'a [String]) -> impl Iterator<Item = &'a str> {
     let pairs = arguments.windows(2).filter(move |pair| pair[0] == flag);
     pairs.map(|pair| pair[1].as_str())

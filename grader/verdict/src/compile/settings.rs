@@ -1,11 +1,13 @@
-//! Which of the machine's cargo settings hold when an exercise's dependencies are built: those that
-//! say where crates come from, and no other.
+//! Isolates cargo from the machine's settings while it builds an exercise's dependencies. Only the
+//! settings that say where crates come from are kept.
 //!
-//! A profile, compiler flags or a wrapper in somebody's `config.toml` or environment would compile
-//! every submission differently, and change points. Cargo has no switch against its own settings, so
-//! it gets a home of the grader's, which has the downloads of the real one, and runs in the root
-//! folder, above which there is nothing to read. Settings in the root folder itself cannot be escaped:
-//! where they would change a build, nothing is graded.
+//! A profile, compiler flags or a wrapper in a user's `config.toml` or environment would change how
+//! submissions are compiled, and could change their points. Cargo has no option to ignore its
+//! settings. We therefore give it a separate home that shares the downloads of the real one, and
+//! run it in the file system's root, which has no parent folders to search.
+//!
+//! Cargo still reads settings in the root folder itself. If those would change a build, the grader
+//! refuses to grade.
 
 #[cfg(any(not(unix), test))]
 mod downloads;
@@ -27,24 +29,25 @@ const ORIGINS: [&str; 6] = [
     "registry",
     "source",
 ];
-/// The same as variables of the environment, by how their names begin.
+/// The prefixes of the environment variables that say where crates come from.
 const ORIGIN_VARIABLES: [&str; 4] = [
     "CARGO_HTTP_",
     "CARGO_NET_",
     "CARGO_REGISTRIES_",
     "CARGO_REGISTRY_",
 ];
-/// The tables that change what is compiled, or how.
+/// The tables of a `config.toml` that change what is compiled, or how.
 const ALTERING: [&str; 8] = [
     "build", "env", "host", "patch", "paths", "profile", "target", "unstable",
 ];
-/// Settings that are paths, relative to the folder around the one that the file lies in.
+/// The settings whose values are paths, relative to the parent of the folder that contains the
+/// file.
 const PATHS: [&str; 4] = ["cainfo", "directory", "local-registry", "proxy-cainfo"];
-/// The names that a file of settings may have; cargo prefers the first.
+/// The possible names of a configuration file. Cargo prefers the first.
 const FILES: [&str; 2] = ["config", "config.toml"];
 
-/// Lets `cargo` run in the root folder, with no settings but those for where the crates of the course
-/// at `root` come from, and with these `flags` for the compiler.
+/// Configures `cargo` to run in the file system's root with these compiler `flags`. The only
+/// settings that it keeps are those that say where the course at `root` gets its crates.
 pub(super) fn confine(
     cargo: &mut Command,
     root: &Path,
@@ -60,7 +63,7 @@ pub(super) fn confine(
     }
     let home = work_folder.join("cargo-home");
     furnish(&home, root).map_err(|error| CompileFault::io(&home, &error))?;
-    // Where a dependency panics, its path is told; the machine's folders are nobody's business.
+    // A panic in a dependency shows its path, which should not reveal this machine's folders.
     let remap = format!(
         "--remap-path-prefix={}=",
         home.join("registry/src").display()
@@ -73,7 +76,7 @@ pub(super) fn confine(
     Ok(())
 }
 
-/// The fault of a machine whose settings in `folder`, which cargo always reads, would change a build.
+/// Returns an error if the settings in `folder`, which cargo always reads, would change a build.
 fn inescapable(folder: &Path) -> Option<CompileFault> {
     settings_in(folder)
         .into_iter()
@@ -83,7 +86,8 @@ fn inescapable(folder: &Path) -> Option<CompileFault> {
         })
 }
 
-/// The file of settings in `folder` and those that it includes, the one that counts most first.
+/// Returns the configuration file in `folder` and the files that it includes, in order of
+/// precedence.
 fn settings_in(folder: &Path) -> Vec<(PathBuf, DocumentMut)> {
     let mut files = FILES.iter().map(|file| folder.join(file));
     let mut found = Vec::new();
@@ -97,7 +101,7 @@ fn read_with_included(path: PathBuf, found: &mut Vec<(PathBuf, DocumentMut)>) {
     if found.iter().any(|(known, _)| *known == path) {
         return;
     }
-    // Cargo itself says what is wrong with a file, wherever else it is used.
+    // Skip an invalid file. Cargo reports it whenever the user runs cargo normally.
     let text = std::fs::read_to_string(&path).ok();
     let Some(settings) = text.and_then(|text| text.parse::<DocumentMut>().ok()) else {
         return;
@@ -108,19 +112,19 @@ fn read_with_included(path: PathBuf, found: &mut Vec<(PathBuf, DocumentMut)>) {
         one => one.and_then(included_path).into_iter().collect(),
     };
     found.push((path, settings));
-    // Of included files the last counts most.
+    // Later includes take precedence.
     for inner in included.into_iter().rev() {
         read_with_included(folder.join(inner), found);
     }
 }
 
-/// Either a path, or a table with one.
+/// Reads an `include` entry, which is either a path or a table with a `path` key.
 fn included_path(value: &Value) -> Option<PathBuf> {
     let table = || value.as_inline_table()?.get("path")?.as_str();
     value.as_str().or_else(table).map(PathBuf::from)
 }
 
-/// Whether cargo or rustc would build differently for a variable of this name.
+/// Returns whether an environment variable with this name could change how cargo or rustc builds.
 fn alters_a_build(name: &OsStr) -> bool {
     let name = name.to_string_lossy();
     let a_setting = ["CARGO_", "RUSTC", "RUSTFLAGS"]
@@ -129,8 +133,8 @@ fn alters_a_build(name: &OsStr) -> bool {
     a_setting && !ORIGIN_VARIABLES.iter().any(|begin| name.starts_with(begin))
 }
 
-/// Makes `home` a home for cargo: without the settings of the real one, but with its downloads, so that
-/// nothing is downloaded twice.
+/// Sets up `home` as a cargo home. It shares the downloads of the real home, but not its build
+/// settings.
 fn furnish(home: &Path, root: &Path) -> std::io::Result<()> {
     std::fs::create_dir_all(home)?;
     let real = real_home();
@@ -150,10 +154,10 @@ fn link_all_but_settings(real: &Path, home: &Path) -> std::io::Result<()> {
         if link.exists() || FILES.iter().any(|file| entry.file_name() == *file) {
             continue;
         }
-        // A link that leads nowhere any more is made anew.
+        // Replace a dangling link.
         let _ = std::fs::remove_file(&link);
         match std::os::unix::fs::symlink(entry.path(), link) {
-            // Another grader was faster.
+            // Another grader process created the link first.
             Err(error) if error.kind() == std::io::ErrorKind::AlreadyExists => {}
             linked => linked?,
         }
@@ -166,14 +170,14 @@ fn real_home() -> Option<PathBuf> {
     named.or_else(|| Some(std::env::home_dir()?.join(".cargo")))
 }
 
-/// What the machine's files of settings say, for a build of the course at `root`, of where crates
-/// come from: as with cargo, the nearest file counts most, and the home's least.
+/// Merges the settings that say where the course at `root` gets its crates. As in cargo, the
+/// nearest file takes precedence, and the file in the home comes last.
 fn origins(real_home: Option<PathBuf>, root: &Path) -> DocumentMut {
     let folders = root.ancestors().map(|folder| folder.join(".cargo"));
     let mut merged = DocumentMut::new();
     for folder in folders.chain(real_home) {
         for (path, settings) in settings_in(&folder) {
-            // Paths are relative to the folder around the one that the file lies in.
+            // Paths are relative to the parent of the folder that contains the file.
             let base = path.ancestors().nth(2).unwrap_or(&folder);
             for (name, item) in settings.iter().filter(|(name, _)| ORIGINS.contains(name)) {
                 add(merged.as_table_mut(), name, item, base);
@@ -183,7 +187,7 @@ fn origins(real_home: Option<PathBuf>, root: &Path) -> DocumentMut {
     merged
 }
 
-/// Adds a setting where `table` does not have it, with its paths made absolute from `base`.
+/// Adds a setting unless `table` already has it, and resolves its paths against `base`.
 fn add(table: &mut Table, name: &str, item: &Item, base: &Path) {
     if let Some(inner) = item.as_table_like() {
         let entry = table

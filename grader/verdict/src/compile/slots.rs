@@ -1,5 +1,5 @@
-//! At most one compiler for each processor. A compiler has a time limit on the wall clock, which it would otherwise spend
-//! waiting for the other compilers of this process.
+//! Limits the number of running compilers to the number of processors. A compiler has a wall-clock
+//! time limit, which it would otherwise use up waiting for the other compilers.
 
 use std::sync::{Condvar, LazyLock, Mutex, PoisonError};
 
@@ -12,7 +12,7 @@ pub(super) struct Slots {
     released: Condvar,
 }
 
-/// Releases its slot when it is dropped, also by a panic.
+/// A guard that releases its slot when it is dropped, even during a panic.
 struct Taken<'a>(&'a Slots);
 
 impl Slots {

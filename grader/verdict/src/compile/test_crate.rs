@@ -1,6 +1,8 @@
-//! Compiles tests as `cargo test` does: a crate with libtest's harness, against a library that was compiled before.
+//! Compiles a student's own tests the way `cargo test` does: as a separate crate with libtest's
+//! harness, linked against a library that is already compiled.
 //!
-//! So the tests reach only the library's public items, and their compiler never sees the library's sources.
+//! The tests can therefore use only the library's public items, and their compiler never sees the
+//! library's sources.
 
 use std::path::Path;
 
@@ -12,37 +14,39 @@ use crate::stage::{self, Names};
 use rules::source::{Files, ROOT_FILE};
 use sandbox::Profile;
 
-/// The folder of the library's sources, so that a place in them is never taken for one in the tests.
+/// The library's sources get their own folder, so that a location in them is never mistaken for one
+/// in the tests.
 const LIBRARY_FOLDER: &str = "solution";
 
-/// What came of compiling a crate.
+/// The result of compiling a crate.
 #[derive(Debug)]
 pub enum CompiledCrate {
-    /// The library or the program.
+    /// The crate compiled to this library or program.
     Binary(Binary),
-    /// The compiler's errors; there is at least one.
+    /// The compiler rejected the crate. There is at least one error.
     Rejected(Vec<CrateError>),
-    /// Why the compiler was stopped.
+    /// The compiler crashed or exceeded a limit. The text says which.
     Stopped(String),
 }
 
-/// Compiles crates of one exercise.
+/// Compiles libraries and test crates for one exercise.
 #[derive(Debug, Clone, Copy)]
 pub struct CrateCompiler<'a> {
     /// The exercise's recipe. The reference that it links for the hidden tests is left out.
     pub recipe: &'a Recipe,
-    /// How strictly the compiler is confined.
+    /// The sandbox profile for the compiler.
     pub profile: Profile,
-    /// Where sources are staged and results are kept.
+    /// The folder for staged sources and compiled files.
     pub work_folder: &'a Path,
 }
 
 impl CrateCompiler<'_> {
-    /// Compiles sources of the course itself. They may choose a mutant by [`Names::mutant_selector`].
+    /// Compiles a library from the course's own sources, which may select a mutant with
+    /// [`Names::mutant_selector`].
     ///
     /// # Errors
     ///
-    /// The machine, the toolchain or the sandbox failed.
+    /// Fails if the machine, the toolchain or the sandbox does.
     pub fn library(&self, files: &Files, names: &Names) -> Result<CompiledCrate, CompileFault> {
         let in_folder = |path: &str| format!("{LIBRARY_FOLDER}/{path}");
         let files = stage::with_selector(files, names);
@@ -53,18 +57,21 @@ impl CrateCompiler<'_> {
             &format!("--crate-name={name}"),
             "--crate-type=rlib",
             "--cap-lints=allow",
-            // The same for all versions, so that their types have the same ids.
+            // Use the same value for every version of the library, so that their types have the
+            // same ids.
             "-Cmetadata=under-test",
         ];
         let output = format!("lib{name}.rlib");
         self.compile(&files.collect(), &arguments, None, &output)
     }
 
-    /// Compiles the tests in `files`, starting from the file `root`. They know `library` by the exercise's name.
+    /// Compiles the tests in `files`, with `root` as the crate root. They refer to `library` by the
+    /// exercise's name.
     ///
     /// # Errors
     ///
-    /// The machine, the toolchain or the sandbox failed. If only these tests make the compiler fail, that is no fault.
+    /// Fails if the machine, the toolchain or the sandbox does. If the compiler fails only on these
+    /// particular tests, the result is [`CompiledCrate::Stopped`] instead.
     pub fn tests(
         &self,
         library: &Binary,
@@ -73,7 +80,9 @@ impl CrateCompiler<'_> {
     ) -> Result<CompiledCrate, CompileFault> {
         let said = match self.compile_tests(library, root, files) {
             Err(CompileFault::Compiler(_)) => "the compiler or the linker failed on these sources",
-            Err(CompileFault::Stage(_)) => "files with these names cannot be written",
+            Err(CompileFault::Stage(_)) => {
+                "the test files cannot be written to disk under these names"
+            }
             compiled => return compiled,
         };
         match self.compile_tests(library, "control.rs", &Files::new())? {
@@ -90,7 +99,8 @@ impl CrateCompiler<'_> {
     ) -> Result<CompiledCrate, CompileFault> {
         let name = &self.recipe.crate_name;
         let mut files = files.clone();
-        // Also tests that never name the library link it: it takes the grader's order off standard input.
+        // Link the library even if the tests never use it, because it must consume the grader's
+        // request from standard input.
         *files.entry(root.to_owned()).or_default() += &format!("\nextern crate {name} as _;\n");
         let arguments = [
             root,
@@ -98,7 +108,8 @@ impl CrateCompiler<'_> {
             "--crate-name=own_tests",
             &format!("--extern={name}={}", library.path.display()),
             "-Awarnings",
-            // A test that panics on purpose allows these, but its lint levels are blanked.
+            // A test that panics on purpose would allow these lints, but the student's lint
+            // attributes have been removed.
             "-Aarithmetic_overflow",
             "-Aunconditional_panic",
             "-Funsafe_code",

@@ -1,4 +1,4 @@
-//! The toolchain that compiles submissions and their dependencies.
+//! Locates the Rust toolchain.
 
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -17,7 +17,7 @@ pub(crate) struct Toolchain {
 }
 
 impl Toolchain {
-    /// Starts the compiler only the first time, and again after it has been updated.
+    /// Finds the toolchain. The result is cached until the compiler is updated.
     pub(crate) fn find() -> Result<Self, CompileFault> {
         static CACHED: Mutex<Option<(Toolchain, SystemTime)>> = Mutex::new(None);
         let mut cached = CACHED.lock().unwrap_or_else(PoisonError::into_inner);
@@ -42,19 +42,19 @@ impl Toolchain {
         self.rustc().metadata().ok()?.modified().ok()
     }
 
-    /// The compiler itself, and nothing that stands in for it.
+    /// Returns the path of the real compiler, bypassing any wrapper or rustup proxy.
     pub(super) fn rustc(&self) -> PathBuf {
         self.program("rustc")
     }
 
-    /// The platform that the compiler runs on, as `--target` names it.
+    /// Returns the target triple of the platform that the compiler runs on.
     pub(super) fn host(&self) -> &str {
         let mut lines = self.version.lines();
         let host = lines.find_map(|line| line.strip_prefix("host: "));
         host.unwrap_or("host-tuple")
     }
 
-    /// The cargo that runs this program, or else the toolchain's own.
+    /// Returns the cargo that started this program, or else the toolchain's own.
     pub(super) fn cargo(&self) -> OsString {
         let own = self.program("cargo");
         std::env::var_os("CARGO")

@@ -4,37 +4,41 @@ use std::process::{Command, Stdio};
 
 use super::toolchain::Toolchain;
 
-/// Drops the checks that the standard library has for `unsafe` code, which no submission may contain. Stable Rust turns them
-/// off only together with debug assertions and overflow checks, so these two are turned on again.
+/// Turns off the standard library's checks for `unsafe` code, which submissions may not contain
+/// anyway. Stable Rust disables these checks only together with debug assertions and overflow
+/// checks, so we turn those two back on.
 const WITHOUT_UB_CHECKS: [&str; 4] = [
     "-Cdebug-assertions=off",
     "-Coverflow-checks=on",
     "--cfg=debug_assertions",
     "-Aexplicit_builtin_cfgs_in_flags",
 ];
-/// Libraries get their small functions inlined, which halves the time of most tests. An `opt-level` would take much longer
-/// to compile, and would keep a submission from reusing the libraries' instances of generic functions.
+/// Inlines small functions in libraries, which halves the running time of most tests. Setting an
+/// `opt-level` would compile much more slowly, and would prevent a submission from reusing the
+/// libraries' instances of generic functions.
 const LIBRARY_PASSES: [&str; 2] = [
     "-Cpasses=cgscc(inline,function(sroa,instsimplify,simplifycfg)),globaldce",
     "-Ccodegen-units=1",
 ];
 
-/// The variable that lets the compiler's allocator, jemalloc, use huge pages: it spares the compiler most page faults.
-/// With one arena, the threads share these pages, so the kernel has fewer to clear.
+/// Lets the compiler's allocator, jemalloc, use huge pages, which avoids most page faults. With a
+/// single arena, the threads share these pages, so the kernel has fewer to clear.
 pub(super) const HUGE_PAGES: (&str, &str) =
     ("MALLOC_CONF", "thp:always,metadata_thp:always,narenas:1");
 
-/// Additional arguments of the compiler.
+/// Extra compiler arguments that speed up grading.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Tuning {
-    /// For the libraries that tests are linked with.
+    /// The arguments for the libraries that tests are linked with.
     pub(super) libraries: Vec<&'static str>,
-    /// For a submission with its tests. They run once: inlining would take as long as it saves.
+    /// The arguments for a submission and its tests. They run only once, so inlining would cost as
+    /// much time as it saves.
     pub(super) submission: Vec<&'static str>,
 }
 
 impl Tuning {
-    /// The settings for `toolchain`: none if its compiler refuses one of them, as a later one may.
+    /// Returns the arguments for `toolchain`. They are empty if its compiler rejects any of them,
+    /// as a future version might.
     pub(super) fn of(toolchain: &Toolchain) -> Self {
         let tuning = Self {
             libraries: [&WITHOUT_UB_CHECKS[..], &LIBRARY_PASSES].concat(),
@@ -51,13 +55,14 @@ impl Tuning {
     }
 }
 
-/// The further arguments for a library that is otherwise compiled as a submission is, with these `arguments`.
+/// Returns the extra arguments for a library that is otherwise compiled with a submission's
+/// `arguments`.
 pub(super) fn library_passes(arguments: &[String]) -> &'static [&'static str] {
     let is_tuned = arguments.iter().any(|given| given == WITHOUT_UB_CHECKS[0]);
     if is_tuned { &LIBRARY_PASSES } else { &[] }
 }
 
-/// Whether the compiler compiles an empty library with these arguments.
+/// Returns whether the compiler can build an empty library with these arguments.
 fn accepts(toolchain: &Toolchain, arguments: &[&str]) -> bool {
     let Ok(folder) = tempfile::tempdir() else {
         return false;

@@ -1,10 +1,9 @@
-//! Paths that begin with a crate that is not there, as the compiler tells them.
+//! Recognises compiler errors about a path that begins with an unknown crate.
 
-/// The codes of errors about a path, and about one in `use`.
+/// The error codes for an unresolved path and an unresolved import.
 const UNRESOLVED: [&str; 2] = ["E0433", "E0432"];
 
-/// The name that a path begins with, if there is neither a module nor a crate of that name: by the
-/// `code`, the `message` and the `label` of an error.
+/// Returns the first segment of the path, if the error says that no module or crate has that name.
 pub(super) fn name(code: &str, message: &str, label: Option<&str>) -> Option<String> {
     if !UNRESOLVED.contains(&code) {
         return None;
@@ -13,8 +12,8 @@ pub(super) fn name(code: &str, message: &str, label: Option<&str>) -> Option<Str
     texts.filter_map(named_in).next().map(str::to_owned)
 }
 
-/// The name in "unlinked crate `rand`", and in "`rand` in the list of imported crates", which
-/// `::rand` gives.
+/// Extracts the name from "unlinked crate `rand`", or from "`rand` in the list of imported crates",
+/// which the compiler prints for `::rand`.
 fn named_in(text: &str) -> Option<&str> {
     if let Some((_, rest)) = text.split_once("crate `") {
         return rest.split('`').next();
@@ -23,7 +22,7 @@ fn named_in(text: &str) -> Option<&str> {
     before.rsplit('`').next()
 }
 
-/// Whether a suggestion is to add a crate to a manifest, which no submission has a say in.
+/// Returns whether the compiler suggests adding a dependency, which a submission cannot do.
 pub(super) fn is_about_a_manifest(suggestion: &str) -> bool {
     ["cargo add", "Cargo.toml", "missing a crate"]
         .iter()

@@ -1,4 +1,4 @@
-//! What the compiler warns of in a library of our own.
+//! Collects the compiler's warnings for one of the course's own libraries.
 
 use std::path::Path;
 
@@ -7,13 +7,15 @@ use super::recipe::Recipe;
 use rules::source::{Files, ROOT_FILE};
 use sandbox::{Command, Profile};
 
-/// The compiler's warnings about the library `files`, one a line with its place; none if it does not
-/// compile, which is for its build to tell. The lints in `allowed` are off. Nothing is linked or run,
-/// so that this takes a fraction of a build.
+/// Returns the compiler's warnings for the library made of `files`, each as one line with its
+/// location. The lints in `allowed` are turned off.
+///
+/// This only type-checks the library, so it is much faster than a build. If the library does not
+/// compile, the result is empty, and the real build reports the errors.
 ///
 /// # Errors
 ///
-/// The machine or the toolchain failed.
+/// Fails if the machine or the toolchain does.
 pub fn warnings(
     recipe: &Recipe,
     files: &Files,
@@ -35,7 +37,7 @@ pub fn warnings(
     for (name, value) in &recipe.environment {
         command = command.env(name, value);
     }
-    // The sources are ours.
+    // These are the course's own sources, so they need no sandbox.
     let output = command.run(Profile::Off)?;
     if !output.success() {
         return Ok(Vec::new());

@@ -11,7 +11,8 @@ use sandbox::{Command, Profile};
 static HAS_NO_PROC: LazyLock<bool> =
     LazyLock::new(|| sandbox::probe().is_ok_and(|machine| !machine.private_proc));
 
-/// The compiler's `command`, changed so that it needs no `/proc` if it gets none in `profile`.
+/// Adapts the compiler's `command` to work without `/proc`, if the sandbox cannot provide one in
+/// this `profile`.
 pub(super) fn adapt(command: Command, recipe: &Recipe, profile: Profile) -> Command {
     if profile != Profile::Full || !*HAS_NO_PROC {
         return command;

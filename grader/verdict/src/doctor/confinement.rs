@@ -1,4 +1,4 @@
-//! How well this machine confines untrusted code.
+//! Checks how well this machine can confine untrusted code.
 
 use super::finding::{Finding, State};
 use sandbox::{Capabilities, Profile, SandboxFault};
@@ -28,8 +28,8 @@ pub(super) fn judge(probed: Result<Capabilities, SandboxFault>) -> Finding {
         Profile::Contained => (
             State::Weak,
             format!(
-                "only the profile `contained` works: {lacks}; `contained` closes files and \
-                 sockets, but does not hide the machine and its other processes"
+                "only the profile `contained` works: {lacks}; `contained` blocks access to \
+                 files and sockets, but does not hide the machine and its other processes"
             ),
         ),
         _ => (

@@ -1,26 +1,26 @@
-//! What was looked at, and whether it will do.
+//! The results of the doctor's checks.
 
-/// One thing that was looked at.
+/// The result of one check.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Finding {
-    /// What was looked at.
+    /// The name of what was checked, such as "linker".
     pub what: String,
-    /// Whether it will do.
+    /// Whether the check passed.
     pub state: State,
-    /// What was found.
+    /// A description of what the check found.
     pub said: String,
-    /// What to do about it; empty where nothing needs to be done.
+    /// Advice on fixing the problem. It is empty if there is nothing to fix.
     pub remedy: String,
 }
 
-/// Whether something will do.
+/// How well the machine meets a requirement.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum State {
-    /// It will do.
+    /// The requirement is met.
     Good,
-    /// Grading works, but worse than it could.
+    /// Grading works, but with limitations.
     Weak,
-    /// Grading does not work without it.
+    /// Grading does not work until this is fixed.
     Missing,
 }
 
@@ -49,7 +49,7 @@ impl Finding {
     }
 }
 
-/// Whether nothing is missing.
+/// Returns whether the machine can grade, which means that no finding is [`State::Missing`].
 #[must_use]
 pub fn is_fit(findings: &[Finding]) -> bool {
     findings

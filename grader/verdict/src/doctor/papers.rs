@@ -1,4 +1,4 @@
-//! Whether the course itself can be read.
+//! Checks that the course's exercises can be loaded.
 
 use super::finding::{Finding, State};
 use crate::course::Course;
@@ -24,13 +24,13 @@ pub(super) fn examine(course: &Course) -> Vec<Finding> {
         return vec![Finding::bad(
             "course",
             State::Missing,
-            "no exercise is written",
+            "the course has no exercises",
             "use a complete checkout, or write an exercise with `cargo xtask new`",
         )];
     }
     let planned = course.entries().len();
     let said = format!(
-        "{} of {planned} exercises are written, every spec is valid",
+        "{} of {planned} exercises are written, and every spec is valid",
         written.len()
     );
     vec![Finding::good("course", said)]

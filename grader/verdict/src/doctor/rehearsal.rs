@@ -1,5 +1,4 @@
-//! Whether grading works here, found out by doing it: something tiny goes the way of every
-//! submission.
+//! Checks that grading works on this machine, by compiling and testing a tiny submission.
 
 use std::path::Path;
 use std::time::Instant;
@@ -11,12 +10,12 @@ use crate::score::Status;
 use crate::stage::{Names, Suite};
 use rules::source::{Files, ROOT_FILE};
 
-/// What is graded, besides a line for each dependency.
+/// The tiny submission. A line is added to it for each dependency.
 const SUBMISSION: &str = "pub fn answer() -> u64 { 42 }\n";
-/// Its hidden test.
+/// The hidden test for the tiny submission.
 const TEST: &str = "#[test]\nfn the_answer_is_right() { assert_eq!(crate::answer(), 42); }\n";
 
-/// Tries the grader's folder, and if that will do, a whole grade.
+/// Checks the grader's work folder and, if that is usable, grades the tiny submission.
 pub(super) fn examine(course: &Course, options: &Options) -> Vec<Finding> {
     let folder = judge_folder(&course.work_folder());
     let fit = folder.state == State::Good;
@@ -24,7 +23,7 @@ pub(super) fn examine(course: &Course, options: &Options) -> Vec<Finding> {
     [folder].into_iter().chain(grade).collect()
 }
 
-/// Whether the grader can write in its folder, and execute what it wrote.
+/// Checks that the grader can write files to its folder and execute them.
 pub(super) fn judge_folder(folder: &Path) -> Finding {
     let (what, at) = ("work folder", folder.display());
     match executed(folder) {
@@ -39,7 +38,8 @@ pub(super) fn judge_folder(folder: &Path) -> Finding {
     }
 }
 
-/// Writes a program into `folder` and runs it; else, what failed and why.
+/// Writes a program into `folder` and runs it. On failure, returns the step that failed and its
+/// error.
 fn executed(folder: &Path) -> Result<(), (&'static str, std::io::Error)> {
     let writing = |error| ("writing", error);
     std::fs::create_dir_all(folder).map_err(writing)?;
@@ -59,8 +59,8 @@ fn executed(folder: &Path) -> Result<(), (&'static str, std::io::Error)> {
     Ok(())
 }
 
-/// Grades something tiny with the tools and dependencies of the course's first exercise; none if
-/// there is no exercise to take them from, which is told elsewhere.
+/// Grades the tiny submission with the recipe of the course's first exercise. Returns `None` if
+/// there is no exercise, which another check reports.
 fn judge_grade(course: &Course, options: &Options) -> Option<Finding> {
     let name = *course.written().first()?;
     let began = Instant::now();

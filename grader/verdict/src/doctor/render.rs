@@ -1,12 +1,12 @@
-//! The findings as text.
+//! Formats the doctor's findings for the terminal.
 
 use super::finding::{Finding, State, is_fit};
 use rules::text::fill;
 
-/// The columns of a terminal that the text keeps to.
+/// The width of the output, in columns.
 const WIDTH: usize = 80;
 
-/// What `cargo xtask doctor` prints.
+/// Formats `findings` as the output of `cargo xtask doctor`.
 #[must_use]
 pub fn render(findings: &[Finding]) -> String {
     let column = findings
@@ -43,13 +43,14 @@ fn conclusion(findings: &[Finding]) -> &'static str {
     }
 }
 
-/// `text` without line breaks and control characters, which a tool may have printed.
+/// Replaces the line breaks and control characters in a tool's output with spaces.
 pub(super) fn printable(text: &str) -> String {
     let spaced = text.replace(char::is_control, " ");
     spaced.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// `text`, whose first line follows `indent`, broken at spaces; a longer word stays whole.
+/// Wraps `text` at spaces, and indents all but the first line with `indent`. Long words are not
+/// broken.
 fn wrap(text: &str, indent: &str) -> String {
     fill(text.split(' '), WIDTH - indent.len()).join(&format!("\n{indent}"))
 }

@@ -109,7 +109,7 @@ fn a_course_that_cannot_be_read_names_the_exercise() {
     check(
         &papers::examine(&course)[0],
         State::Missing,
-        "no exercise is written",
+        "the course has no exercises",
     );
 
     std::fs::create_dir_all(folder.path().join("crates/quorum")).unwrap();

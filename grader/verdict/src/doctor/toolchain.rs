@@ -1,4 +1,4 @@
-//! The compiler, cargo and the linker.
+//! Checks the compiler, cargo and the linker.
 
 use std::path::Path;
 
@@ -20,14 +20,14 @@ pub(super) fn examine(course: &Course) -> Vec<Finding> {
     findings
 }
 
-/// The first line that `tool --version` prints.
+/// Returns the first line that `tool --version` prints.
 fn version_of(tool: &str) -> Option<String> {
-    // Cargo names the two tools that it runs with.
+    // Prefer the programs that the variables `RUSTC` and `CARGO` name.
     let program = std::env::var_os(tool.to_uppercase()).unwrap_or_else(|| tool.into());
     first_line(program, &["--version"], Path::new("."))
 }
 
-/// Whether a tool that says `said` of itself is at least as new as `needed`.
+/// Checks that the tool's version output, `said`, shows at least the version `needed`.
 pub(super) fn judge(tool: &str, said: Option<&str>, needed: Option<&str>) -> Finding {
     let Some(said) = said else {
         return Finding::bad(tool, State::Missing, "cannot be run", GET_RUST);
@@ -59,13 +59,13 @@ pub(super) fn judge_linker(said: Option<&str>) -> Finding {
         None => Finding::bad(
             "linker",
             State::Missing,
-            "`cc` cannot be run, and rustc links with it",
+            "`cc` cannot be run, but rustc needs it for linking",
             "install a C compiler (`build-essential` on Debian and Ubuntu, `gcc` elsewhere)",
         ),
     }
 }
 
-/// The first version number in a text: `(1, 88, 0)` for `rustc 1.88.0-nightly (…)`.
+/// Parses the first version number in `text`, such as `(1, 88, 0)` from `rustc 1.88.0-nightly (…)`.
 fn version(text: &str) -> Option<(u32, u32, u32)> {
     let word = text
         .split(' ')

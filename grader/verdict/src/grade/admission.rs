@@ -1,4 +1,4 @@
-//! What of a submission may be compiled.
+//! Checks a submission against the policy and the contract before it is compiled.
 
 use super::stopped::Stopped;
 use super::wording;
@@ -7,7 +7,7 @@ use rules::contract::{self, Contract};
 use rules::policy::{self, Rules};
 use rules::source::{Files, SourceTree};
 
-/// The sources that may be compiled, or what keeps them from it.
+/// Returns the sources as the compiler should see them, or the reason why they may not be compiled.
 pub(super) fn sources(
     rules: &Rules,
     tags: &[String],

@@ -1,4 +1,4 @@
-//! Advice beside the points: what a verdict without any most likely means.
+//! Advice that accompanies the points, such as where to start when nothing is implemented yet.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -9,8 +9,9 @@ use crate::score::{Finding, FindingKind, Outcome, Place, Points, TestResult, Ver
 use rules::contract::{Contract, Item};
 use rules::source::{Enclosing, Files, SourceTree};
 
-/// The exercise whose solution `files` are, if it is another than `exercise`: they declare none of
-/// its types, but most of the other's.
+/// Detects a solution that was submitted for the wrong exercise, and returns the exercise that it
+/// solves. This is the case if `files` declare none of the types of `exercise`, but most of the
+/// types of another exercise.
 pub(super) fn other_exercise(course: &Course, exercise: &str, files: &Files) -> Option<String> {
     let declared = declared_types(files)?;
     let known = |name: &str| {
@@ -57,8 +58,8 @@ fn types_of(contract: &Contract) -> BTreeSet<String> {
         .collect()
 }
 
-/// Where to start, if every test ended at a `todo!()`: the submission is the starter as it was
-/// handed out.
+/// Tells the student where to start if every test ended at a `todo!()`, which means that the
+/// submission is still the starter code.
 pub(super) fn nothing_written(verdict: &Verdict, files: &Files) -> Option<Finding> {
     let mut tests = verdict.criteria.iter().flat_map(|row| &row.tests);
     let untouched = verdict.outcome == Outcome::Graded
@@ -69,21 +70,23 @@ pub(super) fn nothing_written(verdict: &Verdict, files: &Files) -> Option<Findin
         });
     let first = verdict.criteria.first().filter(|_| untouched)?;
     let passage = &first.passage;
-    // A comparison with the reference says only that the submission panics.
+    // Try every test, because a comparison with the reference may not know where the panic was.
     let mut tests = verdict.criteria.iter().flat_map(|row| &row.tests);
     let message = "nothing is implemented yet: every test ended at a `todo!()`";
     let remedy = format!("start with section \"{passage}\" of the handout");
     let mut finding = Finding::new("starter", message, Some(&remedy));
     if let Some((function, place, line)) = tests.find_map(|test| start_of_function(files, test)) {
         finding.remedy = Some(format!(
-            "start with `{function}`, here; section \"{passage}\" of the handout says what it must do"
+            "start with `{function}`, shown here; section \"{passage}\" of the handout says \
+             what it must do"
         ));
         (finding.place, finding.source_line) = (Some(place), Some(line));
     }
     Some(finding)
 }
 
-/// Points to `why`, if an essential rule is broken and the exercise in `folder` has stories.
+/// Suggests the `why` command if an essential rule is broken and the exercise in `folder` has
+/// stories.
 pub(super) fn stories_of_broken_rules(verdict: &Verdict, folder: &Path) -> Option<Finding> {
     if verdict.broken_rules.is_empty() || verdict.points == Some(Points::ZERO) {
         return None;
@@ -95,12 +98,13 @@ pub(super) fn stories_of_broken_rules(verdict: &Verdict, folder: &Path) -> Optio
     });
     let headings = rows.map(|row| row.passage.as_str());
     let command = rules::stories::why_command(&verdict.exercise, folder, headings)?;
-    let message = "a story shows what goes wrong without a rule, and then runs on your code";
+    let message = "this command shows what goes wrong without the rule, and then runs the same story on \
+         your code";
     let subject = FindingKind::EssentialRule.title();
     Some(Finding::new(subject, message, Some(&command)))
 }
 
-/// The function in which `test` ended: its name, where it begins, and its first line.
+/// Finds the function in which `test` ended, and returns its name, its position and its first line.
 fn start_of_function(files: &Files, test: &TestResult) -> Option<(String, Place, String)> {
     let end = test.place.as_ref()?;
     let text = files.get(&end.file)?;

@@ -1,4 +1,4 @@
-//! Several exercises in one run: one broken exercise or submission never costs the others.
+//! Grades several exercises in one run. A broken exercise or submission does not affect the others.
 
 use std::path::{Path, PathBuf};
 
@@ -13,29 +13,29 @@ use crate::submission::{HandIn, Submission, SubmissionFault};
 use rules::deep_stack::{DeepStackFault, on_a_deep_stack};
 use sandbox::tools::command;
 
-/// What was asked for cannot be graded at all: nothing was graded.
+/// An error that prevented the whole run, so that nothing was graded.
 #[derive(Debug, thiserror::Error)]
 pub enum BatchFault {
-    /// An exercise was named that there is not.
+    /// The course cannot be read, or has no exercise of the given name.
     #[error(transparent)]
     Course(#[from] CourseFault),
-    /// The path leads nowhere, or to several crates.
+    /// The path does not exist, cannot be read, or contains several crates that could be meant.
     #[error(transparent)]
     Submission(SubmissionFault),
-    /// The path holds no exercise of the course, and none was named.
+    /// No exercise was named, and no folder under the path is named after one.
     #[error(
-        "{} holds no folder named like an exercise; name the exercise: {command} \
+        "{} contains no folder that is named after an exercise; name the exercise: {command} \
          grade <exercise> --submission {}",
         .0.display(), .0.display(), command = command()
     )]
     WhichExercise(PathBuf),
-    /// What was handed in could not be read to its end.
+    /// The thread that reads the submission failed.
     #[error(transparent)]
     Reading(#[from] DeepStackFault),
 }
 
 impl BatchFault {
-    /// Whether the command was mistyped, rather than the course broken.
+    /// Returns whether the user should correct the command, rather than the course or the machine.
     #[must_use]
     pub fn is_usage(&self) -> bool {
         match self {
@@ -53,12 +53,15 @@ impl BatchFault {
     }
 }
 
-/// The verdicts on the submission at `path` (the references, if there is none) for the exercises
-/// in `names` (all that the submission holds, if there are none).
+/// Grades the submission at `path` for each exercise in `names`.
+///
+/// Without a `path`, this grades the reference solutions. If `names` is empty, it grades every
+/// exercise that it finds.
 ///
 /// # Errors
 ///
-/// [`BatchFault`], before anything is graded. Whatever goes wrong later is a verdict.
+/// Returns a [`BatchFault`] only before anything is graded. Later problems are reported in the
+/// verdicts.
 pub fn grade_all(
     course: &Course,
     names: &[String],
@@ -95,7 +98,7 @@ fn read_and_grade(
     let provenance = provenance::now(course);
     let verdicts = tasks.into_iter().map(|(name, origin, submission)| {
         let mut verdict = match course.exercise(&name) {
-            // Whatever is handed in costs no more than its own verdict.
+            // Each exercise gets its own thread, so that a panic affects only this verdict.
             Ok(exercise) => on_a_deep_stack(|| {
                 let mut examiner = Examiner::new(course, options.clone());
                 match path {
@@ -107,7 +110,7 @@ fn read_and_grade(
                 let why = Stopped::fault(&fault.to_string());
                 stopped(&exercise.spec, &origin, options, why)
             }),
-            // The rest of the run goes on, and the fault is in the report.
+            // Report the broken exercise in its verdict, and continue with the others.
             Err(fault) => without_a_spec(&name, &origin, &fault.to_string(), options),
         };
         verdict.provenance = Some(provenance.clone());
@@ -116,7 +119,7 @@ fn read_and_grade(
     Ok(verdicts.collect())
 }
 
-/// The packages to grade: those of `names`, or all that there are.
+/// Returns the packages to grade: those in `names`, or all that can be found if `names` is empty.
 fn packages(
     course: &Course,
     names: &[String],
@@ -125,7 +128,7 @@ fn packages(
     let written: Vec<String> = course.written().into_iter().map(str::to_owned).collect();
     match (names, hand_in) {
         ([], None) => Ok(written),
-        // Nobody can say which exercise a broken archive was meant for.
+        // We cannot tell which exercise an unreadable archive was meant for.
         ([], Some((_, Err(fault)))) => Err(BatchFault::Submission(fault.clone())),
         ([], Some((path, Ok(hand_in)))) => {
             let found = hand_in.exercises(course.entries());
@@ -145,7 +148,8 @@ fn packages(
 
 fn reference(course: &Course, folder: &Path, name: &str) -> Result<Submission, SubmissionFault> {
     let mut submission = Submission::read(folder, name, course.entries())?;
-    // The folder of a reference holds tests, mutants and a handout by design.
+    // A reference's folder is supposed to contain tests, mutants and a handout, so do not list
+    // them.
     submission.ignored.clear();
     Ok(submission)
 }

@@ -1,5 +1,5 @@
-//! What building and running an exercise's code needs. Unlike the rest of what is prepared, it
-//! holds no syntax, and so several threads can use it at once.
+//! The data needed to build and run an exercise's code. Unlike `Prepared`, it holds no syntax
+//! trees, so threads can share it.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -12,32 +12,32 @@ use crate::workplace::Workplace;
 use rules::contract::Probes;
 use rules::spec::Spec;
 
-/// What building and running an exercise's code needs.
+/// The data needed to build and run code for one exercise. Threads can share it.
 #[derive(Debug)]
 pub struct BuildContext {
-    /// The exercise.
+    /// The exercise that is being graded.
     pub exercise: Exercise,
-    /// How it is compiled.
+    /// The recorded `rustc` command that compiles the exercise.
     pub recipe: Recipe,
-    /// Its hidden tests.
+    /// The exercise's hidden tests.
     pub hidden: Suite,
-    /// What proves its contract to the compiler.
+    /// Generated code that compiles only if the submission matches the contract.
     pub probes: Probes,
-    /// Where the grader keeps what it needs again.
+    /// The folder in which the grader keeps its caches between runs.
     pub work_folder: PathBuf,
-    /// Where it works on this exercise, as long as this lives.
+    /// A temporary folder for this exercise, which is removed when the context is dropped.
     pub workplace: Workplace,
 }
 
 impl BuildContext {
-    /// The exercise's spec.
+    /// Returns the exercise's spec.
     #[must_use]
     pub fn spec(&self) -> &Spec {
         &self.exercise.spec
     }
 
-    /// A run of `test`, with the deadline that the spec gives it; `mutant` is what the binary shall
-    /// be, 0 for none.
+    /// Describes one run of `test`, with the deadline from the spec. `mutant` selects the mutant
+    /// that the binary acts as, and 0 selects none.
     #[must_use]
     pub fn case(&self, test: &StagedTest, mutant: u32) -> Case {
         Case {

@@ -1,8 +1,9 @@
-//! Whose fault it is that a submission gets no further: the reference is the control. Where it
-//! fails as well, the course or the machine is at fault, and no student.
+//! Decides who is to blame when a submission is refused or does not compile.
 //!
-//! The reference is only tried when the failure could be somebody else's than the submission's, and
-//! the answer is kept until the tests, the reference or the toolchain change.
+//! The reference solution serves as the control. If it fails in the same step, then the course or
+//! the machine is at fault, and the student is not. The control runs only when the failure might
+//! not be the submission's own. Where possible, its result is cached until the tests, the reference
+//! or the toolchain change.
 
 use super::admission::sources;
 use super::judge::{BuildRequest, Built, HIDDEN, TestBinary, build};
@@ -14,8 +15,8 @@ use crate::score::Outcome;
 use rules::source::Files;
 use sandbox::Profile;
 
-/// Stops where a submission that was not admitted must not be blamed: the reference is not admitted
-/// either.
+/// Returns an error that blames the course if the submission was not admitted and the reference is
+/// not admitted either.
 pub(super) fn of_admission(
     prepared: &Prepared,
     admitted: &Result<Files, Stopped>,
@@ -32,7 +33,8 @@ pub(super) fn of_admission(
     }
 }
 
-/// Stops where a submission that did not compile must not be blamed.
+/// Returns an error that blames the course or the machine if the submission did not compile and the
+/// reference does not compile either.
 pub(super) fn of_build(
     prepared: &Prepared,
     built: &Built,
@@ -40,7 +42,7 @@ pub(super) fn of_build(
 ) -> Result<(), Stopped> {
     let fault = match built {
         Built::Ready(_) => None,
-        // The machine may have been too busy or too small; only a fresh answer tells.
+        // The machine may be overloaded or short of memory right now, so a cached result is no use.
         Built::Stopped(_) => tried(prepared, profile).fault().map(str::to_owned),
         Built::Rejected(errors) if errors.iter().all(Diagnostic::is_of_the_submission) => None,
         Built::Rejected(errors) if errors.iter().any(|error| error.side == Side::Nowhere) => {
@@ -61,7 +63,8 @@ fn at_fault(prepared: &Prepared, fault: &str) -> Stopped {
     )
 }
 
-/// The reference as the compiler gets it, or why it may not be compiled.
+/// Returns the reference's sources as the compiler should see them, or the reason why they may not
+/// be compiled.
 pub(super) fn reference(prepared: &Prepared) -> Result<Files, String> {
     let exercise = &prepared.kit.exercise;
     let tree = exercise.reference().map_err(|fault| fault.to_string())?;
@@ -80,12 +83,12 @@ pub(super) fn reference(prepared: &Prepared) -> Result<Files, String> {
     })
 }
 
-/// What came of trying the reference.
+/// The result of compiling the reference as a control.
 enum Tried {
     Compiles(TestBinary),
-    /// The course is at fault, and stays so until it is changed.
+    /// The course is at fault. This will not change until the course does, so it can be cached.
     Course(String),
-    /// The machine seems to be at fault, which may pass.
+    /// The machine seems to be at fault. This may be temporary, so it is not cached.
     Machine(String),
 }
 
@@ -108,13 +111,13 @@ fn kept_or_tried(prepared: &Prepared, profile: Profile) -> Option<String> {
     let tried = tried(prepared, profile);
     let fault = tried.fault().map(str::to_owned);
     if !matches!(tried, Tried::Machine(_)) {
-        // An answer that cannot be kept is found again.
+        // If the cache cannot be written, the next run repeats the control.
         let _ = cache.put(name, &digest, &fault);
     }
     fault
 }
 
-/// What the answer depends on.
+/// Hashes everything that the result of the control depends on.
 fn digest(prepared: &Prepared) -> String {
     let kit = &prepared.kit;
     let mut digest = Digest::default();
@@ -126,7 +129,7 @@ fn digest(prepared: &Prepared) -> String {
     digest.text()
 }
 
-/// The reference with the hidden tests, or why they do not compile.
+/// Compiles the reference with the hidden tests, or explains why that failed.
 pub(super) fn build_reference(prepared: &Prepared, profile: Profile) -> Result<TestBinary, String> {
     match tried(prepared, profile) {
         Tried::Compiles(binary) => Ok(binary),
@@ -134,7 +137,7 @@ pub(super) fn build_reference(prepared: &Prepared, profile: Profile) -> Result<T
     }
 }
 
-/// Compiles the reference as a submission is compiled.
+/// Compiles the reference in the same way as a submission.
 fn tried(prepared: &Prepared, profile: Profile) -> Tried {
     let kit = &prepared.kit;
     let files = match reference(prepared) {
@@ -158,8 +161,8 @@ fn tried(prepared: &Prepared, profile: Profile) -> Tried {
     }
 }
 
-/// An error that the reference shows, told so that the author finds it, and without a word of the
-/// hidden tests: a student may read it.
+/// Describes a compiler error in the reference so that the author can find it. A student may read
+/// the message, so it never quotes the hidden tests.
 fn told(prepared: &Prepared, error: &Diagnostic) -> Tried {
     let name = &prepared.kit.exercise.name;
     let code = error.code.as_deref().unwrap_or("an error");
@@ -181,7 +184,8 @@ fn told(prepared: &Prepared, error: &Diagnostic) -> Tried {
             let claim = prepared.kit.probes.explain(*line);
             let item = claim.map_or("an item", |claim| &claim.item);
             Tried::Course(format!(
-                "the reference does not keep the contract: {code} for `{item}` of the contract of `{name}`"
+                "the reference does not match the contract: {code} for `{item}` of the contract \
+                 of `{name}`"
             ))
         }
         Side::Hidden | Side::Nowhere => Tried::Machine(format!(

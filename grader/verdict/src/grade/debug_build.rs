@@ -1,4 +1,5 @@
-//! The hidden tests with a learner's own code, in a debug build that runs outside the sandbox.
+//! Builds the hidden tests with a learner's own code, as a debug build that runs outside the
+//! sandbox.
 
 use std::path::Path;
 use std::time::Duration;
@@ -13,11 +14,11 @@ use crate::stage::{self, Names, Plan, StagedTest};
 use crate::submission::Submission;
 use rules::rerun::Program;
 
-/// Why a hidden test cannot be run again.
+/// The reason why a hidden test cannot be replayed.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum ReplayFault {
-    /// There is no test of that name.
+    /// The exercise has no test of that name.
     #[error("{0}")]
     UnknownTest(String),
     /// The sources do not compile, or are refused.
@@ -36,19 +37,21 @@ fn ours(fault: impl ToString) -> ReplayFault {
 
 /// A learner's sources with the hidden tests, compiled with debug information.
 pub struct DebugBuild {
-    /// Without the argument that selects a test.
+    /// The test program, without the argument that selects a test.
     program: Program,
     tests: Vec<StagedTest>,
     exercise: Exercise,
 }
 
 impl DebugBuild {
-    /// Compiles the sources at `path`, a crate's folder or its `src`. The program stays in the course's work folder, until
-    /// the next such build of the exercise. The thread's stack must be [deep](rules::deep_stack).
+    /// Compiles the sources at `path`, which is a crate's folder or its `src` folder.
+    ///
+    /// The program stays in the course's work folder until the exercise's next debug build. Call
+    /// this on a thread with a [deep stack](rules::deep_stack).
     ///
     /// # Errors
     ///
-    /// [`ReplayFault`].
+    /// Returns a [`ReplayFault`] if the sources are refused or cannot be built.
     pub fn of(
         course: &Course,
         exercise: &Exercise,
@@ -94,7 +97,7 @@ impl DebugBuild {
         })
     }
 
-    /// The call that runs the test with this [full name](Self::full_name).
+    /// Returns the command that runs the test with this [full name](Self::full_name).
     #[must_use]
     pub fn program(&self, test: &str) -> Program {
         let mut program = self.program.clone();
@@ -104,11 +107,11 @@ impl DebugBuild {
         program
     }
 
-    /// The `file::test` that `name` stands for, with or without its file.
+    /// Resolves `name`, which may omit the file, to the test's full name in the form `file::test`.
     ///
     /// # Errors
     ///
-    /// [`ReplayFault::UnknownTest`].
+    /// Returns [`ReplayFault::UnknownTest`] if no test has that name.
     pub fn full_name(exercise: &Exercise, name: &str) -> Result<String, ReplayFault> {
         let tests = exercise.spec.tests();
         let is_meant = |test: &&&str| **test == name || test.ends_with(&format!("::{name}"));

@@ -1,4 +1,4 @@
-//! Grades submission after submission: what an exercise needs is read once, and kept.
+//! Grades many submissions, preparing each exercise only once.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -19,11 +19,12 @@ use crate::score::{Outcome, Verdict};
 use crate::submission::{Submission, SubmissionFault, Unusable};
 use rules::source::Files;
 
-/// The grader's own part in a result. Raise it with every change that can turn the result of a test:
-/// whoever keeps results then tries again.
+/// The version of the grading logic, which is part of every fingerprint. Increase it with any
+/// change that can alter a test's result, so that stored results are graded again.
 const JUDGEMENT: u32 = 3;
 
-/// A digest of sources alone: who hands in the same again has the same.
+/// Hashes a submission's sources and nothing else, so that identical submissions have the same
+/// digest.
 #[must_use]
 pub fn digest_of(files: &Files) -> String {
     let mut digest = Digest::default();
@@ -31,20 +32,22 @@ pub fn digest_of(files: &Files) -> String {
     digest.text()
 }
 
-/// Grades any number of submissions, one after another. It holds syntax, and so belongs to one
-/// thread, whose stack must be [deep](rules::deep_stack).
+/// Grades any number of submissions, one after another.
+///
+/// An examiner holds syntax trees, so it cannot move between threads. Its thread needs a [deep
+/// stack](rules::deep_stack).
 pub struct Examiner<'a> {
     course: &'a Course,
     options: Options,
     limit: Option<Duration>,
-    /// What was read, by the exercise's name; or why it could not be.
+    /// Each exercise that has been prepared, or the error from preparing it, by exercise name.
     prepared: BTreeMap<String, Result<Prepared, String>>,
     /// Whether the reference passes the overlay's tests, by the exercise's name.
     overlay_controls: BTreeMap<String, Result<(), Stopped>>,
 }
 
 impl<'a> Examiner<'a> {
-    /// An examiner who has not yet read anything.
+    /// Creates an examiner. Exercises are prepared when they are first needed.
     #[must_use]
     pub fn new(course: &'a Course, options: Options) -> Self {
         Self {
@@ -56,15 +59,16 @@ impl<'a> Examiner<'a> {
         }
     }
 
-    /// Gives all tests of one submission together no more than this time.
+    /// Limits the total time that the tests of one submission may take.
     #[must_use]
     pub fn with_limit(self, limit: Option<Duration>) -> Self {
         Self { limit, ..self }
     }
 
-    /// A digest of all that the tests' results for `files` depend on: the sources, the tests, the
-    /// compiler, the limits and the seed. Weights, hints and titles are no part of it. None if the
-    /// exercise cannot be graded at all.
+    /// Hashes everything that the test results for `files` depend on: the sources, the tests, the
+    /// compiler, the limits and the seed. Weights, hints and titles are left out.
+    ///
+    /// Returns `None` if the exercise cannot be graded at all.
     pub fn fingerprint(&mut self, exercise: &Exercise, files: &Files) -> Option<String> {
         self.prepare(exercise);
         let prepared = self.prepared.get(&exercise.name)?.as_ref().ok()?;
@@ -81,21 +85,26 @@ impl<'a> Examiner<'a> {
         for test in kit.hidden.names() {
             digest.add(spec.timeout_ms(test).to_le_bytes());
         }
-        // The tests end where the sources begin.
+        // The count marks the boundary between the tests and the sources.
         digest.add((kit.hidden.files.len() as u64).to_le_bytes());
         digest.add_files(&kit.hidden.files);
         digest.add_files(files);
         Some(digest.text())
     }
 
-    /// A digest of the hidden tests alone: results of other tests are not comparable. None if the exercise
-    /// cannot be graded at all.
+    /// Hashes the hidden tests and nothing else. Results are comparable only if they come from the
+    /// same tests.
+    ///
+    /// Returns `None` if the exercise cannot be graded at all.
     pub fn tests_fingerprint(&mut self, exercise: &Exercise) -> Option<String> {
         Some(digest_of(&self.prepare(exercise)?.kit.hidden.files))
     }
 
-    /// Whether the reference fails a test that the exercise's overlay adds or limits. The first call may compile and run the
-    /// reference. [`examine`](Self::examine) gives no points then, and says why.
+    /// Returns whether the reference fails a test that the exercise's overlay adds or runs under
+    /// different limits. If it does, [`examine`](Self::examine) explains the problem instead of
+    /// giving points.
+    ///
+    /// The first call may compile and run the reference.
     pub fn has_faulty_overlay(&mut self, exercise: &Exercise) -> bool {
         self.overlay_control(exercise).is_err()
     }
@@ -116,13 +125,14 @@ impl<'a> Examiner<'a> {
         answer
     }
 
-    /// None if the exercise has no overlay that needs a control.
+    /// Returns the cache key for the overlay's control, or `None` if no overlay affects the
+    /// exercise's tests.
     fn fingerprint_of_control(&mut self, exercise: &Exercise) -> Option<String> {
         let prepared = self.prepare(exercise)?;
         if overlay_control::affected_tests(prepared).is_empty() {
             return None;
         }
-        // If the overlay's spec refuses the reference, the control says so.
+        // If the overlay's spec refuses the reference, the control will report that.
         let reference = control::reference(prepared).unwrap_or_default();
         let network = exercise.spec.permits(rules::spec::Permission::Network);
         Some(format!(
@@ -131,7 +141,8 @@ impl<'a> Examiner<'a> {
         ))
     }
 
-    /// The verdict on what was handed in at `origin`.
+    /// Grades the submission that was read from `origin`. An error from reading it becomes a
+    /// verdict too.
     pub fn examine(
         &mut self,
         exercise: &Exercise,
@@ -146,7 +157,8 @@ impl<'a> Examiner<'a> {
         self.judge(exercise, origin, submission)
     }
 
-    /// The verdict on the reference itself, which shows how it fails an overlay's test.
+    /// Grades the reference itself. This skips the overlay's control, so that the verdict shows how
+    /// the reference fails an overlay's test.
     pub(super) fn examine_reference(
         &mut self,
         exercise: &Exercise,

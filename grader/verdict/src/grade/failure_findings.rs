@@ -1,4 +1,4 @@
-//! The findings that a report begins with: what kind of failure the tests saw, each reason once.
+//! Builds the findings at the top of a report, one for each distinct reason why tests failed.
 
 use crate::report::{sanitize, sentence};
 use crate::run::Status;
@@ -6,14 +6,15 @@ use crate::score::failure_group::FailureGroup;
 use crate::score::{Finding, FindingKind, Verdict};
 use rules::source::{Enclosing, Files};
 
-// A finding shows so much of a failure. The test's own message is whole.
+// These limits apply only to findings. The test's own message is kept in full.
 const MOST_CALLS: usize = 10;
-/// The calls before a hang have not been shrunk, so most of them do not matter.
+/// The calls before a hang have not been shrunk, so most of them are irrelevant and fewer are
+/// shown.
 const MOST_CALLS_OF_A_HANG: usize = 3;
 const MOST_LINES: usize = 8;
 const LONGEST_VALUE: usize = 160;
 
-/// One finding for each group of failed tests. `files` are the submission's.
+/// Returns one finding for each group of failed tests. `files` are the submission's sources.
 pub(super) fn findings(verdict: &Verdict, files: &Files) -> Vec<Finding> {
     let groups = verdict.failure_groups();
     groups.iter().map(|group| finding(group, files)).collect()

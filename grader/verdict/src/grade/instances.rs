@@ -1,10 +1,12 @@
-//! Instances of generic functions that the hidden tests need with any submission, compiled once for a class.
+//! Speeds up grading a class by compiling shared instances of generic functions only once.
 //!
-//! The library that holds them is the reference with the hidden tests. Nothing calls it; but a compiler that has loaded it
-//! links to an instance there, such as a method of `BTreeMap<String, u64>`, and does not compile it again.
+//! The hidden tests need many of the same instances with every submission, such as the methods of
+//! `BTreeMap<String, u64>`. We therefore compile the reference and the hidden tests into a library.
+//! No code calls this library, but a compiler that has loaded it links to its instances instead of
+//! generating them again.
 //!
-//! It changes no result: a submission that does not compile with the library is compiled without it. Where the library
-//! is the cause, [`notes`] says so.
+//! The library never changes a result. If a submission does not compile with it, the submission is
+//! compiled again without it, and [`notes`] reports any problem that the library caused.
 
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -20,27 +22,30 @@ use crate::stage::{Names, Plan, stage};
 use rules::deep_stack::on_a_deep_stack;
 use rules::source::{Files, ROOT_FILE};
 
-/// The library is built when a process compiles this many submissions of an exercise. About eight repay it, and a
-/// process that compiles two is most likely grading a class.
+/// The library is built once a process has started to compile this many submissions of an exercise.
+/// It takes about eight submissions to pay off, but a process that compiles two is probably grading
+/// a class.
 const BUILT_AT: usize = 2;
 
 /// How this process has used a library.
 #[derive(Default)]
 struct Usage {
-    /// The submissions that were compiled while it did not exist.
+    /// The number of submissions that were compiled before the library existed.
     misses: usize,
-    /// Its first failure.
+    /// A description of the library's first failure.
     note: Option<String>,
 }
 
-/// By the library's file.
+/// Locks the usage records, which are keyed by the library's path.
 fn usage() -> MutexGuard<'static, BTreeMap<PathBuf, Usage>> {
     static USAGE: Mutex<BTreeMap<PathBuf, Usage>> = Mutex::new(BTreeMap::new());
     USAGE.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// What has made grading slower in this process without changing a result: at most one note for each exercise.
-/// The notes are for the instructor, and may quote the hidden tests.
+/// Returns notes about problems that slowed grading down in this process without changing a result.
+/// There is at most one note for each exercise.
+///
+/// The notes may quote the hidden tests, so show them only to the instructor.
 #[must_use]
 pub fn notes() -> Vec<String> {
     usage().values().filter_map(|it| it.note.clone()).collect()
@@ -59,7 +64,7 @@ fn note(kit: &BuildContext, library: &Path, what: &str, cause: &str) {
     usage.note.get_or_insert(note);
 }
 
-/// Builds a submission with the hidden tests and the probes of the contract.
+/// Builds a submission with the hidden tests and the contract's probes.
 pub(super) fn build_submission(
     kit: &BuildContext,
     files: &Files,
@@ -75,7 +80,7 @@ pub(super) fn build_submission(
     let Some(library) = find_or_build(kit) else {
         return build(kit, &request, options.profile);
     };
-    // As for the reference, a name that no submission can guess.
+    // Like the reference, the library gets a name that no submission can guess.
     let name = Names::fresh().reference;
     let probes = format!("{}\nextern crate {name} as _;\n", kit.probes.code);
     let with_library = BuildRequest {
@@ -93,13 +98,13 @@ pub(super) fn build_submission(
         Ok(Built::Rejected(errors)) => errors.first().map(ToString::to_string).unwrap_or_default(),
         Ok(Built::Stopped(why)) => why,
         Err(BuildFault::Compile(fault)) if fault.is_damage() => {
-            // The next run builds it again. If it stays, it only costs time.
+            // The next run rebuilds the library. If it cannot be removed, we only lose time.
             let _ = std::fs::remove_file(&library);
             "the compiler could not use the file, so it was removed".to_owned()
         }
         Err(fault) => fault.to_string(),
     };
-    // No message to a student may mention the library.
+    // Compile again without the library, because a student's error messages must not mention it.
     let built = build(kit, &request, options.profile)?;
     if matches!(built, Built::Ready(_)) {
         note(
@@ -114,7 +119,7 @@ pub(super) fn build_submission(
     Ok(built)
 }
 
-/// The library for the exercise's current tests, if it exists or is worth building now.
+/// Returns the library for the exercise's current tests. Builds it first if that is now worthwhile.
 fn find_or_build(kit: &BuildContext) -> Option<PathBuf> {
     let mut digest = Digest::default();
     digest.add(env!("CARGO_PKG_VERSION"));
@@ -138,7 +143,8 @@ fn count_miss(library: &Path) -> usize {
     usage.misses
 }
 
-/// Afterwards `library` is whole or absent, also if several processes build it at once.
+/// Builds `library` and moves it into place atomically, so that several processes can do this at
+/// once.
 fn build_library(
     kit: &BuildContext,
     folder: &Path,
@@ -147,7 +153,7 @@ fn build_library(
     std::fs::create_dir_all(folder)?;
     let names = Names::fresh();
     let mut files = kit.exercise.reference()?.without_tests().texts();
-    // Only what a public function reaches is compiled.
+    // The compiler generates code only for what a public function can reach.
     let entry = format!("\npub fn {}() {{ main() }}\n", names.probe);
     files
         .entry(ROOT_FILE.to_owned())
@@ -165,7 +171,7 @@ fn build_library(
     compile::library(&kit.recipe, &staged, &built)?;
     for earlier in std::fs::read_dir(folder)?.flatten() {
         if earlier.path() != library {
-            // If the library of earlier tests stays, it only costs space.
+            // If an outdated library cannot be removed, it only wastes space.
             let _ = std::fs::remove_file(earlier.path());
         }
     }

@@ -1,5 +1,5 @@
-//! Building and running any sources against any suites of an exercise: what grading shares with
-//! `verify`, for which mutants and the starter are submissions like any other.
+//! Builds and runs any sources against any of an exercise's test suites. Grading shares this code
+//! with `verify`, which treats mutants and the starter like any other submission.
 
 use std::path::Path;
 
@@ -12,55 +12,57 @@ use crate::stage::{self, StageFault, StagedTest};
 use rules::spec::Permission;
 use sandbox::{Limits, Profile, RunnerSpec, SandboxFault};
 
-/// The variable that tests take the base of their random choices from.
+/// The environment variable that seeds the tests' random choices.
 pub(super) const SEED_VARIABLE: &str = "SPLITBRAIN_SEED";
-/// The variable that tells the simulations not to shrink what fails.
+/// The environment variable that tells simulations not to shrink a failing run.
 const SHRINK_VARIABLE: &str = "SPLITBRAIN_SHRINK";
 
-/// The name of the suite that is graded, as [`BuildRequest::suites`] wants it.
+/// The name of the graded suite in [`BuildRequest::suites`].
 pub const HIDDEN: &str = "hidden";
 
-/// What is to be built.
+/// The sources and test suites to build.
 pub use crate::stage::Plan as BuildRequest;
 
-/// What came of building.
+/// The result of a build.
 #[derive(Debug)]
 pub enum Built {
-    /// A binary, ready to run.
+    /// The build succeeded, and the binary is ready to run.
     Ready(TestBinary),
-    /// The compiler rejects the sources.
+    /// The compiler rejected the sources with these errors.
     Rejected(Vec<Diagnostic>),
-    /// The compiler was stopped by a bound.
+    /// The compiler crashed or exceeded a limit. The text says which.
     Stopped(String),
 }
 
-/// A binary with its tests.
+/// A compiled test binary and the list of its tests.
 #[derive(Debug)]
 pub struct TestBinary {
-    /// The binary.
+    /// The executable file.
     pub binary: Binary,
-    /// Its tests.
+    /// The tests that the binary can run.
     pub tests: Vec<StagedTest>,
-    /// For each suite, the run of all its tests in one process.
+    /// One entry for each suite, which runs all of the suite's tests in a single process.
     pub wholes: Vec<StagedTest>,
 }
 
-/// The machine or the grader could not build.
+/// A build failure that was caused by the machine or the grader.
 #[derive(Debug, thiserror::Error)]
 pub enum BuildFault {
-    /// The sources could not be laid out.
+    /// The sources could not be written to disk.
     #[error(transparent)]
     Stage(#[from] StageFault),
-    /// The compiler could not do its work.
+    /// The compiler failed for a reason other than the sources.
     #[error(transparent)]
     Compile(#[from] CompileFault),
 }
 
-/// Builds a request. The staged sources, hidden tests included, are gone when it returns.
+/// Stages and compiles `request`. The staged sources, including the hidden tests, are deleted
+/// before this returns.
 ///
 /// # Errors
 ///
-/// The machine's or the grader's failure. Sources that do not compile are no fault.
+/// Fails if the machine or the grader does. Sources that do not compile give [`Built::Rejected`]
+/// instead.
 pub fn build(
     kit: &BuildContext,
     request: &BuildRequest<'_>,
@@ -69,7 +71,7 @@ pub fn build(
     build_by(&kit.recipe, kit, request, profile)
 }
 
-/// The same by another recipe than the kit's.
+/// Works like [`build`], but uses `recipe` instead of the exercise's own.
 pub(super) fn build_by(
     recipe: &Recipe,
     kit: &BuildContext,
@@ -90,11 +92,11 @@ pub(super) fn build_by(
     })
 }
 
-/// Runs cases. The results come in their order.
+/// Runs `cases` in the sandbox, and returns their results in the same order.
 ///
 /// # Errors
 ///
-/// The sandbox failed; nothing is known of the code then.
+/// Fails if the sandbox does, which says nothing about the code under test.
 pub fn run(
     kit: &BuildContext,
     ready: &TestBinary,
@@ -112,7 +114,8 @@ pub fn run(
     )
 }
 
-/// The same with other deadlines than the tests' own, once too many of them have hung.
+/// Works like [`run()`], but lets `deadlines` shorten the tests' time limits, for example after
+/// several tests have hung.
 pub(super) fn run_within(
     kit: &BuildContext,
     ready: &TestBinary,
@@ -135,7 +138,7 @@ pub(super) fn run_within(
     run::run(&plan, deadlines, None)
 }
 
-/// The sandbox in which the exercise's hidden tests run, for another `binary`.
+/// Returns the sandbox settings of the exercise's hidden tests, for running a different `binary`.
 #[must_use]
 pub fn runner_spec(kit: &BuildContext, binary: &Path, options: &Options) -> RunnerSpec {
     let always = run::ENVIRONMENT.map(|(name, value)| (name.to_owned(), value.to_owned()));

@@ -1,39 +1,39 @@
-//! How to grade.
+//! The settings for a grading run.
 
 use std::sync::mpsc::Sender;
 
 use sandbox::Profile;
 
-/// How to grade.
+/// The settings for a grading run.
 #[derive(Debug, Clone)]
 pub struct Options {
-    /// How strictly the code is confined.
+    /// The sandbox profile, which determines how strictly the code is confined.
     pub profile: Profile,
     /// How many tests run at the same time.
     pub jobs: usize,
-    /// The base of every random choice that a test makes.
+    /// The seed for every random choice that a test makes.
     pub seed: String,
-    /// Whether a failing simulation is shrunk before it is told: it may run hundreds of times for
-    /// that, which is wasted where only the failure counts.
+    /// Whether a failing simulation is shrunk before it is reported. Shrinking may take hundreds of
+    /// runs, so turn it off if you only need to know whether a test fails.
     pub shrink: bool,
-    /// Where to tell how far the work is.
+    /// The channel that receives progress updates.
     pub progress: Option<Sender<Step>>,
 }
 
-/// A step of the pipeline, as it begins.
+/// A progress update, sent when a step of the pipeline begins.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Step {
-    /// The exercise.
+    /// The name of the exercise that is being graded.
     pub exercise: String,
-    /// What is being done, such as "compiling".
+    /// A description of the step, such as "compiling".
     pub doing: &'static str,
 }
 
 impl Options {
-    /// Tells the listener, if there is one, that a step begins.
+    /// Sends a progress update, if there is a channel for it.
     pub fn report_step(&self, exercise: &str, doing: &'static str) {
         if let Some(progress) = &self.progress {
-            // A listener that has gone is no reason to stop.
+            // Keep grading even if the receiver has been dropped.
             let _ = progress.send(Step {
                 exercise: exercise.to_owned(),
                 doing,

@@ -1,4 +1,7 @@
-//! Runs an overlay's tests on the reference before they judge a submission: `verify` checks only the course's own.
+//! Runs an overlay's tests on the reference before they are used to grade a submission.
+//!
+//! An overlay is a folder in which an instructor adds tests or changes specs. `verify` checks only
+//! the course's own tests, so an overlay needs this separate check.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
@@ -14,10 +17,11 @@ use crate::score::{Status, TestResult};
 use rules::spec::Permission;
 use sandbox::tools::command;
 
-/// The answers of this process, by fingerprint. The lock is held during a control, so that workers wait for one run.
+/// The results of the controls in this process, by fingerprint. The lock is held while a control
+/// runs, so that other workers wait for its result instead of repeating it.
 static ANSWERS: Mutex<BTreeMap<String, Result<(), Stopped>>> = Mutex::new(BTreeMap::new());
 
-/// The tests that the overlay adds, or lets run under other limits.
+/// Returns the tests that the overlay adds or runs under different limits.
 pub(super) fn affected_tests(prepared: &Prepared) -> BTreeSet<&str> {
     let kit = &prepared.kit;
     let spec = prepared.spec();
@@ -36,7 +40,8 @@ pub(super) fn affected_tests(prepared: &Prepared) -> BTreeSet<&str> {
     kit.hidden.names().filter(is_affected).collect()
 }
 
-/// Stops if the reference fails one of the [`affected_tests`]. `fingerprint` is that of the reference's results.
+/// Returns an error if the reference fails one of the [`affected_tests`]. `fingerprint` identifies
+/// everything that the reference's results depend on.
 pub(super) fn check(
     prepared: &Prepared,
     fingerprint: &str,
@@ -45,7 +50,7 @@ pub(super) fn check(
     let name = &prepared.kit.exercise.name;
     let mut answers = ANSWERS.lock().unwrap_or_else(PoisonError::into_inner);
     let answer = answers.entry(fingerprint.to_owned()).or_insert_with(|| {
-        // Only a pass is kept on disk: a failure may be the machine's.
+        // Only a pass is cached on disk, because a failure may have been caused by the machine.
         if cache(prepared).get(name, fingerprint) != Some(true) {
             options.report_step(name, "testing the overlay on the reference");
             test_reference(prepared, options)?;
@@ -56,9 +61,9 @@ pub(super) fn check(
     answer.clone()
 }
 
-/// Notes that the reference has passed, so that later runs need no control.
+/// Records that the reference has passed, so that later runs can skip the control.
 pub(super) fn keep_pass(prepared: &Prepared, fingerprint: &str) {
-    // An answer that cannot be kept is found again.
+    // If the cache cannot be written, the next run repeats the control.
     let _ = cache(prepared).put(&prepared.kit.exercise.name, fingerprint, true);
 }
 
@@ -84,7 +89,7 @@ fn test_reference(prepared: &Prepared, options: &Options) -> Result<(), Stopped>
     let mut failed = failures(affected_tests(prepared))?;
     let is_late = |result: &TestResult| result.status == Status::TimedOut;
     if !failed.is_empty() && failed.iter().all(is_late) {
-        // The machine may have been busy.
+        // Try once more, since the machine may have been busy.
         failed = failures(failed.iter().map(|result| result.name.as_str()).collect())?;
     }
     if failed.is_empty() {

@@ -1,5 +1,5 @@
-//! What only a learner's report has, since the learner's own code may run outside the sandbox: backtraces, and the command
-//! that runs a failed test again.
+//! Adds backtraces and `replay` commands to a learner's report. Only a learner gets these, because
+//! they require running the code outside the sandbox.
 
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
@@ -16,14 +16,18 @@ use crate::submission::Submission;
 use rules::rerun::{Line, Rerun};
 use rules::source::{Enclosing, Files};
 
-/// So many of the callers of a place are named.
+/// The maximum number of callers that a finding lists.
 const MOST_CALLERS: usize = 3;
-/// A quoted loop shares so many lines of a brief report with the criteria that lost points. A longer one is not quoted.
+/// The number of lines in a brief report that a quoted loop shares with the criteria that lost
+/// points. A loop that does not fit is not quoted.
 const LINES_FOR_A_LOOP: usize = 28;
 
-/// Adds to the verdict on the learner's own code at `path` how to run each of its first failures again. Where the tests
-/// could not tell the line of a panic or a hang, or the call that led there, a debug build is asked. If that fails, the
-/// verdict goes without. The thread's stack must be [deep](rules::deep_stack).
+/// Adds a `replay` command to each finding about failed tests, for the learner's own code at
+/// `path`.
+///
+/// If the tests could not locate a panic or a hang, or the call that led to it, this reruns the
+/// test in a debug build to find out. If that fails, the finding simply lacks those details. Call
+/// this on a thread with a [deep stack](rules::deep_stack).
 pub fn add_backtraces_and_commands(
     verdict: &mut Verdict,
     course: &Course,
@@ -64,7 +68,8 @@ pub fn add_backtraces_and_commands(
                 name.clone(),
                 text + &details_of(&group, &rerun, &frames, &files),
             );
-            // The other tests of the group were not run again, and may fail at other lines.
+            // Set the place only for this test. The others in its group may fail at different
+            // lines.
             places.extend(frames.first().map(|place| (name.clone(), place.clone())));
         }
     }
@@ -83,14 +88,15 @@ pub fn add_backtraces_and_commands(
     verdict.findings.splice(..0, findings);
 }
 
-/// A panic that no search has caught comes without a call.
+/// Returns whether rerunning the test could add details. A panic that no search has caught is
+/// reported without the call that caused it.
 fn needs_a_backtrace(group: &FailureGroup<'_>) -> bool {
     let test = group.example;
     let lacks_place_or_call = test.place.is_none() || test.status == Status::Panicked;
     group.kind == FindingKind::Hang || group.kind == FindingKind::Panic && lacks_place_or_call
 }
 
-/// The learner's calls that were under way at the panic or the hang, the one at fault first.
+/// Returns the learner's stack frames at the panic or the hang, starting with the one to blame.
 fn frames(kind: FindingKind, rerun: &Rerun, files: &Files) -> Vec<Place> {
     let (mut frames, may_loop) = if kind == FindingKind::Panic {
         let panic = rerun.transcript.students_panic();
@@ -103,14 +109,15 @@ fn frames(kind: FindingKind, rerun: &Rerun, files: &Files) -> Vec<Place> {
     };
     for frame in &mut frames {
         frame.file = frame.file.split_once('/').unwrap_or_default().1.to_owned();
-        // gdb names no column.
+        // gdb reports no column, so use the start of the line's code.
         let line = text_of(files, frame)
             .lines()
             .nth((frame.line as usize).saturating_sub(1));
         let indent = line.and_then(|it| it.find(|first: char| !first.is_whitespace()));
         frame.column = frame.column.max(indent.unwrap_or(0) as u32 + 1);
     }
-    // A loop is mostly interrupted in a function that it calls, and that one does return.
+    // An endless loop is usually interrupted inside a function that it calls. Blame the loop, since
+    // that function does return.
     let mut loops = frames.iter().enumerate().filter_map(|(depth, frame)| {
         Some((depth, Enclosing::of(text_of(files, frame), frame).in_loop?))
     });
@@ -120,7 +127,8 @@ fn frames(kind: FindingKind, rerun: &Rerun, files: &Files) -> Vec<Place> {
     frames
 }
 
-/// Further lines for the finding: the callers, and of a hang the call that the test itself could not name.
+/// Returns extra lines for the finding: the callers and, for a hang, the last call if the test
+/// could not name it.
 fn details_of(group: &FailureGroup<'_>, rerun: &Rerun, frames: &[Place], files: &Files) -> String {
     let mut text = String::new();
     if rerun.needs_a_debugger() && group.record.calls.is_empty() {
@@ -140,7 +148,8 @@ fn details_of(group: &FailureGroup<'_>, rerun: &Rerun, frames: &[Place], files: 
     text
 }
 
-/// The lines of the loop that begins at `head`, up to the brace below its keyword, if they are at most so many.
+/// Quotes the loop that begins at `head`, up to its closing brace. Returns `None` if the loop has
+/// more than `max_lines` lines.
 fn quote_loop(source: &str, head: &Place, most: usize) -> Option<String> {
     Enclosing::of(source, head)
         .in_loop

@@ -1,4 +1,4 @@
-//! What grading an exercise needs, read once and used for every submission.
+//! Loads everything that is needed to grade an exercise, once for all of its submissions.
 
 use super::build_context::BuildContext;
 use crate::compile::{CompileFault, Recipe};
@@ -9,27 +9,28 @@ use rules::contract::{self, Contract, ContractFault};
 use rules::policy::Rules;
 use rules::spec::Spec;
 
-/// An exercise, ready to grade.
+/// An exercise that has been loaded and is ready for grading.
 #[derive(Debug)]
 pub struct Prepared {
-    /// What building and running needs.
+    /// The data needed to build and run the exercise's code.
     pub kit: BuildContext,
-    /// The contract.
+    /// The public items that every submission must provide.
     pub contract: Contract,
-    /// What its submissions may not do.
+    /// The policy rules, which say what a submission may not do.
     pub rules: Rules,
 }
 
-/// Why an exercise cannot be graded: the author's or the machine's to mend.
+/// The reason why an exercise cannot be graded. The cause is in the course or the machine, never in
+/// a submission.
 #[derive(Debug, thiserror::Error)]
 pub enum PreparedFault {
-    /// A part of it cannot be read.
+    /// A file of the exercise cannot be read.
     #[error(transparent)]
     Course(#[from] CourseFault),
-    /// Its contract cannot be understood.
+    /// The exercise's contract cannot be parsed.
     #[error(transparent)]
     Contract(#[from] ContractFault),
-    /// Its hidden tests break the rules for tests.
+    /// The exercise's hidden tests break the rules for tests.
     #[error("{}", .0.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n"))]
     Suite(Vec<SuiteFault>),
     /// The spec names a test that does not exist, or leaves one out.
@@ -37,30 +38,30 @@ pub enum PreparedFault {
     Tests(String),
     /// The spec lists a crate that the exercise is not compiled against.
     #[error(
-        "the spec of `{exercise}` lists the crate `{name}`, which no submission can use: add it to \
-         crates/{exercise}/Cargo.toml, or take it off the list"
+        "the spec of `{exercise}` lists the crate `{name}`, but the exercise does not depend on \
+         it; add it to crates/{exercise}/Cargo.toml, or remove it from the spec"
     )]
     NotLinked {
-        /// The exercise.
+        /// The name of the exercise.
         exercise: String,
-        /// The crate.
+        /// The name of the crate that the spec lists.
         name: String,
     },
-    /// There is nowhere to work on it.
+    /// The grader cannot create its temporary folder.
     #[error(transparent)]
     Workplace(#[from] WorkplaceFault),
-    /// It cannot be compiled.
+    /// The exercise's dependencies cannot be built.
     #[error(transparent)]
     Compile(#[from] CompileFault),
 }
 
 impl Prepared {
-    /// Reads everything that grading `exercise` needs; the first time, this builds its
-    /// dependencies.
+    /// Loads everything that is needed to grade `exercise`. The first call also builds the
+    /// exercise's dependencies.
     ///
     /// # Errors
     ///
-    /// [`PreparedFault`], which names the file and the remedy.
+    /// Returns a [`PreparedFault`], whose message names the file and says how to fix it.
     pub fn of(course: &Course, exercise: &Exercise) -> Result<Self, PreparedFault> {
         let folder = exercise.folder.join("hidden");
         let hidden =
@@ -94,14 +95,14 @@ impl Prepared {
         })
     }
 
-    /// The exercise's spec.
+    /// Returns the exercise's spec.
     #[must_use]
     pub fn spec(&self) -> &Spec {
         self.kit.spec()
     }
 }
 
-/// Every test that the spec names exists, and every test that exists is in the spec.
+/// Checks that every test in the spec exists, and that every hidden test is in the spec.
 fn agree(course: &Course, exercise: &Exercise, hidden: &Suite) -> Result<(), PreparedFault> {
     let spec = &exercise.spec;
     let path = exercise.spec_path();

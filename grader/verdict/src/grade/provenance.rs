@@ -1,4 +1,5 @@
-//! When and with what a verdict was given, so that it can be defended later.
+//! Records when and with which versions a verdict was produced, so that a grade can be justified
+//! later.
 
 use std::time::SystemTime;
 
@@ -7,7 +8,7 @@ use crate::course::Course;
 use crate::score::Provenance;
 use sandbox::tools::first_line;
 
-/// The provenance of verdicts that are given now.
+/// Returns the current time and the versions of the course and the compiler.
 #[must_use]
 pub fn now(course: &Course) -> Provenance {
     let version = course.version().unwrap_or_default();
@@ -24,7 +25,8 @@ pub fn now(course: &Course) -> Provenance {
     }
 }
 
-/// The course's commit, and whether it is no checkout but came with the program.
+/// Returns the course's commit, with a note if the course is built into the program rather than
+/// checked out.
 fn origin(course: &Course) -> Option<String> {
     let Some(carried) = course.carrier() else {
         return first_line("git", &["describe", "--always", "--dirty"], course.root());

@@ -1,5 +1,5 @@
-//! How long the reference takes for each hidden test on this machine. Only a submission that hangs
-//! again and again makes anybody ask, so it is measured then, and kept.
+//! Measures how long the reference takes for each hidden test on this machine. The times are needed
+//! only when a submission hangs repeatedly, so they are measured on demand and then cached.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -14,8 +14,8 @@ use crate::stage::Names;
 use rules::deep_stack::on_a_deep_stack;
 use rules::source::Files;
 
-/// The time that the reference takes for each hidden test that it passes. None is known if it
-/// cannot be built: that is no reason to stop grading.
+/// Returns the reference's running time for each hidden test that it passes. If the reference
+/// cannot be built, the result is empty and grading continues.
 pub(super) fn of(kit: &BuildContext, options: &Options) -> ReferenceTimes {
     let reference = on_a_deep_stack(|| {
         let tree = kit.exercise.reference().ok()?;
@@ -30,7 +30,7 @@ pub(super) fn of(kit: &BuildContext, options: &Options) -> ReferenceTimes {
     let known: Option<BTreeMap<String, u64>> = cache.get(name, &fingerprint);
     let milliseconds = known.or_else(|| {
         let milliseconds = measured(kit, &reference, options)?;
-        // What cannot be kept is measured again the next time.
+        // If the cache cannot be written, the next run measures again.
         let _ = cache.put(name, &fingerprint, &milliseconds);
         Some(milliseconds)
     });
@@ -40,7 +40,8 @@ pub(super) fn of(kit: &BuildContext, options: &Options) -> ReferenceTimes {
         .collect()
 }
 
-/// A digest of all that the figures depend on: what is built, with what, and how it is confined.
+/// Hashes everything that the times depend on: the sources, the tests, the recipe and the sandbox
+/// profile.
 fn fingerprint(kit: &BuildContext, reference: &Files, options: &Options) -> String {
     let mut digest = Digest::default();
     digest.add_files(reference);
@@ -68,7 +69,7 @@ fn measured(
         return None;
     };
     let cases: Vec<Case> = ready.tests.iter().map(|test| kit.case(test, 0)).collect();
-    // A reference that hangs itself shall not cost as much again.
+    // If the reference hangs too, give its remaining tests the shortest deadline.
     let no_time = |name: &str| (name.to_owned(), Duration::ZERO);
     let at_once = || kit.hidden.names().map(no_time).collect();
     let deadlines = TestDeadlines::by_the_pace_of(&at_once);

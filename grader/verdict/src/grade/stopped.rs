@@ -1,9 +1,9 @@
-//! Why a submission got no further than it did.
+//! The reason why grading stopped early.
 
 use crate::score::{Finding, Outcome};
 use sandbox::tools::command;
 
-/// What ended the way of a submission before its tests had run.
+/// The reason why grading stopped before the submission's tests could run.
 #[derive(Debug, Clone)]
 pub struct Stopped {
     pub(super) outcome: Outcome,
@@ -15,7 +15,7 @@ impl Stopped {
         Self { outcome, findings }
     }
 
-    /// The submission could not be read.
+    /// Stops because the submission could not be read.
     pub(super) fn unusable(why: &str) -> Self {
         Self::new(
             Outcome::Unusable,
@@ -23,7 +23,7 @@ impl Stopped {
         )
     }
 
-    /// The machine or the grader failed.
+    /// Stops because the machine or the grader failed.
     pub(super) fn fault(why: &str) -> Self {
         let remedy = format!(
             "run `{} doctor`, and run the command again when `doctor` reports no problem",
@@ -35,7 +35,7 @@ impl Stopped {
         )
     }
 
-    /// The exercise is broken.
+    /// Stops because the exercise itself is broken.
     pub(super) fn fault_of_the_course(why: &str, remedy: &str) -> Self {
         Self::new(
             Outcome::GraderFault,

@@ -1,20 +1,21 @@
-//! What editors, word processors and version control leave in a source that is no Rust, told by its
-//! name: the parser's own words ("cannot parse string into token stream") help nobody.
+//! Recognises syntax errors that were introduced by editors, word processors or version control.
+//! The parser's own message for these, "cannot parse string into token stream", would not help a
+//! student.
 
-/// Something in a source that nobody typed as Rust.
+/// An explanation for stray text in a source file, such as a merge conflict marker.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct SyntaxHint {
     /// The line, counted from 1.
     pub(super) line: usize,
     /// The column, counted from 1.
     pub(super) column: usize,
-    /// What it is.
+    /// A description of the stray text.
     pub(super) message: String,
-    /// What to do.
+    /// Instructions for fixing it.
     pub(super) remedy: &'static str,
 }
 
-/// What lies behind a syntax error at `line` and `column` of `text`, if it is a known cause.
+/// Explains the syntax error at `line` and `column` of `text`, if it has a known cause.
 pub(super) fn behind(text: &str, line: usize, column: usize) -> Option<SyntaxHint> {
     merge_conflict(text).or_else(|| foreign_character(text, line, column))
 }
@@ -38,20 +39,20 @@ fn foreign_character(text: &str, line: usize, column: usize) -> Option<SyntaxHin
     let (name, remedy) = match found {
         '\u{201c}' | '\u{201d}' | '\u{201e}' | '\u{ab}' | '\u{bb}' => (
             "a typographic quotation mark",
-            "write \" in its place, and edit code in a code editor: word processors and chat \
-             programs change it",
+            "replace it with \", and use a code editor: word processors and chat programs \
+             change quotation marks",
         ),
         '\u{2018}' | '\u{2019}' | '\u{201a}' | '\u{b4}' => (
             "a typographic apostrophe",
-            "write ' in its place, and edit code in a code editor: word processors and chat \
-             programs change it",
+            "replace it with ', and use a code editor: word processors and chat programs change \
+             apostrophes",
         ),
-        '\u{2010}'..='\u{2015}' | '\u{2212}' => ("a typographic dash", "write - in its place"),
+        '\u{2010}'..='\u{2015}' | '\u{2212}' => ("a typographic dash", "replace it with -"),
         '\u{1b}' => (
-            "a colour code of a terminal",
+            "a terminal colour code",
             "copy the text from the editor, not from a terminal",
         ),
-        '\u{2026}' => ("an ellipsis", "write .. or ... in its place"),
+        '\u{2026}' => ("an ellipsis", "replace it with .. or ..."),
         '\u{a0}' | '\u{2000}'..='\u{200d}' | '\u{202f}' | '\u{2060}' | '\u{feff}' => (
             "an invisible character that is not a space",
             "delete it, and type a space if one belongs there",

@@ -1,4 +1,4 @@
-//! From what a submission's way came to, to its verdict.
+//! Builds a verdict from the results of the pipeline.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -12,8 +12,8 @@ use crate::score::{
 };
 use rules::spec::Spec;
 
-/// The verdict on what was handed in at `origin`. `way` goes through the stages and says what the
-/// tests showed, or what stopped it.
+/// Builds the verdict for the submission at `origin`. `stages` runs the pipeline, and returns
+/// either the test results or the reason why it stopped.
 pub(super) fn verdict(
     spec: &Spec,
     origin: &Path,
@@ -35,16 +35,18 @@ pub(super) fn verdict(
     scored(spec, unscored, results)
 }
 
-/// An earlier verdict under the spec of today: other weights, rules and passing score, the same
-/// results of the same tests.
+/// Scores an earlier verdict again under the current spec. The test results stay the same, but the
+/// weights, the essential rules and the passing score may have changed.
 #[must_use]
 pub fn scored_anew(spec: &Spec, earlier: &Verdict) -> Verdict {
     let results = earlier.criteria.iter().flat_map(|row| &row.tests);
     scored(spec, earlier.clone(), results.cloned().collect())
 }
 
-/// `verdict` with what came of the student's own tests: their score of 100 and where they fall short, or the fault
-/// of the course or the machine that kept them from being graded.
+/// Adds the result of grading the student's own tests to `verdict`.
+///
+/// `tests` holds either their score out of 100 with findings about their gaps, or an error of the
+/// course or the machine that prevented grading them.
 #[must_use]
 pub fn with_student_tests(
     spec: &Spec,
@@ -65,7 +67,7 @@ pub fn with_student_tests(
     scored_anew(spec, &verdict)
 }
 
-/// `verdict` with all that follows from the spec and the tests' results.
+/// Fills in the parts of `verdict` that follow from the spec and the test results.
 fn scored(spec: &Spec, verdict: Verdict, results: Vec<TestResult>) -> Verdict {
     let outcome = verdict.outcome;
     let results = by_name(results);
@@ -74,13 +76,13 @@ fn scored(spec: &Spec, verdict: Verdict, results: Vec<TestResult>) -> Verdict {
         Outcome::Graded => score::broken_rules(spec, &results),
         _ => Vec::new(),
     };
-    // The score is kept while a spec does not ask for it, so that it can count again.
+    // Keep the score even if the spec does not ask for it now, since the spec may change back.
     let student_tests = verdict.student_tests.map(|tests| StudentTests {
         percent: spec.student_tests_percent.unwrap_or_default(),
         ..tests
     });
     let sum = score::total_with(&rows, student_tests);
-    // A forger keeps no point, also not for tests that were passed honestly.
+    // A submission that forges results gets no points, even for tests that it really passed.
     let points = match outcome {
         Outcome::Graded => Some(score::capped(spec, sum, &unproven)),
         Outcome::GraderFault => None,
@@ -112,7 +114,7 @@ fn scored(spec: &Spec, verdict: Verdict, results: Vec<TestResult>) -> Verdict {
     }
 }
 
-/// A verdict that says nothing yet.
+/// Returns a verdict that has an outcome, but no exercise, points or findings yet.
 fn empty(outcome: Outcome, origin: &Path, options: &Options) -> Verdict {
     Verdict {
         exercise: String::new(),
@@ -136,16 +138,17 @@ fn empty(outcome: Outcome, origin: &Path, options: &Options) -> Verdict {
     }
 }
 
-/// The verdict on what got nowhere.
+/// Returns the verdict for a submission that was stopped before any stage ran.
 pub(super) fn stopped(spec: &Spec, origin: &Path, options: &Options, why: Stopped) -> Verdict {
     verdict(spec, origin, options, |_| Err(why))
 }
 
-/// The verdict for an exercise whose spec is at fault, so that nothing is known of its points.
+/// Returns the verdict for an exercise whose spec cannot be loaded, so that its criteria are
+/// unknown.
 pub(super) fn without_a_spec(name: &str, origin: &Path, why: &str, options: &Options) -> Verdict {
     let mut findings = Stopped::fault(why).findings;
     for finding in &mut findings {
-        // The fault itself says what to fix, and in which file.
+        // The error message already says what to fix, and in which file.
         finding.remedy = None;
     }
     Verdict {
@@ -155,7 +158,7 @@ pub(super) fn without_a_spec(name: &str, origin: &Path, why: &str, options: &Opt
     }
 }
 
-/// One forged result makes all of them worthless.
+/// Derives the outcome from the test results. A single forged result invalidates all of them.
 fn outcome(results: &[TestResult]) -> Outcome {
     let forged = |result: &TestResult| result.status == Status::Forged;
     if results.iter().any(forged) {
@@ -171,6 +174,6 @@ fn by_name(results: Vec<TestResult>) -> BTreeMap<String, TestResult> {
 }
 
 pub(super) fn milliseconds(since: Instant) -> f64 {
-    // Whole microseconds: more digits would only be noise.
+    // Round to whole microseconds, since more digits would only be noise.
     (since.elapsed().as_secs_f64() * 1_000_000.0).round() / 1_000.0
 }

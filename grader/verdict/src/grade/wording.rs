@@ -1,4 +1,4 @@
-//! What the stages found, in the words of a verdict.
+//! Turns the errors of each stage into the findings and the summary of a verdict.
 
 use super::build_context::BuildContext;
 use super::stopped::Stopped;
@@ -9,7 +9,7 @@ use rules::contract::Breach;
 use rules::policy::{self, Refusal};
 use rules::source::{Files, SyntaxError};
 
-/// One sentence on what the outcome means for the submission.
+/// Returns a one-sentence summary of what the outcome means for the submission.
 pub(super) fn summary(outcome: Outcome, points: Option<Points>, passing_score: u32) -> String {
     let text = match (outcome, points) {
         (Outcome::Graded, Some(points)) if points.reaches(passing_score) => {
@@ -39,7 +39,8 @@ pub(super) fn summary(outcome: Outcome, points: Option<Points>, passing_score: u
     text.to_owned()
 }
 
-/// Files that the parser does not take. Those that are too deep may well compile, and are refused.
+/// Reports files that cannot be parsed. A file that is only nested too deeply might compile, so it
+/// counts as refused instead.
 pub(super) fn unparsed(errors: &[SyntaxError], files: &Files) -> Stopped {
     let mut stopped = Stopped::new(Outcome::DoesNotCompile, Vec::new());
     for error in errors {
@@ -54,7 +55,8 @@ pub(super) fn unparsed(errors: &[SyntaxError], files: &Files) -> Stopped {
 }
 
 fn nesting(error: &SyntaxError, files: &Files) -> Finding {
-    let remedy = "name parts of the expression with `let`, or move them into functions";
+    let remedy =
+        "store parts of the expression in variables with `let`, or move them into functions";
     let finding = Finding::new("nesting", &error.message, Some(remedy));
     located(finding, files, &error.path, error.line, error.column)
 }
@@ -91,8 +93,8 @@ pub(super) fn breaches(breaches: &[Breach], files: &Files) -> Vec<Finding> {
     breaches.iter().map(finding).collect()
 }
 
-/// The compiler's errors. Those that only the contract's conformance probes show are breaches of
-/// it.
+/// Reports the compiler's errors. If all of them are in the contract's probes, the outcome is a
+/// broken contract.
 pub(super) fn rejected(diagnostics: &[Diagnostic], kit: &BuildContext) -> Stopped {
     let findings = diagnostics
         .iter()
@@ -154,7 +156,8 @@ fn diagnostic(found: &Diagnostic, kit: &BuildContext) -> Finding {
     }
 }
 
-/// What the compiler suggests, such as an import, and the crates that there are.
+/// Returns the compiler's suggestion, such as an import, followed by the crates that the exercise
+/// allows.
 fn without_the_crate(found: &Diagnostic, kit: &BuildContext) -> String {
     let listed = policy::may_use(&kit.spec().dependencies);
     match &found.help {
@@ -164,12 +167,11 @@ fn without_the_crate(found: &Diagnostic, kit: &BuildContext) -> String {
 }
 
 pub(super) fn compiler_stopped(why: &str) -> Finding {
-    let remedy =
-        "look for macros or types that expand without end, and for code that is nested deeply";
+    let remedy = "look for macros or types that expand endlessly, and for deeply nested code";
     Finding::new("compiler", why, Some(remedy))
 }
 
-/// `finding` with its place, and the line of the submission that stands there.
+/// Adds a location to `finding`, together with the submission's line of code at that location.
 fn located(finding: Finding, files: &Files, path: &str, line: usize, column: usize) -> Finding {
     let text = || files.get(path)?.lines().nth(line.checked_sub(1)?);
     Finding {

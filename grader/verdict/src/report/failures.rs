@@ -1,4 +1,4 @@
-//! Failed tests, each reason told once.
+//! Explains why criteria lost points, without repeating the same reason twice.
 
 use std::collections::BTreeMap;
 
@@ -8,13 +8,14 @@ use crate::score::failure_group::finding_kind;
 use crate::score::{FailureKind, Finding, FindingKind, Row, Status, TestResult, Verdict};
 use spacetime::failure::Kind;
 
-/// Why a criterion lost points of which no test failed.
-const WITHHELD: &str = "Its tests passed, but the points are withheld.";
+/// The explanation for a criterion that lost points although none of its tests failed.
+const WITHHELD: &str = "The tests of this criterion passed, but its points are withheld.";
 
-/// The tests that ran and cost points, those that failed alike together, in the spec's order. Only the shortest
-/// picture is shown, so it comes first.
+/// Groups the failed tests of `row` that failed in the same way, so that a `todo!()` which fails
+/// every test is reported only once.
 ///
-/// A body that is still `todo!()` fails every test with the same words; they are said once.
+/// The groups are in the spec's order, except that the group with the shortest picture comes first,
+/// because only the first picture is shown.
 #[must_use]
 pub fn groups(row: &Row) -> Vec<Vec<&TestResult>> {
     let mut groups: Vec<Vec<&TestResult>> = Vec::new();
@@ -33,7 +34,8 @@ pub fn groups(row: &Row) -> Vec<Vec<&TestResult>> {
     groups
 }
 
-/// The message of a failed test, in lines that can be shown. Only the first test of a criterion has a picture.
+/// Returns the message of a failed test as sanitized lines. Only a criterion's first failure
+/// includes its picture.
 pub(super) fn message(test: &TestResult, limit: Limit) -> Vec<String> {
     match limit {
         Limit::FURTHER => sanitize::lines(&test.message_without_picture(), limit),
@@ -41,7 +43,8 @@ pub(super) fn message(test: &TestResult, limit: Limit) -> Vec<String> {
     }
 }
 
-/// Whether the criterion's rule in the handout bears on its failures. It does not explain a panic or a hang.
+/// Returns whether the handout's rule for this criterion is relevant to its failures. The rule does
+/// not explain a panic or a hang.
 pub(super) fn concerns_its_passage(row: &Row) -> bool {
     let kinds = row.tests.iter().filter_map(TestResult::failure_kind);
     let mut kinds = kinds.peekable();
@@ -49,24 +52,24 @@ pub(super) fn concerns_its_passage(row: &Row) -> bool {
         || !kinds.all(|kind| matches!(kind, FailureKind::Panic | FailureKind::Hang))
 }
 
-/// What was told of failed tests so far, so that one reason is told once in the whole report.
+/// Tracks which failures a report has already shown, so that each reason appears only once.
 #[derive(Debug, Default)]
 pub struct Told<'a> {
     groups: Vec<(&'a TestResult, &'a Row)>,
     findings: Vec<&'a Finding>,
 }
 
-/// One paragraph on why a criterion lost points.
+/// One paragraph of the explanation of why a criterion lost points.
 #[derive(Debug)]
 pub(super) enum Reason<'a> {
-    /// Tests that failed alike, and how much of their message is shown.
+    /// Tests that failed in the same way, and how much of their message to show.
     Failed(Vec<&'a TestResult>, Limit),
-    /// A sentence in their place: the reason stands above, or is withheld.
+    /// A sentence to show instead, such as a reference to an earlier finding.
     Remark(String),
 }
 
 impl<'a> Told<'a> {
-    /// What the findings of `verdict` have told.
+    /// Starts with the failures that the findings of `verdict` already cover.
     pub(super) fn after_findings(verdict: &'a Verdict) -> Self {
         let mut findings = Vec::from_iter(&verdict.findings);
         findings.retain(|finding| finding.is_about_failed_tests());
@@ -76,7 +79,8 @@ impl<'a> Told<'a> {
         }
     }
 
-    /// Why the tests of `row` that ran cost points, as every report tells it.
+    /// Returns the reasons why `row` lost points, and marks them as shown. Most report formats
+    /// share this.
     pub(super) fn reasons(&mut self, row: &'a Row) -> Vec<Reason<'a>> {
         let groups = groups(row);
         if groups.is_empty() && not_run(row).is_none() {
@@ -104,7 +108,8 @@ impl<'a> Told<'a> {
         reasons
     }
 
-    /// The words that refer to the finding which tells the failure of `test`, if one does.
+    /// Returns a phrase that refers to the finding which covers the failure of `test`, if there is
+    /// one.
     fn reference_to_finding(&self, test: &TestResult) -> Option<String> {
         let record = test.failure()?;
         let kind = finding_kind(&record)?;
@@ -131,15 +136,16 @@ impl<'a> Told<'a> {
         })
     }
 
-    /// The last events of the stalled runs that the findings name are enough.
+    /// Returns whether `test` stalled but is not the example of any finding. Its message is then
+    /// shortened, since the findings already show such a run.
     fn is_a_further_stall(&self, test: &TestResult) -> bool {
         test.failure_kind() == Some(FailureKind::Stall)
             && !self.findings.is_empty()
             && !self.findings.iter().any(|found| is_example(found, test))
     }
 
-    /// If the reason for which `group`, tests of `row`, failed was told before, a sentence that says
-    /// where. From now on it has been told.
+    /// If the failure of `group` has already been shown, returns a sentence that says where.
+    /// Otherwise, records it as shown under `row`.
     fn again(&mut self, row: &'a Row, group: &[&'a TestResult]) -> Option<String> {
         let first = group[0];
         let before = self.groups.iter().find(|(told, _)| alike(told, first));
@@ -170,7 +176,7 @@ fn alike(one: &TestResult, other: &TestResult) -> bool {
         && one.output == other.output
 }
 
-/// The remark on tests of `row` that did not run.
+/// Returns a sentence about the tests of `row` that did not run, if there are any.
 #[must_use]
 pub fn not_run(row: &Row) -> Option<String> {
     let idle = row

@@ -1,32 +1,32 @@
-//! What a report can look like.
+//! The report formats and the terminal style.
 
 use std::fmt;
 use std::path::Path;
 use std::str::FromStr;
 
-/// A form of report.
+/// The format of a report.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Format {
-    /// Tables for a person at a terminal.
+    /// Text for reading in a terminal.
     #[default]
     Terminal,
-    /// Everything, for a machine; `spec/report.schema.json` describes it.
+    /// Complete data for other programs, as described by `spec/report.schema.json`.
     Json,
-    /// For a pull request or a learning platform.
+    /// Markdown for a pull request or a learning platform.
     Markdown,
-    /// A page for a browser.
+    /// A self-contained web page.
     Html,
-    /// For build servers: `JUnit` XML.
+    /// `JUnit` XML for build servers.
     Junit,
     /// The `results.json` of an autograder on Gradescope.
     Gradescope,
-    /// Annotations of a run on GitHub.
+    /// Annotations for a GitHub Actions run.
     Github,
 }
 
 impl Format {
-    /// Every format, in the order in which they are offered.
+    /// All formats, in the order in which they are listed to the user.
     pub const ALL: [Self; 7] = [
         Self::Terminal,
         Self::Json,
@@ -37,7 +37,7 @@ impl Format {
         Self::Github,
     ];
 
-    /// The name by which it is asked for.
+    /// Returns the format's name on the command line.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -51,7 +51,7 @@ impl Format {
         }
     }
 
-    /// The format that the ending of a file's name asks for, if it is known.
+    /// Infers the format from a file's extension, if the extension is known.
     #[must_use]
     pub fn of_file(path: &Path) -> Option<Self> {
         let ending = path.extension()?.to_str()?.to_ascii_lowercase();
@@ -72,11 +72,11 @@ impl fmt::Display for Format {
     }
 }
 
-/// A format that does not exist was asked for.
+/// The error for a format name that does not exist.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("unknown report format `{asked}`; expected one of: {}", known())]
 pub struct UnknownFormat {
-    /// What was asked for.
+    /// The name that was given.
     pub asked: String,
 }
 
@@ -97,18 +97,18 @@ impl FromStr for Format {
     }
 }
 
-/// How a report for a terminal is set.
+/// The appearance of a terminal report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Style {
-    /// Whether colour may be used. The caller knows whether it writes to a terminal, and honours
-    /// `NO_COLOR`; nothing is said by colour alone.
+    /// Whether to use colour. The caller must check for a terminal and for `NO_COLOR`. A report
+    /// never relies on colour alone.
     pub colour: bool,
-    /// How many columns there are.
+    /// The width of the terminal, in columns.
     pub width: usize,
 }
 
 impl Default for Style {
-    /// Without colour, 80 columns.
+    /// Returns a style with 80 columns and no colour.
     fn default() -> Self {
         Self {
             colour: false,

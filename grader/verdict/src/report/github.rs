@@ -1,5 +1,5 @@
-//! Annotations for a run on GitHub: workflow commands on standard output, and the summary of the
-//! step, which goes to a file.
+//! The report for GitHub Actions. Annotations are printed as workflow commands on standard output,
+//! and the step summary goes to a file.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -8,11 +8,12 @@ use super::sanitize::{self, Limit};
 use super::{failures, markdown, reasons, words};
 use crate::score::{Finding, Outcome, Place, Row, TestResult, Verdict};
 
-/// GitHub shows so many annotations of each level a step; further ones would only look like them.
+/// GitHub shows at most this many annotations of each level for a step.
 const MOST: usize = 10;
-/// GitHub drops a summary that is longer than this many bytes, whole.
+/// GitHub discards the entire summary if it is longer than this many bytes.
 const SUMMARY_BYTES: u64 = 1024 * 1024;
-/// Below what GitHub cuts without a word, also where a character counts twice.
+/// Keeps a message below the length at which GitHub silently truncates it, even if every character
+/// counts twice.
 const MESSAGE: Limit = Limit {
     lines: 40,
     chars: 1_800,
@@ -35,7 +36,7 @@ impl Level {
     }
 }
 
-/// What an annotation is about: what matters most comes first.
+/// The subject of an annotation, in order of importance.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum About {
     Verdict,
@@ -47,13 +48,13 @@ struct Annotation {
     about: About,
     level: Level,
     title: String,
-    /// Where it stands, from where the grader was started.
+    /// The annotated location, with its path relative to the grader's working directory.
     place: Option<(String, Place)>,
     lines: Vec<String>,
 }
 
-/// The verdicts first, then findings and failed tests, as many as GitHub shows. The others follow
-/// as plain lines of the log.
+/// Renders annotations for the verdicts, then for the findings and the failed tests. Those beyond
+/// GitHub's limit are printed as plain log lines.
 pub(super) fn render(verdicts: &[Verdict]) -> String {
     let mut annotations: Vec<Annotation> = verdicts.iter().flat_map(of_verdict).collect();
     annotations.sort_by_key(|it| (it.about, Reverse(it.level)));
@@ -72,11 +73,11 @@ pub(super) fn render(verdicts: &[Verdict]) -> String {
     commands + &log
 }
 
-/// The Markdown report as far as a summary takes it that already has `taken` bytes. What is left
-/// out is said.
+/// Renders as much of the Markdown report as fits into a step summary that already has `taken`
+/// bytes. If anything is left out, the text says so.
 #[must_use]
 pub fn summary(verdicts: &[Verdict], taken: u64) -> String {
-    // An empty line ends whatever another program wrote last.
+    // Start with a blank line to end whatever block another program wrote last.
     let gap = if taken > 0 { "\n" } else { "" };
     let room = SUMMARY_BYTES.saturating_sub(taken + gap.len() as u64);
     let room = usize::try_from(room).unwrap_or(usize::MAX);
@@ -91,7 +92,7 @@ fn of_verdict(verdict: &Verdict) -> Vec<Annotation> {
         (true, Outcome::Graded) => Level::Notice,
         _ => Level::Error,
     };
-    // What costs points but not the exercise is no error.
+    // Lost points are only a warning if the submission still passes.
     let level_of_loss = if verdict.passed {
         Level::Warning
     } else {
@@ -113,7 +114,7 @@ fn of_verdict(verdict: &Verdict) -> Vec<Annotation> {
             .chain(reasons.lines().map(str::to_owned))
             .collect(),
     }];
-    // Each failed test has an annotation, at its place.
+    // Skip findings about failed tests, because those tests get their own annotations.
     let mut findings = verdict.shown_findings();
     findings.retain(|finding| !finding.is_about_failed_tests());
     for finding in &findings {
@@ -139,7 +140,7 @@ fn of_finding(verdict: &Verdict, finding: &Finding, level: Level) -> Annotation 
     }
 }
 
-/// One annotation for tests that failed alike.
+/// Builds one annotation for a group of tests that failed in the same way.
 fn of_tests(verdict: &Verdict, row: &Row, group: &[&TestResult], level: Level) -> Annotation {
     let mut lines = reasons::names(group);
     lines.extend(reasons::of_test(group[0], MESSAGE));
@@ -158,7 +159,8 @@ fn of_place(verdict: &Verdict, place: Option<&Place>) -> Option<(String, Place)>
 }
 
 impl Annotation {
-    /// The command that GitHub reads. All of it is on one line, so that no text can begin another.
+    /// Formats the annotation as a workflow command. It stays on one line, so that its text cannot
+    /// start another command.
     fn command(&self) -> String {
         let place = self.place.as_ref().map_or(String::new(), |(path, place)| {
             let path = property(path);
@@ -172,7 +174,7 @@ impl Annotation {
         )
     }
 
-    /// Lines that GitHub shows as they are.
+    /// Formats the annotation as plain log lines, which GitHub does not interpret.
     fn plain(&self) -> String {
         let place = self.place.as_ref().map_or(String::new(), |(path, place)| {
             format!(" at {path}:{}:{}", place.line, place.column)

@@ -9,18 +9,20 @@ use super::words::{self, Mark};
 use super::{json, reasons};
 use crate::score::{Outcome, Points, Row, Verdict};
 
-/// Nothing in a text is markup. Said for every text, since each kind has a default of its own.
+/// The format name for plain text. We set it on every kind of text, because Gradescope has a
+/// different default for each.
 const TEXT: &str = "text";
-/// What every exercise is worth in the course.
+/// The maximum points for an exercise.
 const FULL_POINTS: f64 = 100.0;
 
-/// How an assignment shows a verdict.
+/// The settings that control how a Gradescope assignment shows a verdict.
 #[derive(Debug, Clone, Copy, PartialEq)]
 #[non_exhaustive]
 pub struct Presentation {
     /// The score for an exercise with 100 points. All scores are scaled to it.
     pub max_points: f64,
-    /// When students see the score and the tests. Why no test could run, they always see at once.
+    /// When students see the score and the tests. If no test could run, they always see the reason
+    /// immediately.
     pub visibility: Visibility,
 }
 
@@ -34,7 +36,7 @@ impl Default for Presentation {
 }
 
 impl Presentation {
-    /// Exact for whole maxima, and without the noise of binary fractions.
+    /// Scales `points` to the assignment's maximum, and rounds away floating-point noise.
     fn scale(self, points: Points) -> f64 {
         (f64::from(points) / FULL_POINTS * self.max_points * 1e6).round() / 1e6
     }
@@ -44,7 +46,7 @@ impl Presentation {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Visibility {
-    /// At once.
+    /// Immediately.
     Visible,
     /// After the due date, or after the late due date if there is one.
     AfterDueDate,
@@ -55,7 +57,7 @@ pub enum Visibility {
 }
 
 impl Visibility {
-    /// Every value, from the earliest to never.
+    /// All values, from the most visible to the least.
     pub const ALL: &[Self] = &[
         Self::Visible,
         Self::AfterDueDate,
@@ -63,7 +65,7 @@ impl Visibility {
         Self::Hidden,
     ];
 
-    /// Gradescope's name for it.
+    /// Returns the name that Gradescope uses for this value.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -74,7 +76,7 @@ impl Visibility {
         }
     }
 
-    /// What students read in place of their results.
+    /// Returns the text that students see while their results are hidden.
     fn notice(self) -> Option<&'static str> {
         match self {
             Self::Visible => None,
@@ -90,17 +92,19 @@ const PROVISIONAL: &str = "NOT GRADED: the 0 is provisional, and says nothing ab
 
 #[derive(Serialize)]
 struct Results {
-    /// Overrides the sum of the tests, which is more where an essential rule is broken.
+    /// Overrides the sum of the tests' scores, which would be too high if an essential rule is
+    /// broken.
     score: f64,
     execution_time: f64,
     output: String,
     output_format: &'static str,
     test_output_format: &'static str,
     test_name_format: &'static str,
-    /// The default for the tests. While a test is hidden, Gradescope hides the score too.
+    /// The default visibility of the tests. While any test is hidden, Gradescope hides the score
+    /// too.
     #[serde(skip_serializing_if = "Option::is_none")]
     visibility: Option<&'static str>,
-    /// Left out where it would be empty: Gradescope would take that for no results at all.
+    /// Omitted if empty, because Gradescope treats an empty list as having no results at all.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     tests: Vec<Test>,
 }
@@ -120,11 +124,11 @@ struct Test {
     visibility: Option<&'static str>,
 }
 
-/// The text of `results.json`.
+/// Renders the contents of `results.json`.
 ///
-/// What was handed in is one submission, also if several exercises were found in it: their points
-/// are added up. Gradescope's format requires a score, so if one of them has no verdict the score is
-/// a 0 that the first line of the output calls provisional.
+/// If the submission contains several exercises, their points are added up. Gradescope requires a
+/// score, so if any exercise could not be graded, the score is 0 and the first line of the output
+/// calls it provisional.
 #[must_use]
 pub fn render(verdicts: &[Verdict], presentation: Presentation) -> String {
     let points: Option<Points> = verdicts.iter().map(|verdict| verdict.points).sum();
@@ -163,8 +167,9 @@ fn was_tested(verdict: &Verdict) -> bool {
 }
 
 impl Results {
-    /// Gradescope promises to hide only tests, so the summary moves into one. Students see only what they can
-    /// put right before the deadline without knowing the results.
+    /// Hides the results until `visibility` allows them. Gradescope only promises to hide tests, so
+    /// the summary moves into a test. Students still see problems that they can fix before the
+    /// deadline, such as compiler errors.
     fn withhold(&mut self, verdicts: &[Verdict], visibility: Visibility, notice: &str) {
         let receipts = verdicts.iter().map(|verdict| Test {
             name: sanitize::line(&format!("{} was tested", verdict.exercise)),
@@ -235,12 +240,12 @@ fn tests(verdict: &Verdict, alone: bool, presentation: Presentation) -> Vec<Test
     .collect()
 }
 
-/// A whole number is written without a fraction, for programs that read it as an integer.
+/// Writes a whole number without a fraction, for programs that read it as an integer.
 fn number(value: f64) -> Option<Number> {
     value.to_string().parse().ok()
 }
 
-/// Why `row` lost points, as the other reports tell it.
+/// Explains why `row` lost points, in the same words as the other reports.
 fn lost<'a>(row: &'a Row, told: &mut Told<'a>) -> String {
     let mut paragraphs = vec![words::passage(row)];
     for reason in told.reasons(row) {

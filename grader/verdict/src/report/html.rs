@@ -1,6 +1,6 @@
-//! The report as a page that needs nothing else: no request, no script.
+//! The report as a self-contained web page, with no scripts or external resources.
 //!
-//! The body of one verdict is also there as a fragment, for pages that hold many of them.
+//! The body of a verdict is also available as a fragment, for pages that show many verdicts.
 
 use super::markup::{add, text};
 use super::words;
@@ -13,13 +13,13 @@ mod placement;
 
 pub use fragment::fragment;
 
-/// The style of fragments, with the colours of the page around them as variables.
+/// The CSS for fragments. It takes its colours from variables that the surrounding page defines.
 pub const STYLE: &str = include_str!("html/fragment.css");
 
-/// The style of a page of its own.
+/// The additional CSS for a standalone page.
 pub const PAGE: &str = include_str!("html/page.css");
 
-/// Each verdict; of several, a table of all first.
+/// Renders every verdict. If there are several, an overview table comes first.
 pub(super) fn render(verdicts: &[Verdict]) -> String {
     let title = match verdicts {
         [verdict] => title_of(verdict),

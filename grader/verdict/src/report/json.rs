@@ -1,4 +1,4 @@
-//! The report for machines.
+//! The JSON report, for other programs to read.
 
 use std::fmt::Write;
 
@@ -7,13 +7,14 @@ use serde::{Deserialize, Serialize};
 use super::sanitize;
 use crate::score::Verdict;
 
-/// The version of the format. It changes when a reader of the old one would misread the new one.
+/// The version of the format. It changes whenever a program written for the old format would
+/// misread the new one.
 pub const SCHEMA_VERSION: u32 = 1;
 
-/// The most characters of one text; the rest is cut with a note.
+/// The maximum number of characters in a text field. A note replaces the rest.
 const LONGEST_TEXT: usize = 16_384;
 
-/// The whole report.
+/// A grading report, which holds any number of verdicts.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -21,17 +22,17 @@ struct Report {
     /// The version of this format.
     #[cfg_attr(feature = "schema", schemars(range(min = 1, max = 1)))]
     schema_version: u32,
-    /// What came of each submission.
+    /// One verdict for each submission and exercise that was graded.
     verdicts: Vec<Verdict>,
 }
 
-/// Why a text is not a report.
+/// The reason why a text cannot be parsed as a report.
 #[derive(Debug, thiserror::Error)]
 pub enum NotAReport {
-    /// It is not JSON of this shape.
+    /// The text is not JSON, or does not have the structure of a report.
     #[error("this is not a report of the grader: {0}")]
     Malformed(#[from] serde_json::Error),
-    /// It is of another version.
+    /// The report has a different schema version.
     #[error(
         "this report has schema version {0}, but this grader reads version {SCHEMA_VERSION}; \
          grade again, or use the grader that wrote it"
@@ -39,7 +40,7 @@ pub enum NotAReport {
     OtherVersion(u32),
 }
 
-/// The verdicts as JSON, pretty, and safe to print.
+/// Renders the verdicts as pretty-printed JSON that is safe to print to a terminal.
 pub(super) fn render(verdicts: &[Verdict]) -> String {
     let report = Report {
         schema_version: SCHEMA_VERSION,
@@ -50,11 +51,11 @@ pub(super) fn render(verdicts: &[Verdict]) -> String {
     printable(&text)
 }
 
-/// The verdicts of a report that [`super::render`] wrote.
+/// Parses the verdicts from a JSON report that [`super::render`] wrote.
 ///
 /// # Errors
 ///
-/// The text is not such a report, or is one of another version.
+/// Fails if the text is not a report, or has a different schema version.
 pub fn parse(text: &str) -> Result<Vec<Verdict>, NotAReport> {
     let report: Report = serde_json::from_str(text)?;
     if report.schema_version != SCHEMA_VERSION {
@@ -63,7 +64,7 @@ pub fn parse(text: &str) -> Result<Vec<Verdict>, NotAReport> {
     Ok(report.verdicts)
 }
 
-/// The JSON schema of a report, pretty, as checked in at `spec/report.schema.json`.
+/// Returns the JSON schema of a report, exactly as it appears in `spec/report.schema.json`.
 #[cfg(feature = "schema")]
 #[must_use]
 pub fn schema_text() -> String {
@@ -73,7 +74,8 @@ pub fn schema_text() -> String {
     text
 }
 
-/// `verdict` with every text that a submission had a hand in cut to a bearable length.
+/// Returns a copy of `verdict` in which every text that the submission can influence is limited in
+/// length.
 fn bounded(verdict: &Verdict) -> Verdict {
     let mut verdict = verdict.clone();
     let mut texts = vec![&mut verdict.submission, &mut verdict.summary];
@@ -94,10 +96,11 @@ fn bounded(verdict: &Verdict) -> Verdict {
     verdict
 }
 
-/// The same JSON, with everything that a terminal or build server would obey written as `\u`.
+/// Escapes everything in `json` that a terminal or a build server could interpret, using `\u`
+/// escapes.
 ///
-/// Such characters stand only inside strings, so the data stays the same. No line can begin with
-/// `::`, since every line begins with white space, a bracket or a quote.
+/// Such characters occur only inside strings, so the data does not change. No line can begin with
+/// `::`, since every line begins with whitespace, a bracket or a quote.
 pub(super) fn printable(json: &str) -> String {
     let json = json.replace("##", "#\\u0023");
     let mut text = String::with_capacity(json.len());

@@ -1,29 +1,29 @@
-//! The report as `JUnit` XML, which build servers read: one suite a verdict, one case a test, and
-//! before them a case for the verdict itself.
+//! The report as `JUnit` XML, for build servers. Each verdict is a suite. Its first case represents
+//! the verdict itself, and there is one more case for each test.
 //!
-//! Only what Jenkins, GitLab and the readers on GitHub all understand is written: one level of
-//! suites, names everywhere, reasons as text of the element.
+//! We use only features that Jenkins, GitLab and the GitHub actions all understand: suites are not
+//! nested, everything has a name, and failure messages are element text.
 
 use super::markup::escaped;
 use super::sanitize::{self, Limit};
 use super::{reasons, words};
 use crate::score::{Outcome, Row, Status, TestResult, Verdict};
 
-/// What a file begins with, before the [`suite`]s.
+/// The start of a file, before the first [`suite`].
 pub const BEFORE_SUITES: &str = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n";
-/// What a file ends with.
+/// The end of a file, after the last [`suite`].
 pub const AFTER_SUITES: &str = "</testsuites>\n";
 
-/// The case that stands for the verdict itself.
+/// The name of the case that represents the verdict itself.
 const PASSING: &str = "the passing score is reached";
 
-/// A suite for each verdict, called by where its submission was read from.
+/// Renders a suite for each verdict, named after the submission's path.
 pub(super) fn render(verdicts: &[Verdict]) -> String {
     of_class(verdicts.iter().map(|it| (it.submission.as_str(), it)))
 }
 
-/// A suite for each verdict, called by the key of the student: readers merge suites of the same
-/// name, also from several files.
+/// Renders a suite for each verdict, named after the student's key. The names must differ because
+/// tools merge suites with the same name, even across files.
 #[must_use]
 pub fn of_class<'a>(verdicts: impl IntoIterator<Item = (&'a str, &'a Verdict)>) -> String {
     let suites = verdicts
@@ -39,9 +39,9 @@ pub fn of_class<'a>(verdicts: impl IntoIterator<Item = (&'a str, &'a Verdict)>) 
 enum End {
     Passed,
     Skipped,
-    /// With the first line, and all of it.
+    /// The case failed. This holds a headline and the full message.
     Failed(String, String),
-    /// As above, but the fault is ours.
+    /// The grader failed. This holds a headline and the full message.
     Error(String, String),
 }
 
@@ -53,10 +53,10 @@ struct Case {
     end: End,
 }
 
-/// The suite of one verdict, called by the `key` of the student.
+/// Renders the suite for one verdict, named after the student's `key`.
 #[must_use]
 pub fn suite(key: &str, verdict: &Verdict) -> String {
-    // Readers take what stands before the last dot for a package.
+    // Tools treat everything before the last dot as a package name.
     let undotted = |name: &str| name.replace('.', "_");
     let class = format!("{}.{}", undotted(key), undotted(&verdict.exercise));
     let mut cases = vec![overall(verdict, class.clone())];
@@ -79,7 +79,7 @@ pub fn suite(key: &str, verdict: &Verdict) -> String {
     for case in &cases {
         case.write(&mut xml);
     }
-    // A case that has passed has no text.
+    // A passing case has no text, so known mistakes go into the suite's output.
     let mut findings = verdict.findings.iter();
     if verdict.passed && findings.any(|finding| finding.known_mistake().is_some()) {
         let reasons = escaped(&without_attachments(&reasons::of_verdict(verdict)));
@@ -88,7 +88,7 @@ pub fn suite(key: &str, verdict: &Verdict) -> String {
     xml + "  </testsuite>\n"
 }
 
-/// The case for the verdict itself, with what the stages before the tests found.
+/// Builds the case that represents the verdict itself, including its findings.
 fn overall(verdict: &Verdict, class: String) -> Case {
     let headline = format!("{}: {}", words::verdict(verdict), words::score(verdict));
     let reasons = format!("{headline}\n\n{}", reasons::of_verdict(verdict));
@@ -107,7 +107,7 @@ fn overall(verdict: &Verdict, class: String) -> Case {
 
 fn case(verdict: &Verdict, row: &Row, test: &TestResult, class: String) -> Case {
     let sentence = words::sentence(&test.name);
-    // Of two cases with one name some readers see only the first.
+    // If two cases have the same name, some tools show only the first.
     let alike = |other: &&TestResult| words::sentence(&other.name) == sentence;
     let alone = row.tests.iter().filter(alike).count() == 1;
     let end = match test.status {
@@ -115,7 +115,7 @@ fn case(verdict: &Verdict, row: &Row, test: &TestResult, class: String) -> Case 
         Status::NotRun => End::Skipped,
         _ => {
             let mut lines = reasons::of_test(test, Limit::MESSAGE);
-            // The calls come first in the message, and say nothing without what follows them.
+            // The message starts with the calls, which would make a useless headline.
             let what = test.failure().unwrap_or_default().what;
             let first = what.lines().chain(words::remark(test)).next();
             let first = sanitize::line(first.unwrap_or_default());
@@ -161,12 +161,12 @@ impl Case {
     }
 }
 
-/// `raw` as the value of an attribute.
+/// Sanitizes and escapes `raw` for use as an attribute value.
 fn attribute(raw: &str) -> String {
     escaped(&without_attachments(&sanitize::line(raw)))
 }
 
-/// Breaks up what GitLab and Jenkins would make a link to a file.
+/// Escapes `[[ATTACHMENT`, which GitLab and Jenkins would turn into a link to a file.
 fn without_attachments(text: &str) -> String {
     const MARK: &str = "attachment";
     let mut safe = String::with_capacity(text.len());

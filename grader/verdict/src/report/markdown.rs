@@ -1,7 +1,7 @@
-//! The report for a pull request or a learning platform.
+//! The report as Markdown, for a pull request or a learning platform.
 //!
-//! What a submission had a hand in stands in code blocks and code spans only, where nothing is
-//! markup, a link or a mention; all else is escaped.
+//! Text that a submission can influence goes into code blocks and code spans, where it cannot
+//! become markup, a link or a mention. All other text is escaped.
 
 use super::failures::{self, Reason, Told};
 use super::sanitize::{self, Limit};
@@ -9,15 +9,15 @@ use super::terminal;
 use super::words::{self, Mark};
 use crate::score::{Row, TestResult, Verdict};
 
-/// Each verdict; of several, a table of all first.
+/// Renders every verdict. If there are several, an overview table comes first.
 pub(super) fn render(verdicts: &[Verdict]) -> String {
     within(verdicts, usize::MAX)
 }
 
-/// The same in at most `bytes`: whole blocks, and a last one that says that something is missing.
-/// Nothing, if not even that has room.
+/// Renders as many whole blocks of the report as fit into `bytes`, followed by a note if any are
+/// missing. Returns an empty string if even the note does not fit.
 pub(super) fn within(verdicts: &[Verdict], bytes: usize) -> String {
-    const CUT: &str = "**The report is longer than fits here; the rest is left out.**\n";
+    const CUT: &str = "**The report is too long to fit here, so the rest is left out.**\n";
     let blocks = blocks(verdicts);
     let full = blocks.join("\n\n") + "\n";
     if full.len() <= bytes {
@@ -150,7 +150,7 @@ fn lost<'a>(blocks: &mut Vec<String>, row: &'a Row, told: &mut Told<'a>) {
     blocks.extend(failures::not_run(row));
 }
 
-/// Tests that failed alike: a list item each, below the last what happened.
+/// Adds a list of tests that failed in the same way, followed by their failure.
 fn failure(blocks: &mut Vec<String>, group: &[&TestResult], limit: Limit) {
     let first = group[0];
     let mut items: Vec<String> = group
@@ -176,7 +176,8 @@ fn failure(blocks: &mut Vec<String>, group: &[&TestResult], limit: Limit) {
     }
 }
 
-/// `raw` on one line as ordinary text, in which nothing is markup, a link or a mention.
+/// Escapes `raw` as a single line of plain text, so that it cannot become markup, a link or a
+/// mention.
 fn prose(raw: &str) -> String {
     let mut text = String::new();
     for character in sanitize::line(raw).chars() {
@@ -184,9 +185,9 @@ fn prose(raw: &str) -> String {
             '&' => text.push_str("&amp;"),
             '<' => text.push_str("&lt;"),
             '>' => text.push_str("&gt;"),
-            // Escaped, it could still be taken for a part of the code span after it.
+            // With only a backslash, it could still be read as part of a later code span.
             '`' => text.push_str("&#96;"),
-            // A mention is looked for in the finished text, where a backslash is gone.
+            // Mentions are detected after rendering, so a backslash would not prevent one.
             '@' => text.push_str("`@`"),
             '\\' | '*' | '_' | '[' | ']' | '|' | '~' | '#' | '$' | '{' | '}' | '!' => {
                 text.push('\\');
@@ -198,14 +199,14 @@ fn prose(raw: &str) -> String {
     text.replace("://", ":\\//").replace("www.", "www\\.")
 }
 
-/// `raw` as a code span that also stands in a table.
+/// Formats `raw` as a code span that is also safe inside a table.
 fn code(raw: &str) -> String {
     let text = sanitize::line(raw).replace('|', "\\|");
     let ticks = "`".repeat(longest_run(&text) + 1);
     format!("{ticks} {text} {ticks}")
 }
 
-/// `text`, already sanitized, as a code block that no line of it can end.
+/// Formats sanitized `text` as a code block, with a fence that none of its lines can close.
 fn fenced(text: &str, indent: &str) -> String {
     let fence = "`".repeat(longest_run(text).max(2) + 1);
     let mut block = format!("{indent}{fence}text\n");

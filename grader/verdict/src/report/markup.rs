@@ -1,9 +1,8 @@
-//! Text in HTML and XML.
+//! Escapes text for HTML and XML.
 
 use super::sanitize;
 
-/// `text`, already sanitized, with every character escaped that could begin or end markup, between
-/// tags as well as in a quoted attribute.
+/// Escapes sanitized `text` for use between tags or in a quoted attribute.
 pub(super) fn escaped(text: &str) -> String {
     let mut markup = String::with_capacity(text.len());
     for character in text.chars() {
@@ -19,7 +18,7 @@ pub(super) fn escaped(text: &str) -> String {
     markup
 }
 
-/// `raw` on one line as text between tags or in an attribute.
+/// Sanitizes and escapes `raw` as a single line, for use between tags or in an attribute.
 pub(super) fn text(raw: &str) -> String {
     escaped(&sanitize::line(raw))
 }

@@ -1,4 +1,4 @@
-//! Setting text in lines of a given width, with or without colour.
+//! Lays out terminal text in lines of a given width, with or without colour.
 
 use anstyle::{AnsiColor, Style as Colours};
 use unicode_width::UnicodeWidthStr;
@@ -7,13 +7,13 @@ use super::format::Style;
 use super::sanitize::{self, Limit};
 use rules::text::fill;
 
-/// The narrowest page that is set; on less, the terminal wraps.
+/// The minimum page width. A narrower terminal wraps the lines itself.
 const NARROWEST: usize = 60;
-/// The widest: longer lines are hard to read.
+/// The maximum page width, since longer lines are hard to read.
 const WIDEST: usize = 100;
 const LONGEST_LABEL: usize = "expected:".len();
 
-/// What a piece of text is, which decides its colour.
+/// The role of a piece of text, which determines its colour.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Tone {
     Plain,
@@ -40,7 +40,7 @@ impl Tone {
     }
 }
 
-/// A page that is being set.
+/// A buffer in which a terminal report is laid out.
 pub(super) struct Page {
     text: String,
     colour: bool,
@@ -60,7 +60,7 @@ impl Page {
         self.width
     }
 
-    /// `text` in the colour of `tone`, where there is colour.
+    /// Returns `text` in the colour of `tone`, or unchanged if colour is off.
     pub(super) fn paint(&self, tone: Tone, text: &str) -> String {
         if !self.colour || tone == Tone::Plain || text.is_empty() {
             return text.to_owned();
@@ -69,7 +69,7 @@ impl Page {
         format!("{colours}{text}{colours:#}")
     }
 
-    /// Adds one line, already set.
+    /// Adds one line as it is, without wrapping it.
     pub(super) fn line(&mut self, line: &str) {
         self.text.push_str(line.trim_end());
         self.text.push('\n');
@@ -79,8 +79,8 @@ impl Page {
         self.text.push('\n');
     }
 
-    /// Adds `text`, wrapped: `first` begins the first line, `rest` the others; both are already
-    /// set and may hold colour.
+    /// Sanitizes `text`, wraps it and adds it. The first line is prefixed with `first`, and the
+    /// others with `rest`. The prefixes are used as they are, and may contain colour.
     pub(super) fn paragraph(&mut self, first: &str, rest: &str, tone: Tone, text: &str) {
         let room = self
             .width
@@ -101,7 +101,7 @@ impl Page {
     }
 }
 
-/// How many columns `text` takes, not counting colour.
+/// Returns the width of `text` in columns, ignoring colour codes.
 pub(super) fn width(text: &str) -> usize {
     let mut columns = 0;
     let mut rest = text;
@@ -112,18 +112,18 @@ pub(super) fn width(text: &str) -> usize {
     columns + rest.width()
 }
 
-/// `raw` in a cell of a table: sanitized, and cut or followed by spaces so that it takes `columns`.
+/// Sanitizes `raw` for a table cell, and truncates or pads it to exactly `columns`.
 pub(super) fn cell(raw: &str, columns: usize) -> String {
     let text = fit(&sanitize::line(raw), columns);
     format!("{text}{}", " ".repeat(columns.saturating_sub(width(&text))))
 }
 
-/// `text` after spaces up to `columns`.
+/// Pads `text` with spaces on the left to a width of `columns`.
 pub(super) fn pad_left(text: &str, columns: usize) -> String {
     format!("{}{text}", " ".repeat(columns.saturating_sub(width(text))))
 }
 
-/// `text`, or as much of it as fits into `columns` with an ellipsis.
+/// Truncates `text` with an ellipsis if it is wider than `columns`.
 pub(super) fn fit(text: &str, columns: usize) -> String {
     if text.width() <= columns {
         return text.to_owned();
@@ -132,8 +132,9 @@ pub(super) fn fit(text: &str, columns: usize) -> String {
     format!("{}…", kept.trim_end())
 }
 
-/// Breaks one line into lines of at most `room` columns, between words where it can. An indented line goes on further to
-/// the right, and behind its label if it has one, such as `got:`.
+/// Breaks one line into lines of at most `room` columns, between words if possible. An indented
+/// line continues with a hanging indent, which aligns with the text after its label if it has one,
+/// such as `got:` or `why:`.
 fn wrap(line: &str, room: usize) -> Vec<String> {
     if line.width() <= room {
         return vec![line.to_owned()];
@@ -161,7 +162,7 @@ fn wrap(line: &str, room: usize) -> Vec<String> {
     lines
 }
 
-/// `word`, cut wherever it would be wider than `room` columns.
+/// Splits `word` into pieces of at most `room` columns.
 fn pieces(mut word: &str, room: usize) -> Vec<&str> {
     let mut pieces = Vec::new();
     while word.width() > room {
@@ -173,7 +174,8 @@ fn pieces(mut word: &str, room: usize) -> Vec<&str> {
     pieces
 }
 
-/// The longest start of `text` that takes at most `columns` (one character at least), and the rest.
+/// Splits `text` after the longest prefix that fits into `columns`. The prefix has at least one
+/// character.
 fn split_at_width(text: &str, columns: usize) -> (&str, &str) {
     let end = text
         .char_indices()

@@ -1,14 +1,15 @@
-//! What is being done right now, on one line that is overwritten.
+//! A one-line progress display for the terminal.
 
 use std::io::Write;
 
 use super::page::fit;
 use super::sanitize;
 
-/// Shows which stage of which exercise is under way; off a terminal it writes nothing.
+/// Shows which exercise is being graded, and at which stage. It writes nothing unless the output is
+/// a terminal.
 ///
-/// The line disappears with [`Progress::clear`] or when this is dropped, so that the report begins
-/// on a clean line.
+/// The line is erased by [`Progress::clear`] and on drop, so that the report begins on a clean
+/// line.
 pub struct Progress<W: Write> {
     out: W,
     columns: Option<usize>,
@@ -16,8 +17,8 @@ pub struct Progress<W: Write> {
 }
 
 impl<W: Write> Progress<W> {
-    /// On a terminal of `columns` columns, or, with none, silent. Write it to standard error, so
-    /// that a report on standard output can be redirected.
+    /// Creates a display for a terminal that is `columns` wide, or a silent one if `columns` is
+    /// `None`. Pass standard error as `out`, so that a report on standard output can be redirected.
     pub fn new(out: W, columns: Option<usize>) -> Self {
         Self {
             out,
@@ -35,14 +36,14 @@ impl<W: Write> Progress<W> {
             String::new()
         };
         let text = format!("{count}{}: {}", sanitize::line(what), sanitize::line(stage));
-        // The last column stays free: writing there makes some terminals begin a new line.
+        // Leave the last column empty, because writing there makes some terminals start a new line.
         let text = fit(&text, columns.saturating_sub(1).max(1));
-        // Progress that cannot be shown is no reason to stop grading.
+        // Keep grading even if the progress cannot be shown.
         let _ = write!(self.out, "\r\x1b[2K{text}").and_then(|()| self.out.flush());
         self.shown = true;
     }
 
-    /// Takes the line away.
+    /// Erases the progress line.
     pub fn clear(&mut self) {
         if std::mem::take(&mut self.shown) {
             let _ = write!(self.out, "\r\x1b[2K").and_then(|()| self.out.flush());

@@ -1,4 +1,4 @@
-//! Why points were lost, as plain text, for reports that other programs show.
+//! Explains lost points in plain text, for reports that other programs display.
 
 use super::failures;
 use super::sanitize::{self, Limit};
@@ -6,7 +6,8 @@ use super::terminal;
 use super::words;
 use crate::score::{TestResult, Verdict};
 
-/// What is to be said of `verdict` beside its points and its tests: lines, the first things first.
+/// Returns the broken rules, the summary and the findings of `verdict`, with the most important
+/// first.
 pub(super) fn of_verdict(verdict: &Verdict) -> String {
     let mut paragraphs = Vec::new();
     let rules = words::broken_rules(verdict);
@@ -25,7 +26,7 @@ pub(super) fn of_verdict(verdict: &Verdict) -> String {
     paragraphs.join("\n\n")
 }
 
-/// Why `test` failed: lines without its name.
+/// Returns the lines that explain why `test` failed, without its name.
 pub(super) fn of_test(test: &TestResult, limit: Limit) -> Vec<String> {
     let mut lines: Vec<String> = words::remark(test).map(str::to_owned).into_iter().collect();
     lines.extend(failures::message(test, limit));
@@ -41,7 +42,7 @@ pub(super) fn of_test(test: &TestResult, limit: Limit) -> Vec<String> {
     lines
 }
 
-/// One line for each test of a group that fails for one reason.
+/// Returns one line with the name of each test in `group`.
 pub(super) fn names(group: &[&TestResult]) -> Vec<String> {
     let names = group
         .iter()

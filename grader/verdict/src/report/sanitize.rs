@@ -1,44 +1,44 @@
-//! Makes text from a submission fit to be shown.
+//! Makes text from a submission safe to display.
 //!
-//! A student decides what a test prints, what a panic says and what a file is called. None of it
-//! may move a cursor, give orders to a build server or fill a log. What is dangerous is made
-//! visible, not dropped: a reader sees that somebody tried.
+//! A student controls what a test prints, what a panic says and what a file is called. None of that
+//! may move the cursor, send commands to a build server or flood a log. Dangerous characters are
+//! escaped rather than dropped, so that a reader can see the attempt.
 
 use std::fmt::Write;
 
 /// How much of a text is shown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Limit {
-    /// The most lines.
+    /// The maximum number of lines.
     pub lines: usize,
-    /// The most characters in all.
+    /// The maximum total number of characters.
     pub chars: usize,
 }
 
 impl Limit {
-    /// A message of a test or the compiler.
+    /// The limit for a message from a test or the compiler.
     pub const MESSAGE: Self = Self {
         lines: 70,
         chars: 5_000,
     };
-    /// The message of a further test that failed under the same heading: the first one says most.
+    /// The limit for each further failure of a criterion, after the first has been shown in full.
     pub const FURTHER: Self = Self {
         lines: 10,
         chars: 1_000,
     };
-    /// What a test printed.
+    /// The limit for a test's output.
     pub const OUTPUT: Self = Self {
         lines: 8,
         chars: 800,
     };
-    /// A name, a path or a line of code.
+    /// The limit for a name, a path or a line of code.
     pub const LINE: Self = Self {
         lines: 1,
         chars: 240,
     };
 }
 
-/// `raw` on one line.
+/// Sanitizes `raw` as a single line, truncated to [`Limit::LINE`].
 #[must_use]
 pub fn line(raw: &str) -> String {
     let (kept, lost) = cut(raw.trim_end_matches(['\n', '\r']), Limit::LINE.chars);
@@ -49,8 +49,8 @@ pub fn line(raw: &str) -> String {
     shown
 }
 
-/// `raw` as lines that can be shown. What exceeds `limit` is cut out of the middle, with a note:
-/// the beginning says what was checked, the end what went wrong.
+/// Sanitizes `raw` and splits it into lines. If it exceeds `limit`, a note replaces the middle,
+/// because the beginning says what was checked and the end says what went wrong.
 #[must_use]
 pub fn lines(raw: &str, limit: Limit) -> Vec<String> {
     let raw = raw.trim_end();
@@ -66,7 +66,8 @@ pub fn lines(raw: &str, limit: Limit) -> Vec<String> {
     shown
 }
 
-/// The end of what a test printed, as lines that can be shown: its last prints are those that lead to its failure.
+/// Returns the end of a test's output as sanitized lines. The last lines are the ones that led to
+/// the failure.
 #[must_use]
 pub fn last_lines(raw: &str) -> Vec<String> {
     let raw = raw.trim_end();
@@ -79,10 +80,7 @@ pub fn last_lines(raw: &str) -> Vec<String> {
     match by_lines.max(by_chars).unwrap_or(0) {
         _ if raw.is_empty() => Vec::new(),
         0 => shown_lines(raw),
-        start => shown_lines(&format!(
-            "… (cut: what it printed before)\n{}",
-            &raw[start..]
-        )),
+        start => shown_lines(&format!("… (cut: earlier output)\n{}", &raw[start..])),
     }
 }
 
@@ -92,13 +90,13 @@ fn shown_lines(text: &str) -> Vec<String> {
         .collect()
 }
 
-/// The beginning and the end of `raw` within `limit`, and how many characters lie between: none if
-/// the beginning is all.
+/// Returns the beginning of `raw`, the number of characters omitted to stay within `limit`, and the
+/// end. If nothing is omitted, the beginning is the whole text.
 fn without_middle(raw: &str, limit: Limit) -> (&str, usize, &str) {
     if raw.split('\n').count() <= limit.lines && raw.chars().count() <= limit.chars {
         return (raw, 0, "");
     }
-    // Three parts of five go to the beginning.
+    // The beginning gets three fifths of the limit.
     let head = Limit {
         lines: (limit.lines * 3).div_ceil(5),
         chars: (limit.chars * 3).div_ceil(5),
@@ -115,7 +113,8 @@ fn without_middle(raw: &str, limit: Limit) -> (&str, usize, &str) {
     (beginning, middle.chars().count(), end)
 }
 
-/// Where the end of `text` begins that is within `limit`: at a line feed, if lines are what limits it.
+/// Returns the byte offset of the longest suffix of `text` that is within `limit`. If the number of
+/// lines is what limits it, the suffix starts at a line feed.
 fn start_of_tail(text: &str, limit: Limit) -> usize {
     if limit.lines == 0 || limit.chars == 0 {
         return text.len();
@@ -126,9 +125,10 @@ fn start_of_tail(text: &str, limit: Limit) -> usize {
     by_lines.max(by_chars.map_or(0, |(at, _)| at))
 }
 
-/// `raw` unaltered, but for a note in place of what exceeds `chars` characters.
+/// Limits `raw` to `chars` characters, replacing the excess with a note. Nothing is escaped.
 ///
-/// For data that is stored rather than shown; bounding a second time changes nothing.
+/// Use this for data that is stored rather than shown. Applying it twice gives the same result as
+/// applying it once.
 #[must_use]
 pub fn bounded(raw: &str, chars: usize) -> String {
     const NOTE_CHARS: usize = 60;
@@ -140,14 +140,14 @@ pub fn bounded(raw: &str, chars: usize) -> String {
     format!("{kept}\n… (cut: {lost} more characters)")
 }
 
-/// Makes one line harmless to a build server that reads it.
+/// Escapes anything in `line` that a build server would read as a command.
 ///
-/// GitHub takes a line that begins with `::` for a command, and `##[` anywhere; Azure takes
-/// `##vso[`, `TeamCity` `##teamcity[`. A backslash breaks them. To be called again after a line was
-/// wrapped, since any part may now begin a line; twice is as good as once.
+/// GitHub interprets `::` at the start of a line and `##[` anywhere, Azure interprets `##vso[`, and
+/// `TeamCity` interprets `##teamcity[`. Inserting a backslash disables them. Call this again after
+/// wrapping a line, since any word may now start a line. Repeated calls are harmless.
 #[must_use]
 pub fn guard(line: &str) -> String {
-    // Twice, since of three in a row the first pass sees only one pair.
+    // Replace twice, because the first pass finds only one pair in `###`.
     let broken = line.replace("##", "#\\#").replace("##", "#\\#");
     let text = broken.trim_start();
     if text.starts_with("::") {
@@ -157,8 +157,8 @@ pub fn guard(line: &str) -> String {
     broken
 }
 
-/// Writes characters that a terminal obeys, or that hide or reorder text, as visible escapes.
-/// Line feeds stay; a tab becomes four spaces.
+/// Escapes characters that control a terminal, or that hide or reorder text. Line feeds are kept,
+/// and a tab becomes four spaces.
 fn visible(raw: &str) -> String {
     let mut shown = String::with_capacity(raw.len());
     for character in raw.chars() {
@@ -172,7 +172,8 @@ fn visible(raw: &str) -> String {
     shown
 }
 
-/// Whether a character does something else than to show itself.
+/// Returns whether a character is unsafe to display, for example because it is a control character,
+/// is invisible or reorders text.
 #[must_use]
 pub fn is_treacherous(character: char) -> bool {
     character.is_control()
@@ -185,7 +186,7 @@ pub fn is_treacherous(character: char) -> bool {
             | '\u{f0000}'..='\u{10ffff}')
 }
 
-/// The first `chars` characters, and how many follow.
+/// Returns the first `chars` characters, and the number of characters that were left out.
 fn cut(raw: &str, chars: usize) -> (&str, usize) {
     match raw.char_indices().nth(chars) {
         Some((at, _)) => (&raw[..at], raw[at..].chars().count()),

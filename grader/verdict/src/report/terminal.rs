@@ -1,4 +1,4 @@
-//! The report for a person at a terminal.
+//! The terminal report.
 
 use super::failures::{self, Told};
 use super::format::Style;
@@ -13,13 +13,14 @@ mod summary;
 
 pub(super) use findings::{MOST as MOST_FINDINGS, code_and_columns_before, listing};
 
-/// The columns of the bar that shows the points.
+/// The width of the bar that shows the points, in columns.
 const BAR: usize = 50;
 
-/// A brief report adds a related failure only if it then has no more lines than this. A workspace prints up to seven more.
+/// A brief report includes a related failure only if it then has at most this many lines. A
+/// workspace prints up to seven more.
 const MOST_BRIEF_LINES: usize = 52;
 
-/// How much of a verdict's failures is shown whole.
+/// Which of a verdict's failures are shown in full.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Shown {
     All,
@@ -27,7 +28,8 @@ enum Shown {
     SimplestAndRelated,
 }
 
-/// Each verdict; of several, those that lost points, and a line for each at the end.
+/// Renders the verdicts. If there are several, only those that lost points are shown in detail,
+/// followed by a summary table of all of them.
 pub(super) fn render(verdicts: &[Verdict], style: &Style, is_brief: bool) -> String {
     let alone = verdicts.len() == 1;
     let mut text = String::new();
@@ -86,7 +88,8 @@ fn all_failures(page: &mut Page, verdict: &Verdict) {
     }
 }
 
-/// A test whose process ended in an unusual way has no finding, so only the table tells of it.
+/// Returns whether the findings cover every kind of failure. A test whose process ended in an
+/// unusual way has no finding, and appears only in the full table.
 fn findings_tell_all_kinds(verdict: &Verdict) -> bool {
     let mut tests = verdict.criteria.iter().flat_map(|row| &row.tests);
     verdict
@@ -96,7 +99,8 @@ fn findings_tell_all_kinds(verdict: &Verdict) -> bool {
         && tests.all(|test| test.failure_kind() != Some(FailureKind::Other))
 }
 
-/// The first finding with its picture and its section of the handout, and a line for each other failure.
+/// Adds the first finding with its picture and its rule from the handout, followed by a short entry
+/// for each other failure.
 fn simplest_failure(page: &mut Page, verdict: &Verdict, shown: Shown) {
     let mut others = verdict.shown_findings();
     let mut first = others.remove(0);
@@ -111,13 +115,14 @@ fn simplest_failure(page: &mut Page, verdict: &Verdict, shown: Shown) {
         {
             first.message += &format!("\n{}", words::passage(row));
         }
-        // The findings begin with one for each group.
+        // The findings start with one for each group, in the same order.
         let related = group
             .related_among(further)
             .filter(|index| *index < others.len());
         if let Some(index) = related.filter(|_| shown == Shown::SimplestAndRelated) {
             let related = others.remove(index).message;
-            first.message += &format!("\nA wrong value may have the same cause. {related}");
+            first.message +=
+                &format!("\nThe following wrong value may have the same cause. {related}");
         }
     }
     findings::one(page, &first);
@@ -149,7 +154,7 @@ fn heading(page: &mut Page, verdict: &Verdict) {
     page.blank();
 }
 
-/// What matters most is said first.
+/// Lists the broken essential rules. They come first because they matter most.
 fn broken_rules(page: &mut Page, verdict: &Verdict) {
     let rules = words::broken_rules(verdict);
     if rules.is_empty() {
@@ -188,7 +193,7 @@ fn tone_of(verdict: &Verdict) -> Tone {
     }
 }
 
-/// A line of 100 points: the earned ones heavy, a stroke where passing begins.
+/// Draws a bar for 100 points, with the earned part in bold and a mark at the passing score.
 fn bar(page: &mut Page, tone: Tone, points: f64, passing_score: u32) {
     let cells = |points: f64| ((points / 100.0 * BAR as f64) as usize).min(BAR);
     let earned = cells(points);

@@ -1,24 +1,25 @@
-//! What outcomes are called, wherever they are shown.
+//! The wording that all report formats share.
 
 use super::sanitize;
 use crate::score::{Outcome, Place, Points, Row, Status, TestResult, Verdict};
 use rules::spec::Credit;
 
-/// A test's name as the sentence that it is.
+/// Turns a test's name into a readable sentence.
 ///
-/// `merge::a_receive_dominates_the_message` reads "a receive dominates the message".
+/// For example, `merge::a_receive_dominates_the_message` becomes "a receive dominates the message".
 #[must_use]
 pub fn sentence(test: &str) -> String {
     test.rsplit("::").next().unwrap_or(test).replace('_', " ")
 }
 
-/// The [`sentence`] of a test that has failed. It states a rule, so without the word a sign alone would tell the result.
+/// Returns a failed test's [`sentence`], followed by "(failed)". The name states a rule, so without
+/// that word only a symbol would show that the rule does not hold.
 #[must_use]
 pub fn failed(test: &TestResult) -> String {
     format!("{} (failed)", sentence(&test.name))
 }
 
-/// What the tests that passed have measured, under a heading.
+/// Returns the measurements from the tests that passed, under a heading.
 pub(super) fn measurements(verdict: &Verdict) -> Option<String> {
     let tests = verdict.criteria.iter().flat_map(|row| &row.tests);
     let messages = tests.filter(|test| test.passed());
@@ -29,7 +30,7 @@ pub(super) fn measurements(verdict: &Verdict) -> Option<String> {
     (!text.is_empty()).then(|| format!("{}{text}", spacetime::measurement::HEADING))
 }
 
-/// How a test ended, as a remark after its sentence, if no message says it.
+/// Describes how a test ended, if it has no message that does so.
 #[must_use]
 pub fn remark(test: &TestResult) -> Option<&'static str> {
     let message = test.message.as_deref().unwrap_or_default();
@@ -40,10 +41,10 @@ pub fn remark(test: &TestResult) -> Option<&'static str> {
         Status::Passed => None,
         Status::Failed => Some("failed"),
         Status::Panicked => Some("your code panicked"),
-        Status::TimedOut => Some("did not end in time"),
+        Status::TimedOut => Some("did not finish in time"),
         Status::OutOfMemory => Some("ran out of memory"),
         Status::Crashed => Some("crashed"),
-        Status::LeftEarly => Some("exited before its end"),
+        Status::LeftEarly => Some("exited before the test finished"),
         Status::Swallowed => Some("the code caught a failed assertion"),
         Status::Garbled => Some("the grader's channel was tampered with"),
         Status::Forged => Some("was reported as passed, but cannot pass"),
@@ -52,7 +53,7 @@ pub fn remark(test: &TestResult) -> Option<&'static str> {
     }
 }
 
-/// The one word (or three) for a verdict.
+/// Returns the headline for a verdict, such as "PASSED".
 #[must_use]
 pub fn verdict(verdict: &Verdict) -> &'static str {
     match verdict.outcome {
@@ -67,13 +68,13 @@ pub fn verdict(verdict: &Verdict) -> &'static str {
     }
 }
 
-/// What was graded: the very folder, if one was found.
+/// Returns the folder that was graded, or the submission's path if no folder was found.
 #[must_use]
 pub fn origin(verdict: &Verdict) -> &str {
     verdict.folder.as_deref().unwrap_or(&verdict.submission)
 }
 
-/// The file of `place` as it is found from where the grader was started.
+/// Returns the path of the file in `place`, relative to the grader's working directory.
 #[must_use]
 pub fn path(verdict: &Verdict, place: &Place) -> String {
     let folder = verdict.folder.as_deref().unwrap_or_default();
@@ -84,13 +85,13 @@ pub fn path(verdict: &Verdict, place: &Place) -> String {
     }
 }
 
-/// When and with what it was graded.
+/// Describes when the submission was graded, and with which versions.
 #[must_use]
 pub fn provenance(verdict: &Verdict) -> Option<String> {
     let provenance = verdict.provenance.as_ref()?;
-    // Without the commit of the compiler.
+    // Leave out the compiler's commit.
     let toolchain = provenance.toolchain.split(" (").next()?;
-    // `2026-01-31T23:59:59Z`, for a person.
+    // Shorten a timestamp like `2026-01-31T23:59:59Z` to the day and the minute.
     let (day, time) = provenance.graded_at.split_once('T').unwrap_or_default();
     let minute = time.get(..5).unwrap_or(time);
     Some(format!(
@@ -99,7 +100,7 @@ pub fn provenance(verdict: &Verdict) -> Option<String> {
     ))
 }
 
-/// The points as text; a dash if there are none to speak of.
+/// Returns the points as text, or a dash if the submission could not be graded.
 #[must_use]
 pub fn points(verdict: &Verdict) -> String {
     verdict
@@ -107,7 +108,7 @@ pub fn points(verdict: &Verdict) -> String {
         .map_or_else(|| "–".to_owned(), |points| points.to_string())
 }
 
-/// The points beside what they are out of and what is asked for.
+/// Returns the points together with the maximum and the passing score.
 #[must_use]
 pub fn score(verdict: &Verdict) -> String {
     match verdict.points {
@@ -116,8 +117,8 @@ pub fn score(verdict: &Verdict) -> String {
     }
 }
 
-/// The essential rules that are broken, each as a sentence, and what that means. None are told of a
-/// submission that has not a point: it has only begun.
+/// Returns the first few essential rules that are broken. The list is empty for a submission with
+/// no points, since the student has probably only just started.
 #[must_use]
 pub fn broken_rules(verdict: &Verdict) -> Vec<String> {
     const MOST: usize = 3;
@@ -132,20 +133,22 @@ pub fn broken_rules(verdict: &Verdict) -> Vec<String> {
     said
 }
 
-/// Why the points are fewer than the criteria sum to, if they are.
+/// Explains why the points are lower than the sum of the criteria, if they are.
 #[must_use]
 pub fn held_back(verdict: &Verdict) -> Option<String> {
     let sum = crate::score::total_with(&verdict.criteria, verdict.student_tests);
     let held = verdict.outcome == Outcome::Graded && verdict.points.is_some_and(|it| it < sum);
     let why = if verdict.broken_rules.is_empty() {
-        "the failures above kept an essential rule from being checked, and without that a submission does not pass"
+        "the failures above kept an essential rule from being checked, so the submission does \
+         not pass"
     } else {
         "a submission that breaks an essential rule does not pass"
     };
     held.then(|| format!("The criteria sum to {sum}, but {why}."))
 }
 
-/// What the outcome means; where tests ran, only what points and criteria do not say.
+/// Explains the outcome. If the tests ran, this adds only what the points and the criteria do not
+/// already show.
 #[must_use]
 pub fn summary(verdict: &Verdict) -> String {
     let mut letters = verdict.summary.chars();
@@ -156,20 +159,21 @@ pub fn summary(verdict: &Verdict) -> String {
     }
 }
 
-/// How the student's own tests enter the points.
+/// Explains how the student's own tests affect the points.
 fn student_tests(verdict: &Verdict) -> Option<String> {
     let crate::score::StudentTests { score, percent } = verdict.student_tests?;
     let criteria = crate::score::total(&verdict.criteria);
     Some(match percent {
         0 => format!("Your own tests score {score} of 100, which does not change the points."),
         _ => format!(
-            "The points are {}% of the {criteria} for your solution, and {percent}% of the {score} for your own tests.",
+            "Your solution scores {criteria} and counts for {}% of the points. Your own tests \
+             score {score} and count for {percent}%.",
             100_u32.saturating_sub(percent)
         ),
     })
 }
 
-/// The remark on what was handed in and plays no part.
+/// Lists the submitted files that do not affect the grade.
 #[must_use]
 pub fn ignored(paths: &[String]) -> String {
     const MOST: usize = 5;
@@ -182,22 +186,21 @@ pub fn ignored(paths: &[String]) -> String {
         0 => String::new(),
         more => format!(" and {more} more"),
     };
-    format!("Handed in, but not used: {}{more}", shown.join(", "))
+    format!("Submitted, but not used: {}{more}", shown.join(", "))
 }
 
-/// How a criterion fared.
+/// How much of a criterion's points the submission earned.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Mark {
-    /// All of its points.
+    /// All of the points.
     Full,
-    /// Some of them.
+    /// Some of the points.
     Part,
-    /// None.
+    /// None of the points.
     None,
 }
 
 impl Mark {
-    /// How `row` fared.
     #[must_use]
     pub fn of(row: &Row) -> Self {
         if row.points.reaches(row.max) {
@@ -209,7 +212,7 @@ impl Mark {
         }
     }
 
-    /// The sign for it; the three differ in shape, not only in colour.
+    /// Returns the symbol for this mark. The symbols differ in shape, so they work without colour.
     #[must_use]
     pub fn sign(self) -> &'static str {
         match self {
@@ -220,7 +223,7 @@ impl Mark {
     }
 }
 
-/// How many tests of `row` passed, and whether that counts by itself.
+/// Says how many tests of `row` passed, and whether the criterion is all or nothing.
 #[must_use]
 pub fn passed_tests(row: &Row) -> String {
     let passed = row.tests.iter().filter(|it| it.status == Status::Passed);
@@ -235,19 +238,20 @@ pub fn passed_tests(row: &Row) -> String {
     }
 }
 
-/// The rule of the handout that the tests of `row` check, and where it stands.
+/// Quotes the handout's rule that the tests of `row` check, with the heading of its section.
 pub(super) fn passage(row: &Row) -> String {
     sanitize::line(&format!("Handout, \"{}\": {}", row.passage, row.expect))
 }
 
-/// The remark on findings beyond those that are shown.
+/// Returns the note about findings that are not shown.
 #[must_use]
 pub fn more_findings(more: usize) -> String {
     format!("… and {more} more; fixing the first ones often fixes these too")
 }
 
-/// The criteria that have something to tell: all, if points were earned by tests; those with a
-/// failed test, if something else decided; none, if the fault is ours.
+/// Returns the criteria that a report should list. If the tests determined the points, these are
+/// all criteria. If the grader failed, there are none. Otherwise, they are the criteria with a
+/// failed test.
 #[must_use]
 pub fn rows_with_news(verdict: &Verdict) -> Vec<&Row> {
     let rows = verdict.criteria.iter();
@@ -256,7 +260,7 @@ pub fn rows_with_news(verdict: &Verdict) -> Vec<&Row> {
         .first()
         .is_some_and(|it| !it.is_about_failed_tests());
     match verdict.outcome {
-        // What was found says why there is no point: the same for each criterion.
+        // The first finding already explains the zero, and every criterion would repeat it.
         Outcome::Graded if verdict.points == Some(Points::ZERO) && is_explained => Vec::new(),
         Outcome::Graded => rows.collect(),
         Outcome::GraderFault => Vec::new(),
@@ -266,7 +270,7 @@ pub fn rows_with_news(verdict: &Verdict) -> Vec<&Row> {
     }
 }
 
-/// The remark on the time and place of the grading.
+/// Describes how long grading took, and which sandbox profile was used.
 #[must_use]
 pub fn times(verdict: &Verdict) -> String {
     let times = verdict.times;

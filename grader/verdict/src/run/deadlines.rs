@@ -1,5 +1,5 @@
-//! How long each test may take: its own deadline, until so many tests have hung that the others
-//! would only waste time.
+//! Decides how long each test may run. A test normally gets the deadline from the spec, but once
+//! several tests have hung, the rest get less time.
 
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
@@ -11,19 +11,19 @@ use serde::{Deserialize, Serialize};
 use super::Case;
 use sandbox::{Ending, Observation};
 
-/// How many tests may hang before the others get less time.
+/// After this many tests have hung, the remaining tests get shorter deadlines.
 const HUNG_MAX: usize = 3;
-/// How many times as long as the reference a test may take then.
+/// A shortened deadline is this multiple of the reference's running time.
 const TIMES_THE_REFERENCE: u32 = 10;
-/// What each test gets at the least.
+/// The minimum for a deadline that is shortened because other tests hung.
 const LEAST: Duration = Duration::from_secs(1);
-/// What is left to a test for which there is no time any more.
+/// The deadline for a test that starts after the submission's total time has run out.
 const NONE_LEFT: Duration = Duration::from_millis(1);
 
-/// How long the reference takes for each test, by its name.
+/// The reference's running time for each test, by test name.
 pub type ReferenceTimes = BTreeMap<String, Duration>;
 
-/// How long the tests of one submission may take.
+/// Tracks the deadlines for the tests of one submission.
 pub struct TestDeadlines<'a> {
     hung: AtomicUsize,
     end: Option<Instant>,
@@ -31,28 +31,28 @@ pub struct TestDeadlines<'a> {
     reference_times: OnceLock<ReferenceTimes>,
 }
 
-/// When a test is killed.
+/// The time limit for one run of a test.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Deadline {
-    /// After this time.
+    /// The time after which the test is killed.
     pub after: Duration,
-    /// Its ordinary deadline, if it is a shorter one, and why.
+    /// If the deadline was shortened, this holds the normal deadline and the reason.
     pub in_place_of: Option<(Duration, ShortenedBecause)>,
 }
 
-/// Why a test gets less time than it would have alone.
+/// The reason why a test got less time than its normal deadline.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ShortenedBecause {
-    /// Too many before it had hung.
+    /// Too many earlier tests had hung.
     OthersHung,
-    /// The time for the whole submission is nearly over, or was used up by others.
+    /// The time limit for the whole submission had run out, or was about to.
     TimeIsUp,
 }
 
 impl<'a> TestDeadlines<'a> {
-    /// Each test gets its own deadline, whatever happens to the others.
+    /// Gives each test its normal deadline, whatever happens to the other tests.
     #[must_use]
     pub fn endless() -> Self {
         Self {
@@ -63,8 +63,9 @@ impl<'a> TestDeadlines<'a> {
         }
     }
 
-    /// Once three tests have hung, the others get ten times what the reference takes, which
-    /// `reference` is asked for only then. A test that it does not know keeps its own deadline.
+    /// Shortens deadlines once three tests have hung: each remaining test then gets ten times the
+    /// reference's running time. `reference` is called only at that point. A test that is missing
+    /// from its result keeps its normal deadline.
     #[must_use]
     pub fn by_the_pace_of(reference: &'a (dyn Fn() -> ReferenceTimes + Sync)) -> Self {
         Self {
@@ -73,13 +74,13 @@ impl<'a> TestDeadlines<'a> {
         }
     }
 
-    /// No test goes on after `end`, whatever its own deadline.
+    /// Stops every test at `end`, even if its own deadline is later.
     #[must_use]
     pub fn until(self, end: Option<Instant>) -> Self {
         Self { end, ..self }
     }
 
-    /// The deadline of a test that is about to start.
+    /// Returns the deadline for a test that is about to start.
     pub(super) fn deadline(&self, case: &Case) -> Deadline {
         let alone = self.deadline_without_end(case);
         let Some(end) = self.end else {
@@ -118,7 +119,7 @@ impl<'a> TestDeadlines<'a> {
         }
     }
 
-    /// Takes note of how a test ended.
+    /// Records how a test ended, in order to count the tests that hung.
     pub(super) fn saw(&self, seen: &Observation) {
         if matches!(seen.ending, Ending::TimedOut | Ending::CpuExhausted) {
             self.hung.fetch_add(1, Ordering::Relaxed);
@@ -127,16 +128,17 @@ impl<'a> TestDeadlines<'a> {
 }
 
 impl Deadline {
-    /// Why it is a short one, if it is.
+    /// Explains why the deadline was shortened, if it was.
     pub(super) fn reason(&self) -> Option<String> {
         let (own, why) = self.in_place_of?;
         let why = match why {
+            // `grader::ended_with_all` looks for these exact words.
             ShortenedBecause::TimeIsUp => {
                 "the time for the whole submission was used up".to_owned()
             }
             ShortenedBecause::OthersHung => format!(
-                "{HUNG_MAX} tests before it had hung: it was given {TIMES_THE_REFERENCE} times what the \
-                 reference takes, and at least {} s",
+                "{HUNG_MAX} earlier tests had hung, so this one got {TIMES_THE_REFERENCE} times \
+                 as long as the reference needs, and at least {} s",
                 LEAST.as_secs()
             ),
         };

@@ -1,4 +1,4 @@
-//! Why a test did not pass, in a sentence for the student.
+//! Explains to the student why a test did not pass.
 
 use std::time::Duration;
 
@@ -7,18 +7,17 @@ use super::status::{Status, cause};
 use crate::stage::Staged;
 use sandbox::{Ending, Observation};
 
-/// What is reported of a forged result.
+/// The message for a forged result.
 pub(super) const FORGED: &str = "the test's negative control, which cannot pass, was reported as \
                                  passed: the result was forged";
 
 pub(super) const STACK_OVERFLOWED: &str = "the stack overflowed";
 const RUNTIME_SAYS_OVERFLOW: &str = "has overflowed its stack";
 
-const SWALLOWED: &str = "the submission caught the failure of this assertion, which counts as a \
-                         failure all the same";
+const SWALLOWED: &str =
+    "the submission caught this failed assertion, but the test still counts as failed";
 
-/// Explains how a run ended that did not pass. Texts in it come from the submission, and are
-/// untrusted.
+/// Explains how a failed run ended. The result may contain untrusted text from the submission.
 pub(super) fn explain(status: Status, deadline: Deadline, seen: &Observation) -> String {
     let cause = cause(seen);
     let message = cause.map_or("", |panic| panic.message.as_str());
@@ -30,19 +29,19 @@ pub(super) fn explain(status: Status, deadline: Deadline, seen: &Observation) ->
                     panic.file, panic.line
                 )
             }
-            // Its place is reported beside the message.
+            // The location is reported separately.
             _ => format!("your code panicked: {message}"),
         },
         (Status::TimedOut, Ending::CpuExhausted) => format!(
-            "used up its processor time in {}: it loops without end, or does far more work than the \
-             task needs",
+            "the test used up its processor time after {}: your code is stuck in a loop, or \
+             does far more work than it needs to",
             seconds(seen.elapsed)
         ),
         (Status::TimedOut, _) => {
             let reason = deadline.reason();
             format!(
-                "still running after {}: it waits for something that never happens, or loops without \
-                 end{}",
+                "the test was still running after {}: your code is waiting for something that \
+                 never happens, or is stuck in a loop{}",
                 seconds(deadline.after),
                 reason.map_or(String::new(), |reason| format!(" ({reason})"))
             )
@@ -51,10 +50,13 @@ pub(super) fn explain(status: Status, deadline: Deadline, seen: &Observation) ->
             format!("the process crashed: {}", crash(signal, seen))
         }
         (Status::OutOfMemory, _) => {
-            "ran out of memory: something grows without bound, or far beyond what the task needs"
+            "the test ran out of memory: something in your code grows without bound, or is far \
+             larger than it needs to be"
                 .to_owned()
         }
-        (Status::Flooded, _) => "was stopped because it printed without end".to_owned(),
+        (Status::Flooded, _) => {
+            "the test was stopped because your code printed too much".to_owned()
+        }
         (Status::LeftEarly, Ending::Exited(status)) => format!(
             "the process exited (status {status}) before the test reached its end; a library must \
              return to its caller, not end the process"
@@ -62,8 +64,7 @@ pub(super) fn explain(status: Status, deadline: Deadline, seen: &Observation) ->
         (Status::Swallowed, _) if message.is_empty() => SWALLOWED.to_owned(),
         (Status::Swallowed, _) => format!("{message} ({SWALLOWED})"),
         (Status::Garbled, _) => {
-            "something was written to the channel on standard input that is reserved for the grader"
-                .to_owned()
+            "your code wrote to standard input, which is reserved for the grader".to_owned()
         }
         _ => message.to_owned(),
     }
@@ -78,19 +79,21 @@ pub(super) fn has_overflowed(seen: &Observation) -> bool {
         || matches!(seen.ending, Ending::Signalled(11 | 7))
 }
 
-/// What a signal means most often.
+/// Describes the most likely cause of a crash with this signal.
 fn crash(signal: i32, seen: &Observation) -> String {
-    let overflow = format!("{STACK_OVERFLOWED}; a recursion does not end, or goes too deep");
+    let overflow =
+        format!("{STACK_OVERFLOWED}; look for a recursion that never ends or goes too deep");
     let aborted = seen.panics.last().filter(|_| signal == 6);
     match signal {
         _ if seen.stderr.text.contains(RUNTIME_SAYS_OVERFLOW) => overflow,
-        // The handler that prints this needs /proc for the main thread; safe code has no other way
-        // here.
+        // Rust's overflow handler needs /proc on the main thread, so its message may be missing.
+        // Safe code has no other way to cause these signals.
         11 | 7 => format!("signal {signal} (invalid memory access); most likely {overflow}"),
         6 if aborted.is_some() => {
             let message = aborted.map_or("", |panic| panic.message.as_str());
             format!(
-                "it panicked where a panic ends the process, as in `drop` during another: {message}"
+                "your code panicked where Rust cannot recover, such as in `drop` during another \
+                 panic: {message}"
             )
         }
         6 => "signal 6 (abort); it aborted itself, or a limit was reached".to_owned(),
@@ -246,7 +249,10 @@ pub(super) mod tests {
         assert_eq!(stuck.printed(), "mine");
         let returned = timed_out(format!("{told}51~mark~w\n"));
         let message = returned.message.as_deref().unwrap();
-        assert!(message.starts_with("still running"), "{message}");
+        assert!(
+            message.starts_with("the test was still running"),
+            "{message}"
+        );
         assert_eq!(returned.printed(), "");
     }
 
@@ -304,7 +310,7 @@ pub(super) mod tests {
         check(&seen(Ending::CpuExhausted), Status::TimedOut, "0.7 s");
         let grows = "without bound";
         check(&seen(Ending::OutOfMemory), Status::OutOfMemory, grows);
-        check(&seen(Ending::Flooded), Status::Flooded, "without end");
+        check(&seen(Ending::Flooded), Status::Flooded, "printed too much");
         let overflow = "stack overflowed";
         check(&seen(Ending::Signalled(11)), Status::Crashed, overflow);
         check(&seen(Ending::Signalled(6)), Status::Crashed, "abort");

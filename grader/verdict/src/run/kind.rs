@@ -1,5 +1,8 @@
-//! What kind of failure a test saw. The status says how its process ended, which is not the same: a comparison catches a
-//! panic of the submission, and fails by an assertion of its own.
+//! Classifies test failures.
+//!
+//! The kind of a failure differs from the test's status, which only says how its process ended. For
+//! example, a comparison with the reference catches the submission's panic, and then fails with an
+//! assertion of its own.
 
 use spacetime::failure::{Kind, Record};
 use spacetime::phrase::{BROKEN, IN_SETUP, NO_PROGRESS, NOT_RETURNED, PANICS};
@@ -15,20 +18,20 @@ use super::stored;
 pub enum FailureKind {
     /// The submission panicked.
     Panic,
-    /// A call did not return: the test ran out of time, stack or memory in it, or it printed without end.
+    /// A call did not return. The test ran out of time, stack or memory, or printed too much.
     Hang,
-    /// Every call returned, but what had to happen did not.
+    /// Every call returned, but the system stopped making progress.
     Stall,
-    /// The test saw a wrong value or a broken guarantee in what it is about.
+    /// The test saw a wrong value or a broken guarantee in the behaviour that it checks.
     Assertion,
-    /// The test saw a wrong value in a step that only prepares it.
+    /// The test saw a wrong value while it was still setting up.
     Setup,
-    /// Its process ended in another way.
+    /// The test's process ended in some other way.
     Other,
 }
 
 impl TestResult {
-    /// None if the test passed or did not run.
+    /// Returns the kind of failure, or `None` if the test passed or did not run.
     #[must_use]
     pub fn failure_kind(&self) -> Option<FailureKind> {
         Some(match self.failure()?.kind {
@@ -41,8 +44,8 @@ impl TestResult {
         })
     }
 
-    /// How the test failed; none if it passed or did not run. Of a result that was stored without a record, only the kind
-    /// and the message are known.
+    /// Returns the details of the failure, or `None` if the test passed or did not run. For a
+    /// result that was stored without a record, only the kind and the message are filled in.
     #[must_use]
     pub fn failure(&self) -> Option<Record> {
         if matches!(self.status, Status::Passed | Status::NotRun) {
@@ -56,7 +59,8 @@ impl TestResult {
         })
     }
 
-    /// The kind of a failure that an earlier version has stored, whose message alone tells it.
+    /// Infers the kind of failure from the message, for results that an earlier version stored
+    /// without a record.
     fn kind_by_phrases(&self, message: &str) -> Kind {
         let says = |phrase| message.contains(phrase);
         match self.status {

@@ -1,4 +1,4 @@
-//! The result of one test: the same type from the sandbox to the gradebook.
+//! The result of one test. The same type is used from the sandbox through to the gradebook.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,36 +12,40 @@ use spacetime::Run;
 use spacetime::failure::{Kind, Record};
 use spacetime::phrase::PANICS_TOO_OFTEN;
 
-/// What came of one hidden test.
+/// The result of one hidden test.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct TestResult {
-    /// The test, as `file::test`.
+    /// The test's name, in the form `file::test`.
     pub name: String,
-    /// What happened.
+    /// How the test ended.
     pub status: Status,
-    /// What a student can act on. A test that has passed has none, unless it has measured something.
+    /// An explanation of the failure for the student. A test that passed has a message only if it
+    /// measured something.
     pub message: Option<String>,
-    /// Where in the submission it happened, if it did there.
+    /// The location of the failure, if it happened in the submission's code.
     pub place: Option<Place>,
-    // Programs build this struct, so it can get no further field. In JSON these are two: `output` and `failure`.
-    /// What the test's process left behind, if it did not pass. Read it with `printed` and `failure`.
+    // Other programs construct this struct, so adding a field would break them. This field
+    // therefore holds two JSON fields, `output` and `failure`.
+    /// The output and the failure record of a test that did not pass. Read them with `printed` and
+    /// `failure`.
     #[serde(flatten, with = "stored")]
     #[cfg_attr(feature = "schema", schemars(with = "stored::Parts"))]
     pub output: Option<String>,
-    /// How long it took, in milliseconds.
+    /// The test's running time, in milliseconds.
     pub elapsed_ms: u64,
     /// Why the test was stopped before its ordinary deadline, if it was.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub shortened: Option<ShortenedBecause>,
-    /// The steps that led to a broken rule of a simulated cluster. The message has them in letters.
+    /// The steps that led a simulated cluster to break a rule. The message contains the same steps
+    /// as a text diagram.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub picture: Option<Run>,
 }
 
 impl TestResult {
-    /// The result of a test that did not run.
+    /// Creates the result for a test that did not run.
     #[must_use]
     pub fn not_run(name: &str) -> Self {
         Self {
@@ -56,13 +60,13 @@ impl TestResult {
         }
     }
 
-    /// Whether the test passed. Nothing else earns a point.
+    /// Returns whether the test passed. No other status earns points.
     #[must_use]
     pub fn passed(&self) -> bool {
         self.status == Status::Passed
     }
 
-    /// The last part of what the code printed; empty for a test that passed.
+    /// Returns the end of the test's output. This is empty for a test that passed.
     #[must_use]
     pub fn printed(&self) -> &str {
         stored::printed(&self.output)
@@ -73,7 +77,7 @@ impl TestResult {
         self.output = stored::join(parts.output.map(map), parts.failure);
     }
 
-    /// The message without the letters that draw its picture.
+    /// Returns the message without the text diagram of its picture.
     pub(crate) fn message_without_picture(&self) -> String {
         let message = self.message.clone().unwrap_or_default();
         match &self.picture {
@@ -82,7 +86,8 @@ impl TestResult {
         }
     }
 
-    /// What a run with this deadline comes to. The marks in its messages begin with `secret`.
+    /// Builds the result from what the sandbox observed. The marks in the test's messages begin
+    /// with `secret`.
     pub(super) fn of(name: &str, deadline: Deadline, seen: &Observation, secret: &str) -> Self {
         let status = status::of(seen);
         let mut result = Self {
@@ -133,7 +138,7 @@ impl TestResult {
         result
     }
 
-    /// The result of a test whose negative control, which cannot pass, brought a proof that it had.
+    /// Marks this result as forged, because the test's negative control claimed to have passed.
     pub(super) fn forged(self) -> Self {
         Self {
             status: Status::Forged,
@@ -143,7 +148,8 @@ impl TestResult {
     }
 }
 
-/// Where in the submission a panic was; a place on the hidden side is not reported.
+/// Returns the location of a panic if it is in the submission. Locations in the hidden tests are
+/// never reported.
 fn place(panic: &PanicReport) -> Option<Place> {
     let file = Staged::student_file(&panic.file)?.to_owned();
     Some(Place {
@@ -153,8 +159,9 @@ fn place(panic: &PanicReport) -> Option<Place> {
     })
 }
 
-/// A search takes an assertion that fails inside one of its runs for a panic of the submission. It is none, but the
-/// search's message has the calls that lead to it.
+/// Repairs the message of a search that mistook a failed hidden assertion for a panic of the
+/// submission. The result keeps the calls from the search's message, but no longer speaks of a
+/// panic.
 fn assertion_with_calls(seen: &Observation, panic_mark: &str) -> Option<String> {
     let [.., inner, last] = seen.panics.as_slice() else {
         return None;
@@ -165,7 +172,7 @@ fn assertion_with_calls(seen: &Observation, panic_mark: &str) -> Option<String> 
     (inner.hidden && last.hidden).then(|| format!("{calls}{}{rest}", inner.message))
 }
 
-/// The `message` of a test that does not know that the submission has panicked with this `text`.
+/// Adds the submission's panic `text` to the `message` of a test that did not notice the panic.
 fn with_panic(message: &str, text: &str) -> String {
     let panics = Kind::Panic.label();
     match message.split_once(text) {
@@ -174,8 +181,11 @@ fn with_panic(message: &str, text: &str) -> String {
     }
 }
 
-/// The panic of the submission that made the test fail: one that ended the test, one that a hidden test has caught and
-/// quotes, or one that ended a task or a thread, so that the test waited in vain or saw a wrong value.
+/// Finds the panic in the submission that made the test fail. The panic may have:
+///
+/// - ended the test,
+/// - been caught and quoted by a hidden test, or
+/// - ended a task or a thread, so that the test timed out or saw a wrong value.
 fn submissions_panic(status: Status, seen: &Observation) -> Option<&PanicReport> {
     let mut panics = seen.panics.iter().filter(|panic| !panic.hidden);
     let in_background = |panic: &&PanicReport| {

@@ -1,17 +1,18 @@
-//! How a `TestResult` keeps the record of its failure: in `output`, behind what was printed. JSON has a field for each.
+//! Packs a test's output and its failure record into the single field `TestResult::output`. In
+//! JSON, they are separate fields.
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use spacetime::failure::Record;
 
-/// Precedes the record. What was printed never has it.
+/// Separates the output from the record. It is escaped wherever it occurs in the output.
 const SEPARATOR: char = '\u{1e}';
 
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub(super) struct Parts {
-    /// The last part of what the code printed; only for tests that did not pass.
+    /// The end of the test's output. Only tests that did not pass have it.
     pub(super) output: Option<String>,
-    /// How it failed. The message says the same in sentences.
+    /// The failure as structured data. The message has the same information as text.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) failure: Option<Record>,
 }

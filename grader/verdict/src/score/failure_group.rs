@@ -1,5 +1,5 @@
-//! The failures that a report begins with. Tests that fail for one reason form a group, and each group is one of
-//! the verdict's findings.
+//! Groups the tests that failed for the same reason. Each group becomes one of the findings at the
+//! top of a report.
 
 use spacetime::failure::{Kind, Record};
 
@@ -7,23 +7,26 @@ use super::finding_kind::FindingKind;
 use super::verdict::{Outcome, Row, Verdict};
 use crate::run::{ShortenedBecause, TestResult};
 
-/// Further groups of one kind are left to the table of criteria, unless they break an essential rule.
+/// The maximum number of groups of one kind. Further groups appear only in the table of criteria,
+/// unless they break an essential rule.
 const MOST_OF_A_KIND: usize = 3;
-/// A check that describes its run in words is as simple as a list of so many calls.
+/// When failures are ranked by simplicity, one that is described in words counts as this many
+/// calls.
 const CALLS_OF_A_DESCRIPTION: usize = 6;
-/// A failure with a greater number in it is harder to follow than any without.
+/// A failure that contains a number above this ranks as harder to follow than any failure without
+/// one.
 const LARGEST_PLAIN_NUMBER: f64 = 1_000.0;
 
-/// What Rust says of a `todo!()`.
+/// The panic message of `todo!()`.
 pub(crate) const NOT_WRITTEN: &str = "not yet implemented";
 
-/// Tests that have failed for one reason.
+/// A set of tests that failed for the same reason.
 #[derive(Debug)]
 pub(crate) struct FailureGroup<'a> {
     pub(crate) kind: FindingKind,
     /// The test with the simplest failure.
     pub(crate) example: &'a TestResult,
-    /// How the example has failed.
+    /// The details of the example's failure.
     pub(crate) record: Record,
     pub(crate) count: usize,
     /// The name of the example's criterion.
@@ -33,8 +36,9 @@ pub(crate) struct FailureGroup<'a> {
 }
 
 impl Verdict {
-    /// Broken essential rules, then panics, a hang, and the other failures, each with the simplest first. What is not
-    /// written yet is no mistake, and comes last.
+    /// Groups the failed tests, and sorts the groups by urgency: broken essential rules, panics,
+    /// hangs, and then other failures. A `todo!()` is not a mistake, so it comes last. Among
+    /// equally urgent groups, the simplest comes first.
     pub(crate) fn failure_groups(&self) -> Vec<FailureGroup<'_>> {
         if self.outcome != Outcome::Graded {
             return Vec::new();
@@ -87,7 +91,7 @@ impl Verdict {
     }
 }
 
-/// The kind of finding that tells this failure, if there is one.
+/// Returns the kind of finding that reports this failure, if there is one.
 pub(crate) fn finding_kind(record: &Record) -> Option<FindingKind> {
     Some(match record.kind {
         Kind::Panic if panic_message(record).contains(NOT_WRITTEN) => FindingKind::Todo,
@@ -115,7 +119,7 @@ impl FailureGroup<'_> {
         }
     }
 
-    /// Orders failures by how hard they are to follow.
+    /// Returns a sort key that puts the failures that are easiest to follow first.
     fn complexity(&self) -> impl Ord + use<> {
         let record = &self.record;
         let says_little = record.calls.is_empty() && record.rule.is_none();
@@ -139,9 +143,11 @@ impl FailureGroup<'_> {
         (is_setup, says_little, is_odd, calls, steps, letters)
     }
 
-    /// Which of the `groups` says more about this failure. A broken guarantee or a stall often shows long after the mistake,
-    /// and a description in words cannot be typed into a test. The simplest wrong value with its calls is nearer to the
-    /// cause, above all one of the same criterion.
+    /// Returns the index of a group in `groups` that may help to explain this failure.
+    ///
+    /// A broken guarantee or a stall often shows up long after the mistake, and a failure that is
+    /// described in words cannot be copied into a test. The simplest wrong value that comes with
+    /// its calls is usually closer to the cause, especially if it belongs to the same criterion.
     pub(crate) fn related_among(&self, groups: &[Self]) -> Option<usize> {
         let needs_one = match self.kind {
             FindingKind::BrokenGuarantee | FindingKind::Stall => true,
@@ -159,7 +165,7 @@ impl FailureGroup<'_> {
         !self.record.calls.is_empty() && self.record.found.is_some()
     }
 
-    /// What failures of one kind have in common if they have one reason.
+    /// Returns a key that is equal for two failures of the same kind if they have the same cause.
     fn reason(&self) -> String {
         let record = &self.record;
         let text = match (self.kind, &self.example.place) {
@@ -171,7 +177,7 @@ impl FailureGroup<'_> {
                 rule.unwrap_or(&record.what)
             }
         };
-        // One check fails with other numbers in each test.
+        // Ignore digits, because the same check fails with different numbers in each test.
         let first_line = text.lines().next().unwrap_or_default();
         first_line.replace(char::is_numeric, "")
     }

@@ -1,30 +1,31 @@
-//! What a finding is about. Its subject begins with the title of its kind, and JSON has the kind beside the subject.
+//! The kinds of findings. A finding's subject begins with the title of its kind, and the JSON
+//! report also has the kind as a separate field.
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-/// What a finding is about.
+/// The kind of problem that a finding reports.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum FindingKind {
-    /// A test saw an essential rule or an invariant broken.
+    /// A test saw a violation of an essential rule or an invariant.
     BrokenGuarantee,
     /// The submission panicked.
     Panic,
     /// A call did not return.
     Hang,
-    /// Every call returned, but what had to happen did not.
+    /// Every call returned, but the system stopped making progress.
     Stall,
-    /// A value is not what the handout says.
+    /// A value differs from what the handout requires.
     WrongValue,
     /// A test ended at a `todo!()`.
     Todo,
-    /// A guess that the submission has the mistake of a mutant.
+    /// The submission appears to make the same mistake as one of the exercise's mutants.
     KnownMistake,
-    /// The command that tells the stories of a broken essential rule.
+    /// A suggestion to run the command that shows the stories for a broken essential rule.
     EssentialRule,
-    /// Anything else, such as a refusal or an error of the compiler.
+    /// Any other finding, such as a policy violation or a compiler error.
     Other,
 }
 
@@ -57,9 +58,11 @@ impl FindingKind {
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub(super) struct Heading {
-    /// What it is about. Reports of earlier versions have none.
+    /// The kind of problem that the finding reports. It is missing in reports from earlier
+    /// versions.
     kind: Option<FindingKind>,
-    /// The rule, item or compiler code that it is about, such as `no-process` or `E0308`.
+    /// The finding's heading. This may be a policy rule, an item or a compiler error code, such as
+    /// `no-process` or `E0308`.
     subject: String,
 }
 

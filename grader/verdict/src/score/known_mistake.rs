@@ -1,4 +1,5 @@
-//! How a verdict holds a diagnosis: as a finding, which every report shows. The package `authoring` makes the diagnosis.
+//! Stores the diagnosis of a known mistake as a finding, so that every report shows it. The package
+//! `authoring` makes the diagnosis.
 
 use super::finding_kind::FindingKind;
 use super::points::Points;
@@ -6,17 +7,18 @@ use super::verdict::{Finding, Outcome, Verdict};
 use crate::run::Status;
 
 impl Finding {
-    /// In the remedy of a known mistake, a command and a backtick follow this: the command that tells the mistake's story.
+    /// The text that introduces the command for a story in the remedy of a known mistake. It is
+    /// followed by the command and a closing backtick.
     pub const BEFORE_STORY: &str = " To see why the rule is needed, run `";
 
-    /// A guess that the submission has the mistake with this `title`.
+    /// Creates a finding which suggests that the submission makes the known mistake called `title`.
     #[must_use]
     pub fn of_known_mistake(title: &str, explanation: &str, remedy: &str) -> Self {
         let subject = format!("{}{title}", FindingKind::KnownMistake.title());
         Self::new(&subject, explanation, Some(remedy))
     }
 
-    /// The title of the mistake, if this finding is such a guess.
+    /// Returns the title of the mistake, if this finding suggests a known mistake.
     #[must_use]
     pub fn known_mistake(&self) -> Option<&str> {
         self.subject.strip_prefix(FindingKind::KnownMistake.title())
@@ -24,15 +26,17 @@ impl Finding {
 }
 
 impl Verdict {
-    /// Adds guesses behind the findings that tell what the tests saw.
+    /// Inserts findings about known mistakes after the findings about failed tests.
     pub fn add_known_mistakes(&mut self, mistakes: Vec<Finding>) {
         let findings = self.findings.iter();
         let at = findings.take_while(|it| it.is_about_failed_tests()).count();
         self.findings.splice(at..at, mistakes);
     }
 
-    /// Whether a comparison with the mutants can succeed: the submission has points, and fails several tests, all by
-    /// assertions. A panic, such as a `todo!()`, or a timeout leaves no value to compare.
+    /// Returns whether it is worth comparing the submission's failures with those of the mutants.
+    ///
+    /// The submission must have some points and fail several tests, all of them by assertions. A
+    /// panic or a timeout leaves no value to compare.
     #[must_use]
     pub fn is_diagnosable(&self) -> bool {
         let tests = self.criteria.iter().flat_map(|row| &row.tests);

@@ -1,4 +1,4 @@
-//! Points, exact to a hundredth.
+//! A number type for points, accurate to two decimal places.
 
 use std::fmt;
 use std::iter::Sum;
@@ -6,7 +6,7 @@ use std::ops::Add;
 
 use serde::{Deserialize, Serialize};
 
-/// A number of points, kept in hundredths so that sums are exact.
+/// A number of points, stored in hundredths so that sums are exact.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(into = "f64", from = "f64")]
 pub struct Points {
@@ -25,16 +25,16 @@ impl schemars::JsonSchema for Points {
             "type": "number",
             "minimum": 0,
             "maximum": 100,
-            "description": "Points, exact to a hundredth."
+            "description": "A number of points, with at most two decimal places."
         })
     }
 }
 
 impl Points {
-    /// No points.
+    /// Zero points.
     pub const ZERO: Self = Self { hundredths: 0 };
 
-    /// A whole number of points.
+    /// Creates a whole number of points.
     #[must_use]
     pub const fn whole(points: u32) -> Self {
         Self {
@@ -42,8 +42,8 @@ impl Points {
         }
     }
 
-    /// `part` of `whole` equal shares of `points`, rounded down to a hundredth: rounding never
-    /// gives what was not earned, and all shares give all points.
+    /// Returns the fraction `part / whole` of `points`, rounded down to a hundredth so that
+    /// rounding never awards points that were not earned.
     #[must_use]
     pub fn share(points: u32, part: usize, whole: usize) -> Self {
         if whole == 0 {
@@ -55,7 +55,7 @@ impl Points {
         }
     }
 
-    /// So many per cent of these points, rounded down to a hundredth.
+    /// Returns the given percentage of these points, rounded down to a hundredth.
     #[must_use]
     pub fn percent(self, percent: u32) -> Self {
         Self {
@@ -63,7 +63,7 @@ impl Points {
         }
     }
 
-    /// Whether this reaches a whole number of points.
+    /// Returns whether this is at least `points`.
     #[must_use]
     pub fn reaches(self, points: u32) -> bool {
         self >= Self::whole(points)

@@ -1,4 +1,4 @@
-//! The verdict on one submission: the data that every report shows.
+//! The verdict on one submission, which is the data behind every report.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,52 +8,54 @@ use crate::run::{Status, TestResult};
 use rules::source::Place;
 use rules::spec::Credit;
 
-/// What came of one submission for one exercise.
+/// The result of grading one submission for one exercise.
 ///
-/// The same submission gives the same verdict, but for [`Provenance`], [`Times`] and every
-/// `elapsed_ms`.
+/// Grading the same submission again gives the same verdict, except for [`Provenance`], [`Times`]
+/// and the `elapsed_ms` of each test.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Verdict {
-    /// The exercise's package.
+    /// The name of the exercise's package.
     pub exercise: String,
-    /// Its number in the course.
+    /// The exercise's number in the course, such as `EX00`.
     pub id: String,
-    /// Its title.
+    /// The exercise's title.
     pub title: String,
-    /// Where the submission was read from.
+    /// The path that the submission was read from.
     pub submission: String,
-    /// The folder in it that was graded, if sources were found.
+    /// The folder within the submission that was graded, if any sources were found.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub folder: Option<String>,
-    /// When and with what it was graded.
+    /// When the submission was graded, and with which versions of the course and the compiler.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub provenance: Option<Provenance>,
-    /// How far the submission came.
+    /// Whether the tests ran and, if not, why.
     pub outcome: Outcome,
     /// One sentence that says what the outcome means for this submission.
     pub summary: String,
-    /// The points earned; none (`null`) if the grader or the machine was at fault.
+    /// The points earned, or `null` if the course, the grader or the machine was at fault.
     pub points: Option<Points>,
-    /// The points from which the exercise counts as passed.
+    /// The minimum number of points needed to pass.
     pub passing_score: u32,
-    /// Whether it is passed.
+    /// Whether the submission passed.
     pub passed: bool,
-    /// The essential rules that a test saw broken. A submission that breaks one does not pass: its `points` are
-    /// then below `passing_score`, whatever the criteria sum to. The same holds if a panic, a hang or a stall kept a test
-    /// from checking its rule, but that rule is not listed.
+    /// The essential rules that a test saw broken. A submission that breaks one does not pass: its
+    /// `points` are capped below `passing_score`, whatever the criteria add up to. The cap also
+    /// applies if a panic, a hang or a stall prevented a test from checking an essential rule, but
+    /// that rule is not listed here.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub broken_rules: Vec<BrokenRule>,
-    /// The table of points, in the spec's order.
+    /// The points for each criterion, in the spec's order.
     pub criteria: Vec<Row>,
     /// The score of the tests that the student has written, if the spec asks for it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub student_tests: Option<StudentTests>,
-    /// What a stage before the tests found: refusals, breaches of contract, compiler errors. Where tests have failed: the
-    /// simplest failures, each reason once.
+    /// The problems to show to the student. If the tests did not run, these are policy violations,
+    /// differences from the contract or compiler errors. If tests failed, there is one finding for
+    /// each distinct reason, with its simplest failure.
     pub findings: Vec<Finding>,
-    /// What was handed in but plays no part, such as a manifest.
+    /// The submitted files that do not affect the grade, such as a build script.
     pub ignored: Vec<String>,
     /// The sandbox profile that the code was compiled and run in.
     pub profile: String,
@@ -62,8 +64,10 @@ pub struct Verdict {
 }
 
 impl Verdict {
-    /// Drops what only a report shows, and keeps what a table of grades needs: the criteria that lost points, and of their
-    /// tests those that timed out. A large class keeps its verdicts like this, and the whole ones in the gradebook.
+    /// Drops the details that only a report needs, and keeps what a table of grades needs: the
+    /// criteria that lost points, and the tests that timed out.
+    ///
+    /// This saves memory when grading a large class. The gradebook still has the complete verdicts.
     pub fn drop_details(&mut self) {
         self.criteria.retain_mut(|row| {
             (row.category, row.given, row.expect, row.passage) = Default::default();
@@ -74,39 +78,45 @@ impl Verdict {
         self.criteria.shrink_to_fit();
     }
 
-    /// Names what was handed in and plays no part: these `paths`, but not the student's tests if they were graded.
+    /// Records `paths` as submitted but unused. The student's tests are left out of the list if
+    /// they were graded.
     pub fn set_ignored(&mut self, mut paths: Vec<String>) {
         paths.retain(|path| self.student_tests.is_none() || !path.starts_with("tests/"));
         self.ignored = paths;
     }
 
-    /// The findings for people, whose reports name a broken essential rule in their first lines.
+    /// Returns the findings that reports for people show. This omits the finding about broken
+    /// essential rules, because those reports already list the rules at the top.
     pub(crate) fn shown_findings(&self) -> Vec<Finding> {
         let mut findings = self.findings.clone();
         findings.retain(|finding| finding.kind() != FindingKind::EssentialRule);
         findings
     }
 
-    /// Whether nothing was lost.
+    /// Returns whether the submission earned all 100 points.
     #[must_use]
     pub fn is_full(&self) -> bool {
         self.points == Some(Points::whole(100))
     }
 }
 
-/// What the tests of a student are worth. The verdict's findings say where they fall short.
+/// The score of the tests that a student wrote. The verdict's findings describe what those tests
+/// miss.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct StudentTests {
-    /// Of 100: the share of the wrong solutions that they reject, weighted by what each mistake costs.
+    /// The score out of 100. It is the share of wrong solutions that the tests reject, weighted by
+    /// the cost of each mistake.
     pub score: u32,
-    /// The percentage of the verdict's points that they give; 0 for a separate score.
+    /// The percentage of the verdict's points that comes from this score. If it is 0, the score is
+    /// only reported separately.
     pub percent: u32,
 }
 
 impl StudentTests {
-    /// The points of 100 of a submission whose criteria sum to `criteria`, rounded down.
+    /// Returns the weighted total out of 100, rounded down, for a submission whose criteria add up
+    /// to `criteria`.
     #[must_use]
     pub fn combined_with(self, criteria: Points) -> Points {
         let percent = self.percent.min(100);
@@ -114,105 +124,108 @@ impl StudentTests {
     }
 }
 
-/// A broken rule without which the exercise has not been solved.
+/// An essential rule that the submission breaks, which prevents it from passing.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct BrokenRule {
-    /// The rule.
+    /// The text of the rule.
     pub rule: String,
-    /// The tests that saw it broken.
+    /// The tests that saw the rule broken.
     pub tests: Vec<String>,
 }
 
-/// When and with what a verdict was given.
+/// When a verdict was produced, and with which versions of the course and the compiler.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Provenance {
-    /// The time, in UTC, as RFC 3339 has it: `2026-01-31T23:59:59Z`.
+    /// The time in UTC, in RFC 3339 format, such as `2026-01-31T23:59:59Z`.
     pub graded_at: String,
-    /// The course, with its version and, in a git checkout, its commit.
+    /// The course's title and version, and its commit if that is known.
     pub course: String,
-    /// The compiler.
+    /// The version of the compiler.
     pub toolchain: String,
 }
 
-/// How far a submission came.
+/// How far a submission got through the pipeline.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Outcome {
-    /// The tests ran, and the points are what they earned.
+    /// The tests ran, and their results determine the points.
     Graded,
-    /// Nothing could be taken from what was handed in.
+    /// The submission contains no sources that can be graded.
     Unusable,
-    /// The policy refuses something in the sources.
+    /// The sources contain something that the policy forbids.
     Refused,
     /// An item of the contract is missing or altered.
     ContractBroken,
     /// The compiler rejects the sources.
     DoesNotCompile,
-    /// A test that cannot pass claimed to have passed: the submission forges results.
+    /// The submission forged its results: a control test that cannot pass was reported as passed.
     Forged,
-    /// The grader or the machine failed; this says nothing about the submission.
+    /// The course, the grader or the machine failed. This says nothing about the submission.
     GraderFault,
 }
 
 impl Outcome {
-    /// Whether the grader, not the student, is to mend something.
+    /// Returns whether the problem lies with the course, the grader or the machine rather than with
+    /// the student.
     #[must_use]
     pub fn is_our_fault(self) -> bool {
         self == Self::GraderFault
     }
 }
 
-/// One criterion, with what it earned.
+/// The result for one grading criterion.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Row {
     /// The criterion's name.
     pub name: String,
-    /// Its group.
+    /// The category that the criterion belongs to.
     pub category: String,
-    /// What it earned.
+    /// The points that the submission earned for this criterion.
     pub points: Points,
-    /// What it is worth.
+    /// The maximum points for this criterion.
     pub max: u32,
-    /// How failed tests cost points.
+    /// Whether the criterion gives partial credit.
     pub credit: Credit,
     /// The situation that the tests set up.
     pub given: String,
-    /// The rule that they check.
+    /// The rule that the tests check.
     pub expect: String,
-    /// The handout's heading under which the rule stands.
+    /// The heading of the handout's section that states the rule.
     pub passage: String,
-    /// Its tests.
+    /// The results of the criterion's tests.
     pub tests: Vec<TestResult>,
 }
 
-/// Something that a stage before the tests found in the submission.
+/// A problem that the grader found, such as a policy violation, a compiler error or a reason why
+/// tests failed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Finding {
-    /// The rule, item or compiler code that it is about, such as `no-process` or `E0308`.
+    /// The finding's heading. This may be a policy rule, an item or a compiler error code, such as
+    /// `no-process` or `E0308`.
     #[serde(flatten, with = "finding_kind")]
     #[cfg_attr(feature = "schema", schemars(with = "finding_kind::Heading"))]
     pub subject: String,
-    /// Where it stands, if at one place.
+    /// The location in the submission, if the problem has one.
     pub place: Option<Place>,
-    /// What was found and why it is at fault.
+    /// A description of the problem.
     pub message: String,
-    /// What to do.
+    /// Advice on how to fix the problem.
     pub remedy: Option<String>,
-    /// The line of the submission that it is about.
+    /// The submission's line of code at `place`.
     pub source_line: Option<String>,
 }
 
 impl Finding {
-    /// A finding that is about no place in the submission.
+    /// Creates a finding that has no location in the submission.
     #[must_use]
     pub fn new(subject: &str, message: impl Into<String>, remedy: Option<&str>) -> Self {
         Self {
@@ -224,13 +237,14 @@ impl Finding {
         }
     }
 
-    /// What it is about.
+    /// Returns the kind of problem that this finding reports.
     #[must_use]
     pub fn kind(&self) -> FindingKind {
         FindingKind::of_subject(&self.subject)
     }
 
-    /// Whether it tells how tests have failed: by a panic, a hang, a stall, a broken guarantee or a wrong value.
+    /// Returns whether this finding describes failed tests: a panic, a `todo!()`, a hang, a stall,
+    /// a broken guarantee or a wrong value.
     #[must_use]
     pub fn is_about_failed_tests(&self) -> bool {
         use FindingKind::{EssentialRule, KnownMistake, Other};
@@ -243,12 +257,12 @@ impl Finding {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Times {
-    /// Policy, contract and staging.
+    /// The time spent checking the policy and the contract.
     pub check_ms: f64,
-    /// The compiler.
+    /// The time spent staging and compiling.
     pub compile_ms: f64,
-    /// The tests and their negative controls.
+    /// The time spent running the tests and their negative controls.
     pub run_ms: f64,
-    /// All of it.
+    /// The total time.
     pub total_ms: f64,
 }

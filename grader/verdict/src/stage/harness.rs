@@ -1,4 +1,5 @@
-//! Writing the hidden side: the suites, the table of their tests, and the harness.
+//! Generates the hidden side: the test suites, a table of their tests, and the harness that runs
+//! them.
 
 use super::names::Names;
 use super::plan::StagedTest;
@@ -6,23 +7,24 @@ use super::suite::{Runtime, Suite, TestFn};
 use rules::source::{Files, ROOT_FILE};
 use spacetime::failure::Kind;
 
-/// The child's side of the proof protocol. Not a module of this crate: it is compiled into every
-/// staged binary, with the names in capitals filled in.
+/// The test process's side of the proof protocol (see the module `run`). It is not a module of this
+/// crate, but a template that is compiled into every staged binary once its upper-case placeholders
+/// are filled in.
 const TEMPLATE: &str = include_str!("harness/template.rs");
-/// What is added to the harness where a test is async.
+/// Added to the harness if a test needs a single-threaded async runtime.
 const ONE_THREAD: &str = include_str!("harness/one_thread.rs");
-/// What is added to that where a test's time stands still.
+/// Added to the single-threaded runtime if a test starts with time paused.
 const PAUSING: &str = "if start_paused { builder.start_paused(true); }";
-/// What is added to the harness where tests have a runtime, which catches the panics of its tasks.
+/// Added to the harness if the tests use a runtime, which catches the panics of its tasks.
 const IN_A_TASK: &str = "|| ::tokio::task::try_id().is_some()";
-/// How the harness ends the message of a panic in a task, or on a thread that the test does not wait on.
+/// The suffix that the harness adds to the message of a panic in a task or on a background thread.
 pub(crate) const IN_THE_BACKGROUND: &str = " (in a task or on another thread)";
-/// What is added to the harness where a test asks for a runtime with several threads.
+/// Added to the harness if a test needs a multi-threaded runtime.
 const SEVERAL_THREADS: &str = include_str!("harness/several_threads.rs");
-/// What stands in for the harness in a library that other crates test.
+/// Replaces the harness in a library that is tested from another crate.
 const SELECTOR: &str = include_str!("harness/selector.rs");
 
-/// The sources of a library, with the private function that [`Names::mutant_selector`] calls.
+/// Adds the private function that [`Names::mutant_selector`] calls to a library's sources.
 pub(crate) fn with_selector(files: &Files, names: &Names) -> Files {
     let mut files = files.clone();
     *files.entry(ROOT_FILE.to_owned()).or_default() += &format!(
@@ -35,13 +37,13 @@ pub(crate) fn with_selector(files: &Files, names: &Names) -> Files {
 /// The hidden side of a staged crate.
 pub(super) struct HiddenSide {
     pub(super) files: Files,
-    /// Every test with its numbers.
+    /// Every test with its ids.
     pub(super) tests: Vec<StagedTest>,
-    /// For each suite the number that runs all its tests, one after another.
+    /// One entry for each suite, which runs all of its tests in sequence.
     pub(super) suite_runs: Vec<StagedTest>,
 }
 
-/// Writes the hidden side.
+/// Generates the files of the hidden side, and assigns random ids to the tests.
 pub(super) fn hidden_side(
     suites: &[(&str, &Suite)],
     probes: Option<&str>,
@@ -90,8 +92,8 @@ pub(super) fn hidden_side(
     }
 }
 
-/// A suite's text in which the reference, which authors write as `use ::the_crate as reference;`, has
-/// a name that no submission can guess.
+/// Gives the reference a `name` that no submission can guess, by rewriting the suite's line `use
+/// ::the_crate as reference;`.
 fn with_reference(text: &str, name: &str) -> String {
     let lines = text.split_inclusive('\n').map(|line| {
         let import = line.trim().strip_prefix("use ::");
@@ -113,9 +115,9 @@ fn numbered(suite: &str, name: &str) -> StagedTest {
     }
 }
 
-/// Two functions: from a number to the test's body, and to the number of its negative control. A
-/// test and its negative control run the same body, and only code tells them apart: no flag in
-/// memory does.
+/// Generates two functions that map an id to the test's body and to the id of its negative control.
+/// A test and its control run the same body, and they differ only in code, so there is no flag in
+/// memory for a submission to read.
 fn table(tests: &[TestFn], numbered: &[StagedTest], whole: &StagedTest, names: &Names) -> String {
     let harness = format!("crate::{}::{}", names.module, names.harness);
     let mut bodies = String::new();
@@ -152,7 +154,7 @@ fn table(tests: &[TestFn], numbered: &[StagedTest], whole: &StagedTest, names: &
     )
 }
 
-/// What runs a test's body, as a `fn()`.
+/// Generates an expression of type `fn()` that runs the test's body.
 fn body(test: &TestFn, harness: &str) -> String {
     let name = &test.name;
     match test.runtime {
@@ -198,7 +200,8 @@ fn harness(suites: &[(&str, &Suite)], entries: &[String], names: &Names) -> Stri
             }
         }
     }
-    // Only what is needed: tokio's features are the exercise's to choose.
+    // Add only the runtimes that are needed, because the exercise may not enable tokio's other
+    // features.
     if needs_one_thread {
         text.push_str(&ONE_THREAD.replace("/* PAUSING */", pausing));
     }

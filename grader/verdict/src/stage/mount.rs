@@ -1,4 +1,4 @@
-//! Putting the hidden side into the student's root file.
+//! Inserts the declaration of the hidden side into the student's root file.
 
 use std::path::Path;
 
@@ -7,20 +7,20 @@ use syn::spanned::Spanned;
 use super::plan::Plan;
 use rules::source::ROOT_FILE;
 
-/// What was inserted into the root file, all on one line.
+/// The position of the code that was inserted into the root file. The code is all on one line.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Insertion {
     /// The line, counted from 1.
     pub line: usize,
     /// The column of its first character, counted from 1.
     pub column: usize,
-    /// How many characters it has.
+    /// The length of the inserted code, in characters.
     pub width: usize,
 }
 
 impl Insertion {
-    /// The column that the student sees at a place of the staged root file, or `None` if the place
-    /// lies in the insertion itself.
+    /// Converts a column of the staged root file to the column in the student's original file.
+    /// Returns `None` if the position is inside the inserted code.
     #[must_use]
     pub fn column_for_student(&self, line: usize, column: usize) -> Option<usize> {
         if line != self.line || column < self.column {
@@ -33,7 +33,7 @@ impl Insertion {
     }
 }
 
-/// The root file with the hidden side mounted ahead of its first item.
+/// Returns the root file with the hidden side declared just before its first item.
 pub(super) fn mounted(plan: &Plan<'_>, hidden: &Path) -> (String, Insertion) {
     let text = plan.files.get(ROOT_FILE).map_or("", String::as_str);
     let position = first_item(text);
@@ -51,7 +51,7 @@ pub(super) fn mounted(plan: &Plan<'_>, hidden: &Path) -> (String, Insertion) {
     (text, insertion)
 }
 
-/// Where the first item starts: behind the inner attributes, ahead of everything else.
+/// Returns the byte offset of the first item, which comes after any inner attributes.
 fn first_item(text: &str) -> usize {
     let file = syn::parse_str::<syn::File>(text).expect("a staged file was parsed before");
     match file.items.first() {

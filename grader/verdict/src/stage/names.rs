@@ -1,9 +1,9 @@
-//! Names on the hidden side that a submission cannot guess.
+//! Random names for the hidden side, which a submission cannot guess.
 
 /// The random names of one staged submission.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Names {
-    /// The folder of the hidden side, and what its paths are remapped to.
+    /// The folder of the hidden side. Its paths are remapped to begin with this name.
     pub folder: String,
     /// The module that holds the tests and the harness.
     pub module: String,
@@ -11,12 +11,12 @@ pub struct Names {
     pub harness: String,
     /// The module with the conformance probes, inside [`Names::module`].
     pub probe: String,
-    /// What the hidden tests call the reference, which is linked beside the submission.
+    /// The crate name under which the hidden tests link the reference.
     pub reference: String,
 }
 
 impl Names {
-    /// Fresh names.
+    /// Generates a new set of random names.
     #[must_use]
     pub fn fresh() -> Self {
         Self {
@@ -28,7 +28,8 @@ impl Names {
         }
     }
 
-    /// The expression that gives the number of the mutant to run, `0` for the reference.
+    /// Returns a Rust expression that evaluates to the number of the mutant to run, or `0` for the
+    /// reference.
     #[must_use]
     pub fn mutant_selector(&self) -> String {
         format!("crate::{}::{}::mutant()", self.module, self.harness)
@@ -36,6 +37,6 @@ impl Names {
 }
 
 fn random() -> String {
-    // A letter first, so that it is an identifier.
+    // Start with a letter, so that the name is a valid identifier.
     format!("m{}", uuid::Uuid::new_v4().simple())
 }

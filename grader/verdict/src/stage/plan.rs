@@ -1,20 +1,20 @@
-//! What is to be staged, and the tests of a staged binary.
+//! The input to staging, and the description of a staged test.
 
 use super::names::Names;
 use super::suite::Suite;
 use rules::source::Files;
 
-/// What is to be laid out.
+/// The sources and test suites to stage.
 #[derive(Debug)]
 pub struct Plan<'a> {
-    /// The crate's name in Rust code. With it the crate can also be named from within, as the
-    /// handout's example does.
+    /// The crate's name in Rust code. If it is set, code inside the crate can use that name too, as
+    /// the handout's example does.
     pub own_name: Option<&'a str>,
     /// The submission's sources.
     pub files: &'a Files,
     /// The suites of tests, each under the name that its tests are reported with.
     pub suites: &'a [(&'a str, &'a Suite)],
-    /// Items that prove the contract to the compiler.
+    /// Generated code that compiles only if the submission matches the contract.
     pub probes: Option<&'a str>,
     /// The random names to use.
     pub names: &'a Names,
@@ -23,12 +23,13 @@ pub struct Plan<'a> {
 /// One test of a staged binary.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StagedTest {
-    /// The suite it belongs to.
+    /// The name of the suite that the test belongs to.
     pub suite: String,
-    /// Its name in the suite, as `file::test`.
+    /// The test's name within the suite, in the form `file::test`.
     pub name: String,
-    /// The number that asks for it.
+    /// The random id that selects the test.
     pub id: u64,
-    /// The number that asks for its negative control: the same body, made to fail at the end.
+    /// The random id that selects the test's negative control, which runs the same body but fails
+    /// at the end.
     pub control: u64,
 }

@@ -1,4 +1,4 @@
-//! A suite of tests as the author wrote it, read and made callable.
+//! Parses a test suite, and rewrites its tests so that the grader's harness can call them.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -8,11 +8,11 @@ use syn::visit::Visit;
 
 use rules::source::{Edit, Files, apply, blank, parse_file};
 
-/// The files of a suite with the test attributes taken off and the functions made visible, and
-/// the tests that they hold.
+/// A test suite, rewritten for the grader's harness: the test attributes are removed, and the test
+/// functions are visible in the crate.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Suite {
-    /// The files by their path inside the suite's folder; `mod.rs` is the first.
+    /// The rewritten files, keyed by their path in the suite's folder. The root is `mod.rs`.
     pub files: Files,
     /// The tests, in the order of files and lines.
     pub tests: Vec<TestFn>,
@@ -21,57 +21,61 @@ pub struct Suite {
 /// One test function.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TestFn {
-    /// Its path inside the suite, as `file::test`.
+    /// The test's path within the suite, in the form `file::test`.
     pub name: String,
-    /// What it needs to be run.
+    /// The runtime that the test needs.
     pub runtime: Runtime,
-    /// Whether it returns a value, which may be an error.
+    /// Whether the function returns a value, which may be an error.
     pub returns: bool,
 }
 
-/// What a test function needs to be run.
+/// The runtime that a test function needs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Runtime {
-    /// A plain function.
+    /// None, because the function is synchronous.
     Plain,
-    /// An async function, on tokio.
+    /// A tokio runtime, because the function is async.
     Tokio {
-        /// Whether time stands still until every task waits.
+        /// Whether the clock is paused, so that it advances only when every task is waiting.
         start_paused: bool,
-        /// The worker threads of a runtime with several; 0 for a runtime on the test's thread.
+        /// The number of worker threads, or 0 for a runtime on the test's own thread.
         worker_threads: usize,
     },
 }
 
-/// A suite that breaks the rules for tests: the author's to mend.
+/// A violation of the rules for tests, which the suite's author must fix.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{}:{line}: {fault}", file.display())]
 pub struct SuiteFault {
-    /// The file.
+    /// The file that contains the violation.
     pub file: PathBuf,
     /// The line, counted from 1.
     pub line: usize,
-    /// What is wrong, and the remedy.
+    /// A description of the problem and how to fix it.
     pub fault: String,
 }
 
 impl Suite {
-    /// Reads a suite of `files`; `folder` only words the errors.
+    /// Parses a suite from `files`. `folder` is used only in error messages.
     ///
     /// # Errors
     ///
-    /// Every breach of the rules for tests: a file that is not Rust or that no `mod` declares, a glob
-    /// import, a test in `mod.rs` or in an inline module, `#[should_panic]`, `#[ignore]`,
-    /// `proptest!`.
+    /// Returns every violation of the rules for tests:
+    ///
+    /// - a file that is not valid Rust, or that no `mod` declares
+    /// - a glob import
+    /// - a test in `mod.rs` or in an inline module
+    /// - any use of `#[should_panic]`, `#[ignore]` or `proptest!`
     pub fn read(files: &Files, folder: &std::path::Path) -> Result<Self, Vec<SuiteFault>> {
         Self::read_by(Author::Ours, files, folder)
     }
 
-    /// Reads the tests that a student has written. Nothing can slip in through their glob imports: they run on our code.
+    /// Parses tests that a student has written. They may use glob imports, because they run against
+    /// the course's own code.
     ///
     /// # Errors
     ///
-    /// As for [`Suite::read`], but for glob imports.
+    /// Fails in the same cases as [`Suite::read`], except for glob imports.
     pub fn of_student(files: &Files, folder: &std::path::Path) -> Result<Self, Vec<SuiteFault>> {
         Self::read_by(Author::Student, files, folder)
     }
@@ -113,7 +117,10 @@ impl Suite {
             faults.push(SuiteFault {
                 file: folder.join(path),
                 line: 1,
-                fault: format!("no module, so it is never run; add `mod {name};` where it belongs"),
+                fault: format!(
+                    "no module declares this file, so its tests never run; add `mod {name};` to \
+                     its parent module"
+                ),
             });
         }
         if faults.is_empty() {
@@ -123,11 +130,11 @@ impl Suite {
         }
     }
 
-    /// A suite of one program: the handout's usage example, run as the test `usage::main`.
+    /// Builds a suite from the handout's usage example, which runs as the test `usage::main`.
     ///
     /// # Errors
     ///
-    /// The example is not Rust, or has no `fn main`.
+    /// Fails if the example is not valid Rust, or has no `fn main`.
     pub fn of_example(code: &str, handout: &std::path::Path) -> Result<Self, SuiteFault> {
         let fault = |line, fault: &str| SuiteFault {
             file: handout.to_owned(),
@@ -163,13 +170,13 @@ impl Suite {
         })
     }
 
-    /// The names of the tests.
+    /// Returns the names of the tests.
     pub fn names(&self) -> impl Iterator<Item = &str> {
         self.tests.iter().map(|test| test.name.as_str())
     }
 }
 
-/// The module path of a file inside the suite: empty for `mod.rs`.
+/// Returns the module path of a file in the suite, which is empty for `mod.rs`.
 fn module_of(path: &str) -> String {
     let inner = path.strip_suffix(".rs").unwrap_or(path);
     let inner = inner
@@ -179,7 +186,7 @@ fn module_of(path: &str) -> String {
     inner.replace('/', "::")
 }
 
-/// Who has written a suite.
+/// Who wrote a suite.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Author {
     Ours,
@@ -193,7 +200,7 @@ struct Reader<'a> {
     text: &'a str,
     edits: Vec<Edit>,
     tests: Vec<TestFn>,
-    /// The modules that it declares and that have files of their own.
+    /// The modules that this file declares and that have their own files.
     children: Vec<String>,
     faults: Vec<SuiteFault>,
 }
@@ -203,7 +210,10 @@ impl Reader<'_> {
         let file = match parse_file(self.text) {
             Ok(file) => file,
             Err(error) => {
-                return self.fault(error.span().start().line, format!("not Rust: {error}"));
+                return self.fault(
+                    error.span().start().line,
+                    format!("this file is not valid Rust: {error}"),
+                );
             }
         };
         let mut checker = Checker {
@@ -215,7 +225,8 @@ impl Reader<'_> {
         for (line, fault) in checker.faults {
             self.fault(line, fault);
         }
-        // Its code is compiled where it is included, once for each side of a comparison.
+        // An included file counts as declared. It is compiled where it is included, once for each
+        // side of a comparison.
         self.children
             .extend(checker.included.iter().map(|file| module_of(file)));
         for item in &file.items {
@@ -253,11 +264,12 @@ impl Reader<'_> {
         let Some(runtime) = runtime else { return };
         let line = function.sig.ident.span().start().line;
         if self.module.is_empty() {
-            let fault = "a test stands in mod.rs; move it to a file of its own subject";
+            let fault =
+                "tests are not allowed in mod.rs; move this one to a file named after its subject";
             self.fault(line, fault);
         }
         if (function.sig.asyncness.is_some()) != matches!(runtime, Runtime::Tokio { .. }) {
-            let fault = "an async test needs #[tokio::test], a plain one #[test]";
+            let fault = "an async test needs #[tokio::test], and any other test needs #[test]";
             self.fault(line, fault);
         }
         if matches!(function.vis, syn::Visibility::Inherited) {
@@ -279,7 +291,10 @@ impl Reader<'_> {
         };
         if module.content.iter().flat_map(|it| &it.1).any(is_a_test) {
             let line = module.span().start().line;
-            self.fault(line, "tests stand in an inline module; give them a file");
+            self.fault(
+                line,
+                "tests are not allowed in an inline module; move the module to its own file",
+            );
         }
     }
 
@@ -292,7 +307,7 @@ impl Reader<'_> {
     }
 }
 
-/// Finds what no suite may hold, wherever it stands.
+/// Finds constructs that are forbidden anywhere in a suite.
 struct Checker {
     author: Author,
     faults: Vec<(usize, String)>,
@@ -307,7 +322,7 @@ impl<'ast> Visit<'ast> for Checker {
         }
         self.faults.push((
             glob.span().start().line,
-            "a glob import; name what is imported, since a student's item could slip in through it"
+            "a glob import could bring in one of the student's items; import each item by name"
                 .to_owned(),
         ));
     }
@@ -315,11 +330,12 @@ impl<'ast> Visit<'ast> for Checker {
     fn visit_attribute(&mut self, attribute: &'ast syn::Attribute) {
         let line = attribute.span().start().line;
         if attribute.path().is_ident("should_panic") {
-            let fault = "#[should_panic] passes for any panic; assert what must come out instead";
+            let fault = "#[should_panic] passes for any panic; assert the expected result instead";
             self.faults.push((line, fault.to_owned()));
         }
         if attribute.path().is_ident("ignore") {
-            let fault = "#[ignore]: a test that never runs earns nothing";
+            let fault = "a test with #[ignore] never runs, so it earns no points; remove the attribute \
+                 or the test";
             self.faults.push((line, fault.to_owned()));
         }
     }
@@ -355,7 +371,7 @@ fn returns(function: &syn::ItemFn) -> bool {
     !matches!(function.sig.output, syn::ReturnType::Default)
 }
 
-/// Makes a function callable from the harness.
+/// Returns an edit that makes a function visible to the harness.
 fn visible(function: &syn::ItemFn) -> Edit {
     let keyword = match &function.sig.asyncness {
         Some(keyword) => keyword.span(),
@@ -364,13 +380,14 @@ fn visible(function: &syn::ItemFn) -> Edit {
     Edit::insert(keyword.byte_range().start, "pub(crate) ")
 }
 
-/// Takes an attribute off, in place.
+/// Returns an edit that blanks out an attribute, so that line numbers do not change.
 fn without(attribute: &syn::Attribute, text: &str) -> Edit {
     let range = attribute.span().byte_range();
     Edit::replace(range.clone(), blank(&text[range]))
 }
 
-/// The runtime that `#[tokio::test(…)]` or `#[tokio::main(…)]` asks for, if it is that attribute.
+/// Returns the runtime that `#[tokio::test(…)]` or `#[tokio::main(…)]` asks for, or `None` for any
+/// other attribute.
 fn tokio_runtime(attribute: &syn::Attribute, what: &str) -> Option<Result<Runtime, String>> {
     let segments: Vec<_> = attribute.path().segments.iter().collect();
     let [krate, macro_name] = segments.as_slice() else {
@@ -393,7 +410,9 @@ fn tokio_runtime(attribute: &syn::Attribute, what: &str) -> Option<Result<Runtim
             } else if meta.path.is_ident("flavor") {
                 several = value.parse::<syn::LitStr>()?.value() == "multi_thread";
             } else {
-                return Err(meta.error("the grader knows flavor, worker_threads and start_paused"));
+                return Err(
+                    meta.error("only flavor, worker_threads and start_paused are supported")
+                );
             }
             Ok(())
         }),
@@ -404,8 +423,6 @@ fn tokio_runtime(attribute: &syn::Attribute, what: &str) -> Option<Result<Runtim
             start_paused,
             worker_threads,
         }),
-        Err(error) => Err(format!(
-            "an attribute that the grader cannot follow: {error}"
-        )),
+        Err(error) => Err(format!("the grader cannot use this attribute: {error}")),
     })
 }

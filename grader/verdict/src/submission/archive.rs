@@ -1,4 +1,5 @@
-//! Listing an archive. The libraries for that come with the feature `archives`, so that a first grade need not wait for them.
+//! Lists the contents of archives. This needs the optional feature `archives`, so that a learner's
+//! first grade does not have to compile the archive libraries.
 
 mod names;
 #[cfg(feature = "archives")]
@@ -21,7 +22,7 @@ pub(super) fn list(path: &Path) -> Result<Listing, SubmissionFault> {
     })
 }
 
-/// Lists an archive that lies in a folder, unless it is too large to be a hand-in.
+/// Lists an archive that was found inside a folder, unless it is too large to be a submission.
 pub(super) fn list_inner(path: &Path) -> Result<Listing, SubmissionFault> {
     let metadata =
         std::fs::metadata(path).map_err(|error| SubmissionFault::unreadable(path, &error))?;

@@ -1,23 +1,25 @@
-//! How much is taken of a submission, and how much is looked at to find it.
+//! Limits on the size of a submission, and on how much is scanned to find it.
 
-/// The largest source file that is taken, in bytes.
+/// The maximum size of one source file, in bytes.
 pub const LARGEST_FILE: u64 = 1 << 20;
-/// The most that is taken in all, in bytes.
+/// The maximum total size of the source files, in bytes.
 pub const LARGEST_SUBMISSION: u64 = 4 << 20;
-/// The most source files that are taken.
+/// The maximum number of source files.
 pub const MOST_FILES: usize = 500;
 
-/// The most files that are looked at, build results and the like not counted.
+/// The maximum number of files that are scanned, not counting build output and other generated
+/// folders.
 pub(super) const MOST_ENTRIES: usize = 100_000;
-/// How deep a folder is searched: enough for a class folder around a workspace.
+/// The maximum depth to which a folder is scanned. It is enough for a workspace inside a class's
+/// folder.
 pub(super) const DEEPEST: usize = 16;
-/// The most bytes of Rust source that an archive may hold, used or not.
+/// The maximum number of bytes of Rust source in an archive, whether they are used or not.
 pub(super) const MOST_SOURCE: u64 = 64 << 20;
-/// The most bytes that a compressed tar may unpack to: a bomb is stopped here.
+/// The maximum unpacked size of a tar archive, in bytes. This stops decompression bombs.
 pub(super) const LARGEST_UNPACKED: u64 = 1 << 30;
-/// The largest archive inside a folder or another archive that is opened.
+/// The maximum size of an archive inside a folder or another archive, in bytes.
 pub(super) const LARGEST_INNER_ARCHIVE: u64 = 32 << 20;
-/// The most archives inside a submission that are opened.
+/// The maximum number of archives that are opened inside one submission.
 pub(super) const MOST_ARCHIVES: usize = 500;
-/// How deep archives may lie in archives.
+/// The maximum nesting depth of archives.
 pub(super) const DEEPEST_ARCHIVE: usize = 3;

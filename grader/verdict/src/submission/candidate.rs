@@ -1,4 +1,4 @@
-//! The crates in a submission, and which exercise each is named after.
+//! Finds the crates in a submission, and the exercise that each is named after.
 
 use super::label::exercise_named;
 use super::listing::{Entry, Listing};
@@ -8,26 +8,27 @@ use crate::course;
 /// A library crate in a listing.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Candidate {
-    /// The crate's folder, with a `/` at its end unless it is empty.
+    /// The crate's folder. It ends with `/` unless it is empty.
     pub(super) folder: String,
-    /// The folder that its `lib.rs` lies in, likewise.
+    /// The folder that contains the crate's `lib.rs`. It ends with `/` unless it is empty.
     pub(super) sources: String,
-    /// The name of that file: `lib.rs`, but for a single file that stands for the library.
+    /// The name of the root file. This is `lib.rs`, unless a single file with another name serves
+    /// as the library.
     pub(super) root: String,
 }
 
-/// What a crate says of itself.
+/// What a crate's name says about which exercise it solves.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Identity {
-    /// It is named after this exercise.
+    /// The crate is named after this exercise.
     Exercise(String),
-    /// Its manifest gives a name of its own.
+    /// The crate's manifest has a name that matches no exercise.
     Named,
-    /// Nothing says what it is.
+    /// The crate has no package name, and no enclosing folder is named after an exercise.
     Nameless,
 }
 
-/// Every folder with a `lib.rs`, but for modules that are called so and for the course's own tests.
+/// Returns every folder with a `lib.rs`, except for those inside another crate's modules or tests.
 pub(super) fn all(listing: &Listing) -> Vec<Candidate> {
     let mut found: Vec<Candidate> = listing
         .entries
@@ -52,7 +53,8 @@ pub(super) fn all(listing: &Listing) -> Vec<Candidate> {
     found
 }
 
-/// Whether a folder is a part of a crate: below its `src`, or one that holds tests and examples.
+/// Returns whether a folder is part of a crate, because it is below `src` or holds tests or
+/// examples.
 fn lies_inside_a_crate(sources: &str) -> bool {
     let parts: Vec<&str> = sources.trim_end_matches('/').split('/').collect();
     let above = &parts[..parts.len() - 1];
@@ -65,8 +67,8 @@ fn lies_inside_a_crate(sources: &str) -> bool {
         })
 }
 
-/// What a crate is: its manifest says it, or the nearest folder around it that is named after an
-/// exercise.
+/// Identifies a crate by its package name, or else by the nearest enclosing folder that is named
+/// after an exercise.
 pub(super) fn identity(
     listing: &Listing,
     candidate: &Candidate,
@@ -85,7 +87,7 @@ pub(super) fn identity(
     }
 }
 
-/// The name in the manifest of the crate in `folder`.
+/// Returns the package name from the manifest in `folder`.
 fn package_name(listing: &Listing, folder: &str) -> Option<String> {
     let path = format!("{folder}Cargo.toml");
     let Some(Entry::Text(content)) = listing.entries.get(&path) else {

@@ -1,7 +1,7 @@
-//! Which of the crates in a submission is meant.
+//! Chooses which crate in a submission to grade.
 //!
-//! The tool never guesses: a crate that is named after another exercise is left aside, and of what
-//! remains there must be one, or several with the same sources.
+//! The grader never guesses. It ignores crates that are named after other exercises. Exactly one
+//! crate must remain, or several with identical sources.
 
 use std::collections::BTreeSet;
 
@@ -13,10 +13,11 @@ use super::nothing;
 use crate::course;
 use rules::source::Files;
 
-/// More candidates than this are not compared: they are the hand-ins of a class.
+/// The maximum number of candidates that are compared. More than this are probably the submissions
+/// of a whole class.
 const MOST_COMPARED: usize = 8;
 
-/// The one crate that is meant for `exercise`, with its sources.
+/// Returns the crate that is meant for `exercise`, together with its sources.
 pub(super) fn choose(
     listing: &Listing,
     exercise: &str,
@@ -35,9 +36,10 @@ pub(super) fn choose(
         .iter()
         .filter(|(_, identity)| match identity {
             Identity::Exercise(_) => is_meant(identity),
-            // Another project of the student's, beside the exercise.
+            // This may be an unrelated project, so use it only if no crate is named after the
+            // exercise.
             Identity::Named => !some_is_meant,
-            // A copy, or an earlier version.
+            // This may be a copy or an earlier version, so it has to be compared.
             Identity::Nameless => true,
         })
         .map(|(candidate, _)| candidate.clone())
@@ -57,7 +59,7 @@ pub(super) fn choose(
         let first_version = versions.next().expect("there is at least one");
         let same = match &first_version {
             Ok(files) => versions.all(|other| other.as_ref() == Ok(files)),
-            // Where none can be read, what is wrong says more than how many there are.
+            // If no candidate can be read, that error is more useful than the ambiguity.
             Err(_) => versions.all(|other| other.is_err()),
         };
         if same {
@@ -71,7 +73,7 @@ pub(super) fn choose(
     })
 }
 
-/// The exercises that crates of a listing are named after.
+/// Returns the exercises that the crates in `listing` are named after.
 pub(super) fn exercises_in(listing: &Listing, known: &[course::Entry]) -> Vec<String> {
     let mut found = BTreeSet::new();
     for candidate in all(listing) {

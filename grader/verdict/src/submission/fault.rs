@@ -1,38 +1,38 @@
-//! Why a submission cannot be taken.
+//! The errors from reading a submission.
 
 use std::path::{Path, PathBuf};
 
 use super::bounds::{LARGEST_FILE, LARGEST_SUBMISSION, MOST_FILES};
 use sandbox::tools::command;
 
-/// Why nothing can be taken from what was handed in.
+/// The reason why a submission cannot be read.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SubmissionFault {
-    /// The path does not exist, so the command was mistyped: no verdict.
+    /// The path does not exist. This is a usage error, so there is no verdict.
     #[error("there is nothing at {}; check the path after --submission", .0.display())]
     NoSuchPath(PathBuf),
-    /// Several crates could be meant, so the command must say which: no verdict.
+    /// Several crates could be meant. The command must name one, so there is no verdict.
     #[error("{}", ambiguity(exercise, candidates))]
     Ambiguous {
-        /// The exercise.
+        /// The exercise that was to be graded.
         exercise: String,
-        /// The folders of the crates.
+        /// The folders of the crates that could be meant.
         candidates: Vec<PathBuf>,
     },
-    /// The machine does not let us read: no fault of the student's.
+    /// The grader cannot read a file or folder. This is not the student's fault.
     #[error("{} cannot be read: {fault}; {}", path.display(), remedy(fault))]
     Unreadable {
-        /// The file or folder.
+        /// The path that cannot be read.
         path: PathBuf,
-        /// What the system said.
+        /// The error message from the operating system.
         fault: String,
     },
-    /// What is there cannot be graded: the student's to mend.
+    /// The submitted content cannot be graded, and the student must fix it.
     #[error("{0}")]
     Unusable(Unusable),
 }
 
-/// Why a build without that feature cannot read an archive.
+/// The error message of a build that lacks the feature `archives`.
 pub(super) const LACKS_ARCHIVES: &str =
     "the package `verdict` was built without its feature `archives`";
 
@@ -57,71 +57,71 @@ impl SubmissionFault {
     }
 }
 
-/// What is wrong with the content of a submission, in words for the student.
+/// A problem with the content of a submission. The messages are written for the student.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Unusable {
-    /// No crate is inside.
+    /// The submission contains no library crate.
     #[error(
-        "there is no src/lib.rs for `{exercise}`, {found}; hand in the exercise's folder (with \
-         src/ in it), the workspace that holds crates/{exercise}, or an archive of either"
+        "there is no src/lib.rs for `{exercise}`, {found}; submit the exercise's folder (with \
+         src/ in it), the workspace that contains crates/{exercise}, or an archive of either"
     )]
     NoSources {
-        /// The exercise.
+        /// The exercise that was to be graded.
         exercise: String,
-        /// What was found in its place.
+        /// A description of the files that were found instead.
         found: String,
     },
-    /// A folder or archive without a single file.
+    /// The folder or archive contains no files.
     #[error(
-        "there is no src/lib.rs for `{exercise}`: what was handed in is empty; hand in the \
+        "there is no src/lib.rs for `{exercise}`, because the submission is empty; submit the \
          exercise's folder, with src/ in it"
     )]
     NothingInside {
-        /// The exercise.
+        /// The exercise that was to be graded.
         exercise: String,
     },
-    /// A program, but no library.
+    /// The submission has a `main.rs`, but no library.
     #[error(
-        "there is only {path}, a program, but the exercise is a library: its code belongs in \
-         src/lib.rs, where the starter has it"
+        "the submission has only {path}, but the exercise is a library; put your code in \
+         src/lib.rs, as in the starter"
     )]
     OnlyMain {
-        /// The program's file.
+        /// The path of the `main.rs`.
         path: String,
     },
-    /// A library without a line.
-    #[error("{path} is empty; was it saved before it was handed in?")]
+    /// The library's root file is empty.
+    #[error("{path} is empty; check that you saved it, and submit it again")]
     EmptyLibrary {
-        /// The library's file.
+        /// The path of the empty file.
         path: String,
     },
-    /// A name in another case, which Windows and macOS accept.
+    /// A file name has the wrong capitalisation, which only Windows and macOS accept.
     #[error("{found} must be called {wanted}, in lower case; rename the file")]
     Misspelt {
-        /// The file's name.
+        /// The file's actual name.
         found: String,
-        /// The name that it must have.
+        /// The name that the file must have.
         wanted: String,
     },
-    /// A name with another ending behind it, which Windows hides.
+    /// A file name has an added extension, such as `.txt`, which Windows hides by default.
     #[error(
-        "{found} must be called {wanted}: an editor or a mail program has added an ending, which Windows \
-         hides; let it show file name extensions, and rename the file"
+        "{found} must be called {wanted}: an editor or a mail program changed its extension, \
+         which Windows hides; turn on \"File name extensions\" in Explorer, and rename the file"
     )]
     HiddenEnding {
-        /// The file's name.
+        /// The file's actual name.
         found: String,
-        /// The name that it must have.
+        /// The name that the file must have.
         wanted: String,
     },
-    /// The solution of another exercise.
+    /// The submission solves a different exercise.
     #[error(
-        "this is a solution of `{found}`, not of `{exercise}`; hand in the folder of `{exercise}`"
+        "this is a solution of `{found}`, not of `{exercise}`; submit the folder of `{exercise}`"
     )]
     OtherExercise {
-        /// The exercise that was asked for.
+        /// The exercise that was to be graded.
         exercise: String,
-        /// The one that was found.
+        /// The exercise that the submission solves.
         found: String,
     },
     /// A source file is saved as UTF-16.
@@ -130,105 +130,109 @@ pub enum Unusable {
          editor's \"Save as\", under encoding)"
     )]
     Utf16 {
-        /// The file.
+        /// The path of the source file.
         path: String,
     },
-    /// A source file is not text.
+    /// A source file is not valid UTF-8.
     #[error(
-        "{path} is not UTF-8 (line {line}, byte {offset} of the file); save it as UTF-8, which \
-         encodes letters such as é and ü differently from older encodings"
+        "{path} is not UTF-8 (line {line}, byte {offset} of the file); save it as UTF-8, \
+         because older encodings store letters such as é and ü differently"
     )]
     NotText {
-        /// The file.
+        /// The path of the source file.
         path: String,
-        /// The line of the first byte that is not text.
+        /// The line that contains the first invalid byte.
         line: usize,
-        /// The first byte that is not text.
+        /// The position of the first invalid byte in the file.
         offset: usize,
     },
     /// A source file is too large.
     #[error(
-        "{path} is larger than {} KiB; a solution is source text, not data",
+        "{path} is larger than {} KiB, the limit for a source file; remove any embedded data, \
+         or split the file",
         LARGEST_FILE / 1024
     )]
     FileTooLarge {
-        /// The file.
+        /// The path of the source file.
         path: String,
     },
-    /// All source files together are too large.
-    #[error("the sources are larger than {} KiB in all", LARGEST_SUBMISSION / 1024)]
+    /// The total size of the source files is too large.
+    #[error("the sources are larger than {} KiB in total; remove any embedded data or generated code", LARGEST_SUBMISSION / 1024)]
     TooLarge,
-    /// There are too many files.
-    #[error("there are more than {MOST_FILES} source files")]
+    /// There are too many source files.
+    #[error("there are more than {MOST_FILES} source files; combine them into fewer modules")]
     TooManyFiles,
-    /// There is more beside the sources than can be looked through.
+    /// The submission contains too much other data to scan.
     #[error(
-        "the submission holds far more than an exercise; hand in the exercise's folder alone, \
-         without build results and data"
+        "the submission contains far more than an exercise; submit only the exercise's folder, \
+         without build output or data"
     )]
     TooMuchBeside,
-    /// A source file is a link.
-    #[error("{path} is a link, and links are not followed; hand in the file itself")]
+    /// A source file is a symbolic link.
+    #[error("{path} is a link, and the grader does not follow links; submit the file itself")]
     Link {
-        /// The file.
+        /// The path of the link.
         path: String,
     },
-    /// A path in an archive points out of it.
-    #[error("the archive holds the path {path:?}, which leads out of it; pack the folder again")]
-    Escapes {
-        /// The path.
-        path: String,
-    },
-    /// The archive is broken.
+    /// A path in an archive points outside the archive.
     #[error(
-        "the archive is damaged or was cut off on its way ({fault}); pack the folder again as .zip, \
-         .tar or .tar.gz, and check that the upload ends"
+        "the archive contains the path {path:?}, which points outside the archive; pack the \
+         folder again"
+    )]
+    Escapes {
+        /// The offending path.
+        path: String,
+    },
+    /// The archive is damaged or incomplete.
+    #[error(
+        "the archive is damaged or incomplete ({fault}); pack the folder again as .zip, .tar or \
+         .tar.gz, and check that the upload finishes"
     )]
     BrokenArchive {
-        /// What is wrong with it.
+        /// The error from reading the archive.
         fault: String,
     },
-    /// An archive that asks for a password.
+    /// The archive is protected by a password.
     #[error("{path} is locked with a password; pack the folder again without one")]
     Locked {
-        /// The archive, or a file in it.
+        /// The path of the archive, or of a file in it.
         path: String,
     },
-    /// A zip whose files are packed in a way that is not unpacked.
+    /// A zip archive uses an unsupported compression method.
     #[error(
         "{path} is packed with a method that is not supported ({method}); pack the folder again as an ordinary \
          .zip, or as .tar.gz"
     )]
     UnknownMethod {
-        /// The archive, or a file in it.
+        /// The path of the archive, or of a file in it.
         path: String,
-        /// What the archive says.
+        /// The name of the compression method.
         method: String,
     },
-    /// A file without content.
-    #[error("{} is empty (0 bytes); hand it in again", path.display())]
+    /// The submitted file has a size of 0 bytes.
+    #[error("{} is empty (0 bytes); submit it again", path.display())]
     Empty {
-        /// The file.
+        /// The path of the submitted file.
         path: PathBuf,
     },
-    /// An archive of a format that is not opened, or something else that is no archive.
+    /// The file has a known but unsupported format, such as RAR or HTML.
     #[error(
-        "{} is {what}; hand in the exercise's folder as .zip, .tar or .tar.gz",
+        "{} is {what}; submit the exercise's folder as .zip, .tar or .tar.gz",
         path.display()
     )]
     ForeignFormat {
-        /// The file.
+        /// The path of the submitted file.
         path: PathBuf,
-        /// What it is.
+        /// A description of the format, such as "a RAR archive".
         what: &'static str,
     },
-    /// A file that is neither Rust nor an archive.
+    /// The file is neither Rust source nor an archive.
     #[error(
         "{} is neither a folder nor a .rs, .zip, .tar, .tar.gz or .tgz file",
         path.display()
     )]
     UnknownFormat {
-        /// The file.
+        /// The path of the submitted file.
         path: PathBuf,
     },
 }
@@ -239,14 +243,14 @@ impl From<Unusable> for SubmissionFault {
     }
 }
 
-/// The most candidates that are listed.
+/// The maximum number of candidates that an error message lists.
 const MOST_LISTED: usize = 20;
 
-/// Every candidate with the command that grades it.
+/// Builds the message for an ambiguous submission, with a command to grade each candidate.
 fn ambiguity(exercise: &str, candidates: &[PathBuf]) -> String {
     let mut lines = vec![format!(
-        "{} folders could be the solution of `{exercise}`, and their sources differ; grade the one \
-         that is meant:",
+        "{} folders could be the solution of `{exercise}`, and their sources differ; choose one \
+         with one of these commands:",
         candidates.len()
     )];
     lines.extend(candidates.iter().take(MOST_LISTED).map(|folder| {
@@ -260,7 +264,7 @@ fn ambiguity(exercise: &str, candidates: &[PathBuf]) -> String {
     lines.join("\n")
 }
 
-/// `path` as a shell takes it.
+/// Quotes `path` for a shell, if necessary.
 fn quoted(path: &str) -> String {
     let is_plain =
         |character: char| character.is_alphanumeric() || "/._-+=:@%,".contains(character);

@@ -1,4 +1,4 @@
-//! Listing a folder.
+//! Lists the contents of a submitted folder.
 
 use std::path::Path;
 
@@ -7,8 +7,8 @@ use super::bounds::{DEEPEST, MOST_ARCHIVES, MOST_ENTRIES};
 use super::fault::{SubmissionFault, Unusable};
 use super::listing::{Content, Entry, Listing, is_machine_made, is_text};
 
-/// Lists a folder with the archives in it. Links are noted, never followed; build results and
-/// version control are passed over; a folder that may not be read is noted.
+/// Lists a folder, including the contents of any archives in it. Build output and version control
+/// folders are skipped. Symbolic links and unreadable folders are recorded, but not entered.
 pub(super) fn list(folder: &Path) -> Result<Listing, SubmissionFault> {
     let mut listing = Listing::named(folder);
     let inner = |path: &Path| {
@@ -45,7 +45,7 @@ pub(super) fn list(folder: &Path) -> Result<Listing, SubmissionFault> {
                 continue;
             }
         };
-        // The folder itself may be reached through a link; what lies in it may not.
+        // The folder itself may be a symbolic link, but links inside it are not followed.
         if entry.depth() == 0 || entry.file_type().is_dir() {
             continue;
         }
@@ -72,7 +72,8 @@ pub(super) fn list(folder: &Path) -> Result<Listing, SubmissionFault> {
     Ok(listing)
 }
 
-/// A linked `src` holds no entries of its own; it must be refused, not overlooked.
+/// Adds an entry for `lib.rs` if `src` is a symbolic link, so that the submission is refused with a
+/// clear message instead of appearing empty.
 fn note_linked_folders(folder: &Path, listing: &mut Listing) {
     let linked: Vec<String> = listing
         .entries

@@ -1,18 +1,19 @@
-//! Which exercise a folder, an archive or a manifest is named after.
+//! Matches the name of a folder, an archive or a package to an exercise.
 
 use crate::course::Entry;
 
-/// The exercise that `name` stands for: its package or its number, however people write them, with
-/// whatever they write around it.
+/// Returns the exercise whose package name or number appears in `name`, ignoring case, punctuation
+/// and any surrounding text.
 ///
-/// `vector_clock`, `VectorClock (1)`, `ada-vector-clock-main` and `EX00_final` all name EX00.
+/// For example, `vector_clock`, `VectorClock (1)`, `ada-vector-clock-main` and `EX00_final` all
+/// match EX00.
 pub(super) fn exercise_named<'a>(name: &str, known: &'a [Entry]) -> Option<&'a str> {
     let squeezed = squeeze(name);
     let words: Vec<String> = words(name);
     let by_package = known
         .iter()
         .filter(|entry| squeezed.contains(&squeeze(&entry.package)))
-        // `raft-core-notes` holds `raft-core`; a longer name says more than a shorter one in it.
+        // If several package names match, the longest is the most specific.
         .max_by_key(|entry| entry.package.len());
     let by_number = || {
         known
@@ -22,7 +23,7 @@ pub(super) fn exercise_named<'a>(name: &str, known: &'a [Entry]) -> Option<&'a s
     by_package.or_else(by_number).map(|entry| &*entry.package)
 }
 
-/// Only letters and digits, in lower case.
+/// Keeps only the letters and digits of `name`, in lower case.
 fn squeeze(name: &str) -> String {
     words(name).concat()
 }
@@ -34,7 +35,7 @@ fn words(name: &str) -> Vec<String> {
         .collect()
 }
 
-/// Whether `wanted` stands in `words`, in a row.
+/// Returns whether `words` contains `wanted` as a contiguous sequence.
 fn holds(words: &[String], wanted: &[String]) -> bool {
     words.windows(wanted.len()).any(|window| window == wanted)
 }

@@ -1,4 +1,4 @@
-//! What was handed in but plays no part, as a report names it.
+//! Lists the submitted files that do not affect the grade.
 
 use std::collections::BTreeSet;
 
@@ -6,8 +6,9 @@ use super::candidate::Candidate;
 use super::listing::Listing;
 use rules::source::Files;
 
-/// The files in the crate's folder that are not used. A folder in which nothing is used stands for
-/// all that it holds. What may be there by mistake comes first: sources that no `mod` declares.
+/// Returns the unused files in the crate's folder. A folder with no used files is listed as one
+/// entry. Source files that no `mod` declares come first, because they may have been left out by
+/// mistake.
 pub(super) fn beside(listing: &Listing, candidate: &Candidate, files: &Files) -> Vec<String> {
     let root = format!("{}{}", candidate.sources, candidate.root);
     let used: BTreeSet<String> = files
@@ -30,7 +31,7 @@ pub(super) fn beside(listing: &Listing, candidate: &Candidate, files: &Files) ->
     named
 }
 
-/// `path`, or the outermost folder around it in which nothing is used.
+/// Returns the outermost folder around `path` that has no used files, or else `path` itself.
 fn shortened(path: &str, candidate: &Candidate, used: &BTreeSet<String>) -> String {
     let folders = path.match_indices('/').map(|(at, _)| &path[..=at]);
     let idle = |folder: &&str| {
@@ -49,8 +50,8 @@ fn rank(path: &str) -> u8 {
     }
 }
 
-/// Whether a file beside the sources is one that the student was given, so that nobody wonders why
-/// it plays no part.
+/// Returns whether `path` is one of the files that came with the exercise. There is no need to
+/// report those as unused.
 fn is_handed_out(path: &str) -> bool {
     let files = ["Cargo.toml", "Cargo.lock", "README.md", "LESSON.md"];
     let folders = ["public/", "examples/", "simulation/", "stories/"];

@@ -1,6 +1,6 @@
-//! The files of a library crate: those that its `mod` declarations lead to, from `lib.rs` on.
+//! Reads a library crate by following its `mod` declarations from `lib.rs`.
 //!
-//! Nothing else that lies beside them is read, and so nothing else can cost a point.
+//! No other files are read, so they cannot cost any points.
 
 use std::collections::BTreeSet;
 
@@ -10,8 +10,8 @@ use super::listing::{Entry, Listing};
 use super::text;
 use rules::source::{self, Files, ROOT_FILE};
 
-/// Reads the library whose `lib.rs` lies in the folder `sources` of `listing`. `root` is the name
-/// of that file, where it is another.
+/// Reads the library in the folder `sources` of `listing`. `root` is the name of its root file,
+/// which is normally `lib.rs`.
 pub(super) fn read(listing: &Listing, sources: &str, root: &str) -> Result<Files, SubmissionFault> {
     let mut files = Files::new();
     let mut size = 0;
@@ -55,7 +55,8 @@ pub(super) fn read(listing: &Listing, sources: &str, root: &str) -> Result<Files
     Ok(files)
 }
 
-/// A file that is missing because its folder may not be read is no fault of the student's.
+/// Returns an error if `place` is missing because its folder cannot be read, which is not the
+/// student's fault.
 fn blocked(listing: &Listing, place: &str) -> Result<(), SubmissionFault> {
     let closed = listing.closed.iter().find(|(folder, _)| {
         place
@@ -65,7 +66,8 @@ fn blocked(listing: &Listing, place: &str) -> Result<(), SubmissionFault> {
     closed.map_or(Ok(()), |(_, fault)| Err(fault.clone()))
 }
 
-/// On Windows and macOS `mod clock;` finds `Clock.rs` too; here it does not.
+/// Returns an error if a module's file has the wrong capitalisation. On Windows and macOS, `mod
+/// clock;` also finds `Clock.rs`, but in the grader it does not.
 fn misspelt(
     listing: &Listing,
     sources: &str,

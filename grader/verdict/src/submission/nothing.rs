@@ -1,18 +1,18 @@
-//! Why a submission seems to hold no library, in words that help; or the one file that can only be
-//! it.
+//! Handles a submission in which no crate was found, either by explaining the problem or by using
+//! its only source file as the library.
 
 use super::candidate::Candidate;
 use super::fault::{SubmissionFault, Unusable};
 use super::listing::Listing;
 
-/// How many of the files found are named.
+/// The maximum number of files that an error message names.
 const MOST_NAMED: usize = 5;
 
-/// What editors, mail programs and learning platforms make of `lib.rs`.
+/// Names that editors, mail programs and learning platforms give to a `lib.rs`.
 const HIDDEN: [&str; 3] = ["lib.rs.txt", "lib.txt", "librs.sec"];
 
-/// What to take where no crate was found that could be `exercise`, or why there is nothing. `others`
-/// are the exercises whose crates were found in its place.
+/// Returns the only file that could be the library for `exercise`, or an error that explains why
+/// there is none. `others` are the exercises whose crates were found instead.
 pub(super) fn explain(
     listing: &Listing,
     exercise: &str,
@@ -49,7 +49,7 @@ pub(super) fn explain(
     let mut not_main = sources.clone();
     not_main.retain(|path| !is_called(path, "main.rs"));
     Err(match (&sources[..], &not_main[..]) {
-        // One file is the library, whatever a platform renamed it to.
+        // A single file must be the library, even if a platform has renamed it.
         (_, [only]) => {
             let root = file_name(only);
             let folder = only[..only.len() - root.len()].to_owned();
@@ -81,7 +81,7 @@ fn is_called(path: &str, name: &str) -> bool {
 
 fn found(sources: &[&str]) -> String {
     if sources.is_empty() {
-        return "no Rust file at all".to_owned();
+        return "and no other Rust file either".to_owned();
     }
     let shown = sources[..sources.len().min(MOST_NAMED)].join(", ");
     match sources.len().saturating_sub(MOST_NAMED) {

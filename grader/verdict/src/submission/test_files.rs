@@ -1,4 +1,4 @@
-//! The files in which a student's own tests may stand.
+//! Reads the files that may contain a student's own tests.
 
 use super::bounds::{LARGEST_SUBMISSION, MOST_FILES};
 use super::candidate::Candidate;
@@ -7,8 +7,9 @@ use super::listing::{Entry, Listing};
 use super::text;
 use rules::source::Files;
 
-/// The `library` with the other Rust files of the crate's `tests/` and `src/`. Those that are no text, or beyond the
-/// bounds of a submission, are left out: they must not cost the solution anything.
+/// Returns `library` plus the other Rust files in the crate's `tests/` and `src/`. Files that are
+/// not valid text or exceed the size limits are skipped, so that they cannot cost the solution any
+/// points.
 pub(super) fn read(
     listing: &Listing,
     candidate: &Candidate,
@@ -19,7 +20,8 @@ pub(super) fn read(
     read_folders(listing, &folders, library)
 }
 
-/// The same for any `folders`, each with the name that it gets in the crate.
+/// Adds the Rust files in `folders` to `library`. Each pair holds a folder of the listing and its
+/// name in the crate.
 pub(super) fn read_folders(
     listing: &Listing,
     folders: &[(&str, &str)],

@@ -245,7 +245,7 @@ fn what_cannot_be_used_is_told_with_its_cause() {
         .collect();
     let cases: [(Found<'_>, &str); 9] = [
         (&[], "is empty"),
-        (&[("notes.txt", b"hello")], "no Rust file at all"),
+        (&[("notes.txt", b"hello")], "no other Rust file either"),
         (
             &[("src/main.rs", b"fn main() {}")],
             "only src/main.rs, a program",
@@ -379,8 +379,8 @@ fn archives_that_cannot_be_opened_are_told_apart() {
     ];
     let (_scratch, base) = folder("odd", &files);
     for (name, cause) in [
-        ("text.zip", "damaged or was cut off"),
-        ("cut.zip", "damaged or was cut off"),
+        ("text.zip", "damaged or incomplete"),
+        ("cut.zip", "damaged or incomplete"),
         ("nothing.zip", "is empty (0 bytes)"),
         ("old.rar", "is a RAR archive"),
         ("page.zip", "is a web page"),

@@ -1,4 +1,4 @@
-//! Tests that are handed in without a library that could be graded.
+//! Reads tests that were submitted without a library.
 
 use super::candidate::Candidate;
 use super::fault::SubmissionFault;
@@ -6,7 +6,8 @@ use super::listing::Listing;
 use super::test_files;
 use rules::source::Files;
 
-/// The Rust files of the outermost `tests/` and `src/`. Without such a folder, all files count as `tests/`.
+/// Returns the Rust files in the outermost `tests/` and `src/`. If neither folder exists, all files
+/// are treated as part of `tests/`.
 pub(super) fn read(listing: &Listing) -> Result<Files, SubmissionFault> {
     let paths = || listing.entries.keys().filter(|path| path.ends_with(".rs"));
     let folders = paths().flat_map(|path| {

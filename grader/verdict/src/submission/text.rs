@@ -1,10 +1,10 @@
-//! From a source file's bytes to its text.
+//! Decodes source files.
 
 use rules::text::{self, Undecodable};
 
 use super::fault::Unusable;
 
-/// The text of the file called `path`.
+/// Decodes a source file as UTF-8. `path` is used in error messages.
 pub(super) fn decode(path: &str, bytes: &[u8]) -> Result<String, Unusable> {
     let path = path.to_owned();
     text::decode(bytes).map_err(|fault| match fault {

@@ -1,5 +1,5 @@
-//! Whether an exercise's compiled dependencies can be used at all, before a submission is measured
-//! by them.
+//! Checks that an exercise's compiled dependencies work, before any submission is compiled against
+//! them.
 
 use std::path::Path;
 
@@ -9,7 +9,7 @@ use crate::stage::{Names, Plan, stage};
 use rules::source::{Files, ROOT_FILE};
 use sandbox::Profile;
 
-/// Compiles and links a crate that names every dependency and has nothing else.
+/// Compiles and links an otherwise empty crate that uses every dependency.
 pub(super) fn check(recipe: &Recipe, work_folder: &Path) -> Result<(), CompileFault> {
     let files = Files::from([(ROOT_FILE.to_owned(), recipe.every_extern())]);
     let plan = Plan {
@@ -20,7 +20,7 @@ pub(super) fn check(recipe: &Recipe, work_folder: &Path) -> Result<(), CompileFa
         names: &Names::fresh(),
     };
     let staged = stage(&work_folder.join("stage"), &plan)?;
-    // Our own code and that of the dependencies needs no confinement.
+    // This is only the course's code and its dependencies, so it needs no sandbox.
     match compile(recipe, &staged, Profile::Off, work_folder)? {
         Compiled::Binary(_) => Ok(()),
         Compiled::Rejected(errors) => Err(fault_of(&errors)),
@@ -28,8 +28,9 @@ pub(super) fn check(recipe: &Recipe, work_folder: &Path) -> Result<(), CompileFa
     }
 }
 
-/// What a crate without sources of its own is rejected for. Errors about code have a number; a library that cannot be
-/// loaded, as from a disk mounted `noexec`, causes one without.
+/// Explains why the empty crate was rejected. An error with a code must be about the harness. An
+/// error without one means that a library cannot be loaded, for example from a disk mounted
+/// `noexec`.
 fn fault_of(errors: &[Diagnostic]) -> CompileFault {
     match errors.iter().find(|error| error.code.is_some()) {
         Some(error) => CompileFault::Harness(error.to_string()),

@@ -1,5 +1,6 @@
-//! Copies what cargo has downloaded into the grader's home for cargo, on Windows. That system allows symbolic links only
-//! with a privilege, and a junction would let some of its tools empty the real home when they remove `target`.
+//! Copies cargo's downloads into the grader's cargo home on Windows. Symbolic links need a special
+//! privilege there, and with a junction, some tools would empty the real home when they delete
+//! `target`.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -21,9 +22,9 @@ pub(super) fn copy(real: &Path, home: &Path, lock_file: &Path) -> io::Result<()>
     Ok(())
 }
 
-/// The names under which cargo keeps what it has downloaded for a lock file.
+/// Returns the file names under which cargo stores the downloads for a lock file.
 fn registry_files(lock_file: &Path) -> BTreeSet<String> {
-    // Cargo itself says what is wrong with the file.
+    // Ignore an invalid lock file, since cargo will report it.
     let text = std::fs::read_to_string(lock_file).unwrap_or_default();
     let lock: toml_edit::DocumentMut = text.parse().unwrap_or_default();
     let packages = lock
@@ -39,7 +40,8 @@ fn registry_files(lock_file: &Path) -> BTreeSet<String> {
     names
 }
 
-/// An index entry changes when its crate gets a new version.
+/// Copies a file unless the copy is up to date. An index entry changes when its crate gets a new
+/// version.
 fn copy_if_newer(original: &Path, copy: &Path) -> io::Result<()> {
     let modified = |path: &Path| path.metadata().and_then(|file| file.modified()).ok();
     if modified(copy) >= modified(original) {
@@ -47,11 +49,11 @@ fn copy_if_newer(original: &Path, copy: &Path) -> io::Result<()> {
     }
     let folder = copy.parent().unwrap_or(copy);
     std::fs::create_dir_all(folder)?;
-    // Another grader's cargo must never see half a file.
+    // Copy atomically, so that another grader's cargo never sees a partial file.
     let unfinished = tempfile::NamedTempFile::new_in(folder)?.into_temp_path();
     std::fs::copy(original, &unfinished)?;
     match unfinished.persist(copy) {
-        // That cargo has the file open.
+        // Another cargo process has the file open.
         Err(_) if copy.exists() => Ok(()),
         renamed => Ok(renamed?),
     }

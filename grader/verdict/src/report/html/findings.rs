@@ -1,4 +1,4 @@
-//! What the stages before the tests found, each with the line that it is about.
+//! Renders findings as HTML, each with its line of code.
 
 use crate::report::markup::{add, escaped, text};
 use crate::report::sanitize::{self, Limit};
@@ -6,7 +6,7 @@ use crate::report::terminal::{MOST_FINDINGS, code_and_columns_before};
 use crate::report::words;
 use crate::score::{Finding, Place};
 
-/// Adds `findings`, as many as the other reports show.
+/// Adds `findings` to the page, up to the same limit as in the other reports.
 pub(super) fn list(html: &mut String, findings: &[Finding]) {
     for finding in findings.iter().take(MOST_FINDINGS) {
         one(html, finding);
@@ -36,7 +36,7 @@ fn one(html: &mut String, finding: &Finding) {
     html.push_str("</div>\n");
 }
 
-/// The line of code, with a caret under its column.
+/// Adds the line of code, with a caret under the column of `place`.
 fn excerpt(html: &mut String, place: &Place, code: Option<&str>) {
     let Some(code) = code.filter(|code| !code.trim().is_empty()) else {
         return;
@@ -52,7 +52,7 @@ fn excerpt(html: &mut String, place: &Place, code: Option<&str>) {
     );
 }
 
-/// `text`, already sanitized, with what stands between backticks set as code.
+/// Escapes sanitized `text`, and turns spans in backticks into `<code>` elements.
 fn with_code(text: &str) -> String {
     let mut html = String::new();
     let mut rest = text;
@@ -63,7 +63,7 @@ fn with_code(text: &str) -> String {
     html + &escaped(rest)
 }
 
-/// What stands before, in and after the first pair of backticks on one line.
+/// Splits `text` into the parts before, inside and after its first code span.
 fn code_span(text: &str) -> Option<(&str, &str, &str)> {
     let (before, rest) = text.split_once('`')?;
     let (code, after) = rest.split_once('`')?;

@@ -1,4 +1,4 @@
-//! The body of one verdict.
+//! Renders one verdict as an HTML fragment.
 
 use super::findings;
 use super::picture::picture;
@@ -8,9 +8,9 @@ use crate::report::sanitize::{self, Limit};
 use crate::report::words::{self, Mark};
 use crate::score::{Outcome, Row, TestResult, Verdict};
 
-/// What of `verdict` stands below its title, with headings of the level `heading` (2 to 6).
+/// Renders the body of `verdict` without its title, using headings of level `heading` (2 to 6).
 ///
-/// It has no ids, so that a page can hold any number of them, and needs [`super::STYLE`].
+/// The fragment has no ids, so a page can contain any number of them. It needs [`super::STYLE`].
 #[must_use]
 pub fn fragment(verdict: &Verdict, heading: u8) -> String {
     let mut html = String::from("<div class=\"verdict\">\n");
@@ -55,7 +55,7 @@ pub fn fragment(verdict: &Verdict, heading: u8) -> String {
     html
 }
 
-/// The word for it, the points, and a bar of 100 with a stroke where passing begins.
+/// Adds the result, the points, and a bar with a mark at the passing score.
 fn result(html: &mut String, verdict: &Verdict) {
     let tone = match (verdict.passed, verdict.outcome.is_our_fault()) {
         (_, true) => "half",
@@ -69,7 +69,7 @@ fn result(html: &mut String, verdict: &Verdict) {
         words::score(verdict)
     );
     if let (Some(points), Outcome::Graded) = (verdict.points, verdict.outcome) {
-        // The text above says the same.
+        // Screen readers skip the bar, because the text above has the same information.
         add!(
             html,
             "<svg class=\"bar {tone}\" viewBox=\"0 0 100 3\" preserveAspectRatio=\"none\" \
@@ -107,7 +107,7 @@ fn sign(mark: Mark) -> String {
         Mark::Part => "half",
         Mark::None => "bad",
     };
-    // The points beside it say it to whoever listens.
+    // Screen readers skip the sign, because the points next to it have the same information.
     format!(
         "<span class=\"{tone}\" aria-hidden=\"true\">{}</span>",
         mark.sign()
@@ -139,7 +139,7 @@ fn lost<'a>(html: &mut String, row: &'a Row, heading: u8, told: &mut Told<'a>) {
     paragraph(html, &failures::not_run(row).unwrap_or_default());
 }
 
-/// Tests that failed alike, then what happened.
+/// Adds the names of tests that failed in the same way, followed by their failure.
 fn failure(html: &mut String, group: &[&TestResult], limit: Limit) {
     let first = group[0];
     html.push_str("<div class=\"failure\">\n<ul>\n");
@@ -167,14 +167,14 @@ fn failure(html: &mut String, group: &[&TestResult], limit: Limit) {
     html.push_str("</div>\n");
 }
 
-/// Text as it was written, if there is any.
+/// Adds `lines` as preformatted text, unless there are none.
 fn quoted(html: &mut String, lines: &[String]) {
     if !lines.is_empty() {
         add!(html, "<pre>{}</pre>", escaped(&lines.join("\n")));
     }
 }
 
-/// A paragraph, if there is anything to say.
+/// Adds a paragraph, unless `raw` is blank.
 fn paragraph(html: &mut String, raw: &str) {
     if !raw.trim().is_empty() {
         add!(html, "<p>{}</p>", text(raw));

@@ -1,33 +1,33 @@
-//! The steps that led to a broken rule, as a drawing: time goes down, one line for each node. A table below it has the
-//! same steps in words.
+//! Draws the steps that led to a broken rule as a space-time diagram. Time runs downwards, and each
+//! node has a vertical line. A table below the diagram lists the same steps as text.
 //!
-//! The drawing has no ids, so that a page can hold any number of them. Its texts come from a test's process.
+//! The diagram has no ids, so a page can contain any number of them. Its labels come from a test's
+//! process and are untrusted. All sizes are in pixels.
 
 use spacetime::{Row, Run};
 
 use super::placement::{Area, Occupied, Point};
 use crate::report::markup::{add, text};
 
-/// Room for the numbers of the steps.
+/// The width of the left margin, which holds the step numbers.
 const LEFT: f64 = 40.0;
-/// The room for all nodes on a page.
+/// The total width available for the nodes.
 const PAGE: f64 = 660.0;
-/// The most from one node to the next.
+/// The maximum distance between two neighbouring nodes.
 const GAP: f64 = 212.0;
-/// From one step to the next.
+/// The vertical distance between two steps.
 const STEP: f64 = 46.0;
 /// The height of a line that names a fault.
 const FAULT: f64 = 20.0;
-/// Half the width of a state, where there is room.
+/// Half the width of a state's box, if there is enough room.
 const HALF: f64 = 62.0;
 /// The width of an average letter.
 const LETTER: f64 = 6.4;
-/// The height of a label.
 const LABEL: f64 = 13.0;
-/// The most letters of a label. A reader who points at the step sees all.
+/// The maximum number of characters in a label. Hovering over the step shows the full text.
 const LETTERS: usize = 32;
 
-/// Adds the drawing. On a narrow page it shrinks to 400 pixels, and below that it can be scrolled.
+/// Adds the diagram. On a narrow page it shrinks to 400 pixels, and below that it scrolls.
 pub(super) fn picture(html: &mut String, run: &Run) {
     let drawing = Drawing::of(run);
     let labels = drawing.labels();
@@ -45,7 +45,7 @@ pub(super) fn picture(html: &mut String, run: &Run) {
         "<title>Diagram of the steps that led to the broken rule. The table below has the same steps.</title>"
     );
     drawing.lanes(html);
-    // Arrows first: nothing may hide a state.
+    // Draw the arrows first, so that they never cover a state.
     for place in 0..run.rows.len() {
         drawing.arrow(html, place);
     }
@@ -75,7 +75,7 @@ fn name(run: &Run, node: u64) -> String {
     text(run.name(node).unwrap_or(&format!("node {node}")))
 }
 
-/// All that the drawing shows, with messages and states in full.
+/// Adds a table of the diagram's steps, with the messages and states in full.
 fn table(html: &mut String, run: &Run) {
     html.push_str(
         "<details><summary>The steps as a table</summary><div class=\"wide\" tabindex=\"0\"><table class=\"steps\">\n\
@@ -109,7 +109,8 @@ fn table(html: &mut String, run: &Run) {
     html.push_str("</tbody>\n</table></div></details>\n");
 }
 
-/// The drawing has room for a node's role only, and the rest of its state often explains the failure.
+/// Adds the last state of each node in full. The diagram has room only for a node's role, and the
+/// rest of its state often explains the failure.
 fn last_states(html: &mut String, run: &Run) {
     let last_state = |node: u64| {
         let mut own = run.rows.iter().rev().filter(|row| row.node == node);
@@ -127,11 +128,12 @@ fn last_states(html: &mut String, run: &Run) {
     }
 }
 
-/// What began a step, in brief, and where it stands.
+/// A short description of the event that triggered a step, and its position.
 struct Label {
     text: String,
     area: Area,
-    /// The side that faces the step stays where it is, whatever the width of the letters.
+    /// The x coordinate and the SVG text anchor. The side that faces the step stays fixed, whatever
+    /// the width of the font.
     anchor: (f64, &'static str),
 }
 
@@ -151,11 +153,11 @@ impl Label {
 struct Drawing<'a> {
     run: &'a Run,
     nodes: Vec<u64>,
-    /// How far down each step is.
+    /// The y coordinate of each step.
     heights: Vec<f64>,
     height: f64,
     gap: f64,
-    /// Half the width of a state.
+    /// Half the width of a state's box.
     half: f64,
 }
 
@@ -168,7 +170,7 @@ impl<'a> Drawing<'a> {
             heights.push(height - STEP / 2.0);
         }
         let nodes = run.nodes();
-        // Many nodes move closer, as far as their names and states allow.
+        // If there are many nodes, move them as close together as their names and states allow.
         let names = nodes.iter().filter_map(|&node| run.name(node));
         let texts = names.chain(run.rows.iter().filter_map(Row::state_in_brief));
         let letters = texts.map(|text| text.chars().count()).max().unwrap_or(0);
@@ -206,19 +208,19 @@ impl<'a> Drawing<'a> {
         }
     }
 
-    /// Half the width of a step: a state, or a dot.
+    /// Returns half the width of a step, which is drawn as a state's box or as a dot.
     fn half_of(&self, row: &Row) -> f64 {
         if row.state.is_some() { self.half } else { 7.0 }
     }
 
-    /// Where the message that began a step starts, and where it ends.
+    /// Returns the start and end points of the message that triggered a step.
     fn path(&self, place: usize) -> Option<(Point, Point)> {
         let row = &self.run.rows[place];
         let (to, down) = (self.column(row.node), self.heights[place]);
         let start = self.column(row.from?);
         let way = (to - start).signum();
         let end = to - way * self.half_of(row);
-        // Where it was sent is not always drawn.
+        // The step that sent the message may not be in the diagram.
         let start = match row.sent_in {
             Some(sent) => (
                 start + way * self.half_of(&self.run.rows[sent]),
@@ -229,7 +231,7 @@ impl<'a> Drawing<'a> {
         Some((start, (end, down)))
     }
 
-    /// All but the labels of the steps.
+    /// Returns the space taken by everything except the steps' labels.
     fn occupied(&self) -> Occupied {
         let mut areas = Vec::new();
         for (row, &y) in self.run.rows.iter().zip(&self.heights) {
@@ -259,7 +261,7 @@ impl<'a> Drawing<'a> {
         }
     }
 
-    /// The message that began a step.
+    /// Draws the message that triggered a step.
     fn arrow(&self, html: &mut String, place: usize) {
         let row = &self.run.rows[place];
         let Some(((start, up), (end, down))) = self.path(place) else {
@@ -278,7 +280,7 @@ impl<'a> Drawing<'a> {
         let row = &self.run.rows[place];
         let (x, y) = (self.column(row.node), self.heights[place]);
         for (nth, fault) in row.faults.iter().rev().enumerate() {
-            // Clear of the label above the step.
+            // Leave room for the label above the step.
             let y = y - STEP / 2.0 - 7.0 - FAULT * nth as f64;
             add!(
                 html,
@@ -335,7 +337,8 @@ impl<'a> Drawing<'a> {
             .collect()
     }
 
-    /// Below the arrow's end; where other arrows pass there, on the other side of the step or above it.
+    /// Places a step's label below the arrow's end. If other arrows pass there, it goes on the
+    /// other side of the step or above it.
     fn label(&self, row: &Row, y: f64, occupied: &mut Occupied) -> Label {
         let x = self.column(row.node);
         let mut cause = row.cause_in_brief();

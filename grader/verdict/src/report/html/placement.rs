@@ -1,9 +1,9 @@
-//! Where a label goes in a drawing: the first of its possible places that hides the least.
+//! Places each label of a diagram where it covers the least.
 
-/// A point of the drawing: to the right, and down.
+/// A point `(x, y)`, where y grows downwards.
 pub(super) type Point = (f64, f64);
 
-/// A rectangle of the drawing.
+/// A rectangle in the diagram.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) struct Area {
     pub(super) left: f64,
@@ -20,15 +20,16 @@ impl Area {
             && other.top < self.top + self.height
     }
 
-    /// The length of the part of a line that is inside.
+    /// Returns the length of the part of a line segment that lies inside this area.
     fn covers(&self, (start, end): (Point, Point)) -> f64 {
-        // The line enters and leaves at these shares of its length.
+        // The segment enters and leaves the area at these fractions of its length.
         let (mut enters, mut leaves) = (0.0_f64, 1.0_f64);
         for (from, to, low, size) in [
             (start.0, end.0, self.left, self.width),
             (start.1, end.1, self.top, self.height),
         ] {
-            // For a line along the other axis these are infinite, with the signs that fit.
+            // If the segment is parallel to the other axis, these are infinite, with the correct
+            // signs.
             let (one, other) = (
                 (low - from) / (to - from),
                 (low + size - from) / (to - from),
@@ -40,18 +41,19 @@ impl Area {
     }
 }
 
-/// What a drawing has so far.
+/// The parts of a diagram that have been placed so far.
 pub(super) struct Occupied {
-    /// How wide the drawing may become.
+    /// The maximum width of the diagram.
     pub(super) width: f64,
     pub(super) arrows: Vec<(Point, Point)>,
-    /// States and texts.
+    /// The areas covered by states and text.
     pub(super) areas: Vec<Area>,
 }
 
 impl Occupied {
-    /// Takes the one of `places` that is inside the drawing, hides no text, and hides the least of the arrows, in this
-    /// order of importance. Of equal ones it takes the first.
+    /// Chooses the best of `places` and marks it as occupied. In order of importance, a place
+    /// should be inside the diagram, cover no text, and cover as little of the arrows as possible.
+    /// The first place wins a tie.
     pub(super) fn take<const N: usize>(&mut self, places: [Area; N]) -> Area {
         let harm = |place: &Area| {
             let is_outside = place.left < 0.0 || place.left + place.width > self.width;

@@ -1,4 +1,4 @@
-//! The table of points, with what cost them.
+//! The table of criteria, with the reasons for lost points.
 
 use crate::report::failures::{self, Reason, Told};
 use crate::report::page::{Page, Tone, cell, pad_left, width};
@@ -6,9 +6,9 @@ use crate::report::sanitize::{self, Limit};
 use crate::report::words::{self, Mark};
 use crate::score::{Row, TestResult};
 
-/// The widest column of names.
+/// The maximum width of the name column.
 const NAMES: usize = 40;
-/// The widest column of categories.
+/// The maximum width of the category column.
 const CATEGORIES: usize = 20;
 
 /// The widths of the columns.
@@ -18,7 +18,7 @@ struct Columns {
     points: usize,
 }
 
-/// One line a criterion; below each that lost points, why.
+/// Adds a row for each criterion, followed by the reasons if it lost points.
 pub(super) fn table<'a>(page: &mut Page, rows: &[&'a Row], mut told: Told<'a>) {
     let columns = Columns::of(rows, page.width());
     let mut after_details = false;
@@ -34,7 +34,7 @@ pub(super) fn table<'a>(page: &mut Page, rows: &[&'a Row], mut told: Told<'a>) {
     }
 }
 
-/// One line for each criterion that lost points, and one for all others.
+/// Adds a row for each criterion that lost points, and a single row for all the others.
 pub(super) fn losses(page: &mut Page, rows: &[Row]) {
     let mut lost = Vec::from_iter(rows);
     lost.retain(|row| Mark::of(row) != Mark::Full);
@@ -119,7 +119,7 @@ fn details<'a>(page: &mut Page, row: &'a Row, told: &mut Told<'a>) {
     page.paragraph(&corner, "      ", Tone::Plain, &words::passage(row));
 }
 
-/// Tests that failed alike: their sentences, then what happened.
+/// Adds the names of tests that failed in the same way, followed by their failure.
 fn failure(page: &mut Page, edge: &str, group: &[&TestResult], limit: Limit) {
     let inner = format!("{edge}  ");
     let first = group[0];

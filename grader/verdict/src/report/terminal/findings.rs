@@ -1,4 +1,4 @@
-//! What the stages before the tests found, each as the compiler would show it.
+//! Renders findings in the style of compiler errors.
 
 use crate::report::format::Style;
 use crate::report::page::{Page, Tone, fit, pad_left, width};
@@ -6,7 +6,7 @@ use crate::report::sanitize;
 use crate::report::words;
 use crate::score::{Finding, Place};
 
-/// How many are shown; the JSON report has them all.
+/// The maximum number of findings that are shown. The JSON report has all of them.
 pub(crate) const MOST: usize = 20;
 
 /// Adds `findings`, with a blank line after each.
@@ -21,7 +21,7 @@ pub(super) fn list(page: &mut Page, findings: &[Finding]) {
     }
 }
 
-/// `findings` as plain text, for reports that quote it.
+/// Renders `findings` as plain text, for use in other report formats.
 pub(crate) fn listing(findings: &[Finding]) -> String {
     let mut page = Page::new(&Style {
         colour: false,
@@ -31,7 +31,7 @@ pub(crate) fn listing(findings: &[Finding]) -> String {
     page.finish().trim_end().to_owned()
 }
 
-/// The subject of `finding`, and of failed tests which ones they are.
+/// Adds only the subject of `finding` and, if it is about failed tests, the line that names them.
 pub(super) fn in_a_line(page: &mut Page, finding: &Finding) {
     let mut line = finding.subject.clone();
     if finding.is_about_failed_tests() {
@@ -69,7 +69,7 @@ pub(super) fn one(page: &mut Page, finding: &Finding) {
     }
 }
 
-/// The place, the line of code and a caret under the column.
+/// Adds the location, the line of code, and a caret under the column.
 fn excerpt(page: &mut Page, place: &Place, code: Option<&str>) {
     page.paragraph(
         "    at ",
@@ -92,8 +92,9 @@ fn excerpt(page: &mut Page, place: &Place, code: Option<&str>) {
     }
 }
 
-/// The line without its indentation, sanitized, and how many columns stand before `column`
-/// (counted in characters from 1), if it lies in the line's code.
+/// Returns the sanitized line without its indentation, and the display width of the text before
+/// `column`. `column` counts characters from 1, and the width is `None` if it lies outside the
+/// code.
 pub(crate) fn code_and_columns_before(code: &str, column: u32) -> (String, Option<usize>) {
     let trimmed = code.trim_start();
     let indent = code.chars().count() - trimmed.chars().count();
@@ -103,7 +104,7 @@ pub(crate) fn code_and_columns_before(code: &str, column: u32) -> (String, Optio
     (sanitize::line(trimmed), before)
 }
 
-/// As [`sanitize::line`], but keeps white space at the end, where the caret is to stand.
+/// Works like [`sanitize::line`], but keeps the end of the text intact, so that the caret lines up.
 fn visible_start(start: &str) -> String {
     let shown = sanitize::line(&format!("{start}|"));
     shown.strip_suffix('|').unwrap_or(&shown).to_owned()

@@ -1,14 +1,14 @@
-//! One line an exercise.
+//! The summary table, with one row for each exercise.
 
 use crate::report::page::{Page, Tone, cell, pad_left, width};
 use crate::report::sanitize;
 use crate::report::words;
 use crate::score::Verdict;
 
-/// Columns that everything but the number and the title takes, with the longest result.
+/// The width of a row without the exercise's id and title, for the longest result.
 const BESIDE_TITLE: usize = 41;
 
-/// The table, and how many are passed.
+/// Adds the table, followed by the number of exercises that passed.
 pub(super) fn table(page: &mut Page, verdicts: &[Verdict]) {
     let widest = |text: fn(&Verdict) -> &str| {
         let lines = verdicts.iter().map(|verdict| sanitize::line(text(verdict)));

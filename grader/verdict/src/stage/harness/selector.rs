@@ -1,5 +1,6 @@
-// The module with which a library under test learns which mutant it is. It reads the grader's order before `main`,
-// so the tests that are linked with it find nothing on standard input, and the answer stays private to the library.
+// This module tells a library under test which mutant to act as. It reads the grader's request
+// before `main`, so the tests that link the library find nothing on standard input and cannot learn
+// the mutant's number.
 
 static MUTANT: ::std::sync::OnceLock<u32> = ::std::sync::OnceLock::new();
 
@@ -17,6 +18,9 @@ extern "C" fn read_order() {
 }
 
 #[used]
-#[cfg_attr(target_vendor = "apple", unsafe(link_section = "__DATA,__mod_init_func"))]
+#[cfg_attr(
+    target_vendor = "apple",
+    unsafe(link_section = "__DATA,__mod_init_func")
+)]
 #[cfg_attr(not(target_vendor = "apple"), unsafe(link_section = ".init_array"))]
 static BEFORE_MAIN: extern "C" fn() = read_order;

@@ -1,4 +1,3 @@
-
 /// Runs an async test's body to its end, as `#[tokio::test(flavor = "multi_thread")]` does.
 pub(crate) fn on_several<T>(
     worker_threads: usize,
@@ -8,5 +7,8 @@ pub(crate) fn on_several<T>(
     builder.worker_threads(worker_threads).enable_all();
     let body: ::std::pin::Pin<::std::boxed::Box<dyn ::std::future::Future<Output = T> + '_>> =
         ::std::boxed::Box::pin(body);
-    builder.build().expect("a runtime can be built").block_on(body)
+    builder
+        .build()
+        .expect("a runtime can be built")
+        .block_on(body)
 }

@@ -1,17 +1,21 @@
-// The child's side of the proof protocol: reads which test to run and the nonce, runs it, and
-// returns the nonce only from behind the end of the test's body. Compiled into every staged
-// binary; paths are absolute, so that no item of a submission can stand in for them.
+// The test process's side of the proof protocol. It reads a test id and a nonce from the grader,
+// runs that test, and sends the nonce back only after the test's body has finished.
+//
+// This file is compiled into every staged binary. Its paths are absolute, so that a submission's
+// items cannot shadow them.
 
 use ::std::io::{Read as _, Write as _};
 use ::std::sync::atomic::{AtomicBool, AtomicU32, AtomicUsize, Ordering};
 
 /// Whether an assertion of a hidden file has failed.
 static HIDDEN_FAILED: AtomicBool = AtomicBool::new(false);
-/// Which mutant the folded source acts as.
+/// The number of the mutant to act as, if the sources have the mutants compiled in.
 static MUTANT: AtomicU32 = AtomicU32::new(0);
-/// How many panics have been told: of hidden files, in the background, and others. Shrinking can cause thousands.
+/// Counts the panics in hidden files, in the background, and elsewhere. Shrinking can cause
+/// thousands, so only the first few of each are reported.
 static TOLD: [AtomicUsize; 3] = [const { AtomicUsize::new(0) }; 3];
-/// Whether the conclusion is sent. A thread of a library may still panic between it and the exit.
+/// Whether the final message has been sent. Another thread may still panic before the process
+/// exits, and must not send anything more.
 static CONCLUDED: ::std::sync::Mutex<bool> = ::std::sync::Mutex::new(false);
 const MOST_TOLD: usize = 12;
 const LONGEST_MESSAGE: usize = 16 * 1024;
@@ -20,14 +24,15 @@ pub(crate) fn mutant() -> u32 {
     MUTANT.load(Ordering::Relaxed)
 }
 
-/// The way back to the grader, with the proof that only the end of a test may send.
+/// The connection to the grader. It holds the nonce, which may be sent only at the end of a test.
 pub(crate) struct Channel {
     stream: ::std::fs::File,
     nonce: [u8; 32],
 }
 
 impl Channel {
-    /// The end of a test's body. `control` is the number of its negative control.
+    /// Reports that the test's body has finished, and exits. `control` is the id of the test's
+    /// negative control.
     pub(crate) fn done(mut self, control: u64) {
         if HIDDEN_FAILED.load(Ordering::SeqCst) {
             send(&mut self.stream, b'F', &[]);
@@ -40,14 +45,14 @@ impl Channel {
         ::std::process::exit(0);
     }
 
-    /// The end of a negative control's body: it must fail here.
+    /// Reports that a negative control's body has finished, and exits with a failure.
     pub(crate) fn control(mut self) {
         send(&mut self.stream, b'T', &[]);
         ::std::process::exit(1);
     }
 }
 
-/// What a test's body may return.
+/// The types that a test's body may return.
 pub(crate) trait Ended {
     fn ended(self);
 }
@@ -67,7 +72,8 @@ impl<E: ::std::fmt::Debug> Ended for ::std::result::Result<(), E> {
 type Table = (fn(u64) -> ::std::option::Option<fn()>, fn(u64) -> u64);
 const TABLES: &[Table] = &[/* ENTRIES */];
 
-/// A learner's debug build runs the test that its argument names, and proves nothing.
+/// In a learner's debug build, runs the test whose id is the first argument, without sending a
+/// proof.
 #[cfg(splitbrain_replay)]
 pub(crate) fn main() {
     let id = ::std::env::args().nth(1).and_then(|id| id.parse().ok());
@@ -102,7 +108,7 @@ pub(crate) fn main() {
     let (body, control_of) = found.expect("the grader asks for known tests");
     let channel = Channel { stream, nonce };
     body();
-    // Only now: while the body runs, this number is nowhere but in the code.
+    // Look up the control's id only now, so that it is not in memory while the body runs.
     let control = control_of(id);
     if control == id {
         channel.control();
@@ -111,9 +117,11 @@ pub(crate) fn main() {
     }
 }
 
-/// Sends every panic to the grader, and notes those that are failed assertions of a hidden file.
+/// Installs a panic hook that reports panics to the grader, and records whether a hidden assertion
+/// has failed.
 fn tell_panics(stream: ::std::fs::File) {
-    // With the last panic that was not told: a test ends with the run that it reports, so that one may be its cause.
+    // Also keep the last panic that was not reported. A test ends with the run that it reports, so
+    // that panic may be the cause of the failure.
     let stream = ::std::sync::Mutex::new((stream, ::std::string::String::new()));
     ::std::panic::set_hook(::std::boxed::Box::new(move |info| {
         let (file, line, column) = match info.location() {
@@ -126,12 +134,19 @@ fn tell_panics(stream: ::std::fs::File) {
         if hidden {
             HIDDEN_FAILED.store(true, Ordering::SeqCst);
         }
-        // On the test's own threads, outside of a task, a panic ends the test, or the test expects or reports it.
+        // A panic on one of the test's own threads, outside a task, is not in the background: it
+        // either ends the test or is caught by it.
         let thread = ::std::thread::current();
         let is_background = !hidden
-            && (!::std::matches!(thread.name(), ::std::option::Option::Some("main" | "comparison"))
-                /* IN A TASK */);
-        let told = &TOLD[if hidden { 0 } else { 2 - is_background as usize }];
+            && (!::std::matches!(
+                thread.name(),
+                ::std::option::Option::Some("main" | "comparison")
+            )/* IN A TASK */);
+        let told = &TOLD[if hidden {
+            0
+        } else {
+            2 - is_background as usize
+        }];
         let is_told = told.fetch_add(1, Ordering::Relaxed) < MOST_TOLD;
         // `payload_as_str` is newer than the oldest compiler that can grade.
         let payload = info.payload();
@@ -155,7 +170,11 @@ fn tell_panics(stream: ::std::fs::File) {
         }
         let is_told = is_told || hidden && message.contains("QUOTES_A_PANIC");
         let side = if hidden { "H" } else { "S" };
-        let mark = if is_background { "IN_THE_BACKGROUND" } else { "" };
+        let mark = if is_background {
+            "IN_THE_BACKGROUND"
+        } else {
+            ""
+        };
         let text = ::std::format!("{side}\n{file}\n{line}\n{column}\n{message}{mark}");
         if let ::std::result::Result::Ok(mut guard) = stream.lock() {
             let (stream, untold) = &mut *guard;

@@ -1,12 +1,13 @@
-//! Which files are called like archives.
+//! Recognises archives by their file extension.
 
-/// The endings of archives that are opened.
+/// The extensions of supported archives.
 const ENDINGS: [&str; 4] = [".zip", ".tar", ".tar.gz", ".tgz"];
 
-/// The endings of archives that are not: what they are is told if nothing else was handed in.
+/// The extensions of unsupported archives. They are recognised so that the student gets a helpful
+/// error if the submission contains nothing else.
 const FOREIGN: [&str; 7] = [".7z", ".rar", ".xz", ".bz2", ".zst", ".lzma", ".gz"];
 
-/// Whether a file is called like an archive.
+/// Returns whether `path` has the extension of an archive, supported or not.
 pub(in crate::submission) fn is_called_one(path: &str) -> bool {
     let lower = path.to_lowercase();
     ending_of(path).is_some() || FOREIGN.iter().any(|ending| lower.ends_with(ending))

@@ -1,4 +1,4 @@
-//! Reads zips and tars, in memory and within bounds: nothing is ever unpacked to a disk.
+//! Reads zip and tar archives in memory, within size limits. Nothing is ever unpacked to disk.
 
 use std::fs::File;
 use std::io::{BufReader, Cursor, Read, Seek};
@@ -28,13 +28,13 @@ pub(in crate::submission) fn list(path: &Path) -> Result<Listing, SubmissionFaul
     Ok(collector.listing)
 }
 
-/// What the first bytes of a file say that it is.
+/// The type of a file, as detected from its first bytes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Kind {
     Zip,
     Gzip,
     Tar,
-    /// A format that is not opened, by its name.
+    /// An unsupported format, with its description for the error message.
     Foreign(&'static str),
     Nothing,
     Unknown,
@@ -53,13 +53,14 @@ impl Kind {
             [b'B', b'Z', b'h', ..] => Self::Foreign("a bzip2 archive"),
             _ if begin.get(257..262) == Some(b"ustar") => Self::Tar,
             _ if text.starts_with("<!doctype html") || text.starts_with("<html") => {
-                Self::Foreign("a web page, which is what a download without a login saves")
+                Self::Foreign("a web page, probably from a download that required a login")
             }
             _ => Self::Unknown,
         }
     }
 
-    /// The kind of what `reader` holds; where the bytes do not tell, the name does.
+    /// Detects the file type from the first bytes of `reader`, and falls back to the extension of
+    /// `path`.
     fn find(path: &Path, reader: &mut (impl Read + Seek)) -> std::io::Result<Self> {
         let mut begin = Vec::new();
         reader.by_ref().take(512).read_to_end(&mut begin)?;
@@ -79,11 +80,11 @@ impl Kind {
 
 struct Collector {
     listing: Listing,
-    /// Bytes of source so far.
+    /// The number of bytes of source code read so far.
     taken: u64,
-    /// Files so far.
+    /// The number of files seen so far.
     seen: usize,
-    /// Archives inside this one so far.
+    /// The number of nested archives opened so far.
     opened: usize,
 }
 
@@ -129,7 +130,8 @@ impl Collector {
                 let name = file.name().map_err(broken)?.into_owned();
                 (name, kind, file.compression())
             };
-            // Only what may be needed is unpacked: the rest may use any method or password.
+            // Unpack only the files that we may need. The others may use any compression method or
+            // password.
             self.add(&path, kind, depth, || match unknown_method(method) {
                 Some(method) => Err(Unusable::UnknownMethod {
                     path: path.clone(),
@@ -203,8 +205,8 @@ impl Collector {
         Ok(())
     }
 
-    /// Takes in an archive inside this one. One that cannot be opened matters only if nothing else
-    /// is there.
+    /// Adds the contents of a nested archive. If it cannot be opened, that is reported only when no
+    /// sources are found elsewhere.
     fn inner<'a>(
         &mut self,
         path: &str,
@@ -232,8 +234,8 @@ impl Collector {
         }
     }
 
-    /// Reads one byte more than is allowed and no further: the size that an archive claims is not
-    /// to be believed.
+    /// Reads a text file, stopping one byte past the size limit. The size that the archive declares
+    /// cannot be trusted.
     fn text<'a>(
         &mut self,
         open: impl FnOnce() -> Result<Box<dyn Read + 'a>, Unusable>,
@@ -257,14 +259,14 @@ impl Collector {
     }
 }
 
-/// What an archive says that a path is.
+/// The type of an archive entry.
 #[derive(Debug, Clone, Copy)]
 enum Found {
     File,
     Link,
 }
 
-/// The name of a method of packing that is not supported.
+/// Returns the name of the compression method if it is not supported.
 fn unknown_method(method: CompressionMethod) -> Option<String> {
     #[expect(deprecated, reason = "there is no other way to ask for the number")]
     let number = method.to_u16();
@@ -279,7 +281,7 @@ fn unknown_method(method: CompressionMethod) -> Option<String> {
     })
 }
 
-/// Why a file of a zip cannot be unpacked.
+/// Explains why a file in a zip archive cannot be unpacked.
 fn cannot_unpack(path: &str, error: ZipError) -> Unusable {
     let path = path.to_owned();
     match error {
