@@ -32,13 +32,13 @@ async fn who_no_longer_waits_does_not_win() {
             waited.is_err(),
             "`lock` while another lease holds it",
             &waited,
-            "that it waits (1.10)",
+            "a call that is still waiting (1.10)",
         );
     }
     sleep(seconds(100)).await;
     let got = timeout(seconds(5), registry.lock("file", last)).await;
     let done = "`lock` after the holder's lease has ended, and a waiting call was dropped";
-    let rule = "`Ok`: a call that was dropped takes no lock (1.10)";
+    let rule = "`Ok`. A waiting call that was dropped must never take the lock. (1.10)";
     let got = got.unwrap_or_else(|_| panic!("{done}: it still waits after 5 s, expected {rule}"));
     check(got.is_ok(), done, &got, rule);
     let ended = timeout(seconds(700), with_lost)
@@ -50,7 +50,7 @@ async fn who_no_longer_waits_does_not_win() {
         matches!(ended, Some(Err(_))),
         done,
         &ended,
-        "an error: only a living lease holds a lock (1.10)",
+        "an error. A lease that has ended cannot hold a lock. (1.10)",
     );
     let _ = registry.lock("slow", lease(&registry, 3_700).await).await;
     let (patient, start) = (lease(&registry, 9_000).await, Instant::now());
@@ -58,12 +58,12 @@ async fn who_no_longer_waits_does_not_win() {
         timeout(seconds(3_710), registry.lock("slow", patient)).await,
         start.elapsed().as_secs(),
     );
-    let done = "`lock` and its seconds, while a lease of 3,700 s holds it";
+    let done = "the result of `lock` and the seconds that it waited, while a lease of 3,700 s holds the lock";
     check(
         matches!(got, (Ok(Ok(_)), 3_699..)),
         done,
         &got,
-        "`Ok` when that lease ends (1.10)",
+        "`Ok` when the holder's lease ends, and not before (1.10)",
     );
 }
 
@@ -99,19 +99,24 @@ fn a_lock_has_one_holder() {
             let Ok(result) = timeout(seconds(8), task).await else {
                 let done = testbed::no_progress(done);
                 panic!(
-                    "{done}: one still waits after 8 s, expected that a revoked lease frees its lock (1.10)"
+                    "{done}: one task is still waiting after 8 s. Revoking a lease must free its lock. (1.10)"
                 );
             };
-            most = most.max(result.expect("no call panics"));
+            most = most.max(result.expect("no call should panic"));
         }
-        let done = format!("the most holders at one time, when {done}");
+        let done = format!("the largest number of simultaneous holders, when {done}");
         testbed::check(
             most > 0,
             &testbed::no_progress(&done),
             &most,
-            "1: a free lock is granted (1.10)",
+            "1. A call of `lock` must succeed if the lock is free. (1.10)",
         );
-        check_eq(&done, most, 1, "one lease holds a lock (1.10)");
+        check_eq(
+            &done,
+            most,
+            1,
+            "At most one lease may hold a lock at any time. (1.10)",
+        );
     });
     check_holders(true);
 }

@@ -147,7 +147,9 @@ async fn a_target_that_hangs_costs_its_timeout_and_delays_no_other() {
         tokio::time::sleep_until(start + time).await;
         for (id, (what, _, expected)) in cases.iter().enumerate() {
             let done = format!("the status of a service with {what}, after {time:?}");
-            let rule = "a timeout is a failure, and checks do not wait for each other (1.9)";
+            let rule = "A request that outlasts its timeout fails, and checks must not wait for each other. A \
+                        service has the worst status of its checks: `Warning` after one failure, `Critical` \
+                        after two. (1.9)";
             check_eq(
                 &done,
                 status(&registry, &id.to_string()).await,
@@ -160,10 +162,11 @@ async fn a_target_that_hangs_costs_its_timeout_and_delays_no_other() {
             .await
             .map_or(0, |found| found.len());
         check_eq(
-            &format!("how many of them `discover` finds after {time:?}"),
+            &format!("the number of instances that `discover` finds after {time:?}"),
             found,
             [6, 6, 2][step],
-            "all that are not critical (1.9)",
+            "`discover` must return every instance that is not `Critical`, and may include critical ones only if \
+             all are critical. (1.9)",
         );
     }
 }
@@ -195,13 +198,15 @@ async fn a_success_forgives_earlier_failures() {
             1 | 3 | 401 => ServiceStatus::Warning,
             _ => ServiceStatus::Critical,
         };
-        let done =
-            format!("the status 5 s after request {request} was due, if only 2 and 400 pass");
+        let done = format!(
+            "the status 5 s after request {request} was due, if only requests 2 and 400 pass"
+        );
         check_eq(
             &done,
             status(&registry, "1").await,
             Some(expected),
-            "failures in a row count (1.9)",
+            "A check is `Passing` after a success, `Warning` after one failure, and `Critical` after two or more \
+             failures in a row. (1.9)",
         );
         let _ = registry.lease_keepalive(lease).await;
         sleep(seconds(10)).await;
@@ -219,12 +224,13 @@ async fn checks_end_with_their_service() {
         let registry = ServiceRegistry::with_prober(config, prober.clone());
         let lease = register(&registry, "1", vec![tcp("answers"), tcp("fails")]).await;
         sleep(testbed::ms(2_500)).await;
-        let done = "the requests of two checks in 2.5 s, `health_check_interval_secs` 1";
+        let done =
+            "the number of requests of two checks in 2.5 s, with `health_check_interval_secs` 1";
         check_eq(
             done,
             prober.0.load(Ordering::Relaxed),
             6,
-            "at once, then each second (1.9)",
+            "Each check makes its first request at the registration, and another every `health_check_interval_secs`. (1.9)",
         );
         match end {
             "deregistered" => drop(registry.deregister_service("1", "a").await),
@@ -237,9 +243,9 @@ async fn checks_end_with_their_service() {
         let after = prober.0.load(Ordering::Relaxed);
         check(
             after <= 2,
-            &format!("the requests of two checks whose service is {end}"),
+            &format!("the number of further requests of two checks after their service is {end}"),
             &after,
-            "0, or the next one of each (1.9)",
+            "0, or at most one more for each check. Checks must end with their service. (1.9)",
         );
     }
 }
@@ -276,7 +282,8 @@ async fn new_registries_check_over_the_network() {
             &done,
             found,
             Some(expected),
-            "`new` uses `NetworkProber` (1.9)",
+            "`ServiceRegistry::new` must run health checks with `NetworkProber`, so an open port passes and a \
+             closed port fails. (1.9)",
         );
     }
 }

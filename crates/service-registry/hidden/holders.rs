@@ -105,19 +105,23 @@ impl Run {
             let got = format!("lease {lease} gets {result:?} for {resource:?}");
             let Ok(Ok(token)) = result else {
                 if lives && !only_essential {
-                    return Err(format!("{got}, expected that it waits or succeeds"));
+                    return Err(format!(
+                        "{got}, expected the call to wait or succeed, because its lease is alive"
+                    ));
                 }
                 continue;
             };
             if self.ends[lease] + 10 <= self.now {
-                return Err(format!("{got}, expected an error: the lease has ended"));
+                return Err(format!(
+                    "{got}, expected an error, because the lease has ended"
+                ));
             }
             if lives
                 && let Some(other) = self.holder(resource)
                 && other != lease
             {
                 return Err(format!(
-                    "{got}, expected that it waits: lease {other} holds it"
+                    "{got}, expected the call to wait, because lease {other} is the holder"
                 ));
             }
             for &(_, other, old) in earlier.iter().filter(|it| it.0 == resource) {
@@ -127,7 +131,8 @@ impl Run {
                 };
                 if is_wrong {
                     return Err(format!(
-                        "{got} after lease {other} got {old}, expected a greater token for a new holder, and the same for the same"
+                        "{got} after lease {other} got {old}. A new holder must get a greater token, and a \
+                         holder that calls again must get the same token"
                     ));
                 }
             }
@@ -146,7 +151,7 @@ impl Run {
             };
             if is_stuck {
                 return Err(testbed::no_progress(format!(
-                    "lease {lease} still waits for {resource:?}, expected a result: no other lease holds it"
+                    "lease {lease} is still waiting for {resource:?}, although no other lease holds it"
                 )));
             }
         }
@@ -190,7 +195,9 @@ async fn run(calls: &[Call], only_essential: bool) -> Result<(), Difference> {
             .await
             .map_err(|broken| Difference {
                 after,
-                message: format!("with a call each 10 s and the TTLs {TTLS:?}, {broken} (1.10)"),
+                message: format!(
+                    "with one call every 10 s and the TTLs {TTLS:?}, {broken}. (1.10)"
+                ),
             })?;
     }
     Ok(())

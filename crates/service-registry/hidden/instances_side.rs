@@ -205,10 +205,17 @@ impl Caller {
         self.until(5).await;
         let rule = match call {
             Call::Find { .. } => {
-                "the instances of this name and namespace that have the tags and the status (1.8, 1.9)"
+                "`discover_with_filters` must return the instances with this name and namespace that have all \
+                 the given tags and the given status, if any. (1.8, 1.9)"
             }
-            Call::Heartbeat(_) => "a lease can be renewed until its service ends (1.7, 1.8)",
-            _ => "a service begins, is replaced and ends in one revision each (1.8)",
+            Call::Heartbeat(_) => {
+                "A service's lease can be renewed until it expires, or the service is replaced or deregistered. \
+                 After that, the result is `LeaseExpired`. (1.7, 1.8)"
+            }
+            _ => {
+                "Registering, replacing or deregistering a service takes exactly one revision. Deregistering an \
+                  unknown service fails with `ServiceNotFound`. (1.8)"
+            }
         };
         view.text("the result", result, rule);
         let now = self.start.elapsed().as_secs();
@@ -219,18 +226,20 @@ impl Caller {
             view.text(
                 done,
                 found,
-                "the instances of this name and namespace; critical ones only if all are (1.8, 1.9)",
+                "`discover` must return the instances with this name and namespace, each with the worst status \
+                 of its checks. Critical instances are left out unless all are critical. (1.8, 1.9)",
             );
         }
         for (registration, lease) in self.leases.iter().enumerate() {
             let lives = self.registry.lease_info(*lease).await.is_ok();
             let name = format!(
-                "{now} s after the start, whether the lease of registration {registration} lives"
+                "{now} s after the start, whether the lease of registration {registration} is alive"
             );
             view.equal(
                 name,
                 lives,
-                "it ends with its service, or in time: `health_check_interval_secs` is 14 (1.8)",
+                "A service's lease ends when the service is replaced or deregistered, or when it expires. Its \
+                 TTL is three times the longest `Ttl` timeout, or else three check intervals of 14 s. (1.8)",
             );
         }
         let options = GetOptions {
@@ -243,7 +252,8 @@ impl Caller {
         view.equal(
             "the list of keys that begin with `/services/`",
             keys,
-            "one for each service (1.8)",
+            "Each registered service must have exactly one key, `/services/NAMESPACE/NAME/ID`, which is deleted \
+             when the service ends. (1.8)",
         );
     }
 }

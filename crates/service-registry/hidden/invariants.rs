@@ -151,18 +151,19 @@ impl Observer {
                 "accepted"
             };
             return Err(format!(
-                "the transaction was {what} and wrote {changes:?} in {revisions} revisions, expected all in one, or nothing if it is refused (1.5)"
+                "the transaction was {what} and wrote {changes:?} in {revisions} revisions. A transaction must \
+                 make all its writes in one revision, or none if it is refused. (1.5)"
             ));
         }
         let broken = compare.iter().find(|it| before.holds(it) == Some(false));
         let all_hold = compare.iter().all(|it| before.holds(it) == Some(true));
         match (outcome, broken) {
             (Some(true), Some(broken)) => Err(format!(
-                "`succeeded` is true, expected false: {broken:?} did not hold (1.5)"
+                "`succeeded` is true, expected false, because the comparison {broken:?} did not hold (1.5)"
             )),
-            (Some(false), _) if all_hold => {
-                Err("`succeeded` is false, expected true: all comparisons held (1.5)".into())
-            }
+            (Some(false), _) if all_hold => Err(
+                "`succeeded` is false, expected true, because all comparisons held (1.5)".into(),
+            ),
             _ => Ok(()),
         }
     }
@@ -215,7 +216,8 @@ impl Observer {
                 self.owners.insert(key, owner);
             } else if !is_deleted && self.owners[&key].is_none_or(lives) {
                 return Err(format!(
-                    "{key:?} is gone, expected that it exists: its last `put` named no lease, or one that lives (1.7)"
+                    "{key:?} is gone, but it should still exist, because its last `put` named either no lease or \
+                     a lease that is still alive (1.7)"
                 ));
             }
         }
@@ -224,7 +226,7 @@ impl Observer {
                 && !matches!(self.leases.get(grant), Some(Some(_)))
             {
                 return Err(format!(
-                    "{key:?} exists, expected that it does not: the lease of grant {grant} is not alive (1.7)"
+                    "{key:?} still exists, but it should have been deleted, because the lease of grant {grant} is not alive (1.7)"
                 ));
             }
         }
@@ -280,7 +282,8 @@ impl Observer {
             }
             if got != expected || !revisions.is_sorted() {
                 return Err(format!(
-                    "{call:?} gets the revisions {revisions:?} with the values {got:?} (by key; `None` is a deletion), expected {expected:?}: each change once and in order (1.6)"
+                    "{call:?} gets the revisions {revisions:?} with the values {got:?} (sorted by key; `None` is \
+                     a deletion), expected {expected:?}. A watcher must get each change once and in order. (1.6)"
                 ));
             }
         }

@@ -37,22 +37,28 @@ async fn check_many_keys() {
         prefix: true,
         ..GetOptions::default()
     };
-    let found = registry.get("k", all).await.expect("a list");
+    let found = registry
+        .get("k", all)
+        .await
+        .expect("a `get` of a prefix should succeed");
     let done = format!("`count` and the length of `kvs` for a prefix of {count} keys");
     check_eq(
         &done,
         [found.count, found.kvs.len()],
         [count; 2],
-        "there is no `limit` (1.2)",
+        "Without a `limit`, `get` must return and count every key that has the prefix. (1.2)",
     );
     let is_whole = found.kvs[count - 1].key == long && found.kvs[count - 1].value == large;
     check_eq(
-        "whether a key of 70 kB with 5 MiB is read as written",
+        "whether a 70 kB key with a 5 MiB value is read back as it was written",
         is_whole,
         true,
-        "1.3",
+        "`get` must return a key and its value exactly as they were written, however large they are. (1.3)",
     );
-    let gone = registry.delete("k", true).await.expect("a deletion");
+    let gone = registry
+        .delete("k", true)
+        .await
+        .expect("a `delete` of a prefix should succeed");
     let got = (gone.deleted, gone.prev_kvs.len(), gone.revision);
     let done = format!(
         "`deleted`, the length of `prev_kvs`, and `revision` when {count} keys are deleted"
@@ -61,6 +67,6 @@ async fn check_many_keys() {
         &done,
         got,
         (count, count, found.revision + 1),
-        "one write deletes all (1.3)",
+        "A `delete` with `prefix` must remove and report all matching keys, in a single revision. (1.3)",
     );
 }

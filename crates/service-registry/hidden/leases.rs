@@ -49,7 +49,10 @@ async fn check_end_of_a_large_lease(is_revoked: bool) {
         .await
         .map_or(0, |info| info.keys.len());
     let before = registry.current_revision().await;
-    let mut watch = registry.watch("", from(None)).await.expect("a watcher");
+    let mut watch = registry
+        .watch("", from(None))
+        .await
+        .expect("`watch` should succeed");
     if is_revoked {
         let _ = registry.lease_revoke(lease).await;
     }
@@ -58,14 +61,14 @@ async fn check_end_of_a_large_lease(is_revoked: bool) {
         .map_or(0, |response| response.events.len());
     let got = (listed, deleted, registry.current_revision().await - before);
     let done = format!(
-        "for a lease with {count} keys: those in `lease_info`, and at its end the events of \
-         the first response and the revisions"
+        "for a lease with {count} keys: the number of keys in `lease_info`, the number of events in the first \
+         response after its end, and the number of revisions used"
     );
     check_eq(
         &done,
         got,
         (count, count, 1),
-        "all end in one revision (1.7)",
+        "`lease_info` must list all the keys of a lease. When the lease ends, they must all be deleted in one revision. (1.7)",
     );
 }
 
@@ -102,7 +105,8 @@ fn keys_live_and_end_with_their_lease() {
 }
 
 async fn check_ends_in_time() {
-    let rule = "a key ends with its lease, at most a second late (1.7)";
+    let rule = "A key must exist until its lease ends, one TTL after the last keep-alive, and must be deleted at \
+                most one second later. (1.7)";
     for (ttl, renewals) in [(ms(5_900), 300), (testbed::LONG, 1)] {
         let registry = registry();
         let lease = super::prepared("lease_grant", registry.lease_grant(ttl).await);
@@ -149,7 +153,8 @@ async fn check_ends_in_time() {
         .await
         .map_or(0, |found| found.kvs.len());
     let done = format!(
-        "the keys that are left when a lease with 300 keys was revoked, and one with {count} keys and 300 with one have ended together"
+        "the number of keys left after a lease with 300 keys was revoked, and one lease with {count} keys and \
+         300 leases with one key each expired together"
     );
     check_eq(&done, left, 0, rule);
 }
@@ -166,7 +171,7 @@ async fn the_end_of_a_lease_is_an_event() {
         let renewed = registry.lease_keepalive(lease).await;
         check(
             renewed.is_ok(),
-            &testbed::in_setup("`lease_keepalive` each 5 s, TTL 10 s"),
+            &testbed::in_setup("`lease_keepalive` every 5 s, with a TTL of 10 s"),
             &renewed,
             "`Ok` (1.7)",
         );
@@ -188,7 +193,7 @@ async fn the_end_of_a_lease_is_an_event() {
         is_both,
         done,
         &got,
-        "both deletions: a lease ends without any call, and watchers get the events (1.7)",
+        "both deletions. A lease must expire even if no call is made, and watchers must be told that its keys were deleted. (1.7)",
     );
 }
 
@@ -203,7 +208,7 @@ fn a_put_that_races_with_a_revocation_leaves_no_key() {
                 "whether a key exists after `put`",
                 exists(&registry, "key").await,
                 true,
-                "1.7",
+                "A key that was put with a lease must exist for as long as that lease is alive. (1.7)",
             );
             let (writer, revoker) = (Arc::clone(&registry), Arc::clone(&registry));
             let options = PutOptions {
@@ -216,7 +221,7 @@ fn a_put_that_races_with_a_revocation_leaves_no_key() {
                 }
             });
             let _ = tokio::spawn(async move { revoker.lease_revoke(lease).await }).await;
-            writer.await.expect("no call panics");
+            writer.await.expect("no call should panic");
             let done = format!(
                 "whether a key exists after `put` and `lease_revoke` ran together {threads}"
             );
@@ -224,7 +229,7 @@ fn a_put_that_races_with_a_revocation_leaves_no_key() {
                 &done,
                 exists(&registry, "key").await,
                 false,
-                "it ends with its lease (1.7)",
+                "A key must not outlive its lease, even if it is put at the same moment as the lease is revoked. (1.7)",
             );
         }
     });
@@ -240,17 +245,21 @@ async fn short_leases_are_raised_long_ones_work_and_ended_ones_are_remembered() 
         (1 << 33, 1 << 33),
     ] {
         let asked = ms(asked);
-        let lease = registry.lease_grant(asked).await.expect("a lease");
+        let lease = registry
+            .lease_grant(asked)
+            .await
+            .expect("`lease_grant` should succeed");
         let info = registry
             .lease_info(lease)
             .await
-            .expect("the lease was just granted");
+            .expect("`lease_info` should find a lease that was just granted");
         let done = format!("`granted_ttl` after `lease_grant({asked:?})`, `min_lease_ttl_secs` 5");
         check_eq(
             &done,
             info.granted_ttl,
             ms(granted),
-            "shorter leases are raised (1.7)",
+            "A lease gets the TTL that was asked for, except that a TTL below `min_lease_ttl_secs` is raised to \
+             that minimum. (1.7)",
         );
     }
     let first = lease(&registry, 60).await;
@@ -273,6 +282,6 @@ async fn short_leases_are_raised_long_ones_work_and_ended_ones_are_remembered() 
         is_right,
         done,
         &got,
-        "`LeaseExpired` and `LeaseNotFound` (1.7)",
+        "`LeaseExpired` for the lease that has ended, and `LeaseNotFound` for the one that was never granted (1.7)",
     );
 }

@@ -52,7 +52,7 @@ fn registration(id: &str, name: &str, namespace: &str) -> ServiceRegistration {
 async fn a_service_ends_with_a_lease_that_has_other_keys_too() {
     let registry = registry();
     let lease = registry.register_service(registration("1", "web", "a"));
-    let lease = lease.await.expect("a registration");
+    let lease = lease.await.expect("a valid registration should succeed");
     for key in ["/config", "/version"] {
         put_with(&registry, key, lease).await;
     }
@@ -65,7 +65,7 @@ async fn a_service_ends_with_a_lease_that_has_other_keys_too() {
         is_gone,
         &done,
         &found,
-        "no instance: a service is a key under its lease (1.8)",
+        "no instance. A service ends when its lease does. (1.8)",
     );
     let again = registry.deregister_service("1", "a").await;
     let is_unknown = matches!(again, Err(RegistryError::ServiceNotFound { .. }));
@@ -74,7 +74,7 @@ async fn a_service_ends_with_a_lease_that_has_other_keys_too() {
         is_unknown,
         done,
         &again,
-        "`ServiceNotFound`: the service has ended (1.8)",
+        "`ServiceNotFound`, because the service ended with its lease (1.8)",
     );
 }
 
@@ -100,7 +100,7 @@ async fn a_name_with_a_slash_is_refused() {
             is_refused,
             &done,
             &refused,
-            "`Internal`: two services could share a key (1.8)",
+            "`Internal`. A `/` in an id, name or namespace must be refused, since two services could otherwise share a key. (1.8)",
         );
     }
     let refused = registry.deregister_service("1", "a/web").await;
@@ -109,14 +109,14 @@ async fn a_name_with_a_slash_is_refused() {
         refused.is_err(),
         done,
         &refused,
-        "an error: the service is in `a` (1.8)",
+        "an error, because the service is registered in the namespace `a` (1.8)",
     );
     let found = registry.discover("web", "a").await.map(|found| found.len());
     check_eq(
-        "the instances after these calls",
+        "the number of instances after several refused calls",
         found.ok(),
         Some(1),
-        "a refused call changes nothing (1.2)",
+        "A call that is refused must not change anything. (1.2)",
     );
 }
 
@@ -136,7 +136,7 @@ fn an_instance_is_registered_once() {
         });
         let (mut leases, mut alive) = (Vec::new(), 0);
         for task in tasks {
-            leases.extend(task.await.expect("no call panics"));
+            leases.extend(task.await.expect("no call should panic"));
         }
         for lease in leases {
             alive += u64::from(registry.lease_info(lease).await.is_ok());
@@ -146,13 +146,13 @@ fn an_instance_is_registered_once() {
             .await
             .map_or(0, |found| found.len() as u64);
         let done = format!(
-            "the instances and living leases after two tasks {threads} registered the same {rounds} ids"
+            "the numbers of instances and of live leases after two tasks {threads} registered the same {rounds} ids"
         );
         check_eq(
             &done,
             [found, alive],
             [rounds; 2],
-            "the later one replaces the earlier (1.8)",
+            "A registration must replace any earlier one with the same id and namespace, and end the earlier lease. (1.8)",
         );
     });
 }
@@ -163,7 +163,7 @@ async fn a_replacement_is_one_put_under_a_new_lease() {
     let mut watch = registry
         .watch("/services/", from(None))
         .await
-        .expect("a watcher");
+        .expect("`watch` should succeed");
     for (timeout, expected) in [
         (2_500, 7_500),
         (2_500, 7_500),
@@ -182,7 +182,8 @@ async fn a_replacement_is_one_put_under_a_new_lease() {
             &done,
             ttl,
             Some(expected),
-            "three timeouts, at least 5 s (1.7, 1.8)",
+            "A service's lease has a TTL of three times its longest `Ttl` timeout, but at least \
+             `min_lease_ttl_secs`, here 5 s. (1.7, 1.8)",
         );
         let response = next(&mut watch).await;
         let is_put = matches!(
@@ -193,7 +194,7 @@ async fn a_replacement_is_one_put_under_a_new_lease() {
             is_put,
             "the events of a registration",
             &events(response.as_ref()),
-            "one `Put`, with the new lease (1.8)",
+            "a single `Put` with the new lease. A replacement that keeps the key writes it once, without deleting it. (1.8)",
         );
     }
 }

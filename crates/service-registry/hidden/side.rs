@@ -336,25 +336,31 @@ impl Caller {
         });
         let result_rule = match (self.topic, call) {
             (Topic::Keys, Call::Op(Op::Get { .. })) => {
-                "a read shows the keys as they were last written, by its options (1.2, 1.3)"
+                "`get` must return the keys as they were last written, applying its options. An absent key is \
+                 `KeyNotFound`, but a prefix without keys gives an empty response. (1.2, 1.3)"
             }
             (Topic::Keys, _) => {
-                "each write raises the revision by one, and its keys record it; a call that changes nothing does not (1.2, 1.3)"
+                "Each write raises the revision by one, and the keys that it writes record that revision. A call \
+                 that changes nothing returns the current revision. (1.2, 1.3)"
             }
             (Topic::History, Call::Op(Op::Get { .. }) | Call::Compact(_)) => {
-                "a read shows the state after its revision, back to the compaction (1.4)"
+                "`get` at a revision shows the state right after it. `get` and `compact` refuse a revision \
+                 before the last compaction (`RevisionCompacted`) or in the future (`Internal`). (1.4)"
             }
             (Topic::Transactions, Call::Txn { .. }) => {
-                "all comparisons choose the branch; it runs in order as one revision, or is refused (1.5)"
+                "A transaction runs `success` if all comparisons hold, and `failure` otherwise. The operations \
+                 run in order, in one revision, or the whole transaction is refused. (1.5)"
             }
             (Topic::Watches, Call::Watch { .. }) => {
-                "a watch may begin at any revision that is not compacted (1.4, 1.6)"
+                "A watch may start at any revision from the last compaction on, even a future one. An earlier \
+                 revision is refused with `RevisionCompacted`. (1.4, 1.6)"
             }
             (
                 Topic::Leases,
                 Call::Revoke(_) | Call::KeepAlive(_) | Call::Grant(_) | Call::Op(Op::Put { .. }),
             ) => {
-                "a lease works until it ends; then `LeaseExpired`, and `LeaseNotFound` if it was never granted (1.7)"
+                "Calls with a live lease succeed. Calls fail with `LeaseExpired` if the lease has ended, and \
+                 with `LeaseNotFound` if it was never granted. (1.7)"
             }
             _ => "",
         };
@@ -363,18 +369,20 @@ impl Caller {
         }
         match self.topic {
             Topic::Transactions => {
-                let rule = "the operations of one branch have run, or none (1.5)";
+                let rule = "A transaction must apply all the operations of the chosen branch, or none if it is refused. (1.5)";
                 view.text("the list of all keys", self.all_keys("", true).await, rule);
             }
             Topic::Leases => {
-                let rule = "keys end with their present lease, all in one revision (1.7)";
+                let rule = "A key belongs to the lease of its last `put`. When a lease ends, all of its keys \
+                            must be deleted in one revision. (1.7)";
                 view.text("the list of all keys", self.all_keys("", true).await, rule);
                 let revision = self.registry.current_revision().await;
                 view.equal("the current revision", revision, rule);
                 for (grant, id) in self.leases.iter().enumerate() {
                     let lease = self.registry.lease_info(*id).await;
                     let name = format!("`lease_info` of grant {grant}");
-                    let rule = "a lease ends with `lease_revoke`, or `granted_ttl` after the last keep-alive (1.7)";
+                    let rule = "A lease ends when it is revoked, or `granted_ttl` after it was granted or last \
+                                kept alive. `ttl` is the time that is left. (1.7)";
                     let found = if lease.is_ok() { "Ok" } else { "an error" };
                     view.text(&name, found.to_owned(), rule);
                     let Ok(mut lease) = lease else { continue };
@@ -382,7 +390,7 @@ impl Caller {
                     let left = lease.ttl.as_secs_f64();
                     view.near(format!("`ttl` in {name}, in seconds,"), left, 1.1, rule);
                     lease.keys.sort_unstable();
-                    let rule = "a key that exists has the lease of its last `put` (1.7)";
+                    let rule = "`lease_info` must list exactly the existing keys whose last `put` named this lease. (1.7)";
                     view.equal(format!("`keys` in {name}"), lease.keys, rule);
                 }
             }
@@ -391,8 +399,8 @@ impl Caller {
                 // Responses need not arrive at once.
                 sleep(Duration::from_millis(500)).await;
                 for (number, watch) in self.watches.iter_mut().enumerate() {
-                    let rule =
-                        "each change once, in order, from the first revision asked for (1.6)";
+                    let rule = "A watcher must get each change that it asked for exactly once, in order, from its start \
+                         revision on, with one response for each revision. (1.6)";
                     let events = Self::events(watch, since).await;
                     view.text(format!("what watcher {number} gets"), events, rule);
                 }

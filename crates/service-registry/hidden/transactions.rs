@@ -109,22 +109,24 @@ fn no_update_is_lost_under_contention() {
         });
         let mut successes = 0;
         for task in tasks.collect::<Vec<_>>() {
-            successes += task.await.expect("no call panics");
+            successes += task.await.expect("no call should panic");
         }
         let done = format!(
             "four tasks {threads} read `count` and add 1 with a transaction that compares its value"
         );
         check(
             successes > 0,
-            &testbed::no_progress(format!("the transactions that succeed when {done}")),
+            &testbed::no_progress(format!(
+                "the number of transactions that succeed when {done}"
+            )),
             &successes,
-            "more than 0: the first comparison holds (1.5)",
+            "more than 0, because at least the first transaction's comparison holds (1.5)",
         );
         check_eq(
             &format!("`count` after {successes} successes, when {done}"),
             number(&registry, "count").await,
             successes,
-            "a transaction compares and writes one state (1.5)",
+            "A transaction must compare and write in one atomic step, so that no other write can come in between. (1.5)",
         );
     });
 }
@@ -147,14 +149,14 @@ fn a_transaction_writes_all_or_nothing() {
             }
             let result = if is_ok { "accepted" } else { "refused" };
             let done = format!(
-                "how many of the first and last key exist after {count} puts were {result}"
+                "how many of the first and the last key exist after a transaction with {count} puts was {result}"
             );
             let expected = if is_ok || count == 2 { 2 } else { 0 };
             check_eq(
                 &done,
                 found,
                 expected,
-                "a transaction writes all or nothing (1.5)",
+                "A transaction must apply all of its writes, or none if it is refused. (1.5)",
             );
         }
     });
@@ -199,7 +201,7 @@ async fn a_transaction_writes_any_number_of_keys_but_each_only_once() {
             is_refused,
             &done,
             &refused,
-            "`TxnFailed`: a key has one state in each revision (1.5)",
+            "`TxnFailed`. A transaction must not put a key twice, or both put and delete it. (1.5)",
         );
     }
     let puts = (0..1_100).map(|key| put_op(&key.to_string(), "1"));
@@ -212,6 +214,6 @@ async fn a_transaction_writes_any_number_of_keys_but_each_only_once() {
         matches!(large, Ok((1_100, 1))),
         "a transaction with 1,100 puts",
         &large,
-        "as many responses, and one revision (1.5)",
+        "1,100 responses and one revision (1.5)",
     );
 }

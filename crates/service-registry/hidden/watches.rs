@@ -102,11 +102,12 @@ fn a_watcher_that_starts_amid_writes_misses_and_repeats_nothing() {
             })
         });
         for task in tasks.collect::<Vec<_>>() {
-            if let Some((start, got)) = task.await.expect("no call panics") {
+            if let Some((start, got)) = task.await.expect("no call should panic") {
                 let done = format!(
                     "the first revisions of a watcher with `start_revision` {start}, while four tasks {threads} write its key"
                 );
-                let rule = "each change once, in order and without gaps (1.6)";
+                let rule = "A watcher must get each change once, in order and without gaps, even if writes \
+                            happen while the watch is being set up. (1.6)";
                 check_eq(&done, got, (start..start + 4).collect(), rule);
             }
         }
@@ -122,11 +123,11 @@ async fn a_slow_watcher_ends_and_delays_no_other() {
     let mut slow = registry
         .watch("key", from(None))
         .await
-        .expect("the first watcher");
+        .expect("the first `watch` should succeed");
     let mut fast = registry
         .watch("key", from(None))
         .await
-        .expect("the second watcher");
+        .expect("the second `watch` should succeed");
     for number in 0..100_u64 {
         let value = number.to_string();
         let write = tokio::time::timeout(seconds(10), put(&registry, "key", &value));
@@ -134,8 +135,8 @@ async fn a_slow_watcher_ends_and_delays_no_other() {
         check(
             write.await.is_ok(),
             &done,
-            &"no end",
-            "`Ok`: writers never wait for watchers (1.6)",
+            &"still waiting after 10 s",
+            "`Ok`. A write must never wait for a watcher. (1.6)",
         );
         let got = events(next(&mut fast).await.as_ref());
         let done = format!("what a watcher gets after write {number}, while another does not read");
@@ -143,17 +144,19 @@ async fn a_slow_watcher_ends_and_delays_no_other() {
             &done,
             got,
             format!("key={number}"),
-            "watchers are independent (1.6)",
+            "A watcher that reads must get every change, even while another watcher is not reading. (1.6)",
         );
     }
     let got = numbers(&mut slow, u64::MAX).await;
     let end = tokio::time::timeout(seconds(60), slow.next()).await;
-    let done = "`next` of a watcher that did not read for 100 writes, `event_buffer_size` 10, after all that was waiting";
-    let rule = "`None`: the watcher has ended (1.6)";
+    let done = "`next` of a watcher that did not read during 100 writes, with `event_buffer_size` 10, after it \
+                has read all waiting responses";
+    let rule = "`None`. A watcher whose queue has overflowed must end. (1.6)";
     let end = end.unwrap_or_else(|_| panic!("{done}: it still waits after 60 s, expected {rule}"));
     check(end.is_none(), done, &end, rule);
     let is_start = got.iter().copied().eq(0..got.len() as u64);
-    let done = "what a watcher finds that has not read for 100 writes, `event_buffer_size` 10";
+    let done =
+        "what a watcher gets after not reading during 100 writes, with `event_buffer_size` 10";
     let rule = "the first 10 to 20 numbers without a gap, then `None` (1.6)";
     check(is_start && (10..=20).contains(&got.len()), done, &got, rule);
 
@@ -163,8 +166,14 @@ async fn a_slow_watcher_ends_and_delays_no_other() {
         put(&registry, "key", "0").await;
     }
     let waiting = numbers(&mut late, u64::MAX).await.len();
-    let done = "the responses that wait after 100 writes, `event_buffer_size` 10, for a watcher that had read a history of 100";
-    check(waiting <= 20, done, &waiting, "20 at most (1.6)");
+    let done = "the number of responses waiting after 100 writes, with `event_buffer_size` 10, for a watcher \
+                that had read a history of 100";
+    check(
+        waiting <= 20,
+        done,
+        &waiting,
+        "at most 20, which is twice `event_buffer_size` (1.6)",
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -194,8 +203,13 @@ async fn a_watcher_that_was_too_slow_can_go_on_without_a_gap() {
         }
     }
     let is_whole = got.iter().copied().eq(0..got.len() as u64);
-    let done = "what three watchers get one after the other, each from the revision after the last";
-    check(is_whole, done, &got, "numbers without a gap (1.6)");
+    let done = "what three successive watchers get, when each starts at the revision after the last one received";
+    check(
+        is_whole,
+        done,
+        &got,
+        "consecutive numbers, without a gap (1.6)",
+    );
     check(
         got.len() >= 30,
         &testbed::no_progress(done),
@@ -214,22 +228,27 @@ async fn a_long_history_is_delivered_whole() {
         put(&registry, "key", &number.to_string()).await;
     }
     let watch = registry.watch("key", from(Some(1))).await;
-    let mut watch = watch.expect("all of the history is there");
+    let mut watch =
+        watch.expect("a watch from revision 1 should succeed, since nothing was compacted");
     // The watcher has not read any of it yet.
     put(&registry, "key", "100").await;
     let got = numbers(&mut watch, 100).await.len();
-    let done = "the number of events from revision 1 on, after 100 writes and one more while the watcher waits to read, \
-                `event_buffer_size` 10";
+    let done = "the number of events from revision 1 on, with 100 writes before the watch and one more before \
+                the watcher reads, and `event_buffer_size` 10";
     check_eq(
         done,
         got,
         101,
-        "the history does not count as waiting (1.6)",
+        "Responses from the history do not count towards `event_buffer_size`, so the watcher must get all of \
+         them and keep going. (1.6)",
     );
     for number in 0..50 {
         put(&registry, &format!("key{number}"), "0").await;
     }
-    let mut watch = registry.watch("key", from(None)).await.expect("a watcher");
+    let mut watch = registry
+        .watch("key", from(None))
+        .await
+        .expect("`watch` should succeed");
     super::prepared("delete", registry.delete("key", true).await);
     for _ in 0..50 {
         put(&registry, "other", "0").await;
@@ -241,25 +260,31 @@ async fn a_long_history_is_delivered_whole() {
         done,
         numbers(&mut watch, 1).await,
         vec![1],
-        "only its responses count (1.6)",
+        "Only the responses for this watcher count towards `event_buffer_size`, and each revision is one \
+         response, however many events it has. (1.6)",
     );
 
     let registry = ServiceRegistry::new(RegistryConfig {
         event_buffer_size: testbed::MANY,
         ..RegistryConfig::default()
     });
-    let mut watch = registry.watch("key", from(None)).await.expect("a watcher");
+    let mut watch = registry
+        .watch("key", from(None))
+        .await
+        .expect("`watch` should succeed");
     let mut count = 0;
     for _ in many() {
         put(&registry, "key", "0").await;
         count += 1;
     }
-    let done = format!("the responses that wait after {count} writes, `event_buffer_size` 4,200");
+    let done = format!(
+        "the number of responses waiting after {count} writes, with `event_buffer_size` 4,200"
+    );
     check_eq(
         &done,
         numbers(&mut watch, 1).await.len(),
         count,
-        "all have room (1.6)",
+        "A watcher's queue must hold at least `event_buffer_size` responses, however large that number is. (1.6)",
     );
 }
 
@@ -281,7 +306,7 @@ async fn watchers_are_limited_and_a_dropped_one_frees_its_place() {
             watch.is_ok(),
             &done,
             &watch.as_ref().err(),
-            "`Ok`: 100 are allowed (1.6)",
+            "`Ok`, because `max_watchers_per_key` is 100 (1.6)",
         );
         watches.extend(watch);
     }
@@ -298,11 +323,14 @@ async fn watchers_are_limited_and_a_dropped_one_frees_its_place() {
         other.is_none(),
         "the first watcher of another key",
         &other,
-        "`Ok`: each key counts alone (1.6)",
+        "`Ok`, because the limit applies to each key separately (1.6)",
     );
     let mut watches = watches.into_iter();
     drop(watches.next());
-    watches.next().expect("there are 100").cancel();
+    watches
+        .next()
+        .expect("there should be 100 watchers")
+        .cancel();
     // A task of the registry may have to notice it.
     tokio::time::sleep(seconds(1)).await;
     for number in [100, 101] {
@@ -312,7 +340,7 @@ async fn watchers_are_limited_and_a_dropped_one_frees_its_place() {
             again.is_ok(),
             &done,
             &again.as_ref().err(),
-            "`Ok`: both places are free (1.6)",
+            "`Ok`. A watcher that is dropped or cancelled no longer counts towards the limit. (1.6)",
         );
         std::mem::forget(again);
     }
@@ -321,7 +349,7 @@ async fn watchers_are_limited_and_a_dropped_one_frees_its_place() {
         "whether one more watcher is refused",
         is_refused,
         true,
-        "there are 100 again (1.6)",
+        "At most `max_watchers_per_key` watchers, here 100, may watch the same key at a time. (1.6)",
     );
 }
 
@@ -367,7 +395,7 @@ async fn check_compacted_revision() {
                 &done,
                 events(response.as_ref()).as_str(),
                 expected,
-                "each change, from `start_revision` on (1.6)",
+                "A watcher may start at the revision of the last compaction, and must then get that revision's events too. (1.6)",
             );
         }
     }
@@ -396,7 +424,12 @@ async fn check_many_events() {
             }
         }
         let done = format!("the number of events for {count} keys that {what}");
-        check_eq(&done, got, count, "each change once, without gaps (1.6)");
+        check_eq(
+            &done,
+            got,
+            count,
+            "A watcher must get each change exactly once and without gaps, however many changes there are. (1.6)",
+        );
         count = super::prepared("delete", registry.delete("key", true).await).deleted;
     }
 }

@@ -217,7 +217,7 @@ async fn only_one_of_two_clients_turns_7_into_8() {
     let [first, second] = [first, second].map(|response| {
         response
             .expect("a transaction should return within a second")
-            .expect("a comparison that does not hold should be no error")
+            .expect("a comparison that does not hold should not be an error")
             .succeeded
     });
     assert_ne!(

@@ -75,8 +75,8 @@ async fn test_watch_events() {
     });
     let response = timeout(Duration::from_secs(1), watch.next()).await;
     let response = response
-        .expect("an event within a second")
-        .expect("the watcher goes on");
+        .expect("an event should arrive within a second")
+        .expect("the watcher should not end");
     assert_eq!(
         response.events.len(),
         1,
