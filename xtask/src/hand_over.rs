@@ -1,4 +1,4 @@
-//! Handing a command over to the full program, which cargo builds when it is first needed.
+//! Passes a command on to a program with more features, which cargo builds on first use.
 
 use std::io::IsTerminal;
 use std::path::Path;
@@ -6,57 +6,58 @@ use std::process::Command;
 
 use commands::exit::Failure;
 
-/// Runs the command that this process was asked for with `splitbrain`. It is built without its copy of the
-/// course, so that editing an exercise does not build it again.
+/// Runs the current command line with `splitbrain`. That program is built without its embedded copy
+/// of the course, so that editing an exercise does not trigger a rebuild.
 ///
 /// # Errors
 ///
-/// Cargo does not start. Otherwise the exit code is the other program's.
+/// Fails if cargo cannot be started. Otherwise the exit code is that of `splitbrain`.
 pub fn to_splitbrain() -> Result<u8, Failure> {
     hand_over(
         "--package splitbrain --no-default-features",
         "debug/splitbrain",
-        "cargo builds the full program now, which takes a minute or more",
+        "cargo is building the full program, which takes a minute or more",
     )
 }
 
 pub use to_splitbrain as to_authoring;
 
-/// The same with the program as it is released.
+/// Runs the current command line with the release build of `splitbrain`.
 ///
 /// # Errors
 ///
-/// As for [`to_splitbrain`].
+/// Fails if cargo cannot be started.
 pub fn to_optimised_splitbrain() -> Result<u8, Failure> {
     hand_over(
         "--package splitbrain --release",
         "release/splitbrain",
-        "cargo builds the full program with optimisations now, which takes some minutes",
+        "cargo is building the full program with optimisations, which takes several minutes",
     )
 }
 
-/// The same with this program and the feature `archives`.
+/// Runs the current command line with `xtask` built with the feature `archives`.
 pub(crate) fn to_archives() -> Result<u8, Failure> {
     hand_over(
         "--package xtask --bin xtask-archives --features archives --profile xtask",
         "xtask/xtask-archives",
-        "cargo builds the program that opens archives now",
+        "cargo is building the program that opens archives",
     )
 }
 
-/// The same with [`start_program`].
+/// Runs the current command line with [`start_program`].
 pub(crate) fn to_start() -> Result<u8, Failure> {
     let mut command = start_program();
     command.args(std::env::args_os().skip(1));
     replace_process(command)
 }
 
-/// This program with the feature `start`, which adds seconds to the first build instead of minutes.
+/// Returns the command that runs `xtask` with the feature `start`. Its first build takes seconds,
+/// whereas `splitbrain` takes minutes.
 pub(crate) fn start_program() -> Command {
     cargo_run(
         "--package xtask --bin xtask-start --features start --profile xtask",
         "xtask/xtask-start",
-        "cargo builds the program that recognises known mistakes and writes workspaces now",
+        "cargo is building the program that recognises known mistakes and writes workspaces",
     )
 }
 
@@ -66,7 +67,8 @@ fn hand_over(flags: &str, program: &str, notice: &str) -> Result<u8, Failure> {
     replace_process(command)
 }
 
-/// With `flags`, cargo builds `program` in its target folder. The user reads `notice` before the first build.
+/// Returns a `cargo run` command with these `flags`. `program` is the executable's path in the
+/// target folder. If it has not been built yet, `notice` is printed to explain the wait.
 fn cargo_run(flags: &str, program: &str, notice: &str) -> Command {
     let file = format!("../{program}{}", std::env::consts::EXE_SUFFIX);
     let is_built = std::env::current_exe().is_ok_and(|own| own.with_file_name(file).is_file());
@@ -79,7 +81,7 @@ fn cargo_run(flags: &str, program: &str, notice: &str) -> Command {
     command
         .arg("run")
         .args((!shows_progress).then_some("--quiet"));
-    // The course at work may be another one, which has none of these programs.
+    // The current folder may belong to a different course that does not contain these programs.
     let manifest = Path::new(env!("CARGO_MANIFEST_DIR")).join("Cargo.toml");
     if manifest.is_file() {
         command.arg("--manifest-path").arg(manifest);
@@ -88,7 +90,7 @@ fn cargo_run(flags: &str, program: &str, notice: &str) -> Command {
     command
 }
 
-/// Puts the command in this process's place: signals and the exit code are its own from then on.
+/// Replaces this process with the command, which then receives signals and sets the exit code.
 #[cfg(unix)]
 fn replace_process(mut command: Command) -> Result<u8, Failure> {
     use std::os::unix::process::CommandExt;
@@ -96,7 +98,8 @@ fn replace_process(mut command: Command) -> Result<u8, Failure> {
     Err(no_cargo(&command.exec()))
 }
 
-/// Waits for the command. Ctrl-C reaches every process of a console.
+/// Runs the command and waits for it. Ctrl-C needs no forwarding, because the console sends it to
+/// every process.
 #[cfg(not(unix))]
 fn replace_process(mut command: Command) -> Result<u8, Failure> {
     let status = command.status().map_err(|error| no_cargo(&error))?;
@@ -106,6 +109,6 @@ fn replace_process(mut command: Command) -> Result<u8, Failure> {
 
 fn no_cargo(error: &std::io::Error) -> Failure {
     Failure::setup(format!(
-        "cargo, which builds the program for this command, does not start: {error}"
+        "this command needs cargo to build a program, but cargo cannot be started: {error}"
     ))
 }

@@ -1,4 +1,5 @@
-//! `xtask` with the feature `start`, which also names known mistakes. It has a name of its own, since cargo builds it while `xtask` is running.
+//! `xtask` built with the feature `start`, which also recognises known mistakes. The binary needs a
+//! different name, because cargo builds it while `xtask` is running.
 
 use std::process::ExitCode;
 

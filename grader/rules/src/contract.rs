@@ -1,11 +1,16 @@
-//! The contract: which types, functions and traits a submission must offer, and how they look.
+//! The contract: the types, functions and traits that a submission must provide, with their
+//! signatures.
 //!
-//! `spec/<exercise>/contract.rs` is the prototype that the handout shows: Rust whose functions end
-//! in `;`. Three things are made of it. [`check`] compares it with a submission by syntax, so that
-//! a student reads a sentence before the compiler speaks. [`probes`] turns it into code that makes
-//! the compiler prove every item through aliases and re-exports: where syntax cannot decide,
-//! [`check`] stays silent and the conformance probes do. [`differences`] compares it with the
-//! syllabus's prototype, for the errata.
+//! `spec/<exercise>/contract.rs` is the prototype that the handout shows. It is Rust in which
+//! functions end in `;`. We use it in three ways.
+//!
+//! [`check`] compares it with a submission's syntax, so that a student gets a clear message instead
+//! of a compiler error. It reports nothing where syntax alone cannot decide.
+//!
+//! [`probes`] covers those cases. It generates *conformance probes*: code that compiles only if
+//! every item matches, even through aliases and re-exports.
+//!
+//! [`differences`] compares the contract with the syllabus's prototype, for the errata.
 
 use std::path::{Path, PathBuf};
 
@@ -29,7 +34,7 @@ pub use model::{Contract, Data, Function, Implementation, Item, Methods};
 pub use probe::{Probe, Probes, probes};
 pub use shadowing::{hide_shadowing_methods, shadows_trait_methods};
 
-/// A contract that cannot be used: the author's fault, never a student's.
+/// The error for an invalid contract file. The exercise's author has to fix it, not a student.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{}:{line}: {fault}", path.display())]
 pub struct ContractFault {
@@ -37,7 +42,7 @@ pub struct ContractFault {
     pub path: PathBuf,
     /// The line, counted from 1.
     pub line: usize,
-    /// What is wrong, and the remedy.
+    /// What is wrong, and how to fix it.
     pub fault: String,
 }
 
@@ -46,21 +51,21 @@ impl Contract {
     ///
     /// # Errors
     ///
-    /// [`ContractFault`] names the file, the line, what is wrong there and how to mend it.
+    /// Fails if the file cannot be read or is not a valid contract.
     pub fn load(path: &Path) -> Result<Self, ContractFault> {
         let text = crate::text::read(path).map_err(|error| ContractFault {
             path: path.to_owned(),
             line: 1,
-            fault: format!("cannot be read: {error}; every exercise needs its contract"),
+            fault: format!("cannot be read: {error}; every exercise needs a contract"),
         })?;
         Self::parse(&text, path)
     }
 
-    /// Parses a contract; `path` only words the errors.
+    /// Parses a contract. `path` is used only in error messages.
     ///
     /// # Errors
     ///
-    /// As for [`Contract::load`].
+    /// Fails if the text is not a valid contract.
     pub fn parse(text: &str, path: &Path) -> Result<Self, ContractFault> {
         parse::contract(text).map_err(|(line, fault)| ContractFault {
             path: path.to_owned(),

@@ -1,38 +1,40 @@
-//! A thread for work on sources that others wrote: its stack fits the deepest one that is parsed,
-//! and if the work panics, only that work is lost.
+//! Runs work on untrusted source code in a thread with a very large stack.
+//!
+//! The stack is large enough for the most deeply nested code that we parse. If the work panics, the
+//! caller gets an error and can carry on.
 
 use std::any::Any;
 use std::io;
 use std::thread;
 
-/// Four times what the deepest text of the worst form takes in a build without optimisation. It is
-/// address space; memory is only taken for what is used of it.
+/// Four times the stack that the worst accepted input needs in a debug build. This only reserves
+/// address space; memory is allocated as the stack is used.
 const STACK_BYTES: usize = 128 << 20;
 
-/// The work came to no end.
+/// The reason why [`on_a_deep_stack`] returned no result.
 #[derive(Debug, thiserror::Error)]
 pub enum DeepStackFault {
-    /// There was no thread for it.
-    #[error("the machine refuses a thread with a stack of 128 MiB: {0}")]
+    /// The thread could not be started.
+    #[error("this machine could not start a thread with a 128 MiB stack: {0}")]
     NoThread(#[from] io::Error),
-    /// It panicked.
-    #[error("this is a bug in the grader, please report it: {0}")]
+    /// The work panicked with this message.
+    #[error("this is a bug in the grader; please report it: {0}")]
     Panicked(String),
 }
 
-/// Does `work` in a thread of its own, whose stack fits whatever
+/// Runs `work` in a new thread whose stack is large enough for any code that
 /// [`SourceTree::parse`](crate::source::SourceTree::parse) accepts.
 ///
 /// # Errors
 ///
-/// [`DeepStackFault`]: the machine has no such thread, or the work panicked.
+/// Fails if the thread cannot be started, or if `work` panics.
 pub fn on_a_deep_stack<T: Send>(work: impl FnOnce() -> T + Send) -> Result<T, DeepStackFault> {
     let mut result = None;
     spawn_and_join(Box::new(|| result = Some(work())))?;
     Ok(result.expect("the work has returned"))
 }
 
-/// Not generic, so that the code for threads is compiled once and not for each caller.
+/// This is not generic, so that the threading code is compiled once instead of for each caller.
 fn spawn_and_join(work: Box<dyn FnOnce() + Send + '_>) -> Result<(), DeepStackFault> {
     thread::scope(|scope| {
         let worker = thread::Builder::new()
@@ -40,11 +42,11 @@ fn spawn_and_join(work: Box<dyn FnOnce() + Send + '_>) -> Result<(), DeepStackFa
             .spawn_scoped(scope, work)?;
         worker
             .join()
-            .map_err(|panic| DeepStackFault::Panicked(said(panic.as_ref())))
+            .map_err(|panic| DeepStackFault::Panicked(panic_message(panic.as_ref())))
     })
 }
 
-fn said(panic: &(dyn Any + Send)) -> String {
+fn panic_message(panic: &(dyn Any + Send)) -> String {
     let text = panic.downcast_ref::<String>().map(String::as_str);
     text.or_else(|| panic.downcast_ref::<&str>().copied())
         .unwrap_or("it panicked")

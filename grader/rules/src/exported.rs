@@ -1,5 +1,5 @@
-//! What `export` leaves in the students' workspace about its own work: which files it wrote, and the originals of those
-//! that students may change.
+//! The records that `export` leaves in a student's workspace: which files it wrote, and the
+//! originals of the files that students may change.
 
 use std::collections::BTreeMap;
 
@@ -16,25 +16,28 @@ pub use comments::is_same_code;
 pub use limit::{LARGEST_FILE, read_at_most};
 pub use link::CourseLink;
 
-/// The checksums of all that the last export wrote.
+/// The checksums of all files that the last export wrote.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Record {
-    /// Whether the first export has begun and not ended.
+    /// Whether the first export was started but did not finish.
     pub is_unfinished: bool,
-    /// The instructor's overlay, seen from the workspace.
+    /// The path of the instructor's overlay, relative to the workspace.
     pub overlay: Option<String>,
-    /// Only a learner's workspace has it. It names no place, unless an earlier version has put one here. Such a place stays:
-    /// another computer may depend on it, and a change could conflict with that computer's own.
+    /// Present only in a learner's workspace. The link is empty, unless an earlier release stored
+    /// the course's location here. Such a location is kept, because another computer may depend on
+    /// it, and changing it could cause a merge conflict there.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub course: Option<CourseLink>,
-    /// The [`checksum`] of `Cargo.lock` after cargo had dropped what the workspace does not need.
+    /// The [`checksum`] of `Cargo.lock` after cargo removed the packages that the workspace does
+    /// not need.
     pub pruned_lock: Option<String>,
-    /// By exercise, [`Record::tests_of`] when the workspace had no record yet. Recorded results that name no
-    /// tests belong to these.
+    /// For each exercise, the value of [`Record::tests_of`] from before the workspace had a record.
+    /// A saved result without a checksum of its tests is assumed to belong to these tests.
     pub earlier_tests: BTreeMap<String, String>,
-    /// By exercise, the earlier values of [`Record::tests_of`] since which only comments have changed.
+    /// For each exercise, the earlier values of [`Record::tests_of`] whose tests differ from the
+    /// current ones only in comments.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub equivalent_tests: BTreeMap<String, Vec<String>>,
     /// The [`checksum`] of each file, by its path in the workspace.
@@ -42,7 +45,7 @@ pub struct Record {
 }
 
 impl Record {
-    /// Its path in the workspace.
+    /// The record's path in the workspace.
     pub const PATH: &str = "tools/exported.json";
 
     /// Replaces the list of files.
@@ -53,7 +56,7 @@ impl Record {
             .collect();
     }
 
-    /// One checksum of the public tests, the stories and the prototype of an exercise.
+    /// Returns a combined checksum of an exercise's public tests, stories and prototype.
     #[must_use]
     pub fn tests_of(&self, exercise: &str) -> String {
         let files = self.files.iter();
@@ -64,7 +67,7 @@ impl Record {
         checksum(lines.as_bytes())
     }
 
-    /// Whether a file is among those of [`Record::tests_of`].
+    /// Whether the file at `path` is one of those that [`Record::tests_of`] covers.
     #[must_use]
     pub fn is_test_of(exercise: &str, path: &str) -> bool {
         let inside = path
@@ -77,7 +80,8 @@ impl Record {
         }
     }
 
-    /// Whether a result for the tests with this checksum holds for those of today.
+    /// Whether a result that was recorded for the checksum `tests` is still valid for the current
+    /// tests.
     #[must_use]
     pub fn has_tests(&self, exercise: &str, tests: &str) -> bool {
         let mut equivalent = self.equivalent_tests.get(exercise).into_iter().flatten();
@@ -85,35 +89,38 @@ impl Record {
     }
 }
 
-/// The packages as the course gives them. `check` builds from these, and `reset` restores them. They are kept as JSON,
-/// since the grader would take a second `lib.rs` in the workspace for a second solution.
+/// The original packages, as the course provides them. `check` builds from these, and `reset`
+/// restores them. They are stored as JSON, because the grader would mistake a second `lib.rs` in
+/// the workspace for a second solution.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Given {
-    /// `Cargo.toml` and `Cargo.lock` of a workspace that has some of the packages in `crates/`.
+    /// The root `Cargo.toml` and `Cargo.lock` for a cargo workspace with some of these packages in
+    /// `crates/`.
     pub root: Files,
-    /// The exercises, and the packages that they are built with, by name.
+    /// The exercises and the packages that they depend on, by name.
     pub packages: BTreeMap<String, Package>,
 }
 
 impl Given {
-    /// Its path in the workspace.
+    /// The path of this data in the workspace.
     pub const PATH: &str = "tools/given.json";
 }
 
-/// One package as the course gives it.
+/// One original package, as the course provides it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Package {
-    /// The other given packages that it needs, directly or not.
+    /// The other provided packages that this one depends on, directly or indirectly.
     pub uses: Vec<String>,
     /// For an exercise, all crates that the grader links it with.
     pub linked: Vec<String>,
-    /// What cargo reads, by its path inside the package's folder.
+    /// The files that cargo needs to build the package, by their path inside its folder.
     pub files: Files,
 }
 
-/// Tells whether a file was edited. It is FNV-1a; a byte order mark and the kind of line ends do not count.
+/// Hashes a file with FNV-1a, to detect whether it was edited. A byte order mark and the style of
+/// line endings are ignored.
 #[must_use]
 pub fn checksum(bytes: &[u8]) -> String {
     let text = crate::text::decode(bytes);

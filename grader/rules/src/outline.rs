@@ -1,4 +1,5 @@
-//! The shape of a course: its parts, the place of each exercise and chapter in them, and plans for a term.
+//! The structure of a course: its parts, the order of its exercises and chapters, and plans for a
+//! term.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -10,35 +11,36 @@ use crate::spec::{Question, Spec};
 /// The name of the plan that consists of the core exercises.
 pub const CORE: &str = "core";
 
-/// What `spec/course.json` says about the order of the course. Parts, chapters and plans are optional.
+/// The order of the course, as given in `spec/course.json`. Parts, chapters and plans are optional.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Outline {
-    /// In course order.
+    /// The parts, in course order.
     pub parts: Vec<Part>,
-    /// The plans that have weeks; [`CORE`] is not among them.
+    /// The week-by-week plans. [`CORE`] is not listed here.
     pub plans: Vec<Plan>,
-    /// In course order.
+    /// The exercises, in course order.
     pub exercises: Vec<Placement>,
-    /// Those that have the same place are read in this order.
+    /// The chapters. Several chapters at the same position are read in this order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub chapters: Vec<Chapter>,
 }
 
-/// A page of theory that belongs to no exercise. It has either `before` or `after`.
+/// A page of theory that belongs to no exercise. Either `before` or `after` gives its position in
+/// the course.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Chapter {
-    /// The name of its file, without `.md`.
+    /// The chapter's file name, without `.md`.
     pub name: String,
-    /// The package of the exercise that it prepares for.
+    /// The package of the exercise that this chapter prepares for.
     pub before: Option<String>,
-    /// The package of the exercise that it follows.
+    /// The package of the exercise that this chapter follows.
     pub after: Option<String>,
 }
 
-/// The questions of the chapters that have any, by the chapter's name.
+/// The quiz questions of each chapter that has any, by the chapter's name.
 pub type Quizzes = BTreeMap<String, Vec<Question>>;
 
 impl Chapter {
@@ -47,14 +49,14 @@ impl Chapter {
     /// The path of the [`Quizzes`] in the students' workspace.
     pub const QUIZZES_PATH: &str = "tools/quizzes.json";
 
-    /// Its path in the course and in the students' workspace.
+    /// Returns the chapter's path, which is the same in the course and in a student's workspace.
     #[must_use]
     pub fn path(&self) -> String {
         format!("{}/{}.md", Self::FOLDER, self.name)
     }
 }
 
-/// One item of the course's order.
+/// An exercise or a chapter in the course's order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Step<'a> {
     /// An exercise to solve.
@@ -68,9 +70,9 @@ pub enum Step<'a> {
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Part {
-    /// Without a number, such as `Consensus`.
+    /// The title without a number, such as `Consensus`.
     pub title: String,
-    /// One sentence on what a student builds in it.
+    /// One sentence about what a student builds in this part.
     pub summary: String,
 }
 
@@ -79,24 +81,25 @@ pub struct Part {
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Placement {
-    /// Such as `EX00`; it says nothing about the order.
+    /// The exercise's ID, such as `EX00`. IDs do not follow the course order.
     pub id: String,
-    /// Its package, which is its folder's name too.
+    /// The exercise's package name, which is also the name of its folder.
     #[serde(rename = "crate")]
     pub package: String,
-    /// What it is about.
+    /// The exercise's title.
     pub title: String,
-    /// The title of its part.
+    /// The title of the part that the exercise belongs to.
     pub part: Option<String>,
-    /// The other exercises of a part are electives.
+    /// Whether this is a core exercise. The other exercises in a part are electives.
     #[serde(default)]
     pub core: bool,
-    /// Without it, the duration in the exercise's spec is the estimate.
+    /// The estimated working time. If it is missing, the duration in the exercise's spec is used.
     pub hours: Option<Hours>,
     /// The packages of the exercises to do first.
     #[serde(default)]
     pub prerequisites: Vec<String>,
-    /// The names of what it teaches, such as `Paxos`. An exam asks about them only once the exercise has been taught.
+    /// The subjects that the exercise teaches, such as `Paxos`. An exam asks about a subject only
+    /// after its exercise has been taught.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub subjects: Vec<String>,
 }
@@ -119,14 +122,14 @@ impl std::iter::Sum for Hours {
     }
 }
 
-/// A term, week by week.
+/// A week-by-week plan for a term.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Plan {
-    /// What `export --plan` takes, such as `6-weeks`.
+    /// The name to pass to `export --plan`, such as `6-weeks`.
     pub name: String,
-    /// A long exercise occurs in several of them.
+    /// The weeks in order. A long exercise appears in several weeks.
     pub weeks: Vec<Week>,
 }
 
@@ -139,7 +142,7 @@ pub struct Week {
     pub topic: String,
     /// The packages that students work on.
     pub exercises: Vec<String>,
-    /// The names of the chapters that they read.
+    /// The names of the chapters that students read.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub chapters: Vec<String>,
 }
@@ -154,7 +157,7 @@ pub fn working_time(spec: &Spec, placement: Option<&Placement>) -> String {
 }
 
 impl Placement {
-    /// Whether it stands in a part without belonging to the core.
+    /// Whether the exercise belongs to a part but is not a core exercise.
     #[must_use]
     pub fn is_elective(&self) -> bool {
         self.part.is_some() && !self.core
@@ -162,16 +165,18 @@ impl Placement {
 }
 
 impl Outline {
-    /// Its path in the students' workspace, if the course has parts or chapters.
+    /// The outline's path in a student's workspace. The file exists only if the course has parts or
+    /// chapters.
     pub const PATH: &str = "tools/outline.json";
 
-    /// The place of the exercise with this package.
+    /// Looks up an exercise by its package name.
     #[must_use]
     pub fn placement(&self, package: &str) -> Option<&Placement> {
         self.exercises.iter().find(|it| it.package == package)
     }
 
-    /// All exercises in course order, grouped by part. Exercises that name no part have `None`.
+    /// Returns all exercises in course order, grouped by part. Exercises without a part are grouped
+    /// under `None`.
     pub fn by_part(&self) -> impl Iterator<Item = (Option<&Part>, &[Placement])> {
         let groups = self.exercises.chunk_by(|a, b| a.part == b.part);
         groups.map(|group| {
@@ -196,7 +201,7 @@ impl Outline {
         (self.chapters.iter()).filter(move |it| it.after.as_deref() == Some(package))
     }
 
-    /// The `exercises`, with the chapters in their places between them.
+    /// Returns the `exercises` in order, with each chapter inserted at its position.
     pub fn steps<'a>(&'a self, exercises: &'a [Placement]) -> impl Iterator<Item = Step<'a>> {
         exercises.iter().flat_map(|place| {
             let before = self.chapters_before(&place.package).map(Step::Chapter);
@@ -205,7 +210,7 @@ impl Outline {
         })
     }
 
-    /// The names that [`Self::exercises_of`] knows.
+    /// Lists the plan names that [`Self::exercises_of`] accepts.
     #[must_use]
     pub fn plan_names(&self) -> Vec<&str> {
         let core = self.exercises.iter().any(|it| it.core).then_some(CORE);
@@ -213,7 +218,8 @@ impl Outline {
         names.chain(core).collect()
     }
 
-    /// The packages of a plan in its order, each once; `None` if there is no such plan.
+    /// Lists the packages of a plan in order, without duplicates. Returns `None` if there is no
+    /// such plan.
     #[must_use]
     pub fn exercises_of(&self, plan: &str) -> Option<Vec<&str>> {
         let mut packages = Vec::new();

@@ -1,34 +1,36 @@
-//! Work on several threads: one queue for all that the grader does side by side.
+//! A small thread pool with a task queue, which the grader uses for all its parallel work.
 
 use std::collections::VecDeque;
 use std::io;
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 
-/// The tasks that wait for a thread.
+/// The tasks that are waiting for a thread.
 #[derive(Debug)]
 pub struct Queue<T> {
     state: Mutex<State<T>>,
-    /// A task was added, or the last running one ended.
+    /// Notified when a task is added or a running task ends.
     changed: Condvar,
 }
 
 #[derive(Debug)]
 struct State<T> {
-    /// With the number under which each was added.
+    /// Each waiting task with its sequence number, which determines the order of the results.
     waiting: VecDeque<(usize, T)>,
     added: usize,
     running: usize,
 }
 
-/// Does `work` for each of the `tasks` on up to `threads` threads, and returns the results in the
+/// Runs `work` for each of the `tasks` on up to `threads` threads, and returns the results in the
 /// order in which the tasks were added.
 ///
-/// Each thread makes one `worker` and uses it for all its tasks. A task may add others to the queue.
+/// Each thread calls `worker` once, and uses the resulting state for all its tasks. A task may add
+/// more tasks to the queue.
 ///
 /// # Panics
 ///
-/// If a task panics, once all others are done; or if the system starts no thread.
+/// Panics if no thread can be started. If a task panics, this function panics after all other tasks
+/// have finished.
 pub fn run<T: Send, W, R: Send>(
     threads: usize,
     tasks: impl IntoIterator<Item = T>,
@@ -38,7 +40,7 @@ pub fn run<T: Send, W, R: Send>(
     on_threads(threads, None, tasks, worker, work).expect("the system starts threads")
 }
 
-/// [`run`] for tasks that need neither a worker nor the queue.
+/// Like [`run`], for tasks that need neither per-thread state nor the queue.
 pub fn map<T: Send, R: Send>(
     threads: usize,
     tasks: impl IntoIterator<Item = T>,
@@ -47,15 +49,15 @@ pub fn map<T: Send, R: Send>(
     run(threads, tasks, || (), |(), task, _| work(task))
 }
 
-/// As [`run`], on threads with stacks of `stack_bytes`.
+/// Like [`run`], but each thread has a stack of `stack_bytes` bytes.
 ///
 /// # Errors
 ///
-/// The system does not start such a thread. Nothing was done then.
+/// Fails if no thread can be started. In that case no task has run.
 ///
 /// # Panics
 ///
-/// If a task panics, once all others are done.
+/// If a task panics, this function panics after all other tasks have finished.
 pub fn run_on_stacks_of<T: Send, W, R: Send>(
     stack_bytes: usize,
     threads: usize,
@@ -82,7 +84,7 @@ fn on_threads<T: Send, W, R: Send>(
         }),
         changed: Condvar::new(),
     };
-    // Indexed by the number of the task. A task that was dropped leaves a gap.
+    // The results, indexed by sequence number. A task that `stop` dropped leaves a `None`.
     let done = Mutex::new(Vec::new());
     let on_one_thread = || {
         let mut worker = worker();
@@ -101,7 +103,7 @@ fn on_threads<T: Send, W, R: Send>(
     Ok(done.into_iter().flatten().collect())
 }
 
-/// Not generic, so that the code for threads is compiled once and not for each caller.
+/// This is not generic, so that the threading code is compiled once instead of for each caller.
 fn spawn_and_join(
     threads: usize,
     stack_bytes: Option<usize>,
@@ -115,7 +117,7 @@ fn spawn_and_join(
             }
             match builder.spawn_scoped(scope, work) {
                 Err(error) if started == 0 => return Err(error),
-                // Those that have started do the work.
+                // The threads that did start will do all the work.
                 Err(_) => break,
                 Ok(_) => {}
             }
@@ -125,7 +127,7 @@ fn spawn_and_join(
 }
 
 impl<T> Queue<T> {
-    /// Adds tasks that start before all that wait.
+    /// Adds tasks to the front of the queue.
     pub fn add_first(&self, tasks: impl IntoIterator<Item = T>) {
         let mut state = lock(&self.state);
         let tasks: Vec<T> = tasks.into_iter().collect();
@@ -143,7 +145,8 @@ impl<T> Queue<T> {
         lock(&self.state).waiting.clear();
     }
 
-    /// The next task; none if nothing waits and no task runs that could add more.
+    /// Waits for the next task. Returns `None` once the queue is empty and no running task could
+    /// add to it.
     fn take(&self) -> Option<(usize, T)> {
         let mut state = lock(&self.state);
         loop {
@@ -160,8 +163,8 @@ impl<T> Queue<T> {
     }
 }
 
-/// A running task. Its end is counted also if it panics: the other threads would wait for it without
-/// end, and the panic would never be reported.
+/// A guard that marks a task as finished when dropped, even if the task panics. Without it, the
+/// other threads would wait forever, and the panic would never be reported.
 struct Running<'q, T>(&'q Queue<T>);
 
 impl<T> Drop for Running<'_, T> {
@@ -172,7 +175,7 @@ impl<T> Drop for Running<'_, T> {
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    // Nothing is ever left half done under these locks.
+    // Poisoning can be ignored, because no code leaves the data inconsistent while it holds a lock.
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 

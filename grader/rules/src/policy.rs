@@ -1,13 +1,14 @@
-//! What a submission may not do, refused before anything of it is compiled.
+//! Refuses forbidden code in a submission before it is compiled.
 //!
-//! The sandbox and the proof of completion hold without this stage. It is here because a refusal
-//! with a file, a line and a reason is worth more to a student than a test that dies, and because
-//! it closes what the compiler would let through: attributes and macros that reach outside.
+//! The sandbox and the proof that a test ran to completion do not depend on this stage. It exists
+//! for two reasons. A refusal with a file, a line and a reason helps a student more than a test
+//! that is killed. It also stops attributes and macros that would reach outside the submission at
+//! compile time.
 //!
-//! Everything is decided on tokens, so that macro bodies and the strings inside attributes count
-//! too; what an item is called is decided on syntax. Ordinary words are not rules: a method called
-//! `exit`, a field called `process` and a local called `env` are fine, a path into `std::env` is
-//! not.
+//! Most rules work on tokens, so that they also cover macro bodies and strings inside attributes.
+//! The rules about item names use the syntax tree. No ordinary word is forbidden: a method called
+//! `exit`, a field called `process` and a variable called `env` are fine, but a path into
+//! `std::env` is not.
 
 use crate::source::SourceTree;
 
@@ -36,18 +37,18 @@ pub use rule::{ALL as RULES, Rule};
 use imports::Imports;
 use paths::Path;
 use plain_types::PlainTypes;
-use tokens::Leaves;
+use tokens::TokenList;
 
-/// What refuses crates that the exercise does not list.
+/// The rule that refuses crates that the exercise does not list.
 pub const FOREIGN_CRATE: &Rule = rule::FOREIGN_CRATE;
 
-/// The tag of an exercise that refuses `static`.
+/// The spec tag that makes the policy refuse `static`.
 const SHARED_NOTHING: &str = "shared-nothing";
 
-/// One thing that a submission may not do, and where it does it.
+/// A violation of the policy, and its position in the submission.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Refusal {
-    /// The file.
+    /// The file's path inside the crate.
     pub path: String,
     /// The line, counted from 1.
     pub line: usize,
@@ -55,11 +56,11 @@ pub struct Refusal {
     pub column: usize,
     /// The rule's id, such as `files`.
     pub rule: &'static str,
-    /// What was found, as Rust would write it.
+    /// The refused code, such as `std::fs::read`.
     pub found: String,
-    /// Why it is refused.
+    /// Why the code is refused.
     pub reason: String,
-    /// What to use in its place.
+    /// What the student can write instead.
     pub instead: String,
 }
 
@@ -81,27 +82,27 @@ impl std::fmt::Display for Refusal {
     }
 }
 
-/// Every place where `tree`, whose own tests are blanked already, does what `rules` refuse: in the
-/// order of files and places, at most one refusal a place and rule.
+/// Lists every violation of `rules` in `tree`, whose own tests must already have been removed. The
+/// list is sorted by file and position, with at most one refusal for each position and rule.
 #[must_use]
 pub fn inspect(tree: &SourceTree, rules: &Rules) -> Vec<Refusal> {
     inspect_with_tags(tree, rules, &[])
 }
 
-/// Like [`inspect`], with the further rules that these tags of a spec turn on.
+/// Like [`inspect`], but also applies the rules that the spec's `tags` turn on.
 #[must_use]
 pub fn inspect_with_tags(tree: &SourceTree, rules: &Rules, tags: &[String]) -> Vec<Refusal> {
-    let read: Vec<(Leaves, Vec<Path>)> = tree
+    let read: Vec<(TokenList, Vec<Path>)> = tree
         .files()
         .map(|file| {
-            let leaves = Leaves::of(&file.text);
+            let leaves = TokenList::of(&file.text);
             let paths = paths::all(&leaves);
             (leaves, paths)
         })
         .collect();
     let paths = read.iter().flat_map(|(_, paths)| paths);
     let imported = paths.filter(|path| path.imported);
-    // A refused import is reported where it stands; its uses would only repeat it.
+    // Report a refused import only once, and not again at each use.
     let accepted = imported
         .clone()
         .filter(|path| reach::refused(path, rules).is_none());

@@ -1,5 +1,6 @@
-//! Running a test of the student's own code outside the sandbox, to show how it fails. The students' commands and a
-//! learner's grade share this; `testbed::rerun` is its counterpart in the test's process.
+//! Runs a test on the student's own code outside the sandbox, to show how it fails. Both the
+//! workspace's commands and a learner's `grade` use this. `testbed::rerun` is the counterpart
+//! inside the test process.
 
 mod debugger;
 mod output;
@@ -20,15 +21,18 @@ const FIND_VARIABLE: &str = "SPLITBRAIN_FIND";
 const SHOW_VARIABLE: &str = "SPLITBRAIN_SHOW";
 /// The environment variable that asks a simulation to print [`END_MARK`] before its result.
 pub const MARK_VARIABLE: &str = "SPLITBRAIN_MARK_RESULT";
-/// The environment variable with which a workspace asks the course for the simplest failure alone. Older workspaces have
-/// no `--verbose`, so they get all.
+/// The environment variable with which a workspace asks the course to report only the simplest
+/// failure. Older workspaces have no `--verbose` flag and do not set it, so they get the full
+/// report.
 pub const BRIEF_VARIABLE: &str = "SPLITBRAIN_BRIEF";
-/// Ends the journal once a search has failed, and the runs in the output of a program.
+/// The marker that ends the journal once a search has found a failure. In a simulation's output, it
+/// separates the runs from the result.
 pub const END_MARK: &str = "■";
-/// A single run of a search takes milliseconds. One that takes this long hangs.
+/// The time after which a single run of a search is assumed to hang. A run normally takes
+/// milliseconds.
 const RUN_LIMIT: Duration = Duration::from_secs(2);
 
-/// One test, as a call of a program with debug information.
+/// The command that runs one test, in an executable with debug information.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Program {
@@ -36,34 +40,34 @@ pub struct Program {
     pub path: PathBuf,
     /// The arguments that select the test.
     pub arguments: Vec<String>,
-    /// Variables in addition to those of this process.
+    /// Environment variables to set in addition to the inherited ones.
     pub environment: Vec<(String, String)>,
     /// The working folder.
     pub folder: PathBuf,
-    /// The folder with the student's crates, as the debug information names it.
+    /// The folder with the student's crates, as it appears in the debug information.
     pub crates: PathBuf,
-    /// How long it may run.
+    /// The time limit for the test.
     pub limit: Duration,
-    /// Its address space, where [`CAN_LIMIT_MEMORY`].
+    /// The limit on the address space, in MiB. It applies only if [`CAN_LIMIT_MEMORY`] is true.
     pub memory_mib: u64,
 }
 
-/// A test that was run again.
+/// The outcome of running a test again.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Rerun {
-    /// The call that makes this run.
+    /// The command that reproduces this run.
     pub program: Program,
     /// How the run ended.
     pub finished: Finished,
-    /// Its calls, prints and panics.
+    /// The calls, printed lines and panics in the run's output.
     pub transcript: Transcript,
     /// The test's failure message, or a simulation's summary. Empty after a hang or a crash.
     pub result: String,
 }
 
 impl Program {
-    /// A copy with this environment variable set.
+    /// Returns a copy with this environment variable set.
     #[must_use]
     pub fn with(&self, name: &str, value: impl ToString) -> Self {
         let mut program = self.clone();
@@ -76,31 +80,33 @@ impl Program {
     ///
     /// # Errors
     ///
-    /// The program cannot be started.
+    /// Fails if the program cannot be started.
     pub fn run_whole(&self) -> io::Result<Rerun> {
-        // Reading the debug information takes memory of its own.
+        // Reading the debug information for a backtrace needs extra memory.
         let mut program = self.with("RUST_BACKTRACE", "full");
         program.memory_mib += 512;
         let finished = program.execute(&|| false)?;
         Ok(Rerun::of(program, finished))
     }
 
-    /// Runs a test that has no search, and has each call announced. `journal` is a file to write to.
+    /// Runs a test that does not search for a failing run, and makes it print each call. The file
+    /// `journal` is overwritten.
     ///
     /// # Errors
     ///
-    /// The program cannot be started, or the file cannot be written.
+    /// Fails if the program cannot be started, or `journal` cannot be written.
     pub fn run_announced(&self, journal: &Path) -> io::Result<Rerun> {
         std::fs::write(journal, "")?;
         self.with(SHOW_VARIABLE, journal.display()).run_whole()
     }
 
-    /// Lets the test find its shortest failing run unseen, and then makes that run alone. A test that does not fail in
-    /// the same way then, such as one that depends on the order of a `HashMap`, is run whole.
+    /// Lets the test search silently for its shortest failing run, and then repeats only that run.
+    /// If the repeat does not fail in the same way, for example because it depends on the order of
+    /// a `HashMap`, the whole test is run instead.
     ///
     /// # Errors
     ///
-    /// The program cannot be started, or `journal` cannot be written.
+    /// Fails if the program cannot be started, or `journal` cannot be written.
     pub fn run_shortest(&self, journal: &Path) -> io::Result<Rerun> {
         let found = self.find_run(journal)?;
         let has_run = names_a_run(&read_journal(journal));
@@ -110,7 +116,7 @@ impl Program {
         }
         if !found.finished.has_ended {
             if !has_run {
-                // It hangs outside of any search, and would only hang again.
+                // The test hangs outside a search, so running it again would only hang again.
                 return Ok(Rerun {
                     program: shown,
                     ..found
@@ -127,7 +133,8 @@ impl Program {
         if rerun.finished.has_passed() || !fails_alike {
             return self.run_whole();
         }
-        // A search would call an assertion that fails inside one of its runs a panic of the submission.
+        // If a hidden test's assertion failed inside a run, show that assertion's message. The
+        // search would wrongly report it as a panic in the submission.
         match rerun.transcript.panics.as_slice() {
             [first, _, ..] if first.place.starts_with("hidden/") => {
                 rerun.result.clone_from(&first.message)
@@ -138,7 +145,7 @@ impl Program {
         Ok(rerun)
     }
 
-    /// Runs the test while it writes each run into `journal`, and stops it if one of them hangs.
+    /// Runs the test, which writes each of its runs to `journal`, and stops it if a run hangs.
     fn find_run(&self, journal: &Path) -> io::Result<Rerun> {
         std::fs::write(journal, "")?;
         let last_change = Mutex::new((String::new(), Instant::now()));
@@ -175,7 +182,7 @@ impl Rerun {
         }
     }
 
-    /// Whether the run hung or crashed, so that only [a debugger](Rerun::stack) can tell where.
+    /// Whether the run hung or crashed, so that only [a debugger](Rerun::stack) can show where.
     #[must_use]
     pub fn needs_a_debugger(&self) -> bool {
         !self.finished.has_ended || self.finished.status.code().is_none_or(|code| code < 0)

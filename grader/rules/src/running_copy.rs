@@ -1,10 +1,13 @@
-//! Windows cannot replace a program that is running. But `watch`, and a reload of the page of `play --web`, build the
-//! simulation again while a game is open. So on Windows a game runs a copy.
+//! Runs a copy of an executable on Windows, which cannot replace a running program.
+//!
+//! This is needed because `watch`, and reloading the page of `play --web`, rebuild the simulation
+//! while it is running.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// A program to run in place of one that cargo has built. A copy is removed when this is dropped.
+/// An executable that can run while cargo rebuilds the original. If it is a copy, the file is
+/// removed on drop.
 #[derive(Debug)]
 pub struct RunningCopy {
     built: PathBuf,
@@ -12,14 +15,14 @@ pub struct RunningCopy {
 }
 
 impl RunningCopy {
-    /// Stands for `built` itself on other systems than Windows, and if no copy can be made.
+    /// Copies `built` on Windows. On other systems, or if copying fails, `built` itself is used.
     #[must_use]
     pub fn new(built: PathBuf) -> Self {
         let copy = cfg!(windows).then(|| make_copy(&built)).flatten();
         Self { built, copy }
     }
 
-    /// The program to start.
+    /// The path of the executable to start.
     #[must_use]
     pub fn path(&self) -> &Path {
         self.copy.as_deref().unwrap_or(&self.built)
@@ -34,10 +37,12 @@ impl Drop for RunningCopy {
     }
 }
 
-/// Copies `NAME.exe` to `NAME.PROCESS.exe` in the same folder, by which the simulation finds cargo's target folder.
+/// Copies `NAME.exe` to `NAME.PID.exe`. The copy stays in the same folder, because the simulation
+/// finds cargo's target folder from its own path.
 fn make_copy(built: &Path) -> Option<PathBuf> {
     let prefix = format!("{}.", built.file_stem()?.to_str()?);
-    // Ctrl-C leaves a copy behind. Windows refuses to remove those that still run.
+    // Remove copies that Ctrl-C left behind. Windows refuses to remove those that are still
+    // running.
     for entry in fs::read_dir(built.parent()?).ok()?.flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
         let process = name

@@ -1,4 +1,4 @@
-//! Rust source as the grader handles it: parsed files, and edits that leave all other text alone.
+//! Parses Rust source files, and edits them without disturbing the surrounding text.
 
 use std::collections::BTreeMap;
 
@@ -24,7 +24,7 @@ pub use test_items::{attributes_of, is_for_tests, names_of_tests};
 /// The `.rs` files of one crate by their path inside it, such as `src/lib.rs`.
 pub type Files = BTreeMap<String, String>;
 
-/// The file that a crate starts from.
+/// The path of a library crate's root file.
 pub const ROOT_FILE: &str = "src/lib.rs";
 
 /// A crate's sources, parsed.
@@ -34,13 +34,14 @@ pub struct SourceTree {
 }
 
 impl SourceTree {
-    /// Parses every file. Whoever does this to what was handed in needs the stack of
-    /// [`on_a_deep_stack`](crate::deep_stack::on_a_deep_stack), also to look at the tree and to drop
-    /// it.
+    /// Parses every file. For untrusted code, call this inside
+    /// [`on_a_deep_stack`](crate::deep_stack::on_a_deep_stack), and also visit and drop the tree
+    /// there.
     ///
     /// # Errors
     ///
-    /// One [`SyntaxError`] for each file that is not Rust, or is nested deeper than [`DEEPEST`].
+    /// Returns one [`SyntaxError`] for each file that is not valid Rust, or is nested deeper than
+    /// [`DEEPEST`].
     pub fn parse(files: &Files) -> Result<Self, Vec<SyntaxError>> {
         let empty = Self {
             files: BTreeMap::new(),
@@ -48,11 +49,11 @@ impl SourceTree {
         empty.with_texts(files)
     }
 
-    /// As [`parse`](Self::parse), but a file that this tree has with the same text is not parsed again.
+    /// Like [`parse`](Self::parse), but reuses this tree's files if their text is unchanged.
     ///
     /// # Errors
     ///
-    /// As for [`parse`](Self::parse).
+    /// Fails in the same cases as [`parse`](Self::parse).
     pub fn with_texts(&self, files: &Files) -> Result<Self, Vec<SyntaxError>> {
         let mut parsed = BTreeMap::new();
         let mut errors = Vec::new();
@@ -81,7 +82,8 @@ impl SourceTree {
         self.files.get(path)
     }
 
-    /// The same tree with its `#[test]` functions blanked in place, also those outside of `#[cfg(test)]`.
+    /// Returns a copy in which every `#[test]` function is replaced with spaces, even outside
+    /// `#[cfg(test)]`.
     #[must_use]
     pub fn without_test_functions(&self) -> Self {
         let files = self.files.iter();
@@ -91,7 +93,7 @@ impl SourceTree {
         }
     }
 
-    /// The texts alone.
+    /// Returns the text of every file, by path.
     #[must_use]
     pub fn texts(&self) -> Files {
         self.files
@@ -100,8 +102,8 @@ impl SourceTree {
             .collect()
     }
 
-    /// The same tree with the author's own tests (`#[cfg(test)]` items) blanked in place: every
-    /// other character keeps its line and column.
+    /// Returns a copy in which the `#[cfg(test)]` items are replaced with spaces. All other code
+    /// keeps its line and column.
     #[must_use]
     pub fn without_tests(&self) -> Self {
         let files = self.files.iter();
@@ -112,7 +114,7 @@ impl SourceTree {
     }
 }
 
-/// The sources of a crate in a test.
+/// Parses the given files as a crate, for use in tests.
 #[cfg(test)]
 pub(crate) fn tree(files: &[(&str, &str)]) -> SourceTree {
     let files = files.iter().map(|&(path, text)| (path.into(), text.into()));

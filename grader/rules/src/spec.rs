@@ -1,6 +1,7 @@
 //! The data of one exercise: `spec/<exercise>/spec.json`.
 //!
-//! The types here are the format. `spec/schema.json` is generated from them and checked in.
+//! The types in this module define the file format. `spec/schema.json` is generated from them and
+//! checked in.
 
 use std::path::Path;
 
@@ -20,19 +21,20 @@ impl Spec {
     ///
     /// # Errors
     ///
-    /// [`SpecFault`] names the file, what is wrong in it and how to mend it: unreadable, not JSON
-    /// of this shape, points that do not sum to 100, a test in two criteria, and the like.
+    /// Fails if the file cannot be read, does not match the format, or breaks a rule, such as that
+    /// the points must sum to 100. The [`SpecFault`] lists each problem and how to fix it.
     pub fn load(path: &Path) -> Result<Self, SpecFault> {
         let text = crate::text::read(path)
             .map_err(|error| SpecFault::new(path, vec![format!("cannot be read: {error}")]))?;
         Self::from_json(&text, path)
     }
 
-    /// Parses and checks a spec; `path` only words the errors.
+    /// Parses and checks a spec. `path` is not read, but it must match the crate's name, and it
+    /// appears in error messages.
     ///
     /// # Errors
     ///
-    /// As for [`Spec::load`].
+    /// Fails in the same cases as [`Spec::load`].
     pub fn from_json(text: &str, path: &Path) -> Result<Self, SpecFault> {
         let mut spec: Self = serde_json::from_str(text)
             .map_err(|error| SpecFault::new(path, vec![format!("is not a valid spec: {error}")]))?;

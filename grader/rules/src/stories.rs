@@ -1,4 +1,5 @@
-//! Which sections of a handout have a story. The package `stories` runs them; a grade and a first check do without it.
+//! Finds out which sections of a handout have a story. This avoids a dependency on the package
+//! `stories`, which runs them, so that `grade` and the first `check` compile faster.
 
 use std::fs::File;
 use std::io::Read;
@@ -6,18 +7,21 @@ use std::path::Path;
 
 use crate::catalogue::section_number;
 
-/// In bytes. The package `stories` refuses a larger story, and says why.
-const LARGEST_STORY: u64 = 1 << 20;
+/// The maximum size of a story file. The package `stories` reports an error for a larger one.
+const MAX_STORY_BYTES: u64 = 1 << 20;
 
-/// The start of a story's file, up to one byte more than a story may have. A file that cannot be read counts as empty.
+/// Reads a story file, but at most one byte beyond the size limit. A file that cannot be read
+/// counts as empty.
 #[must_use]
 pub fn read_bounded(path: &Path) -> Vec<u8> {
     let mut bytes = Vec::new();
-    let _ = File::open(path).and_then(|file| file.take(LARGEST_STORY + 1).read_to_end(&mut bytes));
+    let _ =
+        File::open(path).and_then(|file| file.take(MAX_STORY_BYTES + 1).read_to_end(&mut bytes));
     bytes
 }
 
-/// The section numbers that the stories of the exercise in `folder` name; `None` if it has no story.
+/// Lists the section numbers named by the stories of the exercise in `folder`. Returns `None` if it
+/// has no stories.
 #[must_use]
 pub fn sections(folder: &Path) -> Option<Vec<String>> {
     let mut sections: Option<Vec<String>> = None;
@@ -34,7 +38,8 @@ pub fn sections(folder: &Path) -> Option<Vec<String>> {
     sections
 }
 
-/// The command that tells the stories of the first of `headings` that has any, or else lists all stories.
+/// Returns the `why` command for the first of `headings` that has a story, or else the command that
+/// lists all stories. Returns `None` if the exercise has no stories.
 pub fn why_command<'a>(
     exercise: &str,
     folder: &Path,

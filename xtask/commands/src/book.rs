@@ -14,8 +14,9 @@ use crate::session::Session;
 pub fn run(arguments: &BookArgs, program: &dyn Program) -> Result<u8, Failure> {
     let session = Session::open(program)?;
     let course = session.course();
-    // Separate folders, so that the notes are not published by accident.
-    let (edition, usual) = match arguments.for_instructors {
+    // The two editions use separate folders, so that the instructors' notes are not published by
+    // accident.
+    let (edition, default_folder) = match arguments.for_instructors {
         true => (Edition::Instructors, "target/book-for-instructors"),
         false => (Edition::Students, "target/book"),
     };
@@ -27,7 +28,7 @@ pub fn run(arguments: &BookArgs, program: &dyn Program) -> Result<u8, Failure> {
                 to.display()
             )));
         }
-        None if course.is_checkout() => course.root().join(usual),
+        None if course.is_checkout() => course.root().join(default_folder),
         None => {
             return Err(Failure::usage(
                 "outside a checkout of the course, name a folder for the book with --to",
@@ -42,7 +43,8 @@ pub fn run(arguments: &BookArgs, program: &dyn Program) -> Result<u8, Failure> {
     let live = match live {
         Err(fault @ LiveFault::MissingTarget) => {
             anstream::eprintln!(
-                "note: the stories are drawings, and do not run in this book. {fault}"
+                "note: this book shows the stories as drawings only, so readers cannot run them. \
+                 {fault}"
             );
             Live::default()
         }
@@ -57,20 +59,21 @@ pub fn run(arguments: &BookArgs, program: &dyn Program) -> Result<u8, Failure> {
         .output();
     let built = built.map_err(|error| match error.kind() {
         ErrorKind::NotFound => Failure::setup(format!(
-            "mdBook is not installed: `cargo install --locked mdbook@0.5.2`, then run this again; the sources are in {}",
+            "mdBook is not installed; install it with `cargo install --locked mdbook@0.5.2`, and \
+             run this command again. The book's sources are in {}",
             folder.display()
         )),
         _ => Failure::setup(format!("mdbook cannot be started: {error}")),
     })?;
-    let said = String::from_utf8_lossy(&built.stderr);
+    let stderr = String::from_utf8_lossy(&built.stderr);
     if !built.status.success() {
         return Err(Failure::setup(format!(
             "mdbook could not build the book:\n{}",
-            said.trim_end()
+            stderr.trim_end()
         )));
     }
-    // Warnings, such as that there is no browser to open.
-    anstream::eprint!("{said}");
+    // Pass on mdBook's warnings, such as that it found no browser to open.
+    anstream::eprint!("{stderr}");
     let html = folder.join("book");
     let dead = book::dead_links(&html).map_err(Failure::setup)?;
     if dead.is_empty() {

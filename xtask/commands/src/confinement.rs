@@ -1,4 +1,4 @@
-//! How strictly this machine can confine what it grades.
+//! Chooses the sandbox profile, based on what this machine supports.
 
 use std::sync::Once;
 
@@ -11,26 +11,27 @@ use verdict::submission::HandIn;
 use crate::cli::GradeArgs;
 use crate::exit::Failure;
 
-/// The profile for other people's code on this machine, and the exercises whose code may run in it.
+/// The sandbox profile for untrusted code on this machine, and which exercises may run in it.
 #[derive(Debug)]
 pub struct Confinement {
     profile: Profile,
-    /// What the machine can do, if that is less than `full`. None also if the user has chosen the profile.
-    short_of_full: Option<Capabilities>,
+    /// The machine's capabilities, if it does not support `full`. This is `None` if it does, or if
+    /// the user chose the profile.
+    limited_machine: Option<Capabilities>,
     note: Once,
 }
 
 impl Confinement {
-    /// The profile that the user has `chosen`, or the strictest that works here.
+    /// Uses the profile that the user has `chosen`, or else the strictest one that works here.
     ///
     /// # Errors
     ///
-    /// The machine cannot be examined.
+    /// Fails if the machine's capabilities cannot be probed.
     pub fn new(chosen: Option<Profile>) -> Result<Self, Failure> {
         match chosen {
             Some(profile) => Ok(Self {
                 profile,
-                short_of_full: None,
+                limited_machine: None,
                 note: Once::new(),
             }),
             None => sandbox::probe().map(Self::within).map_err(Failure::setup),
@@ -39,12 +40,13 @@ impl Confinement {
 
     fn within(machine: Capabilities) -> Self {
         Self {
-            // Where no profile confines, `full` fails to start; `off` would run the code.
+            // If the machine supports no sandbox, choose `full`, which refuses to start. With
+            // `off`, untrusted code would run unconfined.
             profile: match machine.strictest() {
                 Profile::Contained => Profile::Contained,
                 Profile::Full | Profile::Off => Profile::Full,
             },
-            short_of_full: (!machine.supports(Profile::Full)).then_some(machine),
+            limited_machine: (!machine.supports(Profile::Full)).then_some(machine),
             note: Once::new(),
         }
     }
@@ -55,26 +57,27 @@ impl Confinement {
         self.profile
     }
 
-    /// Whether other people's code for this exercise may run here. Tests that open sockets need a network of
-    /// their own, which only `full` has.
+    /// Whether untrusted code for this exercise may run here. Tests that open sockets need a
+    /// private network, which only `full` provides.
     #[must_use]
     pub fn permits(&self, spec: &Spec) -> bool {
-        self.short_of_full.as_ref().is_none_or(|machine| {
+        self.limited_machine.as_ref().is_none_or(|machine| {
             machine.supports(Profile::Contained) && !spec.permits(Permission::Network)
         })
     }
 
-    /// Tells the user, once, if code runs in a weaker profile than `full` without their choice.
+    /// Prints a note, at most once, if the machine forces a weaker profile than `full`.
     pub fn note_if_weaker(&self) {
-        let Some(machine) = &self.short_of_full else {
+        let Some(machine) = &self.limited_machine else {
             return;
         };
         self.note.call_once(|| {
             for lack in &machine.missing {
                 anstream::eprintln!(
                     "note: submissions run in the sandbox profile `contained`, not `full`: this \
-                     machine lacks {} ({}). A check confirmed that files and sockets are closed to a \
-                     submission, but it can see this machine; for the profile `full`, {}",
+                     machine lacks {} ({}). A check confirmed that a submission cannot open your \
+                     files or use sockets, but it can still see details of this machine. To get \
+                     the profile `full`, {}",
                     lack.feature,
                     lack.reason,
                     lack.remedy
@@ -83,16 +86,17 @@ impl Confinement {
         });
     }
 
-    /// Why submissions of these `exercises` do not run here, and what to do.
+    /// Returns the error that explains why submissions for these `exercises` cannot run here, and
+    /// what to do about it.
     #[must_use]
     pub fn refusal(&self, exercises: &[String]) -> Failure {
         let names: Vec<String> = exercises.iter().map(|name| format!("`{name}`")).collect();
         let names = names.join(", ");
-        let (need, way_out) = match self.profile {
+        let (need, alternative) = match self.profile {
             Profile::Contained => (
                 format!(
-                    "The tests of {names} open sockets, and so need the sandbox profile `full`, which \
-                     has a network of its own."
+                    "The tests of {names} open sockets, so they need the sandbox profile `full`, \
+                     which gives them a private network."
                 ),
                 " Exercises without sockets can be graded here: name them in the command.",
             ),
@@ -101,52 +105,53 @@ impl Confinement {
                 "",
             ),
         };
-        let missing = self.short_of_full.iter().flat_map(|it| &it.missing);
+        let missing = self.limited_machine.iter().flat_map(|it| &it.missing);
         let missing: Vec<String> = missing
             .map(|lack| format!("  {}: {}; {}", lack.feature, lack.reason, lack.remedy))
             .collect();
         Failure::setup(format!(
             "this machine cannot confine submissions as strictly as required. {need} The machine \
-             lacks:\n{}\nFix that, or grade on another machine.{way_out}",
+             lacks:\n{}\nFix that, or grade on another machine.{alternative}",
             missing.join("\n")
         ))
     }
 }
 
-/// The profile to grade in: what was asked for, or the strictest that fits.
+/// Returns the sandbox profile to grade in: the requested one, or else the strictest that works.
 ///
 /// # Errors
 ///
-/// This machine cannot confine the code of others as strictly as it should be.
+/// Fails if this machine cannot confine untrusted code as strictly as the exercises require.
 pub fn profile(course: &Course, arguments: &GradeArgs) -> Result<Profile, Failure> {
     profile_and_exercises(course, arguments).map(|(profile, _)| profile)
 }
 
-/// The same, with the exercises to grade: a submission that changes meanwhile must not add one that needs more.
+/// Like [`profile`], but also returns the exercises to grade. The list is fixed here so that a
+/// submission that changes later cannot add an exercise that needs a stricter profile.
 pub(crate) fn profile_and_exercises(
     course: &Course,
     arguments: &GradeArgs,
 ) -> Result<(Profile, Vec<String>), Failure> {
     let mut names = arguments.exercises.clone();
-    let of_others = [
+    let untrusted_paths = [
         &arguments.submission,
         &arguments.tests,
         &arguments.whole.class,
     ];
-    if arguments.sandbox.is_none() && of_others.iter().all(|path| path.is_none()) {
-        // The references are our own code.
+    if arguments.sandbox.is_none() && untrusted_paths.iter().all(|path| path.is_none()) {
+        // The reference solutions are trusted code, so any profile will do.
         let machine = sandbox::probe().map_err(Failure::setup)?;
         return Ok((machine.strictest(), names));
     }
     let confinement = Confinement::new(arguments.sandbox)?;
-    if confinement.short_of_full.is_none() {
+    if confinement.limited_machine.is_none() {
         return Ok((confinement.profile, names));
     }
     if names.is_empty() {
         names = candidates(course, arguments);
     }
     if names.is_empty() {
-        // Grading will say what is wrong with the submission.
+        // No exercise was found in the submission. Grading will report why.
         return Ok((Profile::Full, names));
     }
     let exercises = names.iter().filter_map(|name| course.exercise(name).ok());
@@ -161,7 +166,8 @@ pub(crate) fn profile_and_exercises(
     Ok((confinement.profile, names))
 }
 
-/// The exercises that the submission holds, in course order; all, if there is no single submission.
+/// Lists the exercises that the submission contains, in course order. Without a single submission,
+/// as when grading a class, it lists every exercise.
 fn candidates(course: &Course, arguments: &GradeArgs) -> Vec<String> {
     let all = course.written().into_iter().map(str::to_owned);
     let Some(path) = &arguments.submission else {

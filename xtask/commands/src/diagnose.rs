@@ -1,4 +1,5 @@
-//! Adds known mistakes to verdicts. A program without the feature `diagnosis` asks one that has it, with the verb `diagnose`.
+//! Adds known mistakes to verdicts. A program built without the feature `diagnosis` delegates this
+//! to the `diagnose` command of a program that has the feature.
 
 use verdict::course::Course;
 use verdict::grade::Options;
@@ -10,14 +11,15 @@ use crate::output;
 use crate::program::Program;
 use crate::session::Session;
 
-/// Whatever goes wrong leaves the verdicts as they are.
+/// Adds known mistakes to the `verdicts`. On any error, it prints a note and leaves them unchanged.
 pub fn add_to(verdicts: &mut [Verdict], course: &Course, options: &Options, program: &dyn Program) {
     if course.has_diagnosis()
         && verdicts.iter().any(Verdict::is_diagnosable)
         && let Err(fault) = try_add(verdicts, course, options, program)
     {
         anstream::eprintln!(
-            "note: known mistakes are not looked for: {fault}. No grade depends on them"
+            "note: the comparison with known mistakes was skipped: {fault}. This does not affect \
+             any grade"
         );
     }
 }
@@ -63,7 +65,7 @@ fn try_add(
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()?;
-    // Not the JSON report, which shortens long messages.
+    // Send the verdicts themselves, because the JSON report shortens long messages.
     let request = serde_json::to_vec(verdicts)?;
     let sent = child
         .stdin
@@ -71,7 +73,11 @@ fn try_add(
         .map(|mut input| input.write_all(&request));
     let answer = child.wait_with_output()?;
     if !answer.status.success() {
-        return Err(format!("the program that does so ended with {}", answer.status).into());
+        return Err(format!(
+            "the program that runs the comparison ended with {}",
+            answer.status
+        )
+        .into());
     }
     sent.transpose()?;
     let diagnosed: Vec<Verdict> = serde_json::from_slice(&answer.stdout)?;

@@ -1,32 +1,32 @@
-//! Exit codes, and how an error is told.
+//! Exit codes and error reporting.
 
 use std::io::Write;
 use std::panic::{self, AssertUnwindSafe};
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// All is well.
+/// The command succeeded.
 pub const SUCCESS: u8 = 0;
-/// A submission is below its passing score, a mutant is alive, a law is broken.
+/// A submission is below its passing score, a mutant survived, or a check of `verify` failed.
 pub const FINDINGS: u8 = 1;
-/// The command was mistyped.
+/// The command line is invalid.
 pub const USAGE: u8 = 2;
-/// The reference or the machine is at fault.
+/// The reference solution or the machine is at fault.
 pub const SETUP_FAULT: u8 = 3;
-/// A bug in the grader.
+/// The grader has a bug.
 pub const BUG: u8 = 70;
 
-/// Why a verb could not do its work.
+/// An error that stops a command.
 #[derive(Debug)]
 pub struct Failure {
-    /// The exit code.
+    /// The exit code of the process.
     pub code: u8,
-    /// What happened and what to do.
+    /// Explains what happened and what to do next.
     pub message: String,
 }
 
 impl Failure {
-    /// The command asks for what there is not.
+    /// Creates a usage error, such as for an unknown exercise or flag.
     pub fn usage(message: impl ToString) -> Self {
         Self {
             code: USAGE,
@@ -34,7 +34,8 @@ impl Failure {
         }
     }
 
-    /// One of [`usage`](Self::usage) and [`setup`](Self::setup), for a fault that may be either.
+    /// Creates a [`usage`](Self::usage) error if `is_usage` is true, and a [`setup`](Self::setup)
+    /// error otherwise.
     pub(crate) fn usage_if(is_usage: bool, message: impl ToString) -> Self {
         if is_usage {
             Self::usage(message)
@@ -43,7 +44,7 @@ impl Failure {
         }
     }
 
-    /// The course or the machine is at fault.
+    /// Creates an error for which the course or the machine is at fault.
     pub fn setup(message: impl ToString) -> Self {
         Self {
             code: SETUP_FAULT,
@@ -52,14 +53,16 @@ impl Failure {
     }
 }
 
-/// Whether anything has panicked: what was graded beside it is reported all the same.
+/// Whether any thread has panicked. The other results are still reported, but the exit code becomes
+/// [`BUG`].
 static PANICKED: AtomicBool = AtomicBool::new(false);
 
-/// The process's exit code for what a verb comes to; tells a failure on the error output.
+/// Runs a command and returns the exit code for the process. A failure is printed to standard
+/// error.
 pub fn code_of(verb: impl FnOnce() -> Result<u8, Failure>) -> ExitCode {
     let result = panic::catch_unwind(AssertUnwindSafe(verb));
     if let Ok(Err(failure)) = &result {
-        complain(&format!("error: {}", failure.message));
+        print_error(&format!("error: {}", failure.message));
     }
     ExitCode::from(match result {
         _ if PANICKED.load(Ordering::Relaxed) => BUG,
@@ -69,20 +72,21 @@ pub fn code_of(verb: impl FnOnce() -> Result<u8, Failure>) -> ExitCode {
     })
 }
 
-/// Lets a panic of the grader say that it is a bug of ours, and end in an exit code of its own.
+/// Installs a panic hook that asks the user to report the bug, and makes the process exit with
+/// [`BUG`].
 pub fn report_panics() {
     let default = panic::take_hook();
     panic::set_hook(Box::new(move |info| {
         default(info);
         PANICKED.store(true, Ordering::Relaxed);
-        complain(
-            "error: this is a bug in the grader, and says nothing about any submission; please \
-             report it with the lines above",
+        print_error(
+            "error: this is a bug in the grader, not a problem with a submission; please report \
+             it with the lines above",
         );
     }));
 }
 
-/// Prints a line to standard error; there is nobody to tell if that fails.
-fn complain(line: &str) {
+/// Prints a line to standard error. A write error is ignored, since there is nowhere to report it.
+fn print_error(line: &str) {
     let _ = writeln!(anstream::stderr(), "{line}");
 }

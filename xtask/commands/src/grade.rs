@@ -29,7 +29,7 @@ pub fn run(
             "`--max-points` and `--visibility` change only Gradescope's results; add `--format gradescope`",
         ));
     }
-    // Before anybody works for a report that has nowhere to go.
+    // Open the output file first, so that a bad path fails before the slow work starts.
     let output = arguments.output.as_deref();
     let outlet = output
         .map(Outlet::open)
@@ -48,7 +48,7 @@ pub fn run(
     let (profile, exercises) = confinement::profile_and_exercises(session.course(), arguments)?;
     if cfg!(not(feature = "authoring"))
         && path.is_some()
-        && asks_for_tests(session.course(), &arguments.exercises)
+        && grades_student_tests(session.course(), &arguments.exercises)
     {
         return program.run_authoring();
     }
@@ -83,16 +83,17 @@ pub fn run(
     if format == Format::Github {
         output::summarise(&verdicts);
     }
-    let below = path.is_none() && verdicts.iter().any(|verdict| !verdict.is_full());
-    // A reference that loses a point is our fault, whatever its passing score.
-    Ok(if below {
+    let reference_fails = path.is_none() && verdicts.iter().any(|verdict| !verdict.is_full());
+    // A reference solution that loses any point is a bug in the course, even if it passes.
+    Ok(if reference_fails {
         SETUP_FAULT
     } else {
         report::exit_code(&verdicts)
     })
 }
 
-/// Grades a learner's own code in `folder`. The workspace records the grade from the file `json`.
+/// Grades a learner's own code in `folder`, and writes the JSON report to the file `json`. The
+/// workspace reads that file to record the grade.
 pub fn run_own(
     name: &str,
     folder: &Path,
@@ -111,20 +112,22 @@ pub fn run_own(
     if needs_archives(folder) {
         return program.run_with_archives();
     }
-    // No sandbox is required, but where there is one, its memory limit stops a runaway test.
+    // The learner's own code needs no sandbox. We still use one if possible, because its memory
+    // limit stops a runaway test.
     let profile = sandbox::probe().map_or(sandbox::Profile::Off, |machine| machine.strictest());
     let mut verdicts = verdicts(program, &session, &names, Some(folder), None, |options| {
         options.profile = profile
     })?;
     for verdict in verdicts.iter_mut().filter(|it| !it.is_full()) {
         let course = session.course();
-        // If the debug build fails, the report only lacks its backtraces.
+        // Ignore a failed debug build. The report then only lacks backtraces.
         let _ = session.with_progress(None, |options| {
             on_a_deep_stack(|| {
                 grade::add_backtraces_and_commands(verdict, course, &exercise, folder, &options)
             })
         });
-        // The workspace runs the stories, and names one only if it fails.
+        // Remove the pointers to stories. The workspace runs the stories itself, and mentions one
+        // only if it fails.
         for remedy in verdict
             .findings
             .iter_mut()
@@ -145,7 +148,8 @@ pub fn run_own(
     Ok(report::exit_code(&verdicts))
 }
 
-/// Builds a hidden `test` with a learner's own code in `folder`. The workspace runs it as the file `json` says.
+/// Builds a hidden `test` against a learner's own code in `folder`. The file `json` receives the
+/// command with which the workspace then runs the test.
 pub fn build_own(
     name: &str,
     folder: &Path,
@@ -207,8 +211,9 @@ fn verdicts(
         .map_err(|fault: BatchFault| Failure::usage_if(fault.is_usage(), fault))
 }
 
-/// Whether the spec of one of these exercises, or of any if none is named, has the student's own tests graded.
-fn asks_for_tests(course: &Course, names: &[String]) -> bool {
+/// Whether any of the named exercises grades the student's own tests. If `names` is empty, all
+/// exercises are considered.
+fn grades_student_tests(course: &Course, names: &[String]) -> bool {
     let mut packages: Vec<&str> = names
         .iter()
         .flat_map(|name| course.package_of(name))

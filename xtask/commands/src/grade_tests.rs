@@ -1,4 +1,5 @@
-//! Students' own tests: `cargo xtask grade EXERCISE --tests PATH`, and as a part of a verdict.
+//! Grades a student's own tests, either alone (`cargo xtask grade EXERCISE --tests PATH`) or as
+//! part of a verdict.
 
 use std::path::Path;
 
@@ -21,7 +22,7 @@ use crate::session::Session;
 pub fn run(arguments: &GradeArgs, tests: &Path, program: &dyn Program) -> Result<u8, Failure> {
     let [exercise] = &arguments.exercises[..] else {
         return Err(Failure::usage(
-            "name the exercise that the tests are for: `grade raft-core --tests PATH`",
+            "name the exercise that the tests are for, as in `grade raft-core --tests PATH`",
         ));
     };
     let output = arguments.output.as_deref();
@@ -56,7 +57,7 @@ pub fn run(arguments: &GradeArgs, tests: &Path, program: &dyn Program) -> Result
         Format::Json => graded.json(),
         _ => {
             return Err(Failure::usage(
-                "the result of `--tests` is written as terminal or json",
+                "`--tests` supports only `--format terminal` and `--format json`",
             ));
         }
     };
@@ -66,7 +67,8 @@ pub fn run(arguments: &GradeArgs, tests: &Path, program: &dyn Program) -> Result
     Ok(if is_wrong { FINDINGS } else { SUCCESS })
 }
 
-/// `verdict` with the score of the tests in the submission at `path`, if the spec asks for it and the solution was tested.
+/// Adds the score for the student's own tests in the submission at `path` to `verdict`. The verdict
+/// is unchanged if the spec does not grade such tests, or if the hidden tests did not run.
 pub fn add_to(verdict: Verdict, course: &Course, path: &Path, options: &grade::Options) -> Verdict {
     let asks = |it: &verdict::course::Exercise| it.spec.student_tests_percent.is_some();
     let exercise = course.exercise(&verdict.exercise).ok().filter(asks);

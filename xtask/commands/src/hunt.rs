@@ -36,5 +36,5 @@ pub fn run(
     let status = built.map_err(Failure::setup)?.current_dir(folder).status();
     status
         .map(play::exit_code)
-        .map_err(|error| Failure::setup(format!("the game does not start: {error}")))
+        .map_err(|error| Failure::setup(format!("the game cannot be started: {error}")))
 }

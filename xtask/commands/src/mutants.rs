@@ -33,7 +33,7 @@ pub fn run(arguments: &MutantsArgs, program: &dyn Program) -> Result<u8, Failure
     Ok(exit_code(matrices.iter().all(Matrix::is_sound)))
 }
 
-/// `mutants --messages`.
+/// Runs `mutants --messages`, which prints the failure messages that the mutants cause.
 pub(crate) fn print_messages(
     arguments: &MutantsArgs,
     program: &dyn Program,
@@ -48,8 +48,8 @@ pub(crate) fn print_messages(
     Ok(exit_code(all.iter().all(|messages| messages.is_complete)))
 }
 
-/// `mutants --public`.
-pub(crate) fn print_seen_at_home(
+/// Runs `mutants --public`, which shows the mutants that students can catch without hidden tests.
+pub(crate) fn print_public_coverage(
     arguments: &MutantsArgs,
     program: &dyn Program,
 ) -> Result<u8, Failure> {
@@ -72,7 +72,8 @@ pub(crate) fn print_seen_at_home(
     }
 }
 
-/// Does `work` with the progress shown. It fails only for a name that the course does not know.
+/// Runs `work` while showing progress. An error can only mean an unknown name, so it is a usage
+/// error.
 fn with_options<T>(
     session: &Session,
     arguments: &MutantsArgs,
@@ -88,9 +89,10 @@ fn exit_code(is_sound: bool) -> u8 {
     if is_sound { SUCCESS } else { FINDINGS }
 }
 
-/// Updates headers and patches, and says what is left for the author.
+/// Runs `mutants --write`, which updates the mutants' headers and patches, and lists what the
+/// author still has to fix.
 fn write(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
-    // A copy of the course cannot be written, and the tests take a while.
+    // Check that the course is writable before running the slow tests.
     let course = session.checkout()?;
     let matrices = with_options(session, arguments, |options| {
         verify::matrix_for_headers(course, &arguments.exercises, options)
@@ -107,7 +109,9 @@ fn write(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
         }
         for test in matrix.idle() {
             let name = &matrix.exercise;
-            output::print(&format!("{name}: no mutant fails the test `{test}`\n"))?;
+            output::print(&format!(
+                "{name}: the test `{test}` does not fail on any mutant\n"
+            ))?;
         }
         anchor(session, &matrix.exercise)?;
         write_headers(course, matrix)?;
@@ -115,7 +119,7 @@ fn write(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
     Ok(exit_code(matrices.iter().all(Matrix::is_sound)))
 }
 
-/// `mutants --generated --keep-survivors`.
+/// Runs `mutants --generated --keep-survivors`.
 pub(crate) fn generated_keeping_survivors(
     arguments: &MutantsArgs,
     program: &dyn Program,
@@ -138,7 +142,7 @@ fn generated(
     for result in &results {
         output::print(&result.render())?;
         let written = verify::write_record(session.course(), result)
-            .map_err(|error| Failure::setup(format!("the result cannot be kept: {error}")))?;
+            .map_err(|error| Failure::setup(format!("the result cannot be saved: {error}")))?;
         if let Some(path) = written {
             let shown = path.strip_prefix(session.course().root()).unwrap_or(&path);
             output::print(&format!("wrote {}\n", shown.display()))?;
@@ -147,10 +151,10 @@ fn generated(
     Ok(exit_code(results.iter().all(verify::Generated::is_enough)))
 }
 
-/// Brings the patches up to date with the lines of the reference.
+/// Updates the line numbers in the mutants' patches to match the current reference solution.
 fn anchor(session: &Session, name: &str) -> Result<(), Failure> {
     let exercise = open(session, name)?;
-    // Without a reference there was nothing to try, and the matrix says why.
+    // If the reference cannot be read, the matrix has already reported it.
     let Ok(reference) = exercise.reference() else {
         return Ok(());
     };
@@ -166,7 +170,7 @@ fn anchor(session: &Session, name: &str) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Writes what the tests show of each mutant into its header.
+/// Writes each mutant's test results into its header.
 fn write_headers(course: &Course, matrix: &Matrix) -> Result<(), Failure> {
     let written = verify::write_proposals(course, matrix)
         .map_err(|error| Failure::setup(format!("a mutant cannot be written: {error}")))?;
@@ -188,7 +192,7 @@ fn record(session: &Session, arguments: &MutantsArgs, name: &str) -> Result<u8, 
     let path = mutant::record(&exercise.folder, name).map_err(Failure::usage)?;
     let shown = path.strip_prefix(course.root()).unwrap_or(&path).display();
     output::print(&format!(
-        "wrote {shown}; the reference is as it was committed\n"
+        "wrote {shown}, and restored the reference to its committed state\n"
     ))?;
     let matrix = with_options(session, arguments, |options| {
         verify::matrix_of(course, &exercise.name, name, options)
@@ -201,7 +205,7 @@ fn record(session: &Session, arguments: &MutantsArgs, name: &str) -> Result<u8, 
     };
     let failed = row.kills.iter().filter(|fails| **fails).count();
     output::print(&format!(
-        "{failed} of {} hidden tests fail on the mutant, which keeps {} points\n",
+        "{failed} of {} hidden tests fail on the mutant, which scores {} points\n",
         row.kills.len(),
         row.points
     ))?;

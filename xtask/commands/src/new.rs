@@ -15,7 +15,8 @@ pub fn run(arguments: &NewArgs, program: &dyn Program) -> Result<u8, Failure> {
     for path in &created.files {
         output::print(&format!("wrote {}\n", path.display()))?;
     }
-    // The handout's generated parts, and the README's table.
+    // Reopen the course, which now has the new exercise, to fill in the generated parts of the
+    // handout and the README's table.
     let course = Session::open(program)?;
     match generated::write(course.course()) {
         Ok(paths) => {
@@ -26,7 +27,8 @@ pub fn run(arguments: &NewArgs, program: &dyn Program) -> Result<u8, Failure> {
         Err(fault) => output::print(&format!("{fault}\n"))?,
     }
     output::print(&format!(
-        "next: cargo test -p {name}, then cargo xtask verify {name}, which says what to fill in\n",
+        "next, run `cargo test -p {name}`, and then `cargo xtask verify {name}` to see what is \
+         left to fill in\n",
         name = arguments.name
     ))?;
     Ok(SUCCESS)

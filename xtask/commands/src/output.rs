@@ -1,4 +1,4 @@
-//! Where reports go.
+//! Writes reports to the terminal, to files and to GitHub's step summary.
 
 use std::ffi::OsStr;
 use std::fs::File;
@@ -12,10 +12,10 @@ use crate::exit::Failure;
 
 /// The width of a report that is written to a file.
 pub const WIDTH_OF_A_FILE: usize = 100;
-/// The width where the terminal does not tell its own.
-const WIDTH_BY_CUSTOM: usize = 80;
+/// The width to assume if the terminal does not report its size.
+const DEFAULT_WIDTH: usize = 80;
 
-/// How to print to this process's standard output.
+/// Returns the colour and width settings for standard output.
 pub fn style() -> Style {
     let stdout = std::io::stdout();
     let colour = anstream::AutoStream::choice(&stdout) != anstream::ColorChoice::Never;
@@ -27,26 +27,26 @@ pub fn style() -> Style {
     Style { colour, width }
 }
 
-/// The width of the terminal that progress can be shown on; `None` if standard error is no terminal, or one that
-/// prints escape codes instead of obeying them, such as Emacs's.
+/// Returns the width of the terminal on standard error, where progress is shown. Returns `None` if
+/// standard error is not a terminal, or if the terminal does not support escape codes, as in Emacs.
 pub fn stderr_columns() -> Option<usize> {
     let terminal = std::env::var_os("TERM");
-    (obeys_escape_codes(terminal.as_deref()) && std::io::stderr().is_terminal())
+    (supports_escape_codes(terminal.as_deref()) && std::io::stderr().is_terminal())
         .then(terminal_width)
 }
 
-/// Whether a terminal of this kind, which `TERM` names, obeys escape codes.
-fn obeys_escape_codes(terminal: Option<&OsStr>) -> bool {
+/// Whether the terminal named by the `TERM` variable supports escape codes.
+fn supports_escape_codes(terminal: Option<&OsStr>) -> bool {
     terminal.is_none_or(|terminal| terminal != "dumb")
 }
 
 fn terminal_width() -> usize {
-    terminal_size::terminal_size().map_or(WIDTH_BY_CUSTOM, |(terminal_size::Width(columns), _)| {
+    terminal_size::terminal_size().map_or(DEFAULT_WIDTH, |(terminal_size::Width(columns), _)| {
         usize::from(columns)
     })
 }
 
-/// Prints to standard output. Where that is closed, whoever read it has seen enough.
+/// Prints to standard output. A closed pipe, as after `| head`, is not an error.
 pub fn print(text: &str) -> Result<(), Failure> {
     let mut stdout = anstream::stdout().lock();
     match stdout
@@ -60,7 +60,8 @@ pub fn print(text: &str) -> Result<(), Failure> {
     }
 }
 
-/// Writes a report to its file, or prints it: also if the file fails now, for the work is done.
+/// Writes a report to its file, or prints it if there is no file. If writing fails, the report is
+/// printed before the error is returned, so that the result is not lost.
 pub fn deliver(text: &str, outlet: Option<&Outlet>) -> Result<(), Failure> {
     let Some(fault) = outlet.map(|outlet| outlet.write(text)) else {
         return print(text);
@@ -71,8 +72,8 @@ pub fn deliver(text: &str, outlet: Option<&Outlet>) -> Result<(), Failure> {
     })
 }
 
-/// Adds the verdicts to the summary of the step, if this is a step of a run on GitHub. They are
-/// told already, so that a summary that cannot be written changes no exit code.
+/// Adds the verdicts to the step summary when running in GitHub Actions. The report has already
+/// been delivered, so a write error only prints a note.
 pub fn summarise(verdicts: &[Verdict]) {
     let Some(path) = std::env::var_os("GITHUB_STEP_SUMMARY").filter(|path| !path.is_empty()) else {
         return;
@@ -93,12 +94,12 @@ fn append_summary(path: &OsStr, verdicts: &[Verdict]) -> io::Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use super::obeys_escape_codes;
+    use super::supports_escape_codes;
 
     #[test]
     fn a_dumb_terminal_gets_no_escape_codes() {
-        assert!(!obeys_escape_codes(Some("dumb".as_ref())));
-        assert!(obeys_escape_codes(Some("xterm-256color".as_ref())));
-        assert!(obeys_escape_codes(None), "TERM is not set");
+        assert!(!supports_escape_codes(Some("dumb".as_ref())));
+        assert!(supports_escape_codes(Some("xterm-256color".as_ref())));
+        assert!(supports_escape_codes(None), "TERM is not set");
     }
 }

@@ -12,7 +12,7 @@ use crate::exit::{Failure, SETUP_FAULT, USAGE};
 use crate::program::Program;
 use crate::session::Session;
 
-/// Runs the program of the exercise's simulation with these `arguments`.
+/// Builds the exercise's simulation and runs it with these `arguments`.
 pub fn run<'a>(
     exercise: &str,
     arguments: impl Iterator<Item = &'a str>,
@@ -31,7 +31,8 @@ pub fn run<'a>(
     Ok(exit_code(status))
 }
 
-/// The path of the package's program. Cargo prints its progress and its errors itself.
+/// Builds `package` and returns the path of its executable. Cargo prints its own progress and
+/// errors.
 fn build(course: &Course, package: &str) -> Result<PathBuf, Failure> {
     let mut cargo = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     cargo.current_dir(course.root());
@@ -45,7 +46,7 @@ fn build(course: &Course, package: &str) -> Result<PathBuf, Failure> {
     }
     let output = cargo.stderr(Stdio::inherit()).output().map_err(|error| {
         Failure::setup(format!(
-            "cargo does not start: {error}; check your installation of Rust"
+            "cargo cannot be started: {error}; check your installation of Rust"
         ))
     })?;
     serde_json::Deserializer::from_slice(&output.stdout)

@@ -1,4 +1,4 @@
-//! What differs between the programs that share this command line.
+//! The differences between the programs that share this command line.
 
 use std::path::Path;
 
@@ -9,21 +9,24 @@ use crate::cli::{
 };
 use crate::exit::Failure;
 
-/// One of the programs. The numbers that its verbs return are exit codes.
+/// A program that offers the course's commands. The methods that run a command return its exit
+/// code.
 pub trait Program {
-    /// What its users type.
+    /// The name that users type to run the program, such as `cargo xtask`.
     fn name(&self) -> &'static str;
 
-    /// What `--version` says; a program that is built where it is used has no such flag.
+    /// The text for `--version`. A program that is built from the checkout returns `None`, and has
+    /// no such flag.
     fn version(&self) -> Option<&'static str> {
         None
     }
 
-    /// The course to work on in the folder `here`: the one whose checkout that lies in.
+    /// Finds the course to work on. By default, this is the checkout that contains the folder
+    /// `here`.
     ///
     /// # Errors
     ///
-    /// There is none, or it cannot be read.
+    /// Fails if there is no course, or it cannot be read.
     fn course(&self, here: &Path) -> Result<Course, Failure> {
         Course::find(here).map_err(|fault| match fault {
             CourseFault::NoCourse { .. } => Failure::usage(fault),
@@ -31,55 +34,58 @@ pub trait Program {
         })
     }
 
-    /// Has another program run the command for authors that this process was asked for: one that is
-    /// built with the feature `authoring` never needs it.
+    /// Passes the current command line on to a program that has the commands for authors. A program
+    /// built with the feature `authoring` never needs to do this.
     ///
     /// # Errors
     ///
-    /// There is no such program, or it does not start.
+    /// Fails if there is no such program, or it cannot be started.
     fn run_authoring(&self) -> Result<u8, Failure> {
         Err(Failure::usage(
             "this program was built without the commands for authors",
         ))
     }
 
-    /// As [`run_authoring`](Self::run_authoring), for a command that needs only the feature `start`.
+    /// Like [`run_authoring`](Self::run_authoring), for a command that needs only the feature
+    /// `start`.
     ///
     /// # Errors
     ///
-    /// There is no such program, or it does not start.
+    /// Fails if there is no such program, or it cannot be started.
     fn run_start(&self) -> Result<u8, Failure> {
         self.run_authoring()
     }
 
-    /// As [`run_authoring`](Self::run_authoring), for a command that needs only the feature `archives`.
+    /// Like [`run_authoring`](Self::run_authoring), for a command that needs only the feature
+    /// `archives`.
     ///
     /// # Errors
     ///
-    /// There is no such program, or it does not start.
+    /// Fails if there is no such program, or it cannot be started.
     fn run_with_archives(&self) -> Result<u8, Failure> {
         Err(Failure::usage(
             "this program was built without the feature `archives`; unpack the submission first",
         ))
     }
 
-    /// Starts a program that is built with the feature `diagnosis`, if there is one.
+    /// Returns the command that starts a program built with the feature `diagnosis`, if there is
+    /// one.
     fn diagnosis_program(&self) -> Option<std::process::Command> {
         None
     }
 
-    /// Grades a whole class, which `arguments` name.
+    /// Grades the whole class named in `arguments`.
     ///
     /// # Errors
     ///
-    /// The class could not be graded. What is wrong with a hand-in is no failure.
+    /// Fails if the class could not be graded. A problem with a single submission is not an error.
     fn grade_class(&self, arguments: &GradeArgs) -> Result<u8, Failure>;
 
-    /// As [`grade_class`](Self::grade_class), with all flags of the `invocation`.
+    /// Like [`grade_class`](Self::grade_class), but with access to all flags of the `invocation`.
     ///
     /// # Errors
     ///
-    /// The class could not be graded.
+    /// Fails if the class could not be graded.
     fn grade_class_with(
         &self,
         arguments: &GradeArgs,
@@ -88,29 +94,30 @@ pub trait Program {
         self.grade_class(arguments)
     }
 
-    /// Enters an instructor's own decision into a gradebook, or takes it back.
+    /// Records an instructor's manual correction in a gradebook, or removes one.
     ///
     /// # Errors
     ///
-    /// The gradebook cannot be used, or does not know the student.
+    /// Fails if the gradebook cannot be used, or the student is not in it.
     fn correct(&self, arguments: &CorrectArgs) -> Result<u8, Failure>;
 
-    /// Compares the hand-ins of a class with each other.
+    /// Compares the submissions of a class with each other to find similar code.
     ///
     /// # Errors
     ///
-    /// The class cannot be read, or the detector is missing.
+    /// Fails if the class cannot be read, or the similarity detector is not installed.
     fn find_similar(&self, _arguments: &SimilarArgs) -> Result<u8, Failure> {
         Err(Failure::usage(
             "this program was built without the command `similar`",
         ))
     }
 
-    /// As [`find_similar`](Self::find_similar), and with `other_work` too.
+    /// Like [`find_similar`](Self::find_similar), but also compares the submissions with
+    /// `other_work`.
     ///
     /// # Errors
     ///
-    /// A class cannot be read, or the detector is missing.
+    /// Fails if a class cannot be read, or the similarity detector is not installed.
     fn find_similar_among(
         &self,
         arguments: &SimilarArgs,
@@ -119,26 +126,26 @@ pub trait Program {
         self.find_similar(arguments)
     }
 
-    /// Writes exam sheets and their key. By default, the full program does.
+    /// Writes exam sheets and their answer key. By default, this is passed on to the full program.
     ///
     /// # Errors
     ///
-    /// The roster cannot be read, or the exercise has no stories.
+    /// Fails if the roster cannot be read, or the exercise has no stories.
     fn write_exam(&self, _arguments: &ExamArgs) -> Result<u8, Failure> {
         self.run_authoring()
     }
 
-    /// Writes an invented class.
+    /// Writes the submissions of a simulated class.
     ///
     /// # Errors
     ///
-    /// It cannot be written, or what was asked for does not exist.
+    /// Fails if the files cannot be written, or the arguments name something that does not exist.
     fn simulate_class(&self, arguments: &SimulateArgs) -> Result<u8, Failure>;
 
-    /// Packs the full program for this platform.
+    /// Builds and packages the full program for this platform.
     ///
     /// # Errors
     ///
-    /// It does not build here, or cannot be written.
+    /// Fails if the program does not build, or the package cannot be written.
     fn dist(&self) -> Result<u8, Failure>;
 }

@@ -1,4 +1,5 @@
-//! `start` and `write-solution` in the programs that have all commands. `cargo xtask` runs the package `start` for them.
+//! The commands `start` and `write-solution`, for programs that include them. `cargo xtask`
+//! normally runs the smaller package `start` instead.
 
 use std::path::Path;
 
@@ -12,7 +13,8 @@ use crate::session::Session;
 pub fn run(to: &Path, program: &dyn Program) -> Result<u8, Failure> {
     let session = Session::open(program)?;
     let course = session.course();
-    // Cargo can build the program of a checkout again; any other is called by its path.
+    // The workspace can rebuild a checkout's program with cargo. For any other program, it has to
+    // remember the path of the executable.
     let is_built_by_cargo = program.version().is_none() && course.root().join("xtask").is_dir();
     let path = (!is_built_by_cargo).then(std::env::current_exe).transpose();
     let path = path

@@ -1,12 +1,15 @@
-//! Building a program where the user sees it.
+//! Builds a program with cargo, and shows cargo's progress to the user.
 
 use std::fmt;
 use std::io::{self, BufRead, BufReader, IsTerminal, Read, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};
 
-/// Cargo chooses the features of a library for all packages that are named, but compiles only what the wanted programs need.
-/// So these three programs share one build of each library, in whichever order they are asked for.
+/// The flags for building any of the three programs in a checkout.
+///
+/// Cargo unifies a library's features across all named packages, but compiles only what the
+/// requested binaries need. Naming all three packages every time therefore lets them share one
+/// build of each library, whichever is built first.
 const CHECKOUT_PROGRAMS: [&str; 4] = [
     "--package=start",
     "--package=student",
@@ -14,42 +17,47 @@ const CHECKOUT_PROGRAMS: [&str; 4] = [
     "--profile=xtask",
 ];
 
-pub enum Fault {
-    /// Cargo has said why.
+pub enum LaunchError {
+    /// The build failed, and cargo has already printed the reason.
     NotBuilt,
     NotStarted(PathBuf, io::Error),
     Stopped(PathBuf, ExitStatus),
 }
 
-impl Fault {
+impl LaunchError {
     pub fn exit_code(&self) -> u8 {
         match self {
-            // As for `cargo run`. A workspace knows by this code that the course, and not the learner's code, is at fault.
+            // `cargo run` uses the same code. It tells a workspace that the course failed to build,
+            // and that the learner's code is not to blame.
             Self::NotBuilt => 101,
             Self::NotStarted(..) | Self::Stopped(..) => 3,
         }
     }
 }
 
-impl fmt::Display for Fault {
+impl fmt::Display for LaunchError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::NotBuilt => write!(f, "cargo has not built the program for this command"),
+            Self::NotBuilt => write!(
+                f,
+                "cargo could not build the program for this command; see its errors above"
+            ),
             Self::NotStarted(path, error) => {
-                write!(f, "{} does not start: {error}", path.display())
+                write!(f, "{} cannot be started: {error}", path.display())
             }
-            Self::Stopped(path, status) => write!(f, "{} has ended with {status}", path.display()),
+            Self::Stopped(path, status) => write!(f, "{} ended with {status}", path.display()),
         }
     }
 }
 
-/// Builds the programs with these `names` in the checkout of the course at `root`, and returns the path of the first.
-pub fn build_in_checkout(root: &Path, names: &[&str]) -> Result<PathBuf, Fault> {
+/// Builds the programs with these `names` in the checkout at `root`, and returns the first one's path.
+pub fn build_in_checkout(root: &Path, names: &[&str]) -> Result<PathBuf, LaunchError> {
     build(root, &CHECKOUT_PROGRAMS, names)
 }
 
-/// The same in any cargo workspace, with `flags` that name the packages.
-pub fn build(root: &Path, flags: &[&str], names: &[&str]) -> Result<PathBuf, Fault> {
+/// Builds the programs with these `names` in any cargo workspace, and returns the path of the
+/// first. The `flags` select the packages.
+pub fn build(root: &Path, flags: &[&str], names: &[&str]) -> Result<PathBuf, LaunchError> {
     let cargo = PathBuf::from(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     let mut command = Command::new(&cargo);
     command
@@ -59,7 +67,8 @@ pub fn build(root: &Path, flags: &[&str], names: &[&str]) -> Result<PathBuf, Fau
         .current_dir(root)
         .stdin(Stdio::null())
         .stdout(Stdio::piped());
-    // Cargo reads a relative folder from where it runs, and this one runs elsewhere than the user's.
+    // Cargo resolves a relative target folder against its working directory, and we run it in a
+    // different directory from the user's.
     if let Some(target) = std::env::var_os("CARGO_TARGET_DIR")
         && let Ok(target) = std::path::absolute(target)
     {
@@ -69,11 +78,11 @@ pub fn build(root: &Path, flags: &[&str], names: &[&str]) -> Result<PathBuf, Fau
     if !io::stderr().is_terminal() {
         command.stderr(Stdio::piped());
     }
-    let not_started = |error| Fault::NotStarted(cargo.clone(), error);
+    let not_started = |error| LaunchError::NotStarted(cargo.clone(), error);
     let mut child = command.spawn().map_err(not_started)?;
     let output = std::thread::scope(|scope| {
         if let Some(progress) = child.stderr.take() {
-            scope.spawn(|| pass_on(progress));
+            scope.spawn(|| forward_progress(progress));
         }
         child.wait_with_output().map_err(not_started)
     })?;
@@ -83,11 +92,12 @@ pub fn build(root: &Path, flags: &[&str], names: &[&str]) -> Result<PathBuf, Fau
         .filter(|message| message.contains(&target))
         .find_map(executable_in)
         .filter(|_| output.status.success())
-        .ok_or(Fault::NotBuilt)
+        .ok_or(LaunchError::NotBuilt)
 }
 
-/// Leaves out the one line that cargo prints when it has nothing to do, so that `cargo --quiet xtask` is quiet then.
-fn pass_on(progress: impl Read) {
+/// Copies cargo's progress to standard error, except for the "Finished" line. This keeps
+/// `cargo --quiet xtask` silent when there is nothing to build.
+fn forward_progress(progress: impl Read) {
     for line in BufReader::new(progress).split(b'\n').map_while(Result::ok) {
         let line = String::from_utf8_lossy(&line);
         if !(line.contains("Finished") && line.contains(" target(s) in ")) {
@@ -96,7 +106,7 @@ fn pass_on(progress: impl Read) {
     }
 }
 
-/// The field `executable` of one of cargo's JSON messages, unless it is `null`.
+/// Extracts the field `executable` from one of cargo's JSON messages, unless it is `null`.
 fn executable_in(message: &str) -> Option<PathBuf> {
     let (_, rest) = message.split_once(r#""executable":""#)?;
     let mut path = String::new();

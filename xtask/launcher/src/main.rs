@@ -1,5 +1,7 @@
-//! What `cargo xtask` runs, in a checkout of the course and in a learner's workspace. It has cargo build the program that the
-//! command needs, and starts it. Every first command waits for this package, so it has no dependencies.
+//! The entry point of `cargo xtask`, both in a checkout of the course and in a learner's workspace.
+//!
+//! The launcher asks cargo to build the program that the command needs, and then starts it. It has
+//! no dependencies, because a user's first command has to wait for it to compile.
 
 mod cargo;
 mod shared;
@@ -8,11 +10,12 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 
-use cargo::Fault;
+use cargo::LaunchError;
 
 fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().skip(1).collect();
-    // The variable is right even if the folder has moved since this program was compiled.
+    // Prefer the value at run time, which is correct even if the folder has moved since this
+    // program was compiled.
     let package = std::env::var_os("CARGO_MANIFEST_DIR")
         .map_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")), PathBuf::from);
     let root = package.ancestors().nth(2).unwrap_or(&package);
@@ -21,13 +24,13 @@ fn main() -> ExitCode {
     } else {
         in_checkout(root, &arguments)
     };
-    result.unwrap_or_else(|fault| {
-        eprintln!("error: {fault}");
-        ExitCode::from(fault.exit_code())
+    result.unwrap_or_else(|error| {
+        eprintln!("error: {error}");
+        ExitCode::from(error.exit_code())
     })
 }
 
-fn in_checkout(root: &Path, arguments: &[OsString]) -> Result<ExitCode, Fault> {
+fn in_checkout(root: &Path, arguments: &[OsString]) -> Result<ExitCode, LaunchError> {
     let has_flag = arguments
         .iter()
         .any(|argument| argument.as_encoded_bytes().starts_with(b"-"));
@@ -41,8 +44,8 @@ fn in_checkout(root: &Path, arguments: &[OsString]) -> Result<ExitCode, Fault> {
         [verb, workspace] if verb == "start" && !has_flag => {
             let code = wait_for(&program, arguments)?;
             if code == 0 {
-                // Without the note, the workspace builds its commands itself.
-                let _ = shared::leave_note(root, Path::new(workspace));
+                // Ignore an error: without this record, the workspace builds its own commands.
+                let _ = shared::record_origin(root, Path::new(workspace));
             }
             Ok(code.into())
         }
@@ -50,7 +53,7 @@ fn in_checkout(root: &Path, arguments: &[OsString]) -> Result<ExitCode, Fault> {
     }
 }
 
-fn in_workspace(root: &Path, arguments: &[OsString]) -> Result<ExitCode, Fault> {
+fn in_workspace(root: &Path, arguments: &[OsString]) -> Result<ExitCode, LaunchError> {
     let needs_grader = arguments.first().is_some_and(|verb| verb == "grade");
     let program = match shared::commands(root, needs_grader) {
         Some(program) => program,
@@ -59,32 +62,33 @@ fn in_workspace(root: &Path, arguments: &[OsString]) -> Result<ExitCode, Fault> 
     replace_process(&program, arguments)
 }
 
-fn wait_for(program: &Path, arguments: &[OsString]) -> Result<u8, Fault> {
+fn wait_for(program: &Path, arguments: &[OsString]) -> Result<u8, LaunchError> {
     let status = Command::new(program)
         .args(arguments)
         .status()
-        .map_err(|error| Fault::NotStarted(program.to_owned(), error))?;
+        .map_err(|error| LaunchError::NotStarted(program.to_owned(), error))?;
     let code = status.code().and_then(|code| u8::try_from(code).ok());
-    code.ok_or_else(|| Fault::Stopped(program.to_owned(), status))
+    code.ok_or_else(|| LaunchError::Stopped(program.to_owned(), status))
 }
 
-/// Puts the program in this process's place: signals and the exit code are its own from then on.
+/// Replaces this process with the program, which then receives signals and sets the exit code.
 #[cfg(unix)]
-fn replace_process(program: &Path, arguments: &[OsString]) -> Result<ExitCode, Fault> {
+fn replace_process(program: &Path, arguments: &[OsString]) -> Result<ExitCode, LaunchError> {
     use std::os::unix::process::CommandExt;
 
     let error = Command::new(program).args(arguments).exec();
-    Err(Fault::NotStarted(program.to_owned(), error))
+    Err(LaunchError::NotStarted(program.to_owned(), error))
 }
 
 #[cfg(not(unix))]
-fn replace_process(program: &Path, arguments: &[OsString]) -> Result<ExitCode, Fault> {
+fn replace_process(program: &Path, arguments: &[OsString]) -> Result<ExitCode, LaunchError> {
     #[cfg(windows)]
     ignore_ctrl_c();
     wait_for(program, arguments).map(ExitCode::from)
 }
 
-/// A console sends Ctrl-C to all its processes. The program may go on after it, as a debugger does, and this one must wait.
+/// Makes the launcher survive Ctrl-C, which a console sends to all of its processes. The program
+/// may keep running, as a debugger does, and the launcher must keep waiting for it.
 #[cfg(windows)]
 #[allow(unsafe_code)]
 fn ignore_ctrl_c() {

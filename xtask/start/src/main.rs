@@ -1,5 +1,8 @@
-//! `cargo xtask start`, and `write-solution` for a learner's `solution`. It is the first program that a learner waits for, so
-//! it reads its few arguments itself. The launcher sends every call with a flag, such as `--help`, to `xtask` instead.
+//! Implements `cargo xtask start`, and `write-solution`, which a learner's `solution` command
+//! calls.
+//!
+//! This is the first program that a learner waits for, so it parses its few arguments by hand to
+//! compile faster. The launcher sends any call with a flag, such as `--help`, to `xtask` instead.
 
 use std::ffi::OsString;
 use std::io::{self, Write};
@@ -9,12 +12,12 @@ use std::process::ExitCode;
 use course::{Course, CourseFault};
 use starter::export::{self, ExportFault};
 
-// The exit codes of all commands.
+// These exit codes match those in `commands::exit`.
 const USAGE: u8 = 2;
 const SETUP_FAULT: u8 = 3;
 const BUG: u8 = 70;
 
-const HOW_TO_CALL: &str = "`start` takes one argument, the folder for your workspace: \
+const USAGE_MESSAGE: &str = "`start` takes one argument, the folder for your workspace: \
                            cargo xtask start ../my-course";
 
 struct Failure {
@@ -60,7 +63,7 @@ fn run(arguments: &[OsString]) -> Result<(), Failure> {
             export::write_solution(&find_course()?, &exercise, Path::new(to))?;
             Ok(())
         }
-        _ => Err(Failure::new(USAGE, HOW_TO_CALL)),
+        _ => Err(Failure::new(USAGE, USAGE_MESSAGE)),
     }
 }
 
@@ -75,7 +78,7 @@ fn find_course() -> Result<Course, Failure> {
     })
 }
 
-/// A reader that has closed the pipe has seen enough.
+/// Prints to standard output. A closed pipe, as after `| head`, is not an error.
 fn print(text: &str) -> Result<(), Failure> {
     match io::stdout().write_all(text.as_bytes()) {
         Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {

@@ -1,10 +1,10 @@
-//! What a submission's own aliases and renaming imports stand for.
+//! Tracks type aliases and `use … as` imports.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use syn::{Generics, Type};
 
-/// An alias: its parameters and what it stands for.
+/// A type alias's generic parameters and target type.
 #[derive(Debug, Clone)]
 pub(super) struct Alias {
     pub(super) generics: Generics,
@@ -33,7 +33,7 @@ impl Aliases {
         }
     }
 
-    /// Adds `use a::B as C`.
+    /// Records `use path::original as name`.
     pub(super) fn rename(&mut self, name: &str, original: &str) {
         if name == original || name == "_" {
             return;
@@ -52,7 +52,7 @@ impl Aliases {
         self.renames.get(name).map(String::as_str)
     }
 
-    /// Whether `name` stands for different things in different modules.
+    /// Whether `name` refers to different things in different modules.
     pub(super) fn is_ambiguous(&self, name: &str) -> bool {
         self.ambiguous.contains(name)
             || self.aliases.contains_key(name) && self.renames.contains_key(name)

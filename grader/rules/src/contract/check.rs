@@ -1,7 +1,8 @@
-//! The contract against a submission, by syntax: what a student reads before the compiler speaks.
+//! Compares a submission's syntax with the contract, to give clearer messages than the compiler
+//! would.
 //!
-//! A sentence is only worth saying if it is true, so every doubt is silence: the conformance probes
-//! decide what aliases, imports and macros leave open here.
+//! A wrong message is worse than none, so these checks report only what is certain. Where aliases,
+//! imports or macros leave doubt, the conformance probes decide.
 
 use crate::source::SourceTree;
 
@@ -19,12 +20,12 @@ pub use breach::Breach;
 
 use checker::Checker;
 
-/// Where `tree`, whose own tests are blanked already, certainly breaks `contract`: aliases first,
-/// then the other items in the contract's order.
+/// Lists the certain differences between `tree` and `contract`. The tree's own tests must already
+/// have been removed. Aliases come first, followed by the other items in the contract's order.
 #[must_use]
 pub fn check(tree: &SourceTree, contract: &Contract) -> Vec<Breach> {
     let mut checker = Checker::new(tree, contract);
-    // Aliases first: one that is wrong is told once, and not wherever it is used.
+    // Check aliases first, so that a wrong alias is reported once instead of at every use.
     let (aliases, others): (Vec<&Item>, Vec<&Item>) = contract
         .items
         .iter()

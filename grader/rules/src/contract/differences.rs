@@ -1,4 +1,4 @@
-//! The paths of a contract's items, and what it changes in the syllabus's prototype.
+//! Lists a contract's items, and compares them with the syllabus's prototype.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,20 +9,21 @@ use super::model::{
     text, type_name,
 };
 
-/// What is listed of one item.
+/// The parts of an item that are compared.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Entry {
-    /// Its text without documentation.
+    /// The item's text without documentation.
     text: String,
-    /// Whether outsiders see it.
+    /// Whether the item is public.
     public: bool,
 }
 
-/// The paths of the items that `contract` adds to `syllabus`, alters or leaves out, sorted: `Type`,
-/// `Type::method`, `Type::field`, `Type::Variant`, `Trait::method`, `impl Trait for Type`, `use`.
+/// Returns the sorted paths of the items that `contract` adds, changes or omits compared with
+/// `syllabus`. The paths look like `Type`, `Type::method`, `Type::field`, `Type::Variant`,
+/// `Trait::method`, `impl Trait for Type` or `use`.
 ///
-/// Private items that the syllabus shows and the contract does not name are no difference: how a
-/// type looks inside is the student's business unless a test touches it.
+/// Omitting a private item does not count as a difference, because students are free to choose a
+/// type's internals unless a test uses them.
 #[must_use]
 pub fn differences(syllabus: &Contract, contract: &Contract) -> Vec<String> {
     let (before, after) = (listing(syllabus), listing(contract));
@@ -38,7 +39,7 @@ pub fn differences(syllabus: &Contract, contract: &Contract) -> Vec<String> {
 }
 
 impl Contract {
-    /// The paths of all its items and their members, as errata name them.
+    /// Lists the paths of all items and their members, in the form that errata use.
     #[must_use]
     pub fn paths(&self) -> Vec<String> {
         let paths = listing(self).into_keys().map(|(path, _)| path);
@@ -52,7 +53,7 @@ impl Contract {
     }
 }
 
-/// An item's path, and its kind where a field and a method may share the path.
+/// An item's path and kind. The kind is needed because a field and a method can have the same path.
 type Key = (String, Kind);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -207,7 +208,7 @@ impl Listing {
 
     fn methods(&mut self, methods: &Methods) {
         let owner = type_name(&methods.self_ty).unwrap_or_else(|| text(&methods.self_ty));
-        // The block's parameters belong to each of its methods.
+        // The block's generic parameters count as part of each method's signature.
         let block = format!(
             "impl {} {} {}",
             text(&methods.generics),
@@ -239,7 +240,7 @@ impl Listing {
         )];
         lines.extend(block.types.iter().map(text));
         lines.extend(block.functions.iter().map(|function| {
-            // A body that the prototype shows is part of what it promises: its defaults.
+            // A body in the prototype is part of the contract, for example the values in `Default`.
             format!(
                 "{} {}",
                 text(&function.sig),
@@ -250,7 +251,7 @@ impl Listing {
     }
 }
 
-/// Attributes that are neither documentation nor derives.
+/// Formats the attributes other than documentation and derives.
 fn attributes(attrs: &[syn::Attribute]) -> String {
     let kept = attrs.iter().filter(|attribute| {
         !attribute.path().is_ident("doc") && !attribute.path().is_ident("derive")
@@ -264,7 +265,7 @@ fn is_public(vis: &syn::Visibility) -> bool {
     matches!(vis, syn::Visibility::Public(_))
 }
 
-/// The paths that an import names.
+/// Lists each import in a `use` declaration as `path as name`.
 fn imported(import: &syn::ItemUse) -> Vec<String> {
     super::resolve::flattened(import)
         .into_iter()

@@ -1,22 +1,19 @@
-//! Reading a contract's file.
+//! Parses a contract file.
 
 use syn::parse::{Parse, ParseStream};
 use syn::spanned::Spanned;
 
 use super::model::{Contract, Data, Function, Implementation, Item, Methods};
 
-/// The line of a fault, and what to say about it.
-type Fault = (usize, String);
+/// The line number and the message of an error.
+type ParseError = (usize, String);
 
 /// Parses a contract's text.
-pub(super) fn contract(text: &str) -> Result<Contract, Fault> {
+pub(super) fn contract(text: &str) -> Result<Contract, ParseError> {
     let file = crate::source::parse_file(text).map_err(|error| {
         (
             error.span().start().line,
-            format!(
-                "{error}; a contract is Rust whose \
-            functions end in `;`"
-            ),
+            format!("{error}; a contract must be valid Rust, except that its functions end in `;`"),
         )
     })?;
     let mut contract = Contract {
@@ -32,11 +29,11 @@ pub(super) fn contract(text: &str) -> Result<Contract, Fault> {
     Ok(contract)
 }
 
-fn item(item: syn::Item, text: &str) -> Result<Item, Fault> {
+fn item(item: syn::Item, text: &str) -> Result<Item, ParseError> {
     let line = item.span().start().line;
     match item {
         syn::Item::Struct(item) => {
-            let open = says_private(text, item.fields.span().byte_range())
+            let open = has_private_marker(text, item.fields.span().byte_range())
                 || item
                     .fields
                     .iter()
@@ -65,21 +62,21 @@ fn item(item: syn::Item, text: &str) -> Result<Item, Fault> {
         syn::Item::Impl(item) => implementation(item),
         _ => Err((
             line,
-            "a contract holds types, aliases, constants, functions, traits and impls \
-            only; drop this item"
+            "a contract may contain only types, aliases, constants, functions, traits and impls; \
+             remove this item"
                 .to_owned(),
         )),
     }
 }
 
-/// Whether a struct's braces hold the word that stands for fields which are nobody's business.
-/// Empty braces do not: they are an empty struct.
-fn says_private(text: &str, braces: std::ops::Range<usize>) -> bool {
+/// Whether a struct's braces contain `/* private`, which lets students choose their own fields.
+/// Empty braces mean a struct without fields.
+fn has_private_marker(text: &str, braces: std::ops::Range<usize>) -> bool {
     text.get(braces)
         .is_some_and(|inside| inside.contains("/* private"))
 }
 
-fn implementation(item: syn::ItemImpl) -> Result<Item, Fault> {
+fn implementation(item: syn::ItemImpl) -> Result<Item, ParseError> {
     let mut functions = Vec::new();
     let mut consts = Vec::new();
     let mut types = Vec::new();
@@ -102,8 +99,8 @@ fn implementation(item: syn::ItemImpl) -> Result<Item, Fault> {
             _ => {
                 return Err((
                     line,
-                    "an impl of a contract holds functions, constants and types \
-                only; drop this item"
+                    "an impl in a contract may contain only functions, constants and types; \
+                     remove this item"
                         .to_owned(),
                 ));
             }

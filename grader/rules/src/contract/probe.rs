@@ -1,9 +1,9 @@
-//! Code that compiles only if a submission keeps the contract.
+//! Generates conformance probes: code that compiles only if a submission matches the contract.
 //!
-//! The conformance probes stand on the hidden side, in a module of the submission's crate. They
-//! spell every foreign name in full (`::core::primitive::u64`), so that no alias, import or item of
-//! the submission changes what they claim; the contract's own names they import from the crate's
-//! root.
+//! The probes are compiled with the hidden tests, as a module of the submission's crate. They use
+//! fully qualified paths for external names, such as `::core::primitive::u64`, so that no alias,
+//! import or item in the submission can change their meaning. They import the contract's own names
+//! from the crate's root.
 
 use proc_macro2::TokenStream;
 use quote::{format_ident, quote};
@@ -20,10 +20,10 @@ mod traits;
 
 pub use claims::{Probe, Probes};
 
-/// The module that makes the compiler prove `contract`.
+/// Generates the module that makes the compiler check `contract`.
 ///
-/// Items for which no conformance probe can be written (a parameter whose bounds no known type
-/// satisfies) are left to the tests.
+/// Some items cannot be probed, such as a function with bounds that no known type satisfies. Those
+/// are left to the tests.
 #[must_use]
 pub fn probes(contract: &Contract) -> Probes {
     let names = traits::probed(contract, Names::of(contract));
@@ -52,8 +52,8 @@ pub fn probes(contract: &Contract) -> Probes {
     out
 }
 
-/// What conformance probes share. The leading underscores keep the compiler from calling them
-/// unused.
+/// Generates the helpers that the probes share. Their leading underscores prevent warnings about
+/// unused code.
 fn helpers() -> TokenStream {
     let dummy = format_ident!("{DUMMY}");
     quote! {

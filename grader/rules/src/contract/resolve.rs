@@ -1,5 +1,5 @@
-//! Where the names in a contract come from, so that conformance probes can spell them in full:
-//! neither an alias nor an import can then change what they mean.
+//! Resolves the names in a contract, so that the probes can use fully qualified paths. No alias or
+//! import in a submission can change the meaning of such a path.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +11,7 @@ const PRIMITIVES: [&str; 17] = [
     "u32", "u64", "u128", "usize",
 ];
 
-/// Names that every module sees, and the modules that hold them.
+/// The names in the prelude, grouped by the module that defines them.
 const PRELUDE: &[(&str, &[&str])] = &[
     ("core::marker", &["Copy", "Send", "Sized", "Sync", "Unpin"]),
     (
@@ -55,7 +55,7 @@ const PRELUDE: &[(&str, &[&str])] = &[
     ("std::vec", &["Vec"]),
 ];
 
-/// What the names of a contract stand for.
+/// Resolves the names that a contract uses.
 #[derive(Debug)]
 pub(super) struct Names {
     own: BTreeSet<String>,
@@ -74,13 +74,13 @@ impl Names {
         }
     }
 
-    /// Says which of the contract's traits our dummy type implements.
+    /// Records which of the contract's traits the dummy type implements.
     pub(super) fn with_probed(mut self, traits: BTreeSet<String>) -> Self {
         self.probed = traits;
         self
     }
 
-    /// Whether our dummy type implements the contract's trait `name`.
+    /// Whether the dummy type implements the contract's trait `name`.
     pub(super) fn has_dummy(&self, name: &str) -> bool {
         self.probed.contains(name)
     }
@@ -90,8 +90,9 @@ impl Names {
         self.own.contains(name)
     }
 
-    /// The full path of `path`'s first segments, from a crate's root: `["std", "vec", "Vec"]` for
-    /// `Vec<u8>`; `None` for the contract's own items and for names that are not known.
+    /// Resolves the `first` segment of a path, such as `Vec` to `["std", "vec", "Vec"]`. `more`
+    /// says whether other segments follow. Returns `None` for the contract's own items and for
+    /// unknown names.
     pub(super) fn full(&self, first: &str, more: bool) -> Option<Vec<String>> {
         if self.is_own(first) {
             return None;
@@ -117,7 +118,7 @@ impl Names {
         )
     }
 
-    /// The full path of a trait or type as text: `core::cmp::PartialEq`.
+    /// Returns the full path of a trait or type as text, such as `core::cmp::PartialEq`.
     pub(super) fn full_text(&self, path: &syn::Path) -> Option<String> {
         let mut segments = path
             .segments
@@ -134,7 +135,7 @@ impl Names {
     }
 }
 
-/// The name of an item that the crate's root offers.
+/// Returns the name under which the crate's root exports an item. An `impl` block has none.
 pub(super) fn own_name(item: &Item) -> Option<String> {
     match item {
         Item::Data(data) => Some(data.ast.ident.to_string()),
@@ -146,7 +147,7 @@ pub(super) fn own_name(item: &Item) -> Option<String> {
     }
 }
 
-/// The names that an import binds, with the paths that they stand for; globs bind none.
+/// Lists the names that a `use` declaration binds, each with its path. Globs are skipped.
 pub(super) fn flattened(import: &syn::ItemUse) -> Vec<(String, Vec<String>)> {
     let named = imports(&import.tree).into_iter();
     named

@@ -1,8 +1,9 @@
-//! Inherent methods that would answer a test's call of a trait's method.
+//! Hides inherent methods that would shadow a trait method in a test.
 //!
-//! In `a.cmp(&b)`, Rust prefers an inherent `cmp` to that of `Ord`, so a wrong `Ord` would go untested. Such a method is
-//! legitimate, and the submission's own calls must keep reaching it. Since the compiler passes over methods that the
-//! caller may not see, the submission moves into a module, and the method becomes visible only there.
+//! In `a.cmp(&b)`, Rust prefers an inherent `cmp` to `Ord::cmp`, so a wrong `Ord` would go
+//! untested. Such a method is allowed, and the submission's own calls must still reach it. The
+//! compiler skips methods that are not visible to the caller. We therefore move the submission into
+//! a module, and make the method visible only inside that module.
 
 use std::collections::BTreeSet;
 use std::str::FromStr;
@@ -31,15 +32,15 @@ const STANDARD_METHODS: &[(&str, &[&str])] = &[
     ("Serialize", &["serialize"]),
 ];
 
-/// Whether a type of the contract has an inherent method that the contract does not list, and that is named like a
-/// method of one of the type's traits.
+/// Whether the submission gives one of the contract's types an extra inherent method with the same
+/// name as a method of one of its traits.
 #[must_use]
 pub fn shadows_trait_methods(tree: &SourceTree, contract: &Contract) -> bool {
     !shadowing_methods(&Survey::of(tree), contract).is_empty()
 }
 
-/// The same crate with the same lines, in which tests see only what is `pub`, and none of the methods that
-/// [`shadows_trait_methods`] looks for.
+/// Rewrites the crate so that tests see only its `pub` items, and none of the methods that
+/// [`shadows_trait_methods`] looks for. Line numbers do not change.
 #[must_use]
 pub fn hide_shadowing_methods(tree: &SourceTree, contract: &Contract) -> Files {
     let survey = Survey::of(tree);
@@ -56,7 +57,8 @@ pub fn hide_shadowing_methods(tree: &SourceTree, contract: &Contract) -> Files {
         }
         let mut text = apply(&file.text, edits);
         if file.path == ROOT_FILE {
-            // The empty path keeps the files of modules where they are. Exported macros stay in the real root.
+            // The empty `#[path]` keeps the submodules' files where they are. `use super::*`
+            // imports the exported macros, which stay in the real root.
             text = format!(
                 "#[path = \"\"] mod {MODULE} {{ {text}\nuse super::*; }} pub use {MODULE}::*;\n"
             );
@@ -128,7 +130,7 @@ fn trait_methods(survey: &Survey, contract: &Contract, owner: &str) -> BTreeSet<
     names
 }
 
-/// Makes every `crate` mean [`MODULE`]: in paths, in visibilities, and in the quoted paths of attributes.
+/// Redirects every `crate` to [`MODULE`] in paths, visibilities and attribute strings.
 fn redirect_paths(tokens: TokenStream, text: &str, in_attribute: bool, edits: &mut Vec<Edit>) {
     let mut previous: Option<TokenTree> = None;
     for token in tokens {

@@ -1,4 +1,4 @@
-//! Types reduced to what can be compared by syntax alone.
+//! Simplifies types to *shapes*, which can be compared without the compiler.
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -7,14 +7,14 @@ use syn::{GenericArgument, PathArguments, Type};
 
 use super::aliases::Aliases;
 
-/// How deep aliases are followed.
-const DEPTH_MAX: usize = 8;
+/// The maximum length of a chain of aliases that is followed.
+const MAX_DEPTH: usize = 8;
 
-/// The most parts that a type is taken apart into. With aliases of aliases a few lines can spell a
-/// type of millions; what is left of it is for the compiler to say.
-pub(super) const MOST_PARTS: usize = 2_000;
+/// The maximum number of parts that are expanded in one type. With nested aliases, a few lines can
+/// define a type with millions of parts. Anything beyond the limit is left to the compiler.
+pub(super) const MAX_PARTS: usize = 2_000;
 
-/// Types that are what they are called, wherever they are imported from.
+/// Type names that are assumed to have their usual meaning, wherever they are imported from.
 const KNOWN: [&str; 45] = [
     "Arc",
     "BTreeMap",
@@ -66,13 +66,13 @@ const KNOWN: [&str; 45] = [
 /// A type without lifetimes, aliases and paths.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Shape {
-    /// A named type; `sure` if no other type goes by that name.
+    /// A named type. `sure` is true if the name cannot refer to another type.
     Named {
         name: String,
         sure: bool,
         arguments: Vec<Shape>,
     },
-    /// A type parameter. Their names are free, so only the compiler can tell two apart.
+    /// A type parameter. Students may rename parameters, so only the compiler can tell two apart.
     Parameter,
     Reference {
         mutable: bool,
@@ -82,30 +82,30 @@ pub(super) enum Shape {
     Slice(Box<Shape>),
     Array(Box<Shape>),
     Dyn,
-    /// `impl Trait`
+    /// An `impl Trait` type.
     Opaque,
-    /// Something that syntax does not tell.
+    /// A type that cannot be determined from syntax alone.
     Unknown,
 }
 
-/// What the names in a type mean.
+/// The context that is needed to interpret the names in a type.
 #[derive(Debug, Clone)]
 pub(super) struct Scope<'a> {
     pub(super) aliases: &'a Aliases,
-    /// The contract's own names.
+    /// The names of the items that the contract defines.
     pub(super) own: &'a BTreeSet<String>,
-    /// Names that are taken at their word: what is wrong with them has been said already.
+    /// The names that are not expanded as aliases, because they were already reported as wrong.
     pub(super) settled: &'a BTreeSet<String>,
     pub(super) self_ty: Option<Shape>,
     pub(super) parameters: BTreeSet<String>,
-    /// How many more parts the type at hand may have.
+    /// How many more parts of the current type may be expanded.
     pub(super) parts_left: Cell<usize>,
 }
 
 impl Scope<'_> {
     /// The shape of `ty`.
     pub(super) fn shape(&self, ty: &Type) -> Shape {
-        self.parts_left.set(MOST_PARTS);
+        self.parts_left.set(MAX_PARTS);
         self.shape_within(ty, &BTreeMap::new(), 0)
     }
 
@@ -116,7 +116,7 @@ impl Scope<'_> {
         self.parts_left.set(left);
         let inner = |ty: &Type| self.shape_within(ty, given, depth);
         match ty {
-            _ if depth > DEPTH_MAX => Shape::Unknown,
+            _ if depth > MAX_DEPTH => Shape::Unknown,
             Type::Paren(ty) => inner(&ty.elem),
             Type::Group(ty) => inner(&ty.elem),
             Type::Reference(ty) => Shape::Reference {
@@ -164,7 +164,8 @@ impl Scope<'_> {
         {
             return shape;
         }
-        // `io::Result<T>` and an imported `Result<T>` are aliases of a library.
+        // A `Result` with one argument, such as `io::Result<T>`, is a library's alias that we
+        // cannot expand.
         if name == "Result" && arguments.len() != 2 {
             return Shape::Unknown;
         }
@@ -179,9 +180,10 @@ impl Scope<'_> {
         }
     }
 
-    /// What an alias or a renaming import stands for.
+    /// Expands an alias or a renamed import. Returns `None` if `name` is neither.
     fn aliased(&self, name: &str, arguments: &[Shape], depth: usize) -> Option<Shape> {
-        // Outside the module that has `type Duration = u64`, the name keeps its usual meaning.
+        // An alias such as `type Duration = u64` applies only in its own module, so we cannot tell
+        // which type the name means here.
         let is_bound = self.aliases.alias(name).is_some() || self.aliases.original(name).is_some();
         let is_shadowed = is_bound && name != "Result" && KNOWN.contains(&name);
         if is_shadowed || self.aliases.is_ambiguous(name) {
@@ -196,14 +198,15 @@ impl Scope<'_> {
             return Some(self.shape_within(&alias.ty, &given, depth + 1));
         }
         let original = self.aliases.original(name)?;
-        if depth >= DEPTH_MAX {
+        if depth >= MAX_DEPTH {
             return Some(Shape::Unknown);
         }
         let shape = self.aliased(original, arguments, depth + 1);
         shape.or_else(|| Some(self.named(original, arguments.to_vec())))
     }
 
-    /// The type arguments; `None` if there are others than types and lifetimes.
+    /// Returns the shapes of the type arguments, or `None` if an argument is neither a type nor a
+    /// lifetime.
     fn arguments(
         &self,
         arguments: &PathArguments,
@@ -230,7 +233,7 @@ impl Scope<'_> {
     }
 }
 
-/// Whether the two types surely differ. What syntax cannot tell is left to the conformance probes.
+/// Whether the two types certainly differ. Doubtful cases are left to the conformance probes.
 pub(super) fn differ(contract: &Shape, yours: &Shape) -> bool {
     use Shape::{Array, Dyn, Named, Opaque, Parameter, Reference, Slice, Tuple, Unknown};
     let any_differs = |x: &[Shape], y: &[Shape]| x.iter().zip(y).any(|(x, y)| differ(x, y));
@@ -249,7 +252,7 @@ pub(super) fn differ(contract: &Shape, yours: &Shape) -> bool {
                 ..
             },
         ) if a == b => x.len() == y.len() && any_differs(x, y),
-        // A name that is not known may stand for anything.
+        // An unknown name could be an alias for any type.
         (Named { sure: false, .. }, _) | (_, Named { sure: false, .. }) => false,
         (Reference { mutable: a, to: x }, Reference { mutable: b, to: y }) => {
             a != b || differ(x, y)

@@ -1,4 +1,4 @@
-//! Names spelt in full.
+//! Rewrites syntax to use fully qualified names and concrete generic arguments.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,18 +7,18 @@ use syn::{Type, TypeParamBound, parse_quote};
 
 use super::resolve::Names;
 
-/// What stands for the parameters of an item.
+/// The concrete arguments for an item's generic parameters.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Meaning {
     pub(super) types: BTreeMap<String, Type>,
     pub(super) consts: BTreeMap<String, syn::Expr>,
     /// Lifetimes that become `'static`.
     pub(super) lifetimes: BTreeSet<String>,
-    /// What `Self` is, spelt in full.
+    /// The fully qualified type that `Self` refers to.
     pub(super) self_ty: Option<Type>,
 }
 
-/// Syntax that can be spelt in full.
+/// A kind of syntax that [`spell`] can rewrite.
 pub(super) trait Spelt: Clone {
     fn accept(&mut self, speller: &mut Speller<'_>);
 }
@@ -47,7 +47,8 @@ impl Spelt for syn::Signature {
     }
 }
 
-/// `syntax` with parameters replaced and names spelt in full; `None` if that cannot be done.
+/// Returns `syntax` with its parameters replaced and its names fully qualified, or `None` if that
+/// is not possible.
 pub(super) fn spell<T: Spelt>(syntax: &T, meaning: &Meaning, names: &Names) -> Option<T> {
     let mut syntax = syntax.clone();
     let mut speller = Speller {
@@ -59,7 +60,7 @@ pub(super) fn spell<T: Spelt>(syntax: &T, meaning: &Meaning, names: &Names) -> O
     (!speller.failed).then_some(syntax)
 }
 
-/// Replaces parameters and spells names in full.
+/// A visitor that replaces parameters and fully qualifies names.
 pub(super) struct Speller<'a> {
     meaning: &'a Meaning,
     names: &'a Names,
@@ -78,7 +79,8 @@ impl VisitMut for Speller<'_> {
                 name => self.meaning.types.get(name),
             };
             if let Some(concrete) = stands_for {
-                // `T::Item` would need the trait that `Item` belongs to.
+                // We cannot rewrite `T::Item`, because we do not know which trait `Item` belongs
+                // to.
                 self.failed |= path.path.segments.len() > 1;
                 *ty = concrete.clone();
                 return;
@@ -139,6 +141,6 @@ impl VisitMut for Speller<'_> {
         }
     }
 
-    // What an item is called is no path, and its parameters' names are its own.
+    // Leave attributes alone, since their names are not paths to types.
     fn visit_attribute_mut(&mut self, _: &mut syn::Attribute) {}
 }

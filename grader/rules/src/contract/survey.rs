@@ -1,4 +1,4 @@
-//! What a submission has, by name, wherever it stands.
+//! Collects a submission's items by name, from all of its modules.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,16 +13,16 @@ use super::resolve;
 /// A file and a line.
 pub(super) type Place = (String, usize);
 
-/// One definition.
+/// A definition in the submission, and where it is.
 #[derive(Debug, Clone)]
 pub(super) struct Found<T> {
     pub(super) ast: T,
     pub(super) place: Place,
-    /// Whether it stands in the crate's root.
+    /// Whether the definition is in the crate's root module.
     pub(super) in_root: bool,
 }
 
-/// One method, with the parameters of its block.
+/// A method, with the type and generic parameters of its `impl` block.
 #[derive(Debug, Clone)]
 pub(super) struct Method {
     pub(super) generics: syn::Generics,
@@ -30,7 +30,7 @@ pub(super) struct Method {
     pub(super) function: syn::ImplItemFn,
 }
 
-/// What a submission has.
+/// An index of the items that a submission defines.
 #[derive(Debug, Default)]
 pub(super) struct Survey {
     pub(super) types: BTreeMap<String, Vec<Found<syn::DeriveInput>>>,
@@ -41,11 +41,11 @@ pub(super) struct Survey {
     pub(super) methods: BTreeMap<String, Vec<Found<Method>>>,
     pub(super) implementations: Vec<Found<syn::ItemImpl>>,
     pub(super) aliases: Aliases,
-    /// The names that the root offers by definition or import.
+    /// The names that the root module defines or imports.
     pub(super) in_root: BTreeSet<String>,
-    /// Whether the root imports by glob: then it may offer more.
+    /// Whether the root has a glob import, and so may export more names than we know of.
     pub(super) root_has_globs: bool,
-    /// Whether a macro makes items: then there may be more of everything.
+    /// Whether a macro generates items, so that this index may be incomplete.
     pub(super) has_macros: bool,
 }
 
@@ -58,7 +58,7 @@ impl Survey {
         survey
     }
 
-    /// The name under which the submission defines what it offers as `name`.
+    /// Follows aliases and renamed imports from `name` to the name of the definition.
     pub(super) fn defined_as(&self, name: &str) -> String {
         let mut name = name.to_owned();
         for _ in 0..8 {
@@ -75,7 +75,7 @@ impl Survey {
         name
     }
 
-    /// The definition that the root offers as `name`, if there is one to be sure of.
+    /// Finds the definition that the root exports as `name`, unless that is ambiguous.
     pub(super) fn only<'a, T>(
         &self,
         map: &'a BTreeMap<String, Vec<Found<T>>>,
@@ -183,7 +183,7 @@ impl Survey {
         }
     }
 
-    /// The inherent methods of what the root offers as `name`.
+    /// Lists the inherent methods of the type that the root exports as `name`.
     pub(super) fn methods_of(&self, name: &str) -> Vec<&Found<Method>> {
         let target = self.defined_as(name);
         self.methods
@@ -193,7 +193,8 @@ impl Survey {
             .collect()
     }
 
-    /// The blocks that implement `trait_name` for what the root offers as `name`.
+    /// Lists the blocks that may implement `trait_name` for the type that the root exports as
+    /// `name`.
     pub(super) fn implementations_of(
         &self,
         trait_name: &str,

@@ -107,7 +107,7 @@ fn a_contract_knows_its_items_by_path() {
 #[test]
 fn a_contract_that_cannot_be_read_says_where_and_why() {
     for (text, line, word) in [
-        ("pub struct S {}\nmod inner {}", 2, "drop this item"),
+        ("pub struct S {}\nmod inner {}", 2, "remove this item"),
         ("impl S {\n    pub fn f(&self) -> ;\n}", 2, "expected"),
     ] {
         let fault = Contract::parse(text, Path::new("x.contract.rs")).unwrap_err();

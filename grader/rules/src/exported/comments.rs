@@ -1,19 +1,19 @@
-//! Whether two versions of a given file differ in more than comments.
+//! Detects whether two versions of a file differ only in comments.
 
 use std::str::FromStr;
 
 use proc_macro2::{TokenStream, TokenTree};
 
-/// The one comment that a contract's reader understands: the struct may have further fields.
+/// The only comment that has a meaning in a contract. It says that a struct may have more fields.
 const PRIVATE_FIELDS: &str = "/* private";
 
-/// Whether two Rust texts are the same but for comments, doc comments and white space.
+/// Whether two Rust texts are the same apart from comments, doc comments and white space.
 #[must_use]
 pub fn is_same_code(one: &str, other: &str) -> bool {
     code(one).is_some_and(|tokens| Some(tokens) == code(other))
 }
 
-/// The tokens without doc comments; `None` if the text is not made of Rust's tokens.
+/// Returns the tokens without doc comments, or `None` if the text cannot be tokenised.
 fn code(text: &str) -> Option<Vec<String>> {
     let text = text.replace(PRIVATE_FIELDS, "private_fields /*");
     let mut words: Vec<String> = Vec::new();

@@ -1,17 +1,18 @@
-//! Reading a file of the workspace, whatever its size.
+//! Reads a file of the workspace with a size limit.
 
 use std::fs::File;
 use std::io::{self, ErrorKind, Read};
 use std::path::Path;
 
-/// The limit for a file of the workspace that has no other, in bytes. The largest given file has 2 MiB.
+/// The default size limit for a file in the workspace, in bytes. The largest file that the course
+/// provides is 2 MiB.
 pub const LARGEST_FILE: u64 = 16 << 20;
 
-/// The bytes of a file that has at most `limit` of them.
+/// Reads a file of at most `limit` bytes.
 ///
 /// # Errors
 ///
-/// [`ErrorKind::FileTooLarge`] for a larger file, which is not read; or the file cannot be read.
+/// Fails if the file cannot be read. A larger file gives [`ErrorKind::FileTooLarge`].
 pub fn read_at_most(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
     let too_large = || {
         let message = format!("it is larger than the limit of {} MiB", limit >> 20);
@@ -21,7 +22,7 @@ pub fn read_at_most(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
     if file.metadata()?.len() > limit {
         return Err(too_large());
     }
-    // A pipe or a device does not tell its size.
+    // A pipe or a device reports no size, so the read is limited too.
     let mut bytes = Vec::new();
     if file.take(limit + 1).read_to_end(&mut bytes)? as u64 > limit {
         return Err(too_large());

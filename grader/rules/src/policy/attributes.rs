@@ -1,4 +1,5 @@
-//! Attributes: those that reach the linker, the crate or the build, and strings that are code.
+//! Refuses attributes that affect the linker, the whole crate or the build, and checks attribute
+//! strings that contain code.
 
 use std::ops::Range;
 
@@ -8,10 +9,10 @@ use super::finding::Finding;
 use super::imports::Imports;
 use super::permitted::Rules;
 use super::rule::{self, Rule};
-use super::tokens::{Leaves, Place, Token};
+use super::tokens::{Place, Token, TokenList};
 use super::{calls, keywords, lints, paths, reach};
 
-/// Attributes that reach the linker or the runtime.
+/// Attributes that affect the linker or the runtime.
 const SYMBOLS: [&str; 22] = [
     "alloc_error_handler",
     "export_name",
@@ -37,8 +38,8 @@ const SYMBOLS: [&str; 22] = [
     "used",
 ];
 
-/// Attributes of the whole crate that are no documentation and no lint.
-const OF_THE_CRATE: [&str; 13] = [
+/// Crate-level attributes other than documentation and lints.
+const CRATE_LEVEL: [&str; 13] = [
     "crate_name",
     "crate_type",
     "feature",
@@ -54,7 +55,7 @@ const OF_THE_CRATE: [&str; 13] = [
     "windows_subsystem",
 ];
 
-/// Of the names above, those that a macro's argument can only mean as an attribute.
+/// The refused attribute names that are unlikely to mean anything else when passed to a macro.
 const UNMISTAKABLE: [&str; 11] = [
     "alloc_error_handler",
     "cfg_attr",
@@ -69,10 +70,10 @@ const UNMISTAKABLE: [&str; 11] = [
     "track_caller",
 ];
 
-/// Attributes that may stand in a `cfg_attr`: under any condition they change nothing outside their item.
+/// Attributes that are allowed in a `cfg_attr`, because they affect only their own item.
 const CONDITIONAL: [&str; 6] = ["allow", "derive", "doc", "inline", "must_use", "serde"];
 
-/// Attributes whose strings are text for people.
+/// Attributes whose strings are prose, not code.
 const TEXT_ATTRIBUTES: [&str; 6] = [
     "deprecated",
     "doc",
@@ -82,7 +83,7 @@ const TEXT_ATTRIBUTES: [&str; 6] = [
     "should_panic",
 ];
 
-/// Keys whose strings are text or names for the wire.
+/// Attribute keys whose strings are prose or serialised names, not code.
 const TEXT_KEYS: [&str; 10] = [
     "alias",
     "content",
@@ -96,7 +97,8 @@ const TEXT_KEYS: [&str; 10] = [
     "tag",
 ];
 
-/// Names that only attributes have, handed to a macro that may make attributes of them.
+/// Returns the rule that refuses `name` as a macro argument, if the macro could turn it into a
+/// refused attribute.
 pub(super) fn unmistakable(name: &str) -> Option<&'static Rule> {
     UNMISTAKABLE
         .contains(&name)
@@ -104,8 +106,8 @@ pub(super) fn unmistakable(name: &str) -> Option<&'static Rule> {
         .flatten()
 }
 
-/// What a file's attributes may not do or hold.
-pub(super) fn inspect(leaves: &Leaves, imports: &Imports, rules: &Rules) -> Vec<Finding> {
+/// Finds the refused attributes in a file, and any use of `cfg!(test)`.
+pub(super) fn inspect(leaves: &TokenList, imports: &Imports, rules: &Rules) -> Vec<Finding> {
     let mut findings = Vec::new();
     for index in 0..leaves.len() {
         if let Some(attribute) = Attribute::at(leaves, index) {
@@ -126,7 +128,7 @@ pub(super) fn inspect(leaves: &Leaves, imports: &Imports, rules: &Rules) -> Vec<
     findings
 }
 
-/// One attribute: where it stands and what its brackets hold.
+/// An attribute's position, name and arguments.
 struct Attribute {
     place: Place,
     inner: bool,
@@ -135,7 +137,7 @@ struct Attribute {
 }
 
 impl Attribute {
-    fn at(leaves: &Leaves, index: usize) -> Option<Self> {
+    fn at(leaves: &TokenList, index: usize) -> Option<Self> {
         if !leaves.is_punct(index, '#') {
             return None;
         }
@@ -146,7 +148,7 @@ impl Attribute {
         }
         let close = leaves.closing(open)?;
         let mut at = open + 1;
-        // `#[unsafe(no_mangle)]`
+        // Skip the `unsafe(` in `#[unsafe(no_mangle)]`.
         if leaves.word(at) == Some("unsafe") {
             at += 2;
         }
@@ -167,22 +169,28 @@ impl Attribute {
         })
     }
 
-    fn refused(&self, leaves: &Leaves) -> Option<Finding> {
+    fn refused(&self, leaves: &TokenList) -> Option<Finding> {
         let name = self.name.as_str();
         let mark = if self.inner { "#!" } else { "#" };
         let rule = if name == "cfg" && !self.inner {
-            tells_tests_apart(leaves, self.arguments.clone()).then_some(rule::CFG_TEST)
+            negates_test(leaves, self.arguments.clone()).then_some(rule::CFG_TEST)
         } else if name == "cfg_attr" && has_harmless_attributes(leaves, self.arguments.start) {
             None
         } else {
-            of_name(name)
-                .or_else(|| (self.inner && !harmless_inside(name)).then_some(rule::CRATE_ATTRIBUTE))
+            of_name(name).or_else(|| {
+                (self.inner && !is_harmless_inner_attribute(name)).then_some(rule::CRATE_ATTRIBUTE)
+            })
         };
         rule.map(|rule| Finding::new(self.place, rule, format!("{mark}[{name}]")))
     }
 
-    /// Findings in the attribute's strings, where those are code.
-    fn code_in_strings(&self, leaves: &Leaves, imports: &Imports, rules: &Rules) -> Vec<Finding> {
+    /// Applies the policy to the attribute's strings that a derive would treat as code.
+    fn code_in_strings(
+        &self,
+        leaves: &TokenList,
+        imports: &Imports,
+        rules: &Rules,
+    ) -> Vec<Finding> {
         let name = self.name.as_str();
         if TEXT_ATTRIBUTES.contains(&name) || lints::LEVELS.contains(&name) || name == "cfg" {
             return Vec::new();
@@ -210,7 +218,7 @@ impl Attribute {
                 continue;
             }
             if let Ok(string) = syn::parse_str::<syn::LitStr>(literal) {
-                let code = Leaves::at(&string.value(), leaves.place(index + 2));
+                let code = TokenList::at(&string.value(), leaves.place(index + 2));
                 findings.extend(reach::inspect(&code, &paths::all(&code), imports, rules));
                 findings.extend(keywords::inspect(&code, rules));
                 findings.extend(calls::inspect(&code));
@@ -226,13 +234,13 @@ fn of_name(name: &str) -> Option<&'static Rule> {
         "cfg_attr" => Some(rule::CFG_ATTR),
         "track_caller" => Some(rule::CALLER_LOCATION),
         _ if SYMBOLS.contains(&name) || name.starts_with("rustc_") => Some(rule::SYMBOLS),
-        _ if OF_THE_CRATE.contains(&name) => Some(rule::CRATE_ATTRIBUTE),
+        _ if CRATE_LEVEL.contains(&name) => Some(rule::CRATE_ATTRIBUTE),
         _ => None,
     }
 }
 
-/// Whether `#![name…]` is documentation, a lint or a word to a tool.
-fn harmless_inside(name: &str) -> bool {
+/// Whether `#![name…]` is documentation, a lint, or a setting for rustfmt or Clippy.
+fn is_harmless_inner_attribute(name: &str) -> bool {
     name == "doc"
         || name.is_empty()
         || lints::LEVELS.contains(&name)
@@ -240,8 +248,9 @@ fn harmless_inside(name: &str) -> bool {
         || name.starts_with("clippy::")
 }
 
-/// Whether the arguments of a `cfg_attr`, which open at `open`, name only attributes of [`CONDITIONAL`].
-fn has_harmless_attributes(leaves: &Leaves, open: usize) -> bool {
+/// Whether the `cfg_attr` whose parenthesis is at index `open` applies only attributes listed in
+/// [`CONDITIONAL`].
+fn has_harmless_attributes(leaves: &TokenList, open: usize) -> bool {
     let Some(close) = leaves.closing(open) else {
         return false;
     };
@@ -260,8 +269,8 @@ fn has_harmless_attributes(leaves: &Leaves, open: usize) -> bool {
     true
 }
 
-/// Whether a predicate has `test` below a `not`.
-fn tells_tests_apart(leaves: &Leaves, predicate: Range<usize>) -> bool {
+/// Whether a `cfg` predicate has `test` inside a `not(…)`.
+fn negates_test(leaves: &TokenList, predicate: Range<usize>) -> bool {
     predicate.into_iter().any(|index| {
         leaves.word(index) == Some("not")
             && leaves
@@ -270,6 +279,6 @@ fn tells_tests_apart(leaves: &Leaves, predicate: Range<usize>) -> bool {
     })
 }
 
-fn mentions_test(leaves: &Leaves, mut range: Range<usize>) -> bool {
+fn mentions_test(leaves: &TokenList, mut range: Range<usize>) -> bool {
     range.any(|index| leaves.word(index) == Some("test"))
 }

@@ -1,10 +1,10 @@
-//! Calls of macros that read files or the environment, or that hide what they do.
+//! Refuses macros that read files or the environment, or that hide what they do.
 
 use super::finding::Finding;
 use super::rule::{self, Rule};
-use super::tokens::Leaves;
+use super::tokens::TokenList;
 
-/// Macros that are refused where they are called.
+/// Macros that are refused only when called, because their names may also be ordinary identifiers.
 const CALLS: [(&str, &Rule); 5] = [
     ("env", rule::ENVIRONMENT),
     ("include", rule::INCLUDE),
@@ -13,8 +13,8 @@ const CALLS: [(&str, &Rule); 5] = [
     ("concat_idents", rule::MACRO_INDIRECTION),
 ];
 
-/// Macros whose names mean nothing else: refused wherever they are written, since a macro of the
-/// submission could be handed the name.
+/// Macros that are refused wherever their name appears, because the name could be passed to one of
+/// the submission's macros, which then calls it.
 const NAMES: [(&str, &Rule); 4] = [
     ("option_env", rule::ENVIRONMENT),
     ("include_str", rule::INCLUDE),
@@ -22,14 +22,14 @@ const NAMES: [(&str, &Rule); 4] = [
     ("global_asm", rule::ASSEMBLY),
 ];
 
-/// Calls of macros that are refused.
-pub(super) fn inspect(leaves: &Leaves) -> Vec<Finding> {
+/// Finds the uses of refused macros.
+pub(super) fn inspect(leaves: &TokenList) -> Vec<Finding> {
     (0..leaves.len())
         .filter_map(|index| call(leaves, index))
         .collect()
 }
 
-fn call(leaves: &Leaves, index: usize) -> Option<Finding> {
+fn call(leaves: &TokenList, index: usize) -> Option<Finding> {
     let name = leaves.word(index)?;
     let called = leaves.is_punct(index + 1, '!') && leaves.closing(index + 2).is_some();
     let rule = NAMES
@@ -37,7 +37,7 @@ fn call(leaves: &Leaves, index: usize) -> Option<Finding> {
         .find(|(refused, _)| *refused == name)
         .or_else(|| CALLS.iter().find(|(refused, _)| called && *refused == name))?
         .1;
-    // A definition under such a name is reported as the definition.
+    // A `macro_rules!` definition with this name is reported by another rule.
     let defined = index >= 2 && leaves.word(index - 2) == Some("macro_rules");
     (!defined).then(|| Finding::new(leaves.place(index), rule, format!("{name}!")))
 }

@@ -1,9 +1,9 @@
-//! What the rules refuse, as the parts of the policy hand it on.
+//! The result type that the policy's checks share.
 
 use super::rule::Rule;
 use super::tokens::Place;
 
-/// What was found in one file, before it is worded.
+/// A violation in one file, before it is turned into a `Refusal` for the student.
 #[derive(Debug, Clone)]
 pub(super) struct Finding {
     pub(super) place: Place,

@@ -1,5 +1,5 @@
-//! What names stand for after the submission's own imports: `use std::io as i` makes `i::stdin`
-//! the same as `std::io::stdin`.
+//! Expands paths through the submission's own imports. For example, after `use std::io as i`, the
+//! path `i::stdin` means `std::io::stdin`.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -7,32 +7,34 @@ use std::rc::Rc;
 
 use super::paths::Path;
 
-/// How often an import of an import is followed.
-const DEPTH_MAX: usize = 4;
+/// The maximum length of a chain of imports that is followed.
+const MAX_DEPTH: usize = 4;
 
-/// How many segments are followed in all. Where many imports bind one name to different things,
-/// the readings of a path multiply with every step; what people write takes a hundredth of this.
-const SEGMENTS_MAX: usize = 500_000;
+/// The maximum total number of path segments to expand. If many imports bind one name to different
+/// items, the possible meanings of a path multiply with each step. Ordinary code needs a hundredth
+/// of this limit.
+const MAX_SEGMENTS: usize = 500_000;
 
-/// All that a path may stand for.
+/// All possible meanings of a path, each as a list of segments.
 type Readings = Rc<[Vec<String>]>;
 
-/// The names that imports bind anywhere in the submission, to the paths that they stand for.
+/// Maps each name that is imported anywhere in the submission to the paths that it can refer to.
 #[derive(Debug)]
 pub(super) struct Imports {
     bound: BTreeMap<String, BTreeSet<Vec<String>>>,
-    /// How many segments may still be followed.
+    /// How many more segments may be expanded.
     left: Cell<usize>,
-    /// What was followed already: most paths stand in many places.
+    /// A cache of expanded paths, since most paths appear many times.
     known: RefCell<BTreeMap<Vec<String>, Readings>>,
 }
 
 impl Imports {
-    /// The imports of all files together: a re-export in one may be used in another.
+    /// Collects the imports of all files together, because a re-export in one file can be used in
+    /// another.
     pub(super) fn of<'a>(paths: impl Iterator<Item = &'a Path>) -> Self {
         let mut imports = Self {
             bound: BTreeMap::new(),
-            left: Cell::new(SEGMENTS_MAX),
+            left: Cell::new(MAX_SEGMENTS),
             known: RefCell::default(),
         };
         for path in paths.filter(|path| path.imported) {
@@ -63,7 +65,8 @@ impl Imports {
         self.bound.contains_key(name)
     }
 
-    /// All that `path` may stand for, itself first; none if that is more than can be followed.
+    /// Returns every possible meaning of `path`, starting with the path itself. Returns `None` if
+    /// the limit on expansions is exceeded.
     pub(super) fn readings(&self, path: &Path) -> Option<Readings> {
         if let Some(known) = self.known.borrow().get(&path.segments) {
             return Some(Rc::clone(known));
@@ -78,7 +81,7 @@ impl Imports {
         let mut readings = vec![segments.to_vec()];
         let mut seen = BTreeSet::from([segments.to_vec()]);
         let mut next = 0;
-        for _ in 0..DEPTH_MAX {
+        for _ in 0..MAX_DEPTH {
             let until = readings.len();
             for index in next..until {
                 for reading in self.expanded(&readings[index])? {

@@ -1,4 +1,5 @@
-//! Keywords that are refused, and the two forms of types that the compiler judges wrongly.
+//! Refuses forbidden keywords, and the two kinds of types that can trigger a soundness bug in the
+//! compiler.
 
 use proc_macro2::Delimiter;
 
@@ -7,10 +8,11 @@ use crate::spec::Permission;
 use super::finding::Finding;
 use super::permitted::Rules;
 use super::rule;
-use super::tokens::{Leaves, Token};
+use super::tokens::{Token, TokenList};
 
-/// `unsafe`, `extern`, and all function pointer types and `for<…>`; `signatures` exempts the harmless ones.
-pub(super) fn inspect(leaves: &Leaves, rules: &Rules) -> Vec<Finding> {
+/// Finds `unsafe`, `extern`, function pointer types and `for<…>` binders. The module `signatures`
+/// then exempts the harmless pointer types and binders.
+pub(super) fn inspect(leaves: &TokenList, rules: &Rules) -> Vec<Finding> {
     let mut findings = Vec::new();
     for index in 0..leaves.len() {
         let place = leaves.place(index);
@@ -29,8 +31,9 @@ pub(super) fn inspect(leaves: &Leaves, rules: &Rules) -> Vec<Finding> {
     findings
 }
 
-/// A `fn` that no name follows: a function type, or a `fn` handed to a macro that makes one.
-fn function_type(leaves: &Leaves, index: usize) -> Option<Finding> {
+/// Refuses a `fn` without a name after it. That is either a function pointer type, or a macro
+/// argument that could become one.
+fn function_type(leaves: &TokenList, index: usize) -> Option<Finding> {
     let place = leaves.place(index);
     match leaves.get(index + 1) {
         Some(Token::Word { .. }) => None,
@@ -45,12 +48,13 @@ fn function_type(leaves: &Leaves, index: usize) -> Option<Finding> {
     }
 }
 
-/// A `for` that binds lifetimes, or one handed to a macro that might.
-fn binder(leaves: &Leaves, index: usize) -> Option<Finding> {
+/// Refuses a `for` that binds lifetimes, or that is passed to a macro that could use it to bind
+/// them.
+fn binder(leaves: &TokenList, index: usize) -> Option<Finding> {
     let place = leaves.place(index);
     let next = leaves.get(index + 1);
     if next == Some(&Token::Punct('<')) {
-        // `impl T for <A as B>::C` names a type, it binds nothing.
+        // In `impl T for <A as B>::C`, the `<` starts a type and binds no lifetime.
         let binds = matches!(
             leaves.get(index + 2),
             Some(Token::Lifetime | Token::Punct('>' | '$'))

@@ -1,4 +1,4 @@
-//! Lint levels, which are the student's own business, but not in a grade.
+//! Removes lint attributes, so that they cannot affect a grade.
 
 use syn::spanned::Spanned;
 use syn::visit::Visit;
@@ -8,9 +8,10 @@ use crate::source::{Edit, Files, SourceTree, apply, blank};
 /// The attributes that set a lint's level.
 pub(super) const LEVELS: [&str; 5] = ["allow", "deny", "expect", "forbid", "warn"];
 
-/// The texts of `tree` with every lint attribute blanked in place: `#![deny(warnings)]` is good
-/// style in a crate of one's own, but must not fail a grade over a warning in code that the student
-/// never sees. All other characters keep their lines and columns.
+/// Returns the files of `tree` with every lint attribute replaced with spaces.
+///
+/// `#![deny(warnings)]` is reasonable in a student's own crate, but it must not fail the build
+/// because of a warning in hidden code. All other code keeps its line and column.
 #[must_use]
 pub fn neutralise(tree: &SourceTree) -> Files {
     tree.files()

@@ -1,4 +1,5 @@
-//! The macros that a submission defines: their names, and what they could make of their arguments.
+//! Checks the macros that a submission defines: their names, and what they could build from their
+//! arguments.
 
 use std::collections::BTreeSet;
 
@@ -7,10 +8,10 @@ use proc_macro2::Delimiter;
 use super::finding::Finding;
 use super::paths::Path;
 use super::permitted::Rules;
-use super::tokens::{Leaves, Token};
+use super::tokens::{Token, TokenList};
 use super::{attributes, calls, reach, rule};
 
-/// The macros that every module sees.
+/// The standard macros that are in scope in every module.
 const STANDARD: [&str; 38] = [
     "assert",
     "assert_eq",
@@ -52,13 +53,14 @@ const STANDARD: [&str; 38] = [
     "try",
 ];
 
-/// Whether every module sees a macro called `name`.
+/// Whether `name` is a standard macro that is in scope in every module.
 pub(super) fn is_standard(name: &str) -> bool {
     STANDARD.contains(&name)
 }
 
-/// The macros that the submission defines, by all names that it gives them.
-pub(super) fn defined_in(files: &[(Leaves, Vec<Path>)]) -> BTreeSet<String> {
+/// Collects the names of the submission's own macros, including names given to them with
+/// `use … as`.
+pub(super) fn defined_in(files: &[(TokenList, Vec<Path>)]) -> BTreeSet<String> {
     let mut own: BTreeSet<String> = files
         .iter()
         .flat_map(|(leaves, _)| definitions(leaves).map(|(_, name)| name.to_owned()))
@@ -78,7 +80,7 @@ pub(super) fn defined_in(files: &[(Leaves, Vec<Path>)]) -> BTreeSet<String> {
     own
 }
 
-fn definitions(leaves: &Leaves) -> impl Iterator<Item = (usize, &str)> {
+fn definitions(leaves: &TokenList) -> impl Iterator<Item = (usize, &str)> {
     (0..leaves.len()).filter_map(|index| {
         let defines = leaves.word(index) == Some("macro_rules") && leaves.is_punct(index + 1, '!');
         defines
@@ -87,8 +89,8 @@ fn definitions(leaves: &Leaves) -> impl Iterator<Item = (usize, &str)> {
     })
 }
 
-/// What a file does with macros that it may not.
-pub(super) fn inspect(leaves: &Leaves, own: &BTreeSet<String>, rules: &Rules) -> Vec<Finding> {
+/// Finds the refused macro definitions and macro calls in a file.
+pub(super) fn inspect(leaves: &TokenList, own: &BTreeSet<String>, rules: &Rules) -> Vec<Finding> {
     let mut findings: Vec<Finding> = definitions(leaves)
         .filter(|(_, name)| is_standard(name))
         .map(|(index, name)| {
@@ -106,15 +108,15 @@ pub(super) fn inspect(leaves: &Leaves, own: &BTreeSet<String>, rules: &Rules) ->
             && leaves.is_punct(index + 1, '!')
             && let Some(close) = leaves.closing(index + 2)
         {
-            findings.extend(crates_handed_over(leaves, index + 3..close, rules));
-            findings.extend(attributes_handed_over(leaves, index + 3..close));
+            findings.extend(crate_arguments(leaves, index + 3..close, rules));
+            findings.extend(attribute_arguments(leaves, index + 3..close));
         }
     }
     findings
 }
 
-/// `$name!(…)`: which macro that is, only the call tells.
-fn call_of_a_variable(leaves: &Leaves, index: usize) -> Option<Finding> {
+/// Refuses `$name!(…)`, because the macro that it calls depends on the caller's arguments.
+fn call_of_a_variable(leaves: &TokenList, index: usize) -> Option<Finding> {
     let variable =
         leaves.is_punct(index, '$') && leaves.word(index + 1).is_some_and(|name| name != "crate");
     let called = leaves.is_punct(index + 2, '!') && leaves.closing(index + 3).is_some();
@@ -122,10 +124,10 @@ fn call_of_a_variable(leaves: &Leaves, index: usize) -> Option<Finding> {
         .then(|| Finding::new(leaves.place(index), rule::MACRO_INDIRECTION, "$…!(…)"))
 }
 
-/// A crate's bare name among the arguments of one of the submission's own macros, which could make
-/// a path of it.
-fn crates_handed_over(
-    leaves: &Leaves,
+/// Refuses a bare crate name as an argument to one of the submission's macros, which could build a
+/// forbidden path from it.
+fn crate_arguments(
+    leaves: &TokenList,
     arguments: std::ops::Range<usize>,
     rules: &Rules,
 ) -> Vec<Finding> {
@@ -143,9 +145,9 @@ fn crates_handed_over(
         .collect()
 }
 
-/// An attribute's name among the arguments of one of the submission's own macros, which could make
-/// an attribute of it: `#[$meta]`.
-fn attributes_handed_over(leaves: &Leaves, arguments: std::ops::Range<usize>) -> Vec<Finding> {
+/// Refuses the name of a forbidden attribute as an argument to one of the submission's macros,
+/// which could expand it as `#[$meta]`.
+fn attribute_arguments(leaves: &TokenList, arguments: std::ops::Range<usize>) -> Vec<Finding> {
     arguments
         .filter_map(|index| {
             let name = leaves.word(index)?;
@@ -157,7 +159,7 @@ fn attributes_handed_over(leaves: &Leaves, arguments: std::ops::Range<usize>) ->
             } else {
                 attributes::unmistakable(name)?
             };
-            // Written out as an attribute, it is reported as one.
+            // A complete attribute is reported by the module `attributes` instead.
             let written_out = leaves.opens(index.wrapping_sub(1), Delimiter::Bracket);
             (!written_out).then(|| Finding::new(leaves.place(index), rule, name))
         })

@@ -1,4 +1,4 @@
-//! Modules whose files the submission does not contain.
+//! Finds modules whose files are missing from the submission.
 
 use syn::spanned::Spanned;
 
@@ -8,7 +8,7 @@ use super::finding::Finding;
 use super::rule;
 use super::tokens::Place;
 
-/// The `mod name;` declarations of `file` that no file of `tree` answers.
+/// Finds the `mod name;` declarations in `file` that have no matching file in `tree`.
 pub(super) fn inspect(file: &SourceFile, tree: &SourceTree) -> Vec<Finding> {
     let mut findings = Vec::new();
     collect(&file.ast.items, &file.module, tree, &mut findings);
@@ -32,7 +32,7 @@ fn collect(items: &[syn::Item], module: &[String], tree: &SourceTree, findings: 
             let there = files_of_module(&path)
                 .iter()
                 .any(|path| tree.file(path).is_some());
-            // A module that some setting leaves out needs no file.
+            // A module under `#[cfg(…)]` may not be compiled, so its file may be missing.
             let conditional = declaration
                 .attrs
                 .iter()

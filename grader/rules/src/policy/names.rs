@@ -1,8 +1,8 @@
-//! Names that are taken: primitive types, crates, and the derives that tests rely on.
+//! Protects the names of primitive types, crates, and the derives that tests rely on.
 //!
-//! Names of the prelude, such as `Hash` or `Option`, are free. Hidden tests stand in modules of
-//! their own and have no glob imports, so they never see a submission's item of such a name, and the
-//! conformance probes compare the public items with types that are spelt in full.
+//! A submission may reuse names from the prelude, such as `Hash` or `Option`. Hidden tests are in
+//! their own modules and have no glob imports, so they never see such an item. The conformance
+//! probes use fully qualified paths, so they are not affected either.
 
 use syn::visit::Visit;
 
@@ -12,7 +12,7 @@ use crate::source::{ROOT_FILE, SourceFile};
 use super::finding::Finding;
 use super::paths::Path;
 use super::permitted::Rules;
-use super::tokens::{Leaves, Place};
+use super::tokens::{Place, TokenList};
 use super::{macros, reach, rule};
 
 pub(super) const PRIMITIVES: [&str; 17] = [
@@ -22,16 +22,15 @@ pub(super) const PRIMITIVES: [&str; 17] = [
 
 const CRATES: [&str; 4] = ["std", "core", "alloc", "proc_macro"];
 
-/// Macros of the standard library whose names are ordinary words: as names of other items and of
-/// imports they are fine.
+/// Standard macros whose names are ordinary words. An import may be renamed to one of these.
 const ORDINARY: [&str; 9] = [
     "column", "concat", "env", "file", "include", "line", "print", "try", "write",
 ];
 
-/// The items, generics and imports of a file that take a name which is not theirs to take.
+/// Finds the items, generic parameters and imports in a file that use a protected name.
 pub(super) fn inspect(
     file: &SourceFile,
-    leaves: &Leaves,
+    leaves: &TokenList,
     paths: &[Path],
     rules: &Rules,
 ) -> Vec<Finding> {
@@ -48,7 +47,7 @@ pub(super) fn inspect(
     findings
 }
 
-/// Whether `name` is taken.
+/// Whether `name` is the name of a primitive type or a crate.
 fn is_protected(name: &str, rules: &Rules) -> bool {
     PRIMITIVES.contains(&name) || is_a_crate(name, rules)
 }
@@ -59,8 +58,9 @@ pub(super) fn is_a_crate(name: &str, rules: &Rules) -> bool {
         || rules.foreign_crates.contains(name)
 }
 
-/// Whether a module may have the name of a crate. `mod core` and `mod http` are natural names, and tests mean the
-/// crates; but for those whose items the policy tells apart by their paths.
+/// Whether a module may share this name with a crate. `mod core` and `mod http` are natural names,
+/// and the tests still see the crates. The exceptions are crates such as `std` and `tokio`, whose
+/// paths the policy has to recognise.
 fn may_be_a_module(name: &str, rules: &Rules) -> bool {
     matches!(name, "core" | "alloc")
         || rules.dependencies.contains(name) && !reach::ROOTS.contains(&name)
@@ -117,7 +117,7 @@ impl<'ast> Visit<'ast> for Finder<'_> {
     }
 
     fn visit_macro(&mut self, mac: &'ast syn::Macro) {
-        let leaves = Leaves::of_stream(mac.tokens.clone());
+        let leaves = TokenList::of_stream(mac.tokens.clone());
         for index in 0..leaves.len() {
             let (Some(kind), Some(name)) = (leaves.word(index), leaves.word(index + 1)) else {
                 continue;
@@ -138,15 +138,16 @@ impl<'ast> Visit<'ast> for Finder<'_> {
     }
 }
 
-/// Imports that rename something to a name that is taken.
-fn imports(leaves: &Leaves, paths: &[Path], rules: &Rules) -> Vec<Finding> {
+/// Finds imports that rename an item to a protected name.
+fn imports(leaves: &TokenList, paths: &[Path], rules: &Rules) -> Vec<Finding> {
     let mut findings = Vec::new();
     for path in paths {
         let Some((name, at)) = &path.renamed else {
             continue;
         };
         let found = format!("{} as {name}", path.text());
-        // Another derive under such a name would hide a hand-written comparison from the contract.
+        // Another derive imported as `PartialEq`, for example, could hide a hand-written comparison
+        // from the contract check.
         if DERIVED_ONLY.contains(&name.as_str()) || is_protected(name, rules) {
             findings.push(Finding::new(leaves.place(*at), rule::PROTECTED_NAME, found));
         } else if macros::is_standard(name) && !ORDINARY.contains(&name.as_str()) {
@@ -156,8 +157,8 @@ fn imports(leaves: &Leaves, paths: &[Path], rules: &Rules) -> Vec<Finding> {
     findings
 }
 
-/// A `main` in the crate's root, where the tests have theirs.
-fn main(file: &SourceFile, leaves: &Leaves, paths: &[Path]) -> Vec<Finding> {
+/// Finds a `main` in the crate's root, which would clash with the `main` of the tests.
+fn main(file: &SourceFile, leaves: &TokenList, paths: &[Path]) -> Vec<Finding> {
     let functions = file.ast.items.iter().filter_map(|item| match item {
         syn::Item::Fn(item) if item.sig.ident == "main" => Some(Place::of(item.sig.ident.span())),
         _ => None,

@@ -1,38 +1,38 @@
-//! The paths that tokens spell, with the trees of `use` declarations flattened.
+//! Extracts the paths from a file's tokens, and flattens the trees in `use` declarations.
 
 use proc_macro2::Delimiter;
 
-use super::tokens::{Leaves, Token};
+use super::tokens::{Token, TokenList};
 
-/// How a path goes on after its last segment.
+/// What follows the last segment of a path.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum End {
-    /// It does not.
+    /// Nothing follows, so the path ends in a name.
     Name,
-    /// `::*`
+    /// The path ends in `::*`.
     Glob,
-    /// `::$name`, put together by a macro.
+    /// The path ends in `::$name`, which a macro fills in.
     Variable,
 }
 
-/// One path.
+/// A path in the source code.
 #[derive(Debug, Clone)]
 pub(super) struct Path {
-    /// Its segments, at least one unless it begins with a macro variable.
+    /// The segments. There is at least one, unless the path starts with a macro variable.
     pub(super) segments: Vec<String>,
-    /// The index of its first own token.
+    /// The index of the path's first token, not counting a prefix shared in a `use` tree.
     pub(super) at: usize,
     pub(super) end: End,
-    /// Whether a `use` declaration imports it.
+    /// Whether the path is part of a `use` declaration.
     pub(super) imported: bool,
-    /// The name after `as` in a `use` declaration, and its index.
+    /// The name after `as` in a `use` declaration, and the index of its token.
     pub(super) renamed: Option<(String, usize)>,
-    /// The index of its last token's successor.
+    /// The index of the first token after the path.
     pub(super) after: usize,
 }
 
 impl Path {
-    /// The path as Rust writes it.
+    /// Formats the path as Rust code.
     pub(super) fn text(&self) -> String {
         let text = self.segments.join("::");
         match self.end {
@@ -53,7 +53,7 @@ impl Path {
 }
 
 /// All paths in `leaves`, in order.
-pub(super) fn all(leaves: &Leaves) -> Vec<Path> {
+pub(super) fn all(leaves: &TokenList) -> Vec<Path> {
     let mut paths = Vec::new();
     let mut index = 0;
     while index < leaves.len() {
@@ -68,20 +68,21 @@ pub(super) fn all(leaves: &Leaves) -> Vec<Path> {
     paths
 }
 
-/// Whether a path begins at `index`: a word that is no field or method and no macro variable.
-fn begins_path(leaves: &Leaves, index: usize) -> bool {
+/// Whether a path starts at `index`, which must hold a word that is not a field or method name.
+fn begins_path(leaves: &TokenList, index: usize) -> bool {
     leaves.word(index).is_some()
         && !matches!(leaves.before(index), Some(Token::Punct('.')) if !after_range(leaves, index))
 }
 
-/// Whether the dot before `index` belongs to `..`, which may stand before a path.
-fn after_range(leaves: &Leaves, index: usize) -> bool {
+/// Whether the dot before `index` is part of `..`, which can be followed by a path.
+fn after_range(leaves: &TokenList, index: usize) -> bool {
     index >= 2 && leaves.is_punct(index - 2, '.')
 }
 
-/// Reads the path or tree of paths at `index`, below `prefix`, and says where it ends.
+/// Reads the path or `use` tree at `index` into `paths`, prepending `prefix`. Returns the index of
+/// the first token after it.
 fn tree(
-    leaves: &Leaves,
+    leaves: &TokenList,
     mut index: usize,
     prefix: &[String],
     imported: bool,
@@ -105,7 +106,7 @@ fn tree(
             }
             segments.push(word.to_owned());
             index += 1;
-            if goes_on(leaves, index) {
+            if continues_at(leaves, index) {
                 index += 2;
                 continue;
             }
@@ -139,8 +140,8 @@ fn tree(
     }
 }
 
-/// Whether the path goes on at `index`; a turbofish ends it.
-fn goes_on(leaves: &Leaves, index: usize) -> bool {
+/// Whether the path continues at `index`. A turbofish (`::<`) ends it.
+fn continues_at(leaves: &TokenList, index: usize) -> bool {
     leaves.is_separator(index) && !leaves.is_punct(index + 2, '<')
 }
 
@@ -172,7 +173,7 @@ impl Read {
     }
 }
 
-fn name(leaves: &Leaves, index: usize, read: Read, paths: &mut Vec<Path>) -> usize {
+fn name(leaves: &TokenList, index: usize, read: Read, paths: &mut Vec<Path>) -> usize {
     let imported = read.imported;
     let mut path = read.path(End::Name, index);
     if imported && leaves.is_keyword(index, "as") {
@@ -186,7 +187,7 @@ fn name(leaves: &Leaves, index: usize, read: Read, paths: &mut Vec<Path>) -> usi
     after
 }
 
-fn group(leaves: &Leaves, open: usize, read: &Read, paths: &mut Vec<Path>) -> usize {
+fn group(leaves: &TokenList, open: usize, read: &Read, paths: &mut Vec<Path>) -> usize {
     let close = leaves.closing(open).unwrap_or(open);
     let mut index = open + 1;
     while index < close {

@@ -1,29 +1,33 @@
-//! What one exercise permits.
+//! The policy settings of one exercise.
 
 use std::collections::BTreeSet;
 
 use crate::spec::{Permission, Spec};
 
-/// What an exercise permits, besides ordinary code.
+/// The crates and features that an exercise permits.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Rules {
     /// The crates that a submission may use, by their names in Rust (`serde_json`).
     pub dependencies: BTreeSet<String>,
-    /// What is permitted by name although it is refused elsewhere.
+    /// The features that the policy normally refuses, but permits in this exercise.
     pub permissions: BTreeSet<Permission>,
-    /// Crates that the compiler can see, but that are there for the tests only.
+    /// The crates that are available to the compiler, but that only the tests may use.
     pub foreign_crates: BTreeSet<String>,
 }
 
 impl Rules {
-    /// The rules of `spec`, with the crates that only its tests may use.
+    /// Builds the rules from `spec`. Any of the `foreign_crates` that the spec does not list is
+    /// reserved for the tests.
     #[must_use]
     pub fn new<'a>(spec: &Spec, foreign_crates: impl IntoIterator<Item = &'a str>) -> Self {
-        let dependencies: BTreeSet<String> =
-            spec.dependencies.iter().map(|name| in_rust(name)).collect();
+        let dependencies: BTreeSet<String> = spec
+            .dependencies
+            .iter()
+            .map(|name| crate_name_of(name))
+            .collect();
         let foreign_crates = foreign_crates
             .into_iter()
-            .map(in_rust)
+            .map(crate_name_of)
             .filter(|name| !dependencies.contains(name))
             .collect();
         let permissions = spec
@@ -38,17 +42,17 @@ impl Rules {
         }
     }
 
-    /// Whether the exercise permits it by name.
     pub(super) fn permits(&self, permission: Permission) -> bool {
         self.permissions.contains(&permission)
     }
 }
 
-/// What an exercise with these dependencies may use, as a remedy.
+/// Returns the advice that tells a student which crates an exercise with these dependencies may
+/// use.
 pub fn may_use(dependencies: impl IntoIterator<Item = impl AsRef<str>>) -> String {
     let names: Vec<String> = dependencies
         .into_iter()
-        .map(|name| format!("`{}`", in_rust(name.as_ref())))
+        .map(|name| format!("`{}`", crate_name_of(name.as_ref())))
         .collect();
     match names.as_slice() {
         [] => "this exercise may use the standard library and no other crate".to_owned(),
@@ -59,7 +63,7 @@ pub fn may_use(dependencies: impl IntoIterator<Item = impl AsRef<str>>) -> Strin
     }
 }
 
-/// A package's name as Rust code has it.
-fn in_rust(name: &str) -> String {
+/// Converts a package name to the crate name used in Rust code.
+fn crate_name_of(name: &str) -> String {
     name.replace('-', "_")
 }

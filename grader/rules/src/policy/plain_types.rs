@@ -1,7 +1,8 @@
-//! Which types of a submission certainly hide no lifetime.
+//! Decides which of a submission's types are *plain*, which means that they certainly hide no
+//! lifetime.
 //!
-//! Names are not resolved. A name is trusted only if every declaration and import of it in the
-//! whole submission is harmless.
+//! We do not resolve names. Instead, a name is trusted only if every declaration and import of it
+//! in the whole submission is harmless.
 
 use std::collections::BTreeSet;
 
@@ -14,9 +15,9 @@ use super::imports::Imports;
 use super::names::{PRIMITIVES, is_a_crate, plain};
 use super::paths::Path;
 use super::permitted::Rules;
-use super::tokens::Leaves;
+use super::tokens::TokenList;
 
-/// Types of the standard library that have no lifetime, and demand none of their arguments.
+/// Standard types that have no lifetime parameter, and put no lifetime bound on their arguments.
 const STANDARD: [&str; 17] = [
     "Arc",
     "BTreeMap",
@@ -37,34 +38,35 @@ const STANDARD: [&str; 17] = [
     "VecDeque",
 ];
 
-/// Words with which a macro could declare a name, or put a declaration together.
+/// Words that suggest that a macro declares a name, or assembles a declaration.
 const DECLARING: [&str; 8] = [
     "enum", "mod", "struct", "trait", "tt", "type", "union", "use",
 ];
 
-/// How long a chain of aliases is followed.
-const ROUNDS_MAX: usize = 8;
+/// The maximum length of a chain of aliases that is followed.
+const MAX_ROUNDS: usize = 8;
 
-/// Where a type stands.
+/// The context in which a type appears.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Position<'a> {
-    /// Whether it may contain references whose lifetime is left out.
+    /// Whether the type may contain references with elided lifetimes.
     pub(super) borrows: bool,
-    /// Names that stand for plain types here: `Self`, or the parameters of an alias.
+    /// The names that count as plain types here: `Self`, or the parameters of an alias.
     pub(super) given: &'a [String],
 }
 
-/// What the names of a submission's types may stand for.
+/// What is known about the type names in a submission.
 #[derive(Default)]
 pub(super) struct PlainTypes<'ast> {
     /// The submission's own types and modules.
     own: BTreeSet<String>,
-    /// Names that may stand for a type with a lifetime.
+    /// Names that may refer to a type with a lifetime.
     suspect: BTreeSet<String>,
-    /// Names that are imported from a library, or are those of libraries.
+    /// Names that are imported from a library, including the names of the libraries themselves.
     of_libraries: BTreeSet<String>,
     aliases: Vec<&'ast syn::ItemType>,
-    /// Whether macros, `<T as Trait>::Type` or a library's glob could give any name another meaning.
+    /// Whether a macro, `<T as Trait>::Type` or a glob import from a library could change the
+    /// meaning of any name.
     obscure: bool,
 }
 
@@ -91,12 +93,13 @@ impl<'ast> PlainTypes<'ast> {
                 None => types.obscure |= of_a_library,
             }
         }
-        let settled = (0..ROUNDS_MAX).any(|_| !types.suspect_more_aliases());
+        let settled = (0..MAX_ROUNDS).any(|_| !types.suspect_more_aliases());
         types.obscure |= !settled;
         types
     }
 
-    /// Whether `ty` has no lifetime but those that `position` allows, and that of `&'static str`.
+    /// Whether `ty` has no lifetimes except those that `position` allows, and that of
+    /// `&'static str`.
     pub(super) fn is_plain(&self, ty: &Type, position: Position<'_>) -> bool {
         let inner = |ty| self.is_plain(ty, position);
         match ty {
@@ -122,7 +125,7 @@ impl<'ast> PlainTypes<'ast> {
         }
     }
 
-    /// Whether `name` certainly means the item of a library.
+    /// Whether `name` certainly refers to an item from a library.
     pub(super) fn is_of_a_library(&self, name: &str) -> bool {
         !self.obscure && !self.own.contains(name) && !self.suspect.contains(name)
     }
@@ -156,7 +159,7 @@ impl<'ast> PlainTypes<'ast> {
             && path.segments.iter().all(has_plain_arguments)
     }
 
-    /// Marks the aliases of types that are not plain, and says whether there were new ones.
+    /// Marks aliases of types that are not plain as suspect. Returns whether it found new ones.
     fn suspect_more_aliases(&mut self) -> bool {
         let hides_a_lifetime = |alias: &&&syn::ItemType| {
             let parameters = || alias.generics.type_params();
@@ -178,7 +181,8 @@ impl<'ast> PlainTypes<'ast> {
         self.suspect.len() > before
     }
 
-    /// A type with parameters is suspect, since it may demand that they outlive `'static`.
+    /// Records a declared type. A generic type is suspect, because it may require its parameters to
+    /// outlive `'static`.
     fn declare(&mut self, name: &syn::Ident, generics: &syn::Generics) {
         if generics.params.is_empty() {
             self.own.insert(plain(name));
@@ -210,8 +214,8 @@ impl<'ast> Visit<'ast> for PlainTypes<'ast> {
         visit::visit_type_param(self, param);
     }
 
-    // A function may assume the bounds that such a type implies, although the type itself vanishes
-    // from the function's pointer type. The same holds for an associated type with parameters.
+    // A function may assume the bounds that `<T as Trait>::Type` implies, even though that type
+    // disappears from the function's pointer type. The same is true of a generic associated type.
     fn visit_type_path(&mut self, ty: &'ast syn::TypePath) {
         self.obscure |= ty.qself.is_some();
         visit::visit_type_path(self, ty);
@@ -223,7 +227,7 @@ impl<'ast> Visit<'ast> for PlainTypes<'ast> {
     }
 
     fn visit_macro(&mut self, mac: &'ast syn::Macro) {
-        let leaves = Leaves::of_stream(mac.tokens.clone());
+        let leaves = TokenList::of_stream(mac.tokens.clone());
         self.obscure |= (0..leaves.len()).any(|index| {
             let declares = leaves.word(index).is_some_and(|it| DECLARING.contains(&it));
             declares || leaves.is_punct(index, '>') && leaves.is_separator(index + 1)

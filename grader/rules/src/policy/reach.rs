@@ -1,4 +1,4 @@
-//! Paths that lead out of the submission.
+//! Refuses paths that give access to the system, such as `std::fs`.
 
 use std::collections::BTreeSet;
 
@@ -9,12 +9,13 @@ use super::imports::Imports;
 use super::paths::{End, Path};
 use super::permitted::Rules;
 use super::rule::{self, Rule};
-use super::tokens::{Leaves, Token};
+use super::tokens::{Token, TokenList};
 
-/// The crates that lead to the system.
+/// The crates that can give access to the system.
 pub(super) const ROOTS: [&str; 5] = ["std", "core", "alloc", "tokio", "node_kit"];
 
-/// Modules and items that are refused, below the crates that have them.
+/// The refused modules and items. Each entry lists the crates that have the item, its path within
+/// them, and the rule that refuses it.
 const REFUSED: &[(&[&str], &str, &Rule)] = &[
     (&["std", "tokio"], "fs", rule::FILES),
     (&["std"], "path", rule::FILES),
@@ -48,7 +49,7 @@ const REFUSED: &[(&[&str], &str, &Rule)] = &[
     ),
 ];
 
-/// What `std::net` offers that is data, not a socket.
+/// The types in `std::net` that are plain data, and so are always allowed.
 const ADDRESSES: [&str; 7] = [
     "AddrParseError",
     "IpAddr",
@@ -59,7 +60,7 @@ const ADDRESSES: [&str; 7] = [
     "SocketAddrV6",
 ];
 
-/// Modules that hold too much that is refused for a glob import.
+/// Modules that may not be glob-imported, because they contain refused items.
 const MIXED: [&[&str]; 7] = [
     &["std"],
     &["core"],
@@ -70,7 +71,8 @@ const MIXED: [&[&str]; 7] = [
     &["std", "prelude"],
 ];
 
-/// The items that glob imports such as `std::io::*` bring in, and whose uses must be checked.
+/// Lists the items that glob imports such as `std::io::*` bring into scope, and whose uses must be
+/// checked.
 pub(super) fn brought_by_globs<'a>(
     imported: impl Iterator<Item = &'a Path>,
     imports: &Imports,
@@ -93,9 +95,9 @@ pub(super) fn brought_by_globs<'a>(
     items
 }
 
-/// All paths of a file that lead where they may not.
+/// Finds the refused paths in a file.
 pub(super) fn inspect(
-    leaves: &Leaves,
+    leaves: &TokenList,
     paths: &[Path],
     imports: &Imports,
     rules: &Rules,
@@ -109,7 +111,7 @@ pub(super) fn inspect(
         let Some(readings) = imports.readings(path) else {
             let place = leaves.place(path.at);
             findings.push(Finding::new(place, rule::IMPORT_MAZE, path.text()));
-            // It would be the same for all that follow.
+            // The limit is used up, so later paths would only repeat this finding.
             break;
         };
         let refused = readings.iter().find_map(|segments| {
@@ -141,7 +143,7 @@ pub(super) fn inspect(
     findings
 }
 
-/// The rule that refuses `path` as it is spelt, if any.
+/// Returns the rule that refuses `path` as written, without expanding imports.
 pub(super) fn refused(path: &Path, rules: &Rules) -> Option<&'static Rule> {
     (0..path.segments.len())
         .filter(|&start| is_root(path, start))
@@ -149,8 +151,8 @@ pub(super) fn refused(path: &Path, rules: &Rules) -> Option<&'static Rule> {
         .or_else(|| internals(path, rules))
 }
 
-/// Whether the segment at `start` is a crate that leads to the system. `core` and `alloc` are
-/// words that people use for modules of their own, so they count in first place only.
+/// Whether the segment at `start` is one of the [`ROOTS`]. Only `std` and `tokio` count in the
+/// middle of a path, because students may call their own modules `core` or `alloc`.
 fn is_root(path: &Path, start: usize) -> bool {
     let segment = path.segments[start].as_str();
     ROOTS.contains(&segment) && (start == 0 || segment == "std" || segment == "tokio")
@@ -168,7 +170,7 @@ fn below_root(path: &Path, start: usize, rules: &Rules) -> Option<&'static Rule>
         let item: Vec<&str> = item.split("::").collect();
         if roots.contains(root)
             && below.starts_with(&item)
-            && !lifted(rule, root, below, path, rules)
+            && !is_exempt(rule, root, below, path, rules)
         {
             return Some(rule);
         }
@@ -182,7 +184,8 @@ fn below_root(path: &Path, start: usize, rules: &Rules) -> Option<&'static Rule>
     }
 }
 
-/// `use std as s` and `pub use std`; `use tokio;` alone changes nothing, and is never needed.
+/// Whether an import of a crate itself is refused, as `use std as s` and `pub use std` are. A plain
+/// `use tokio;` is refused too, since it is never needed.
 fn bare_import(path: &Path) -> bool {
     path.renamed.is_some()
         || path
@@ -191,13 +194,14 @@ fn bare_import(path: &Path) -> bool {
             .is_some_and(|last| last == "std" || last == "tokio")
 }
 
-/// Whether a permission or the nature of the item lifts `rule`.
-fn lifted(rule: &Rule, root: &str, below: &[&str], path: &Path, rules: &Rules) -> bool {
+/// Whether `rule` does not apply, because the exercise permits sockets or the item is only an
+/// address type.
+fn is_exempt(rule: &Rule, root: &str, below: &[&str], path: &Path, rules: &Rules) -> bool {
     if rule != rule::NETWORK {
         return false;
     }
     let address = root == "std" && below.get(1).is_some_and(|item| ADDRESSES.contains(item));
-    // The module itself as the prefix of a glob is reported as the glob.
+    // `std::net::*` is reported by the rule about globs instead.
     let glob = path.end == End::Glob && below.len() == 1;
     address || glob && root == "std" || rules.permits(Permission::Network)
 }
@@ -206,14 +210,14 @@ fn network_glob(segments: &[&str], rules: &Rules) -> bool {
     segments.get(1) == Some(&"net") && rules.permits(Permission::Network)
 }
 
-/// Whether `path` leads into what a dependency exports for its own macros only.
+/// Refuses a path into a dependency's hidden items, whose names start with `__`.
 fn internals(path: &Path, rules: &Rules) -> Option<&'static Rule> {
     let (root, below) = path.segments.split_first()?;
     let of_a_crate = rules.dependencies.contains(root) || ROOTS.contains(&root.as_str());
     (of_a_crate && below.iter().any(|segment| segment.starts_with("__"))).then_some(rule::INTERNALS)
 }
 
-/// Whether `path` begins in a crate that is there for the tests only.
+/// Whether `path` starts with a crate that only the tests may use.
 fn foreign(path: &Path, rules: &Rules) -> bool {
     let Some(root) = path.segments.first() else {
         return false;
@@ -223,7 +227,7 @@ fn foreign(path: &Path, rules: &Rules) -> bool {
 }
 
 /// Whether `path` is `thread::current` in `thread::current().name()`.
-fn names_the_thread(leaves: &Leaves, path: &Path, readings: &[Vec<String>]) -> bool {
+fn names_the_thread(leaves: &TokenList, path: &Path, readings: &[Vec<String>]) -> bool {
     let current = readings
         .iter()
         .any(|segments| segments.ends_with(&["thread".into(), "current".into()]));

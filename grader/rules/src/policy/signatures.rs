@@ -1,10 +1,11 @@
-//! The function pointer types and `for<…>` binders that are accepted.
+//! Finds the function pointer types and `for<…>` binders that are safe to accept.
 //!
-//! A function may assume what its signature implies, such as `'b: 'a` for `&'a &'b ()`. When the
-//! function is converted to a pointer type with other lifetimes, the compiler does not check that
-//! again (rust-lang/rust#25860). This takes a pointer type with a long lifetime around another
-//! one, or a lifetime around the result. `keywords` refuses every pointer type and binder; this
-//! module finds those that have no room for such a lifetime.
+//! A function may assume the bounds that its signature implies, such as `'b: 'a` for `&'a &'b ()`.
+//! When the function is converted to a pointer type with other lifetimes, the compiler does not
+//! check those bounds again (rust-lang/rust#25860). Exploiting this needs a pointer type with one
+//! lifetime nested inside another, or with a lifetime in its return type. The module `keywords`
+//! refuses every pointer type and binder, and this module exempts those that cannot contain such a
+//! lifetime.
 
 use std::collections::BTreeSet;
 
@@ -14,10 +15,10 @@ use syn::{PathArguments, ReturnType, Type};
 
 use super::plain_types::{PlainTypes, Position};
 use super::rule;
-use super::tokens::{Leaves, Place, Token};
+use super::tokens::{Place, Token, TokenList};
 
-/// The places of the keywords `fn` and `for` in `file` that begin a harmless type or bound, each with
-/// the id of the rule from which it is exempt.
+/// Returns the position of each `fn` or `for` keyword in `file` that starts a harmless type or
+/// bound, with the ID of the rule that it is exempt from.
 pub(super) fn harmless(
     file: &syn::File,
     types: &PlainTypes<'_>,
@@ -33,7 +34,7 @@ pub(super) fn harmless(
 
 struct Finder<'a> {
     types: &'a PlainTypes<'a>,
-    /// `Self`, where that is a plain type.
+    /// Contains `Self` inside an `impl` block for a plain type, and is empty otherwise.
     given: Vec<String>,
     places: BTreeSet<(Place, &'static str)>,
 }
@@ -48,19 +49,19 @@ impl Finder<'_> {
             ReturnType::Default => true,
             ReturnType::Type(_, ty) => is_plain(ty, false),
         };
-        // Without parameters a function has no lifetime that a conversion could choose anew.
+        // A function without parameters has no lifetime that a conversion could change.
         pointer.inputs.is_empty()
             || has_plain_result && pointer.inputs.iter().all(|it| is_plain(&it.ty, true))
     }
 
-    /// Whether `for<'a> bound` says what can be said without a binder too.
+    /// Whether `for<'a> bound` could also be written without a binder.
     fn is_harmless_bound(&self, bound: &syn::Path) -> bool {
         let Some(last) = bound.segments.last() else {
             return false;
         };
         match &last.arguments {
             PathArguments::Parenthesized(signature) => can_be_elided(signature),
-            // That is `DeserializeOwned`.
+            // `for<'de> Deserialize<'de>` is the same as `DeserializeOwned`.
             _ => last.ident == "Deserialize" && self.types.is_of_a_library("Deserialize"),
         }
     }
@@ -96,10 +97,10 @@ impl<'ast> Visit<'ast> for Finder<'_> {
     }
 }
 
-/// Whether `Fn(&'a T) -> R<'a>` is the same as `Fn(&T) -> R<'_>`.
+/// Whether the lifetime could be elided, as `Fn(&'a T) -> R<'a>` can be written `Fn(&T) -> R<'_>`.
 fn can_be_elided(signature: &syn::ParenthesizedGenericArguments) -> bool {
     let count = |syntax: &dyn ToTokens, token: Token| {
-        let leaves = Leaves::of_stream(syntax.to_token_stream());
+        let leaves = TokenList::of_stream(syntax.to_token_stream());
         let places = 0..leaves.len();
         places.filter(|at| leaves.get(*at) == Some(&token)).count()
     };

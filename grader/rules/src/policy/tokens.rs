@@ -1,8 +1,8 @@
-//! A file's tokens in a row, so that rules can look ahead and back.
+//! Flattens a file's tokens into a list, so that rules can look ahead and back.
 
 use proc_macro2::{Delimiter, Span, TokenStream, TokenTree};
 
-/// A place in a file, both counted from 1.
+/// A line and a column, both counted from 1.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Place {
     pub(super) line: usize,
@@ -19,10 +19,10 @@ impl Place {
     }
 }
 
-/// One token. A group is its opening, its content and its closing.
+/// One token. A bracketed group becomes an `Open`, its contents, and a `Close`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Token {
-    /// An identifier or keyword; a raw one without its `r#`.
+    /// An identifier or keyword. A raw identifier is stored without its `r#`.
     Word {
         text: String,
         raw: bool,
@@ -31,33 +31,33 @@ pub(super) enum Token {
     Lifetime,
     Punct(char),
     Literal(String),
-    /// The opening of a group, with the index of its closing.
+    /// An opening bracket, with the index of the matching closing bracket.
     Open(Delimiter, usize),
     Close,
 }
 
-/// A file's tokens in a row.
+/// A flat list of a file's tokens.
 #[derive(Debug, Default)]
-pub(super) struct Leaves {
+pub(super) struct TokenList {
     tokens: Vec<(Token, Span)>,
-    /// The place of all of them, where they stand inside one string.
+    /// If the tokens come from a string literal, its position, which is reported for all of them.
     place: Option<Place>,
 }
 
-impl Leaves {
-    /// The tokens of `text`; none if it is not Rust.
+impl TokenList {
+    /// Tokenises `text`. The list is empty if that fails.
     pub(super) fn of(text: &str) -> Self {
         Self::of_stream(text.parse().unwrap_or_default())
     }
 
-    /// The tokens of a file or a macro.
+    /// Flattens the tokens of a file or a macro call.
     pub(super) fn of_stream(stream: TokenStream) -> Self {
         let mut leaves = Self::default();
         leaves.append(stream);
         leaves
     }
 
-    /// The tokens of `text`, all of them placed at `place`: for a string that is code.
+    /// Tokenises the code in a string literal. Every token is reported at `place`.
     pub(super) fn at(text: &str, place: Place) -> Self {
         Self {
             place: Some(place),
@@ -137,7 +137,7 @@ impl Leaves {
         self.is_punct(index, ':') && self.is_punct(index + 1, ':')
     }
 
-    /// The index of the closing of the group that opens at `index`.
+    /// Returns the index of the bracket that closes the one at `index`.
     pub(super) fn closing(&self, index: usize) -> Option<usize> {
         match self.get(index) {
             Some(Token::Open(_, close)) => Some(*close),

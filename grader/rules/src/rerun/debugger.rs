@@ -1,4 +1,5 @@
-//! Where a run hangs or crashes. A process cannot tell that about itself in safe code, so gdb is asked.
+//! Uses gdb to find where a run hangs or crashes, since a process cannot inspect its own stack at
+//! that point in safe Rust.
 
 use std::process::Command;
 use std::time::Duration;
@@ -7,24 +8,26 @@ use super::output::own_frame;
 use super::{CAN_LIMIT_MEMORY, Program, RUN_LIMIT, Rerun, process};
 use crate::source::Place;
 
-/// For gdb to read the debug information, on a busy machine.
-const STARTING: Duration = Duration::from_secs(20);
+/// The extra time that gdb gets to read the debug information, even on a busy machine.
+const STARTUP_TIME: Duration = Duration::from_secs(20);
 
-/// An async loop spends most of its time in the runtime, so it takes many stacks to find it in one.
+/// The number of stack samples to take. An async loop spends most of its time in the runtime, so
+/// few samples contain the student's code.
 const SAMPLES: usize = 40;
 
 /// Where a run was when it crashed or was interrupted.
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct Stack {
-    /// The calls in the student's code that were under way, the innermost first.
+    /// The stack frames in the student's code, innermost first.
     pub frames: Vec<Place>,
-    /// Whether the innermost was waiting for a lock, a channel or another thread.
+    /// Whether the innermost frame was waiting for a lock, a channel or another thread.
     pub is_blocked: bool,
 }
 
 impl Rerun {
-    /// Makes the run once more in gdb. `None` if gdb shows no stack: it is missing, or may not trace programs here.
+    /// Repeats the run in gdb and returns its stack. Returns `None` if gdb is missing or is not
+    /// allowed to trace programs here.
     #[must_use]
     pub fn stack(&self) -> Option<Stack> {
         // gdb does not read the debug information of Rust's usual toolchain for Windows.
@@ -37,7 +40,7 @@ impl Rerun {
         }
     }
 
-    /// The first of so many stacks that has the student's code in it.
+    /// Takes `count` stack samples, and returns the first that contains the student's code.
     fn sample(&self, count: usize) -> Option<Stack> {
         let program = &self.program;
         let mut commands = vec![
@@ -55,7 +58,8 @@ impl Rerun {
             commands.insert(0, wrapper);
         }
         if !self.finished.has_ended {
-            // A single run is at its hang at once, and most whole tests take less than a second.
+            // Wait until the test hangs. A single run gets there at once, and most whole tests take
+            // less than a second.
             let seconds = if program.limit == RUN_LIMIT { 1 } else { 3 };
             let interrupts = match count {
                 1 => "kill -INT $PPID".to_owned(),
@@ -72,19 +76,19 @@ impl Rerun {
         commands.extend(std::iter::repeat_n(sample, count).flatten());
         let mut gdb = Command::new("gdb");
         program.prepare(&mut gdb).env("SHELL", "/bin/sh");
-        // No settings of the user, and no debug information from the network.
+        // Ignore the user's gdb settings, and do not download debug information.
         gdb.args(["--batch", "--nx"]).env_remove("DEBUGINFOD_URLS");
         gdb.args(commands.iter().flat_map(|command| ["-ex", command]));
         gdb.arg(&program.path);
-        let finished = process::watch(gdb, program.limit + STARTING, &|| false).ok()?;
-        // Where it may not trace the program, gdb still exits with 0.
+        let finished = process::watch(gdb, program.limit + STARTUP_TIME, &|| false).ok()?;
+        // Look for a stack frame, because gdb exits with 0 even if it may not trace the program.
         finished
             .output
             .lines()
             .find(|line| line.starts_with("#0 "))?;
         let mut threads = finished.output.split("\nThread ").map(|thread| {
             let lines = thread.lines().filter(|line| line.starts_with('#'));
-            // The grader has put a `main` into the student's `lib.rs`.
+            // Stop at `main`, which the grader added to the student's `lib.rs`.
             let lines = lines.take_while(|line| !line.contains("::main ("));
             let frame = |line| own_frame(line, &program.crates);
             let mut inner = lines.clone().take_while(|line| frame(line).is_none());
@@ -94,7 +98,7 @@ impl Rerun {
             }
         });
         let mut stack = threads.find(|it| !it.frames.is_empty()).unwrap_or_default();
-        // A recursion repeats its frames.
+        // Show the frames of a recursive function only once.
         let mut seen = std::collections::BTreeSet::new();
         stack.frames.retain(|frame| seen.insert(frame.clone()));
         Some(stack)

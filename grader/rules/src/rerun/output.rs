@@ -1,4 +1,5 @@
-//! The output of a test, taken apart: the calls that `testbed` announces, the student's prints, and panics.
+//! Parses a test's output into the calls that `testbed` prints, the student's own output, and
+//! panics.
 
 use std::path::Path;
 
@@ -11,9 +12,10 @@ const CALL: &str = "▶ ";
 #[derive(Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Line {
-    /// A node, or the number of a call, and what happens to it next.
+    /// A call into the student's code: the node or the call's number, and a description of the
+    /// call.
     Call(String, String),
-    /// What the code has printed.
+    /// A line that the student's code printed.
     Print(String),
 }
 
@@ -21,16 +23,18 @@ pub enum Line {
 #[derive(Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Panic {
-    /// As `file:line`, with `/`.
+    /// The location of the panic as `file:line`, with `/` as the path separator.
     pub place: String,
-    /// Without a final line break.
+    /// The panic message, without a final line break.
     pub message: String,
-    /// The lines of the student's code in its backtrace, the innermost first. Files are named from the folder of the crates.
+    /// The backtrace's frames in the student's code, innermost first. Paths are relative to the
+    /// folder of the crates.
     pub frames: Vec<Place>,
 }
 
 impl Panic {
-    /// Whether it is in the student's code, or in a library that this code has called, and not an assertion of a test.
+    /// Whether the student's code, or a library that it called, panicked. A test's failed assertion
+    /// does not count.
     #[must_use]
     pub fn is_students(&self) -> bool {
         let is_in = |folder: &str| format!("/{}", self.place).contains(folder);
@@ -47,15 +51,16 @@ impl Panic {
     }
 }
 
-/// What a test has written.
+/// The parsed output of a test.
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct Transcript {
-    /// In order, without what the runtime and the test harness add.
+    /// The calls and printed lines in order, without the messages of the runtime and the test
+    /// harness.
     pub lines: Vec<Line>,
-    /// In order.
+    /// The panics, in the order in which they happened.
     pub panics: Vec<Panic>,
-    /// What a simulation's program says after its runs.
+    /// The summary that a simulation prints after its runs.
     conclusion: Option<String>,
 }
 
@@ -65,12 +70,13 @@ enum Within {
     Nothing,
     Message,
     Backtrace,
-    /// From `main` on, which the grader has put into the student's `lib.rs`.
+    /// The frames from `main` onwards. The grader added that function to the student's `lib.rs`.
     RestOfBacktrace,
 }
 
 impl Transcript {
-    /// `crates` is the folder of the student's crates, as backtraces name it.
+    /// Parses a test's `output`. `crates` is the folder of the student's crates, as it appears in
+    /// backtraces.
     #[must_use]
     pub fn read(output: &str, crates: &Path) -> Self {
         let output = output.strip_prefix("\nrunning 1 test\n").unwrap_or(output);
@@ -100,7 +106,7 @@ impl Transcript {
 
     fn add(&mut self, line: &str, within: Within, crates: &Path) -> Within {
         if let Some(place) = panic_place(line) {
-            // The hook begins with a line break.
+            // The panic hook prints an empty line first.
             self.drop_empty_lines();
             self.panics.push(Panic {
                 place,
@@ -111,10 +117,10 @@ impl Transcript {
         if line == "stack backtrace:" {
             return Within::Backtrace;
         }
-        if is_runtimes(line) {
+        if is_runtime_message(line) {
             return Within::Nothing;
         }
-        // A print may lack its line break.
+        // A call can start in the middle of a line, after output from `print!`.
         let announced = line.split_once(CALL);
         let announced = announced.and_then(|(print, call)| Some((print, call.split_once(": ")?)));
         match (within, self.panics.last_mut(), announced) {
@@ -151,7 +157,8 @@ impl Transcript {
         while self.lines.pop_if(is_empty).is_some() {}
     }
 
-    /// The first panic of the student's code. A later one, and the test's own, only follow from it.
+    /// Returns the first panic in the student's code. Later panics, including the test's own, are
+    /// only its consequences.
     #[must_use]
     pub fn students_panic(&self) -> Option<&Panic> {
         self.panics.iter().find(|panic| panic.is_students())
@@ -170,14 +177,14 @@ impl Transcript {
     }
 }
 
-/// Reads `thread 'name' panicked at file:line:column:`.
+/// Extracts `file:line` from `thread 'name' panicked at file:line:column:`.
 fn panic_place(line: &str) -> Option<String> {
     let (_, place) = line.strip_prefix("thread '")?.split_once(" panicked at ")?;
     let (place, _column) = place.trim_end().strip_suffix(':')?.rsplit_once(':')?;
     Some(place.replace('\\', "/").replace("/src/../", "/"))
 }
 
-fn is_runtimes(line: &str) -> bool {
+fn is_runtime_message(line: &str) -> bool {
     let starts = [
         "memory allocation of ",
         "note: run with `RUST_BACKTRACE",
@@ -186,7 +193,7 @@ fn is_runtimes(line: &str) -> bool {
     starts.iter().any(|start| line.starts_with(start)) || line.ends_with("has overflowed its stack")
 }
 
-/// The place in the student's sources that a line of a backtrace ends with, from Rust or from gdb.
+/// Extracts the location from a line of a Rust or gdb backtrace, if it is in the student's sources.
 pub(super) fn own_frame(line: &str, crates: &Path) -> Option<Place> {
     let folder = format!(" at {}/", crates.display()).replace('\\', "/");
     let line = line.replace('\\', "/");

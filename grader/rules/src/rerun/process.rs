@@ -1,4 +1,5 @@
-//! One process with a time limit and a memory limit, so that a deadlock or a runaway loop ends by itself.
+//! Runs a process with time and memory limits, so that a deadlock or a runaway loop cannot go on
+//! forever.
 
 use std::io::{self, Read};
 use std::process::{Command, ExitStatus, Stdio};
@@ -7,42 +8,43 @@ use std::time::{Duration, Instant};
 
 use super::Program;
 
-/// Whether the result is no longer wanted.
+/// A callback that returns true once the result is no longer needed.
 pub type IsObsolete<'a> = &'a (dyn Fn() -> bool + Sync);
 
-/// macOS does not enforce a limit on the address space, and Windows has no `ulimit`.
+/// Whether this platform can limit a test's memory. macOS does not enforce a limit on the address
+/// space, and Windows has no `ulimit`.
 pub const CAN_LIMIT_MEMORY: bool = cfg!(target_os = "linux");
 
-/// How much of the end of the output is kept, in bytes, at least.
-const KEPT: usize = 4 << 20;
+/// At least this many bytes are kept from the end of the output.
+const KEPT_BYTES: usize = 4 << 20;
 const POLL: Duration = Duration::from_millis(50);
-/// How long the rest of the output may take after a process was killed.
-const DRAINING: Duration = Duration::from_secs(5);
+/// How long to wait for the remaining output after killing a process.
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A process that has ended or was killed.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Finished {
-    /// The end of both outputs.
+    /// The last part of standard output and standard error, interleaved.
     pub output: String,
-    /// Its exit status.
+    /// The process's exit status.
     pub status: ExitStatus,
-    /// False if it was killed.
+    /// Whether the process ended by itself, rather than being killed by us.
     pub has_ended: bool,
 }
 
 impl Finished {
-    /// Whether it ended by itself with status 0.
+    /// Whether the process ended by itself with status 0.
     #[must_use]
     pub fn has_passed(&self) -> bool {
         self.has_ended && self.status.success()
     }
 
-    /// What ended it, if that was a lack of stack or memory.
+    /// Returns an explanation if the process crashed because it ran out of stack or memory.
     #[must_use]
     pub fn crash(&self) -> Option<&'static str> {
         if self.output.contains("has overflowed its stack") {
-            Some("the stack overflowed: look for a function that calls itself without end")
+            Some("the stack overflowed: look for a function that calls itself endlessly")
         } else if self.output.contains("memory allocation of ") && self.status.code() != Some(101) {
             Some(
                 "the test ran out of memory: something grows without bound, or far beyond what the task needs",
@@ -54,11 +56,11 @@ impl Finished {
 }
 
 impl Program {
-    /// Runs it within its limits, or until `is_obsolete`.
+    /// Runs the program within its limits, and kills it early if `is_obsolete` returns true.
     ///
     /// # Errors
     ///
-    /// It cannot be started.
+    /// Fails if the program cannot be started.
     pub fn execute(&self, is_obsolete: IsObsolete<'_>) -> io::Result<Finished> {
         let mut command = Command::new(&self.path);
         if CAN_LIMIT_MEMORY {
@@ -71,18 +73,21 @@ impl Program {
         watch(command, self.limit, is_obsolete)
     }
 
-    /// A shell script that runs its arguments under the memory limit. That fails only if the machine has a lower one.
+    /// Returns a shell script that runs its arguments under the memory limit. An error from
+    /// `ulimit` is ignored, because it means that a lower limit already applies.
     pub(super) fn limiting_script(&self) -> String {
         let kib = self.memory_mib * 1024;
         format!("ulimit -c 0; ulimit -v {kib} 2>/dev/null; exec \"$0\" \"$@\"")
     }
 
-    /// Gives `command`, this program or a debugger, the program's folder and variables.
+    /// Sets the program's working folder and environment on `command`, which runs either the
+    /// program itself or a debugger.
     pub fn prepare<'a>(&self, command: &'a mut Command) -> &'a mut Command {
         command
             .current_dir(&self.folder)
             .env_remove("RUST_MIN_STACK");
-        // As for the grader: each further arena of the allocator would reserve 64 MiB of the limit.
+        // Limit the allocator's arenas as the grader does, since each one reserves 64 MiB of
+        // address space.
         command.envs([("RUST_BACKTRACE", "0"), ("MALLOC_ARENA_MAX", "2")]);
         command.envs(self.environment.iter().cloned())
     }
@@ -93,25 +98,30 @@ pub(super) fn watch(
     limit: Duration,
     is_obsolete: IsObsolete<'_>,
 ) -> io::Result<Finished> {
-    // macOS marks a new pipe as private in a second step. A test that started in between would keep this one open.
+    // macOS sets close-on-exec on a new pipe in a separate step. A test that started in between
+    // would inherit this pipe and keep it open.
     static STARTING: Mutex<()> = Mutex::new(());
     let starting = STARTING.lock().unwrap_or_else(PoisonError::into_inner);
-    // One pipe keeps the order of both outputs.
+    // Sharing one pipe keeps standard output and standard error in order.
     let (reader, writer) = io::pipe()?;
     command.stdin(Stdio::null());
     let mut child = command.stdout(writer.try_clone()?).stderr(writer).spawn()?;
-    // The command holds our copies of the pipe, which closes only when the last of them does.
+    // `command` holds our copies of the pipe's write end. The reader sees the end of the output
+    // only once all copies are closed.
     drop((command, starting));
     let (sender, receiver) = mpsc::channel();
-    std::thread::spawn(move || sender.send(read_end(reader)));
+    std::thread::spawn(move || sender.send(read_tail(reader)));
     let started = Instant::now();
     let (output, has_ended) = loop {
         match receiver.recv_timeout(POLL) {
             Ok(output) => break (output, true),
             Err(_) if started.elapsed() > limit || is_obsolete() => {
-                // It may have ended just now.
+                // Killing can fail if the process has just ended.
                 let _ = child.kill();
-                break (receiver.recv_timeout(DRAINING).unwrap_or_default(), false);
+                break (
+                    receiver.recv_timeout(DRAIN_TIMEOUT).unwrap_or_default(),
+                    false,
+                );
             }
             Err(_) => {}
         }
@@ -123,16 +133,16 @@ pub(super) fn watch(
     })
 }
 
-/// Reads to the end in bounded memory: a loop may print without end.
-fn read_end(mut pipe: impl Read) -> String {
+/// Reads the pipe to its end but keeps only the last part, because a loop may print forever.
+fn read_tail(mut pipe: impl Read) -> String {
     let mut bytes = Vec::new();
     while pipe
         .by_ref()
-        .take(KEPT as u64)
+        .take(KEPT_BYTES as u64)
         .read_to_end(&mut bytes)
-        .is_ok_and(|count| count == KEPT)
+        .is_ok_and(|count| count == KEPT_BYTES)
     {
-        bytes.drain(..bytes.len() - KEPT);
+        bytes.drain(..bytes.len() - KEPT_BYTES);
     }
     String::from_utf8_lossy(&bytes).into_owned()
 }

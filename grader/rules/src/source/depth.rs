@@ -1,35 +1,39 @@
-//! How deeply a text is nested, told from its tokens before any parser sees it.
+//! Estimates how deeply code is nested from its tokens alone, so that the parser cannot overflow
+//! the stack.
 //!
-//! A parser goes one call deeper for each level of a text, and so does everything that visits,
-//! clones or drops its syntax. Brackets are only one form: `!!!!x`, `a + b + c`, `a.b().c()`,
-//! `if … else if …`, `A<B<C>>` and `|a| |b| c` make one level with each link. So every token that
-//! can open a level counts as one, until something ends all that it could have opened: a `;`, a
-//! match arm's `=>`, or a block with a new statement or item behind it. What is counted may be more
-//! than there is, and is never less.
+//! The parser recurses once for each level of nesting, and so does any code that visits, clones or
+//! drops the syntax tree. Brackets are not the only way to nest: `!!!!x`, `a + b + c`, `a.b().c()`,
+//! `if … else if …`, `A<B<C>>` and `|a| |b| c` all add a level with each repetition.
+//!
+//! We therefore count every token that could open a level. The count resets at a token that must
+//! close all of those levels: a `;`, a match arm's `=>`, or the start of a new statement or item
+//! after a block. The estimate may be too high, but it is never too low.
 
 use std::str::FromStr;
 
 use proc_macro2::token_stream::IntoIter;
 use proc_macro2::{Delimiter, LexError, Spacing, Span, TokenStream, TokenTree};
 
-/// The deepest text that is parsed. People stay below a tenth of it.
+/// The maximum nesting depth that we parse. Ordinary code stays below a tenth of it.
 pub const DEEPEST: usize = 3_000;
 
-/// How many levels a module in a module counts, or a segment of a path that branches as in
-/// `a::{b, c}`: what is below is often told with the whole path to it.
-const BRANCHING: usize = 150;
+/// The number of levels charged for a nested module, or for each segment before a branching path
+/// such as `a::{b, c}`. These cost more because each item inside is often stored with its full
+/// path.
+const BRANCH_COST: usize = 150;
 
-/// The words after which an operand follows, so that they can stand in a row or between blocks.
+/// The keywords that can be followed by an operand, and so can be chained or can connect blocks.
 const OPERATORS: [&str; 31] = [
     "as", "async", "become", "box", "break", "const", "continue", "do", "dyn", "else", "extern",
     "fn", "for", "if", "impl", "in", "let", "loop", "match", "move", "mut", "raw", "ref", "return",
     "static", "try", "typeof", "unsafe", "where", "while", "yield",
 ];
 
-/// The words that go on with what a block stands in, where any other begins something new.
-const GO_ON: [&str; 3] = ["as", "else", "in"];
+/// The keywords that continue an expression after a block. Any other word starts a new statement or
+/// item.
+const CONTINUATIONS: [&str; 3] = ["as", "else", "in"];
 
-/// The tokens of a text that is no deeper than [`DEEPEST`], or the first place that is.
+/// Tokenises `text`. The inner error is the first position that is nested deeper than [`DEEPEST`].
 pub(super) fn tokens(text: &str) -> Result<Result<TokenStream, Span>, LexError> {
     let tokens = TokenStream::from_str(text)?;
     Ok(match first_too_deep(&tokens) {
@@ -38,8 +42,9 @@ pub(super) fn tokens(text: &str) -> Result<Result<TokenStream, Span>, LexError> 
     })
 }
 
-/// The line and column of the first bracket that lies deeper than [`DEEPEST`], in a text that has no [`tokens`]. There is no
-/// telling where its strings and comments end, so their brackets count too.
+/// Finds the line and column of the first bracket nested deeper than [`DEEPEST`], for a text on
+/// which [`tokens`] fails. We cannot know where its strings and comments end, so their brackets
+/// count too.
 pub(super) fn first_bracket_too_deep(text: &str) -> Option<(usize, usize)> {
     let mut depth = 0_usize;
     for (number, line) in (1..).zip(text.lines()) {
@@ -58,7 +63,7 @@ pub(super) fn first_bracket_too_deep(text: &str) -> Option<(usize, usize)> {
 }
 
 fn first_too_deep(tokens: &TokenStream) -> Option<Span> {
-    // Not a recursion, for the reason that this module is there.
+    // Use an explicit stack, since recursion could overflow on exactly the input that we look for.
     let mut open = vec![Level::new(tokens.clone(), 0)];
     while let Some(level) = open.last_mut() {
         let Some(token) = level.tokens.next() else {
@@ -76,34 +81,34 @@ fn first_too_deep(tokens: &TokenStream) -> Option<Span> {
     None
 }
 
-/// What stands before a token.
+/// The kind of the previous token.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Before {
-    /// Something that wants an operand, or nothing.
+    /// A token that expects an operand, or no token at all.
     Operator,
-    /// An operand.
     Operand,
     /// A group in braces.
     Block,
 }
 
-/// The tokens of a text, or of a group in it, and how deep they are so far.
+/// The remaining tokens of a file or a bracketed group, and the nesting depth reached so far.
 struct Level {
     tokens: IntoIter,
-    /// How deep the whole of it lies.
+    /// The depth of the group itself.
     bottom: usize,
-    /// How deep the next operand lies.
+    /// The depth of the next operand.
     depth: usize,
-    /// How deep what follows a comma lies: in each `<` that is open, the outermost first.
+    /// The depth to return to after a comma: first for the group itself, then for each open `<`.
     after_comma: Vec<usize>,
     before: Before,
-    /// The character before, if it is joined to the next one.
+    /// The previous character, if it is joined to the next one, as the `=` in `=>` is.
     joined: Option<char>,
-    /// Whether a `#` stands before, which begins an attribute.
+    /// Whether the previous token was the `#` of an attribute.
     attribute: bool,
-    /// Whether `mod` stands before, and its block is still to come.
+    /// Whether we have seen `mod` but not yet its block.
     module: bool,
-    /// How many `::` the path before has, and whether the last one is all that stands since.
+    /// The number of `::` in the current path. `after_separator` says whether the previous token
+    /// was one.
     separators: usize,
     after_separator: bool,
 }
@@ -124,7 +129,7 @@ impl Level {
         }
     }
 
-    /// Counts a token. Returns how deep it is inside, if it is a group.
+    /// Updates the depth for `token`. If the token is a group, the result is the depth inside it.
     fn take(&mut self, token: &TokenTree) -> usize {
         let joined = self.joined.take();
         let after_separator = std::mem::take(&mut self.after_separator);
@@ -140,10 +145,10 @@ impl Level {
                 let path = if after_separator { self.separators } else { 0 };
                 let branches = path + usize::from(std::mem::take(&mut self.module));
                 self.before = Before::Block;
-                return self.depth + 1 + branches * BRANCHING;
+                return self.depth + 1 + branches * BRANCH_COST;
             }
             TokenTree::Group(_) => {
-                // A call, or an index, of all that stands before.
+                // After an operand, this group is a call or an index, which adds a level.
                 self.depth += usize::from(self.before != Before::Operator);
                 self.before = Before::Operand;
             }
@@ -153,8 +158,8 @@ impl Level {
 
     fn word(&mut self, word: &str, is_lifetime: bool) {
         self.attribute = false;
-        if self.before == Before::Block && !GO_ON.contains(&word) {
-            self.begin_anew();
+        if self.before == Before::Block && !CONTINUATIONS.contains(&word) {
+            self.reset_depth();
         }
         self.module |= word == "mod";
         if OPERATORS.contains(&word) {
@@ -170,23 +175,23 @@ impl Level {
             self.separators = 0;
         }
         match (joined, character) {
-            (_, ';') | (Some('='), '>') => self.begin_anew(),
+            (_, ';') | (Some('='), '>') => self.reset_depth(),
             (_, ',') => {
                 self.depth = self.after_comma.last().copied().unwrap_or(self.bottom);
                 self.before = Before::Operator;
             }
             (_, '#') => self.attribute = true,
-            // An inner attribute.
+            // This is the `!` of an inner attribute.
             (_, '!') if self.attribute => {}
             (_, '\'') => {
                 if self.before == Before::Block {
-                    self.begin_anew();
+                    self.reset_depth();
                 }
                 self.before = Before::Operator;
             }
-            // The arrow before a result.
+            // This is the `->` before a return type.
             (Some('-'), '>') => self.before = Before::Operator,
-            // Only paths nest by colons, and theirs are two.
+            // A `::` adds a level, but a single colon does not.
             (Some(':'), ':') => {
                 self.separators += 1;
                 self.after_separator = true;
@@ -207,7 +212,7 @@ impl Level {
         match character {
             '<' => self.after_comma.push(self.depth),
             '>' if self.after_comma.len() > 1 => drop(self.after_comma.pop()),
-            // It begins a closure, whose commas end nothing.
+            // This `|` starts a closure, and the commas between its parameters close no level.
             '|' if self.before != Before::Operand => {
                 if let Some(after_comma) = self.after_comma.last_mut() {
                     *after_comma = self.depth;
@@ -218,8 +223,8 @@ impl Level {
         self.before = Before::Operator;
     }
 
-    /// Nothing that stands before goes on.
-    fn begin_anew(&mut self) {
+    /// Resets the depth at the start of a new statement, item or match arm body.
+    fn reset_depth(&mut self) {
         self.depth = self.bottom;
         self.after_comma.truncate(1);
         self.after_comma[0] = self.bottom;

@@ -1,13 +1,13 @@
-//! Edits of a text by byte range.
+//! Edits a text by byte ranges.
 
 use std::ops::Range;
 
 /// One replacement in a text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Edit {
-    /// The bytes that go; empty for an insertion.
+    /// The bytes to replace. The range is empty for an insertion.
     pub range: Range<usize>,
-    /// What comes in their place.
+    /// The replacement text.
     pub text: String,
 }
 
@@ -31,12 +31,12 @@ impl Edit {
     }
 }
 
-/// `text` with all `edits` made, whose ranges index into `text` and do not overlap. Insertions at
-/// one position appear in the order given.
+/// Returns `text` with all `edits` applied. Their ranges refer to the original text and must not
+/// overlap. Insertions at the same position appear in the order given.
 ///
 /// # Panics
 ///
-/// If two ranges overlap or one lies outside `text`: the caller computed them from its syntax.
+/// Panics if two ranges overlap, or if a range is out of bounds.
 #[must_use]
 pub fn apply(text: &str, mut edits: Vec<Edit>) -> String {
     edits.sort_by_key(|edit| (edit.range.start, edit.range.end));
@@ -56,7 +56,7 @@ pub fn apply(text: &str, mut edits: Vec<Edit>) -> String {
     out
 }
 
-/// White space of the same shape as `text`: line breaks stay, every other byte becomes a space.
+/// Replaces every byte of `text` with a space, but keeps the line breaks.
 #[must_use]
 pub fn blank(text: &str) -> String {
     text.bytes()

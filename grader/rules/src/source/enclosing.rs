@@ -1,22 +1,24 @@
-//! The function and the loop around a line. As for all parsing, the thread's stack must be [deep](crate::deep_stack).
+//! Finds the function and the loop that contain a line. Like all parsing, this needs a [deep
+//! stack](crate::deep_stack).
 
 use proc_macro2::Span;
 use syn::visit::{self, Visit};
 
 use super::place::Place;
 
-/// What a line stands in.
+/// The function and the loop that contain a line.
 #[derive(Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Enclosing {
-    /// The name of the innermost function, and the place of its `fn`.
+    /// The name of the innermost function, and the position of its `fn` keyword.
     pub function: Option<(String, Place)>,
-    /// The place of the innermost `loop` or `while` of that function.
+    /// The position of the innermost `loop` or `while` in that function.
     pub in_loop: Option<Place>,
 }
 
 impl Enclosing {
-    /// `text` is that of the file of `place`. If it does not parse, nothing is found.
+    /// Finds what encloses `place` in `text`, the contents of its file. The result is empty if the
+    /// file does not parse.
     #[must_use]
     pub fn of(text: &str, place: &Place) -> Self {
         let mut finder = Finder {
@@ -29,7 +31,8 @@ impl Enclosing {
         finder.found
     }
 
-    /// Such as ", in `merge`", to follow a place in a sentence. Empty outside of a function.
+    /// Returns a phrase such as ", in `merge`" to append to a location in a message. It is empty
+    /// outside a function.
     #[must_use]
     pub fn in_function(&self) -> String {
         let function = self.function.as_ref();
@@ -43,7 +46,8 @@ struct Finder<'a> {
 }
 
 impl Finder<'_> {
-    /// The place of `keyword`, if the wanted line lies between it and the end of `body`.
+    /// Returns the position of `keyword` if the line we look for is between it and the end of
+    /// `body`.
     fn around(&self, keyword: Span, body: &syn::Block) -> Option<Place> {
         let (start, end) = (keyword.start(), body.brace_token.span.close().end());
         let is_around = (start.line..=end.line).contains(&(self.place.line as usize));

@@ -9,21 +9,22 @@ use super::depth::{self, DEEPEST};
 /// One parsed file. Spans of [`SourceFile::ast`] index into [`SourceFile::text`].
 #[derive(Debug, Clone)]
 pub struct SourceFile {
-    /// Its path inside the crate, such as `src/wire.rs`.
+    /// The file's path inside the crate, such as `src/wire.rs`.
     pub path: String,
-    /// The module that it is by convention: empty for the root, `["wire"]` for `src/wire.rs`.
+    /// The module path that follows from the file's path: empty for the root, `["wire"]` for
+    /// `src/wire.rs`.
     pub module: Vec<String>,
-    /// Its text.
+    /// The source text.
     pub text: String,
-    /// Its syntax.
+    /// The syntax tree.
     pub ast: syn::File,
 }
 
-/// A file that is not Rust.
+/// The reason why a file could not be parsed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{path}:{line}:{column}: {message}")]
 pub struct SyntaxError {
-    /// The file.
+    /// The file's path inside the crate.
     pub path: String,
     /// The line, counted from 1.
     pub line: usize,
@@ -31,7 +32,7 @@ pub struct SyntaxError {
     pub column: usize,
     /// What the parser expected.
     pub message: String,
-    /// Whether it may be Rust, but is nested too deeply to be parsed.
+    /// Whether the file was refused because it is nested too deeply. It may still be valid Rust.
     pub too_deep: bool,
 }
 
@@ -49,18 +50,22 @@ impl SyntaxError {
 }
 
 impl SourceFile {
-    /// Parses `text`, which stands at `path` inside the crate, unless it is nested so deeply that
-    /// the parser might not survive it.
+    /// Parses `text`, the file at `path` inside the crate. Refuses code that is nested so deeply
+    /// that the parser might overflow the stack.
     pub(super) fn parse(path: &str, text: &str) -> Result<Self, SyntaxError> {
         match depth::tokens(text) {
             Ok(Ok(tokens)) => Self::of_tokens(path, text, tokens),
             Ok(Err(place)) => Err(too_deep(path, place)),
-            Err(error) => Err(SyntaxError::new(path, error.span(), HALF.to_owned())),
+            Err(error) => Err(SyntaxError::new(
+                path,
+                error.span(),
+                UNBALANCED_MESSAGE.to_owned(),
+            )),
         }
     }
 
-    /// Parses a text that was made by taking whole items out of one that [`SourceFile::parse`] has
-    /// parsed, and so is nested no deeper.
+    /// Parses without the depth check. This is safe for a text that was made by removing whole
+    /// items from one that [`SourceFile::parse`] accepted.
     pub(super) fn parse_again(path: &str, text: &str) -> Result<Self, SyntaxError> {
         let tokens = TokenStream::from_str(text)
             .map_err(|error| SyntaxError::new(path, error.span(), error.to_string()))?;
@@ -68,7 +73,8 @@ impl SourceFile {
     }
 
     fn of_tokens(path: &str, text: &str, tokens: TokenStream) -> Result<Self, SyntaxError> {
-        // Not `parse_file`: it skips a byte order mark or a `#!` line, and spans would be off.
+        // `syn::parse_file` would skip a byte order mark or a `#!` line, which would shift the
+        // spans.
         let ast = syn::parse2::<syn::File>(tokens)
             .map_err(|error| SyntaxError::new(path, error.span(), error.to_string()))?;
         Ok(Self {
@@ -80,15 +86,17 @@ impl SourceFile {
     }
 }
 
-/// What keeps a text from falling into tokens, but for characters that no Rust has.
-const HALF: &str = "the syntax is broken here, most often by a bracket, quotation mark or comment \
-                    that is never closed or never opened";
+/// The message for a text that cannot be tokenised. It names the usual causes, although an invalid
+/// character is possible too.
+const UNBALANCED_MESSAGE: &str = "there is a syntax error here; the usual cause is a bracket, quotation mark or comment that \
+     is never closed or never opened";
 
-/// Refuses a `text` that is nested too deeply for the parser. Other faults are left to the compiler.
+/// Checks that `text` is not nested too deeply for the parser. Other syntax errors are left to the
+/// compiler.
 ///
 /// # Errors
 ///
-/// The place in the file at `path` where the nesting passes [`DEEPEST`].
+/// Returns the position in the file at `path` where the nesting exceeds [`DEEPEST`].
 pub fn check_depth(path: &str, text: &str) -> Result<(), SyntaxError> {
     match depth::tokens(text) {
         Ok(Err(place)) => Err(too_deep(path, place)),
@@ -104,11 +112,11 @@ pub fn check_depth(path: &str, text: &str) -> Result<(), SyntaxError> {
     }
 }
 
-/// As [`syn::parse_str`], for a text that may be nested too deeply for the parser.
+/// Like [`syn::parse_str`], but checks the nesting depth first.
 ///
 /// # Errors
 ///
-/// The text is not Rust, or is nested deeper than [`DEEPEST`].
+/// Fails if the text is not valid Rust, or is nested deeper than [`DEEPEST`].
 pub fn parse_file(text: &str) -> syn::Result<syn::File> {
     match depth::tokens(text)? {
         Ok(tokens) => syn::parse2(tokens),
@@ -126,7 +134,7 @@ fn too_deep(path: &str, place: Span) -> SyntaxError {
     }
 }
 
-/// The module path that a file holds by convention.
+/// Derives a file's module path from its file path.
 fn module_of(path: &str) -> Vec<String> {
     let inner = path.strip_prefix("src/").unwrap_or(path);
     let inner = inner.strip_suffix(".rs").unwrap_or(inner);

@@ -1,30 +1,30 @@
-//! What a `use` brings.
+//! Flattens `use` declarations into single imports.
 
-/// One name that a `use` brings, or all that are in a module.
+/// One imported name, or one glob import.
 #[derive(Debug, Clone)]
 pub struct Import {
-    /// Where it comes from; for a glob the module.
+    /// The path of the imported item. For a glob, this is the module's path.
     pub path: Vec<syn::Ident>,
-    /// The name that it gets; none for a glob.
+    /// The name under which the item is imported, or `None` for a glob.
     pub name: Option<syn::Ident>,
 }
 
 impl Import {
-    /// The name that it gets, or `*` for a glob.
+    /// Returns the name under which the item is imported, or `*` for a glob.
     #[must_use]
     pub fn label(&self) -> String {
         let name = self.name.as_ref();
         name.map_or_else(|| "*".to_owned(), ToString::to_string)
     }
 
-    /// Where it comes from, as texts.
+    /// Returns the segments of the path as strings.
     #[must_use]
     pub fn segments(&self) -> Vec<String> {
         self.path.iter().map(ToString::to_string).collect()
     }
 }
 
-/// All that a `use` brings, in the order in which it stands there.
+/// Lists every import in a `use` tree, in source order.
 #[must_use]
 pub fn imports(tree: &syn::UseTree) -> Vec<Import> {
     let mut found = Vec::new();
@@ -34,7 +34,7 @@ pub fn imports(tree: &syn::UseTree) -> Vec<Import> {
 
 fn collect(tree: &syn::UseTree, before: &[syn::Ident], found: &mut Vec<Import>) {
     let with = |ident: &syn::Ident| {
-        // At the end of a path `self` is what stands before it.
+        // A trailing `self`, as in `a::{self}`, refers to the path before it.
         let own = (ident != "self" || before.is_empty()).then_some(ident);
         before.iter().chain(own).cloned().collect::<Vec<_>>()
     };

@@ -1,4 +1,4 @@
-//! The `mod` declarations of a file, and the files that they stand for.
+//! Finds the `mod` declarations in a file, and the files that they refer to.
 
 use proc_macro2::{Delimiter, TokenStream, TokenTree, token_stream};
 
@@ -6,28 +6,29 @@ use super::Files;
 use super::file::SourceFile;
 use super::test_items;
 
-/// A `mod name;` of a file.
+/// A `mod name;` declaration.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DeclaredModule {
-    /// Its file's path, without the ending.
+    /// The path of the module's file, without the extension.
     stem: String,
 }
 
 impl DeclaredModule {
-    /// The two paths at which its file may lie.
+    /// Returns the two possible paths of the module's file: `name.rs` and `name/mod.rs`.
     #[must_use]
     pub fn files(&self) -> [String; 2] {
         files_of(&self.stem)
     }
 }
 
-/// The two paths at which the file of the module `path` of a crate may lie.
+/// Returns the two possible file paths for the module with this `path`.
 #[must_use]
 pub fn files_of_module(path: &[String]) -> [String; 2] {
     files_of(&format!("src/{}", path.join("/")))
 }
 
-/// The path inside a crate that `relative` names from its `folder`; `None` if it leads out of the crate.
+/// Resolves `relative` against `folder`, which is a path inside a crate. Returns `None` if the
+/// result is outside the crate.
 #[must_use]
 pub fn resolve_path(folder: &str, relative: &str) -> Option<String> {
     let mut parts = Vec::new();
@@ -45,8 +46,8 @@ fn files_of(stem: &str) -> [String; 2] {
     [format!("{stem}.rs"), format!("{stem}/mod.rs")]
 }
 
-/// The modules that the file at `path` declares in files of their own; the author's own tests are
-/// left out. Those inside macros count too. Text that is no Rust declares nothing.
+/// Lists the `mod name;` declarations in the file at `path`, including those inside macros but not
+/// those under `#[cfg(test)]`. The list is empty if the text cannot be tokenised.
 #[must_use]
 pub fn declared_modules(path: &str, text: &str) -> Vec<DeclaredModule> {
     if !text.contains("mod") {
@@ -61,7 +62,7 @@ pub fn declared_modules(path: &str, text: &str) -> Vec<DeclaredModule> {
         return Vec::new();
     };
     let mut found = Vec::new();
-    // Not a recursion: how deep the text is nested must not matter.
+    // Use an explicit stack, so that deeply nested code cannot cause a stack overflow.
     let mut open = vec![Level::new(folder_of(path), tokens)];
     while let Some(level) = open.last_mut() {
         match level.next() {
@@ -73,12 +74,12 @@ pub fn declared_modules(path: &str, text: &str) -> Vec<DeclaredModule> {
     found
 }
 
-/// The file `root` and all files that its `mod` declarations lead to, without those of tests. `read` returns
-/// `None` for a file that does not exist.
+/// Reads the file `root` and all files that it reaches through `mod` declarations, except test
+/// modules. `read` must return `None` for a file that does not exist.
 ///
 /// # Errors
 ///
-/// The first error of `read`.
+/// Returns the first error from `read`.
 pub fn read_modules<E>(
     root: &str,
     mut read: impl FnMut(&str) -> Result<Option<String>, E>,
@@ -100,7 +101,7 @@ pub fn read_modules<E>(
     Ok(files)
 }
 
-/// The folder in which the modules of the file at `path` lie.
+/// Returns the folder that holds the submodules of the file at `path`.
 fn folder_of(path: &str) -> String {
     let (folder, name) = path.rsplit_once('/').unwrap_or(("", path));
     match name {
@@ -109,11 +110,11 @@ fn folder_of(path: &str) -> String {
     }
 }
 
-/// The tokens of a file, or of a group in it.
+/// The remaining tokens of a file or a bracketed group.
 struct Level {
     folder: String,
     tokens: token_stream::IntoIter,
-    /// The name after `mod`, as far as it is read.
+    /// How much of a `mod name` declaration has been read.
     declared: Declared,
 }
 

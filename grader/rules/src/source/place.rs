@@ -1,13 +1,13 @@
-//! Where something stands in a crate.
+//! A position in a crate's source code.
 
 use serde::{Deserialize, Serialize};
 
-/// A place in the submission.
+/// A position in the submission's source code.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Place {
-    /// The file, by its path inside the crate.
+    /// The file's path inside the crate.
     pub file: String,
     /// The line, counted from 1.
     pub line: u32,
@@ -16,7 +16,7 @@ pub struct Place {
 }
 
 impl Place {
-    /// A number that is too large to store becomes the largest one.
+    /// Creates a position. A line or column that does not fit into a `u32` becomes `u32::MAX`.
     #[must_use]
     pub fn new(file: &str, line: usize, column: usize) -> Self {
         Self {

@@ -1,4 +1,4 @@
-//! `#[test]` functions that stand beside the code. The compiler drops them unless it builds a test harness.
+//! Removes `#[test]` functions, which the compiler also drops unless it builds a test harness.
 
 use syn::spanned::Spanned;
 use syn::visit::Visit;
@@ -7,7 +7,7 @@ use super::edit::{Edit, apply, blank};
 use super::file::SourceFile;
 use super::test_items::makes_a_test;
 
-/// The file with these functions blanked in place.
+/// Returns the file with its `#[test]` functions replaced with spaces.
 pub(super) fn blanked(file: &SourceFile) -> SourceFile {
     let mut finder = Finder {
         text: &file.text,

@@ -1,4 +1,4 @@
-//! Finding a crate's own tests, so that a grade compiles without them.
+//! Finds a crate's own tests, so that the grader can compile it without them.
 
 use std::ops::Range;
 
@@ -10,7 +10,7 @@ use super::Files;
 use super::edit::{Edit, apply, blank};
 use super::file::SourceFile;
 
-/// The file with its `#[cfg(test)]` items blanked.
+/// Returns the file with its `#[cfg(test)]` items replaced with spaces.
 pub(super) fn without_tests(file: &SourceFile) -> SourceFile {
     let text = blanked(file);
     if text == file.text {
@@ -20,7 +20,7 @@ pub(super) fn without_tests(file: &SourceFile) -> SourceFile {
         .expect("a file stays Rust when whole items are blanked")
 }
 
-/// The file's text with its `#[cfg(test)]` items blanked.
+/// Returns the file's text with its `#[cfg(test)]` items replaced with spaces.
 pub(super) fn blanked(file: &SourceFile) -> String {
     let mut finder = Finder { ranges: Vec::new() };
     finder.visit_file(&file.ast);
@@ -32,14 +32,15 @@ pub(super) fn blanked(file: &SourceFile) -> String {
     apply(&file.text, edits)
 }
 
-/// The names of all test functions in the files of a suite, as `file::test`, in the order of files
-/// and lines. A file whose brackets or quotes do not match has none.
+/// Lists the test functions in a suite as `file::test`, ordered by file and line. A file with
+/// unbalanced brackets or quotes is skipped.
 #[must_use]
 pub fn names_of_tests(suite: &Files) -> Vec<String> {
     let mut names = Vec::new();
     for (path, text) in suite {
         let module = path.trim_end_matches(".rs").replace('/', "::");
-        // Not a parser, which would need a deep stack: every command reads the course this way.
+        // Scan the tokens instead of parsing. Every command calls this when it loads the course,
+        // and a parser would need a deep stack.
         let tokens = Vec::from_iter(text.parse::<TokenStream>().unwrap_or_default());
         let mut is_test = false;
         for pair in tokens.windows(2) {
@@ -62,7 +63,7 @@ pub fn names_of_tests(suite: &Files) -> Vec<String> {
     names
 }
 
-/// As [`makes_a_test`], for the brackets of an attribute.
+/// Like [`makes_a_test`], for the tokens in an attribute's brackets.
 fn path_ends_in_test(attribute: &Group) -> bool {
     let mut is_test = false;
     for token in attribute.stream() {
@@ -75,7 +76,7 @@ fn path_ends_in_test(attribute: &Group) -> bool {
     is_test
 }
 
-/// Whether it is `#[test]`, `#[tokio::test]` or the like.
+/// Whether the attribute is `#[test]`, `#[tokio::test]` or similar.
 pub(super) fn makes_a_test(attribute: &syn::Attribute) -> bool {
     let last = attribute.path().segments.last();
     last.is_some_and(|segment| segment.ident == "test")
@@ -131,7 +132,8 @@ pub fn attributes_of(item: &syn::Item) -> &[syn::Attribute] {
     }
 }
 
-/// Whether attributes compile their item only for tests: `cfg(test)`, or `cfg(all(…))` with it.
+/// Whether the attributes include `cfg(test)` or `cfg(all(test, …))`, so that the item is compiled
+/// only for tests.
 #[must_use]
 pub fn is_for_tests(attributes: &[syn::Attribute]) -> bool {
     attributes.iter().any(is_cfg_test)

@@ -1,13 +1,14 @@
-//! What a spec must satisfy beyond its shape.
+//! Checks the rules for a spec that its JSON format cannot express.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::model::Spec;
 
 /// The points that a spec's criteria must sum to.
-const POINTS_IN_ALL: u32 = 100;
+const TOTAL_POINTS: u32 = 100;
 
-/// All rules that `spec` breaks, worded to follow the file's name.
+/// Describes each rule that `spec` breaks. Each message completes a sentence that starts with the
+/// file's name.
 pub(super) fn faults(spec: &Spec) -> Vec<String> {
     let mut faults = points(spec);
     faults.extend(tests(spec));
@@ -21,28 +22,28 @@ pub(super) fn faults(spec: &Spec) -> Vec<String> {
 fn points(spec: &Spec) -> Vec<String> {
     let mut faults = Vec::new();
     let sum: u32 = spec.criteria.iter().map(|row| row.points).sum();
-    if sum != POINTS_IN_ALL {
+    if sum != TOTAL_POINTS {
         faults.push(format!(
-            "gives {sum} points in all; the `points` of the criteria must sum to {POINTS_IN_ALL}"
+            "gives {sum} points in total; the `points` of the criteria must sum to {TOTAL_POINTS}"
         ));
     }
     for row in spec.criteria.iter().filter(|row| row.points == 0) {
         faults.push(format!(
-            "gives criterion `{}` no points; give it some or drop it",
+            "gives criterion `{}` no points; give it at least one, or remove it",
             row.name
         ));
     }
     if let Some(percent) = spec
         .student_tests_percent
-        .filter(|percent| *percent > POINTS_IN_ALL)
+        .filter(|percent| *percent > TOTAL_POINTS)
     {
         faults.push(format!(
-            "has a `student_tests_percent` of {percent}; it must lie between 0 and {POINTS_IN_ALL}"
+            "has a `student_tests_percent` of {percent}; it must be between 0 and {TOTAL_POINTS}"
         ));
     }
-    if spec.passing_score == 0 || spec.passing_score > POINTS_IN_ALL {
+    if spec.passing_score == 0 || spec.passing_score > TOTAL_POINTS {
         faults.push(format!(
-            "has a `passing_score` of {}; it must lie between 1 and {POINTS_IN_ALL}",
+            "has a `passing_score` of {}; it must be between 1 and {TOTAL_POINTS}",
             spec.passing_score
         ));
     }
@@ -56,7 +57,8 @@ fn tests(spec: &Spec) -> Vec<String> {
         for test in &row.tests {
             if let Some(other) = owner.insert(test, &row.name) {
                 faults.push(format!(
-                    "lists test `{test}` in `{other}` and in `{}`; a test earns points once",
+                    "lists test `{test}` in `{other}` and in `{}`; a test may belong to only one \
+                     criterion",
                     row.name
                 ));
             }
@@ -101,7 +103,9 @@ fn essential_rules(spec: &Spec) -> Vec<String> {
     let mut faults = Vec::new();
     for rule in &spec.essential_rules {
         if rule.rule.trim().is_empty() {
-            faults.push("has an essential rule without a text; write what must hold".to_owned());
+            faults.push(
+                "has an essential rule with an empty `rule`; write what must hold".to_owned(),
+            );
         }
         if rule.tests.is_empty() {
             faults.push(format!(
@@ -122,7 +126,8 @@ fn quiz(spec: &Spec) -> Vec<String> {
     let mut faults: Vec<String> = wrong
         .map(|question| {
             format!(
-                "answers the quiz question {:?} with choice {}, but it has {}, counted from 0",
+                "answers the quiz question {:?} with choice {}, but it has only {} choices, which \
+                 are numbered from 0",
                 question.question,
                 question.answer,
                 question.choices.len()
@@ -147,13 +152,13 @@ fn fixed_values(spec: &Spec) -> Vec<String> {
     }
     if !(1..=3).contains(&spec.tier) {
         faults.push(format!(
-            "has a `tier` of {}; it must lie between 1 and 3",
+            "has a `tier` of {}; it must be between 1 and 3",
             spec.tier
         ));
     }
     if !(1..=10).contains(&spec.difficulty) {
         faults.push(format!(
-            "has a `difficulty` of {}; it is out of 10",
+            "has a `difficulty` of {}; it must be between 1 and 10",
             spec.difficulty
         ));
     }

@@ -1,14 +1,15 @@
-//! Why a spec cannot be used.
+//! The error for an invalid spec.
 
 use std::path::{Path, PathBuf};
 
-/// A spec that cannot be used: which file, and all that is to be mended in it.
+/// The error for an invalid spec, with every problem that was found in it.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{}", lines(path, faults))]
 pub struct SpecFault {
     /// The spec's file.
     pub path: PathBuf,
-    /// What is wrong, each with its remedy, worded to follow the file's name.
+    /// The problems and how to fix them. Each completes a sentence that starts with the file's
+    /// name.
     pub faults: Vec<String>,
 }
 

@@ -1,9 +1,9 @@
-//! Which hidden tests a spec means.
+//! Expands the file names in a spec's lists of tests to the names of single tests.
 
 use super::model::{Criterion, Spec};
 
 impl Criterion {
-    /// The file of hidden tests that is called as this criterion is.
+    /// Returns the name of the hidden test file that is named after this criterion.
     #[must_use]
     pub fn own_file(&self) -> String {
         let letters = self.name.chars();
@@ -20,7 +20,8 @@ impl Criterion {
 }
 
 impl Spec {
-    /// The spec with every test by its name, given those that there are, in their order.
+    /// Returns the spec with every test listed by its full name. `hidden` lists all hidden tests in
+    /// order.
     #[must_use]
     pub fn with_tests(mut self, hidden: &[String]) -> Self {
         let rows = self.criteria.iter();
@@ -29,17 +30,21 @@ impl Spec {
             if row.tests.is_empty() {
                 row.tests.push(row.own_file());
             }
-            row.tests = all_of(&row.tests, hidden, |test| !listed.contains(test));
+            row.tests = expand_files(&row.tests, hidden, |test| !listed.contains(test));
         }
         for rule in &mut self.essential_rules {
-            rule.tests = all_of(&rule.tests, hidden, |_| true);
+            rule.tests = expand_files(&rule.tests, hidden, |_| true);
         }
         self
     }
 }
 
-/// `named`, with the tests that count in place of each file.
-fn all_of(named: &[String], hidden: &[String], counts: impl Fn(&String) -> bool) -> Vec<String> {
+/// Replaces each file name in `named` with the tests in that file for which `counts` is true.
+fn expand_files(
+    named: &[String],
+    hidden: &[String],
+    counts: impl Fn(&String) -> bool,
+) -> Vec<String> {
     let mut tests = Vec::new();
     for name in named {
         if name.contains("::") {

@@ -39,7 +39,7 @@ fn a_sound_spec_is_accepted() {
 fn points_that_do_not_sum_to_100_are_refused() {
     check(
         |spec| spec["criteria"][0]["points"] = 99.into(),
-        "gives 99 points in all",
+        "gives 99 points in total",
     );
 }
 
@@ -52,7 +52,7 @@ fn a_mistyped_field_is_refused_with_its_name() {
 fn a_test_earns_points_only_once() {
     check(
         |spec| spec["criteria"][0]["tests"] = serde_json::json!(["f::t", "f::t"]),
-        "a test earns points once",
+        "a test may belong to only one criterion",
     );
 }
 

@@ -1,6 +1,6 @@
-//! From a source file's bytes to its text.
+//! Decodes the bytes of a source file.
 
-/// Why the bytes of a source file are not read as text.
+/// The reason why a source file could not be decoded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Undecodable {
     /// The file is saved as UTF-16.
@@ -9,17 +9,16 @@ pub enum Undecodable {
     NotUtf8 {
         /// The line of this byte, counted from 1.
         line: usize,
-        /// Its offset in the file.
+        /// The byte's offset in the file.
         offset: usize,
     },
 }
 
-/// The text of a source file. A byte order mark and the line ends of Windows are dropped:
-/// they are no Rust, or make no difference to it.
+/// Decodes a source file as UTF-8, removes a byte order mark, and converts line endings to `\n`.
 ///
 /// # Errors
 ///
-/// The bytes are not UTF-8.
+/// Fails if the bytes are not UTF-8.
 pub fn decode(bytes: &[u8]) -> Result<String, Undecodable> {
     if is_utf_16(bytes) {
         return Err(Undecodable::Utf16);
@@ -32,9 +31,11 @@ pub fn decode(bytes: &[u8]) -> Result<String, Undecodable> {
             offset: error.valid_up_to(),
         }
     })?;
-    // Byte-exact positions matter in diagnostics, and rustc treats both the same.
+    // Rustc converts line endings too, so this keeps our byte positions equal to those in its
+    // diagnostics.
     let text = text.replace("\r\n", "\n");
-    // Some editors still know the line ends of old Macs: a first comment would hide all the rest.
+    // Some editors can still save with the `\r` line endings of old Macs. Unless we convert them,
+    // the first `//` comment would swallow the rest of the file.
     if text.contains('\n') {
         Ok(text)
     } else {
@@ -42,7 +43,8 @@ pub fn decode(bytes: &[u8]) -> Result<String, Undecodable> {
     }
 }
 
-/// Whether bytes begin with the mark of UTF-16, or are ASCII with a zero beside each letter.
+/// Whether the bytes start with a UTF-16 byte order mark, or every second byte at the start is
+/// zero.
 fn is_utf_16(bytes: &[u8]) -> bool {
     let begin = &bytes[..bytes.len().min(64) & !1];
     let zeros = |rest: usize| begin.iter().skip(rest).step_by(2).all(|byte| *byte == 0);

@@ -1,8 +1,8 @@
-//! Lines that are not too long.
+//! Word wrapping.
 
 use unicode_width::UnicodeWidthStr as _;
 
-/// `words` in lines of at most `room` columns; a longer word has a line for itself.
+/// Wraps `words` into lines of at most `room` columns. A longer word gets a line of its own.
 #[must_use]
 pub fn fill<'a>(words: impl IntoIterator<Item = &'a str>, room: usize) -> Vec<String> {
     let mut lines = vec![String::new()];

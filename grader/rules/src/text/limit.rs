@@ -1,18 +1,19 @@
-//! Reads a file that may be the wrong one, and of any size.
+//! Reads a file with a size limit, in case the user named the wrong file.
 
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 
-/// The bytes of a file of at most `megabytes`.
+/// Reads a file of at most `megabytes` MB.
 ///
 /// # Errors
 ///
-/// The file cannot be read, or is larger: the error then has the kind [`io::ErrorKind::FileTooLarge`], and names the limit.
+/// Fails if the file cannot be read. A larger file gives [`io::ErrorKind::FileTooLarge`], with a
+/// message that states the limit.
 pub fn read_at_most(path: &Path, megabytes: u64) -> io::Result<Vec<u8>> {
     let limit = megabytes << 20;
     let file = File::open(path)?;
-    // A pipe has no size, so what is read counts too.
+    // A pipe reports no size, so the read is limited too.
     let size = file.metadata()?.len();
     if size <= limit {
         let mut bytes = Vec::with_capacity(size as usize);

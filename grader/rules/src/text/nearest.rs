@@ -1,6 +1,6 @@
-//! "Did you mean": the nearest of the names at hand.
+//! Finds the most similar name for a "did you mean" suggestion.
 
-/// The name among `names` that `wanted` was most likely meant to be, if one is near enough.
+/// Returns the name in `names` that is most similar to `wanted`, if any is similar enough.
 #[must_use]
 pub fn nearest<'a>(wanted: &str, names: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let bare = |name: &str| name.replace(['_', '-'], "").to_lowercase();
@@ -14,7 +14,8 @@ pub fn nearest<'a>(wanted: &str, names: impl IntoIterator<Item = &'a str>) -> Op
         .map(|(_, name)| name)
 }
 
-/// Whether two names are that near: a few letters apart, or one of them the beginning of the other.
+/// Whether two names are similar enough: they differ in only a few letters, or one is a prefix of
+/// the other.
 fn is_near(distance: usize, a: &str, b: &str) -> bool {
     let shorter = a.len().min(b.len());
     distance <= 1 + shorter / 4 || shorter >= 4 && (a.starts_with(b) || b.starts_with(a))

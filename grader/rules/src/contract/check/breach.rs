@@ -1,15 +1,15 @@
-//! What a student is told of a broken contract.
+//! The message that a student gets about a difference from the contract.
 
-/// One way in which a submission does not keep the contract.
+/// One difference between a submission and the contract.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Breach {
-    /// The contract's item: `VectorClock::merge`.
+    /// The contract's item, such as `VectorClock::merge`.
     pub item: String,
     /// The file and line, if there is one to show.
     pub place: Option<(String, usize)>,
-    /// What is, and what the contract says.
+    /// What the submission has, and what the contract requires.
     pub message: String,
-    /// What to do.
+    /// How to fix the difference.
     pub remedy: String,
 }
 

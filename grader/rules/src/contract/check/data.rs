@@ -1,4 +1,4 @@
-//! Structs and enums: their kind, derives, fields and variants.
+//! Checks structs and enums: their kind, derives, fields and variants.
 
 use syn::spanned::Spanned;
 use syn::{Fields, Visibility};
@@ -70,7 +70,7 @@ impl Checker {
             else {
                 continue;
             };
-            // `use serde::Serialize as S; #[derive(S)]`
+            // The derive may be renamed, as in `use serde::Serialize as S; #[derive(S)]`.
             let derived = present.iter().any(|path| {
                 is_called(path, &last)
                     || path.get_ident().is_some_and(|ident| {
@@ -134,7 +134,8 @@ impl Checker {
             };
             let place = (place.0.clone(), line_of(found));
             let public = matches!(field.vis, Visibility::Public(_));
-            // A private field is only read, and through `Arc` as well as not.
+            // A private field's type need not match exactly. Tests only read it, which also works
+            // through an `Arc`.
             if public && self.types_differ(item, field, yours, found) {
                 let message = format!(
                     "`{path}` is a `{}`; the contract says `{}`",
@@ -165,13 +166,14 @@ impl Checker {
         differ(&contract.shape(&wanted.ty), &scope.shape(&found.ty))
     }
 
-    /// Tests write a struct without secrets as a literal, so it has no other fields.
+    /// Reports fields that the contract does not list. Tests build a struct without private fields
+    /// from a literal, so extra fields would break them.
     fn extra_fields(&mut self, name: &str, wanted: &Fields, yours: &[String], place: &Place) {
         let wanted = field_names(wanted);
         for extra in yours.iter().filter(|field| !wanted.contains(field)) {
-            let message =
-                format!("`{name}` has a field `{extra}`, which the contract does not know");
-            let remedy = "keep to the contract's fields: tests build the struct from them";
+            let message = format!("`{name}` has a field `{extra}`, which is not in the contract");
+            let remedy = "remove the field, because the tests build the struct from the \
+                          contract's fields alone";
             self.breach(format!("{name}::{extra}"), Some(place), message, remedy);
         }
     }
@@ -209,9 +211,9 @@ impl Checker {
             return;
         }
         for extra in extras() {
-            let message =
-                format!("`{name}` has a variant `{extra}`, which the contract does not know");
-            let remedy = "keep to the contract's variants: tests match on exactly these";
+            let message = format!("`{name}` has a variant `{extra}`, which is not in the contract");
+            let remedy = "remove the variant, because the tests match on exactly the contract's \
+                          variants";
             self.breach(format!("{name}::{extra}"), Some(place), message, remedy);
         }
     }
@@ -258,7 +260,7 @@ impl Checker {
     }
 }
 
-/// The text of `#[error("…")]`, where it is text and nothing else.
+/// Returns the message in `#[error("…")]`, if the attribute holds nothing but a string.
 fn message_of(variant: &syn::Variant) -> Option<String> {
     let attribute = variant
         .attrs
@@ -267,7 +269,7 @@ fn message_of(variant: &syn::Variant) -> Option<String> {
     Some(attribute.parse_args::<syn::LitStr>().ok()?.value())
 }
 
-/// A variant without its attributes.
+/// Formats a variant without its attributes.
 fn bare(variant: &syn::Variant) -> String {
     let mut variant = variant.clone();
     variant.attrs.clear();
@@ -280,9 +282,9 @@ fn bare(variant: &syn::Variant) -> String {
 
 fn form(fields: &Fields) -> &'static str {
     match fields {
-        Fields::Named(_) => "with named fields",
-        Fields::Unnamed(_) => "a tuple",
-        Fields::Unit => "without fields",
+        Fields::Named(_) => "a struct with named fields",
+        Fields::Unnamed(_) => "a tuple struct",
+        Fields::Unit => "a unit struct",
     }
 }
 

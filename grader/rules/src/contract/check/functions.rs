@@ -1,4 +1,4 @@
-//! Functions and methods: whether they are there, and what they take and give.
+//! Checks that functions and methods exist and have the right signatures.
 
 use syn::{FnArg, ReceiverKind, ReturnType, Signature, Type, Visibility};
 
@@ -47,7 +47,7 @@ impl Checker {
             .filter(|found| found.ast.function.sig.ident == name)
             .copied()
             .collect();
-        // Several blocks for several types: syntax does not tell which one is meant.
+        // If several `impl` blocks define the method, syntax cannot tell which one applies.
         let [found] = yours.as_slice() else {
             if yours.is_empty() && !self.survey.has_macros && !self.comes_from_a_trait(owner, &name)
             {
@@ -94,7 +94,7 @@ impl Checker {
         self.breach(path, None, message, remedy);
     }
 
-    /// Whether a trait that the type implements has a method of that name.
+    /// Whether a trait implementation for `owner` defines a method with this name.
     fn comes_from_a_trait(&self, owner: &str, method: &str) -> bool {
         let target = self.survey.defined_as(owner);
         self.survey.implementations.iter().any(|found| {
@@ -109,8 +109,9 @@ impl Checker {
     }
 }
 
-/// What is wrong with who may use an item, as the end of a sentence, and the visibility to give it.
-/// What the contract leaves private is touched by tests at the crate's root.
+/// Checks an item's visibility. If it is too narrow, returns the end of the error message and the
+/// visibility to use. Items that are private in the contract must still be visible to the tests in
+/// the crate's root.
 pub(super) fn visibility(
     contract: &Visibility,
     yours: &Visibility,
@@ -120,21 +121,22 @@ pub(super) fn visibility(
         (Visibility::Public(_), Visibility::Public(_)) => None,
         (Visibility::Public(_), _) => Some(("is not public", "pub")),
         (_, Visibility::Inherited) if !in_root => Some((
-            "is not visible throughout your crate, where tests touch it",
+            "is not visible throughout your crate, but the tests use it",
             "pub(crate)",
         )),
         _ => None,
     }
 }
 
-/// The function as the contract declares it.
+/// Formats the function's signature as the contract declares it.
 pub(super) fn declaration(item: &Function) -> String {
     format!("{} {}", text(&item.vis), text(&item.sig))
         .trim()
         .to_owned()
 }
 
-/// The first certain difference between two signatures, as the end of a sentence.
+/// Describes the first certain difference between two signatures. The text completes a sentence
+/// that starts with the function's name.
 pub(super) fn difference(
     contract: &Signature,
     contract_scope: &Scope<'_>,
@@ -178,7 +180,7 @@ fn may_be_a_future(output: &ReturnType) -> bool {
     }
 }
 
-/// How a method takes `self`; `None` where only the compiler can tell.
+/// Describes how a method takes `self`. Returns `None` if only the compiler can tell.
 fn takes_self(sig: &Signature) -> Option<&'static str> {
     let Some(receiver) = sig.receiver() else {
         return Some("no `self`");
@@ -262,7 +264,8 @@ fn output(
     yours: &Signature,
     your_scope: &Scope<'_>,
 ) -> Option<String> {
-    // One side a future by hand: what it yields, the compiler tells.
+    // If only one side is `async`, the other returns a future by hand. We leave its output type to
+    // the compiler.
     if contract.asyncness.is_some() != yours.asyncness.is_some() {
         return None;
     }
@@ -270,12 +273,15 @@ fn output(
         ReturnType::Default => Shape::Tuple(Vec::new()),
         ReturnType::Type(_, ty) => scope.shape(ty),
     };
-    let (found, wanted) = (gives(&yours.output), gives(&contract.output));
+    let (found, wanted) = (
+        describe_output(&yours.output),
+        describe_output(&contract.output),
+    );
     differ(&shape(contract, contract_scope), &shape(yours, your_scope))
         .then(|| format!("returns {found}; the contract says {wanted}"))
 }
 
-fn gives(output: &ReturnType) -> String {
+fn describe_output(output: &ReturnType) -> String {
     match output {
         ReturnType::Default => "nothing".to_owned(),
         ReturnType::Type(_, ty) => format!("`{}`", text(&**ty)),

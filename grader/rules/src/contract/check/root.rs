@@ -1,4 +1,4 @@
-//! Items that the crate's root must offer.
+//! Checks the items that the crate's root must export.
 
 use super::super::model::{Item, text};
 use super::super::shape::differ;
@@ -7,7 +7,8 @@ use super::checker::Checker;
 use crate::text::nearest;
 
 impl Checker {
-    /// Whether the root offers `name`, or may; says so if it certainly does not.
+    /// Whether the root exports `name`, or might. If it certainly does not, this records the
+    /// difference.
     pub(super) fn root_offers(&mut self, name: &str, item: &Item) -> bool {
         let survey = &self.survey;
         if survey.in_root.contains(name) || survey.root_has_globs || survey.has_macros {
@@ -33,7 +34,7 @@ impl Checker {
         false
     }
 
-    /// Where something called `name` is defined.
+    /// Finds the definition of an item called `name`.
     fn place_of(&self, name: &str) -> Option<Place> {
         fn first<T>(found: Option<&Vec<Found<T>>>) -> Option<Place> {
             Some(found?.first()?.place.clone())
@@ -44,13 +45,13 @@ impl Checker {
             .or_else(|| first(self.survey.consts.get(name)))
     }
 
-    /// An alias stands for the contract's type.
+    /// Checks that an alias refers to the same type as in the contract.
     pub(super) fn alias(&mut self, item: &syn::ItemType) {
         let name = item.ident.to_string();
         let yours = self.survey.only(&self.survey.types, &name);
         let says = format!("the contract says `type {name} = {}`", text(&item.ty));
         if let Some(place) = yours.map(|found| found.place.clone()) {
-            let message = format!("`{name}` is a type of its own; {says}");
+            let message = format!("`{name}` is a new type, not an alias; {says}");
             self.settled.insert(name.clone());
             let remedy = format!("make `{name}` an alias");
             self.breach(name, Some(&place), message, remedy);
@@ -63,13 +64,13 @@ impl Checker {
         let contract = self.contract_scope(&[&item.generics], None).shape(&item.ty);
         let yours = self.your_scope(&[&alias.generics], None).shape(&alias.ty);
         if differ(&contract, &yours) {
-            let message = format!("`{name}` stands for `{yours_text}`; {says}");
+            let message = format!("`{name}` is an alias for `{yours_text}`; {says}");
             self.settled.insert(name.clone());
-            self.breach(name, None, message, "alter the alias");
+            self.breach(name, None, message, "change the alias to match");
         }
     }
 
-    /// A constant has the contract's type and value.
+    /// Checks a constant's type. Its value is left to the conformance probes.
     pub(super) fn constant(&mut self, item: &syn::ItemConst) {
         let name = item.ident.to_string();
         let Some(found) = self.survey.only(&self.survey.consts, &name) else {
@@ -84,7 +85,7 @@ impl Checker {
                 text(&ty),
                 text(&item.ty)
             );
-            self.breach(name, Some(&place), message, "alter its type");
+            self.breach(name, Some(&place), message, "change its type to match");
         }
     }
 }
@@ -101,7 +102,7 @@ fn kind(item: &Item) -> &'static str {
     }
 }
 
-/// The path of a file's module as an import writes it: `wire::` of `src/wire.rs`.
+/// Returns a file's module path as an import prefix, such as `wire::` for `src/wire.rs`.
 fn module_of(path: &str) -> String {
     let inner = path.strip_prefix("src/").unwrap_or(path);
     let inner = inner.strip_suffix(".rs").unwrap_or(inner);

@@ -1,4 +1,4 @@
-//! Traits, and who implements them.
+//! Checks trait definitions and trait implementations.
 
 use syn::TraitItem;
 
@@ -8,8 +8,8 @@ use super::checker::Checker;
 use super::functions;
 use crate::text::nearest;
 
-/// Traits that the compiler implements by itself.
-const AUTOMATIC: [&str; 5] = ["RefUnwindSafe", "Send", "Sync", "Unpin", "UnwindSafe"];
+/// The auto traits, which need no `impl` block.
+const AUTO_TRAITS: [&str; 5] = ["RefUnwindSafe", "Send", "Sync", "Unpin", "UnwindSafe"];
 
 impl Checker {
     pub(super) fn trait_(&mut self, item: &syn::ItemTrait) {
@@ -74,22 +74,24 @@ impl Checker {
             let message = format!("`{path}` {difference}");
             self.breach(path, Some(&place), message, format!("write `{says}`"));
         } else if has_default(method) && found.default.is_none() {
-            let message = format!("`{path}` has no default; the contract gives it one");
-            let remedy = "give it a body: implementors may leave it out";
+            let message =
+                format!("`{path}` has no default implementation, but the contract gives it one");
+            let remedy = "give it a body, so that implementors can leave it out";
             self.breach(path, Some(&place), message, remedy);
         }
     }
 
-    /// Tests implement the trait, so it may not ask for more.
+    /// Reports required methods that the contract does not list. Tests implement the trait, so such
+    /// methods would break them.
     fn extra_methods(&mut self, item: &syn::ItemTrait, yours: &syn::ItemTrait, file: &str) {
         for found in methods(yours).filter(|found| found.default.is_none()) {
             let (owner, name) = (&item.ident, &found.sig.ident);
             if methods(item).all(|known| known.sig.ident != *name) {
-                let message = format!(
-                    "`{owner}` requires a method `{name}`, which the contract does not know"
-                );
+                let message =
+                    format!("`{owner}` requires a method `{name}`, which is not in the contract");
                 let place = (file.to_owned(), name.span().start().line);
-                let remedy = "give it a default body, or drop it: tests implement the trait";
+                let remedy = "give it a default body or remove it, because the tests implement \
+                              this trait";
                 self.breach(format!("{owner}::{name}"), Some(&place), message, remedy);
             }
         }
@@ -107,7 +109,7 @@ impl Checker {
         let Some(owner) = type_name(&block.self_ty) else {
             return;
         };
-        let undecided = AUTOMATIC.contains(&trait_name.as_str())
+        let undecided = AUTO_TRAITS.contains(&trait_name.as_str())
             || self.survey.has_macros
             || self.missing.contains(&owner)
             || self.missing.contains(&trait_name)

@@ -1,32 +1,32 @@
-//! The text of the conformance probes, and what each of its lines claims.
+//! The generated probes, with a description of what each line checks.
 
 use proc_macro2::TokenStream;
 
-/// The module that proves a contract.
+/// A generated module that compiles only if a submission matches the contract.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Probes {
-    /// Its text: items only, to stand in a module of the submission's crate.
+    /// The module's items as source code, without a surrounding `mod` block.
     pub code: String,
-    /// What each of its lines claims, in order.
+    /// The probes in `code`, in order.
     pub items: Vec<Probe>,
 }
 
-/// What some lines of the conformance probes claim.
+/// One conformance probe: its lines in the generated code, and what it checks.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Probe {
-    /// The first of the lines, counted from 1.
+    /// The probe's first line, counted from 1.
     pub first_line: usize,
-    /// The last of the lines.
+    /// The probe's last line.
     pub last_line: usize,
-    /// The contract's item: `VectorClock::merge`.
+    /// The contract's item, such as `VectorClock::merge`.
     pub item: String,
-    /// The claim, for a student: what the contract says of the item.
+    /// What the contract requires of the item, as a sentence for the student.
     pub claim: String,
 }
 
 impl Probes {
-    /// What the line that the compiler complains about claims. `None` means that the line is ours
-    /// and claims nothing.
+    /// Finds the probe at the `line` of a compiler error. Returns `None` if the line belongs to a
+    /// helper.
     #[must_use]
     pub fn explain(&self, line: usize) -> Option<&Probe> {
         self.items
@@ -34,7 +34,7 @@ impl Probes {
             .find(|item| (item.first_line..=item.last_line).contains(&line))
     }
 
-    /// Appends `code`, which claims `claim` of `item`.
+    /// Appends a probe whose `code` checks that `claim` is true of `item`.
     pub(super) fn add(
         &mut self,
         item: impl Into<String>,

@@ -9,7 +9,7 @@ use super::super::model::{Data, field_name, is_called, text};
 use super::super::resolve::Names;
 use super::claims::Probes;
 
-/// A type's shape, its fields or variants, and its derives.
+/// Adds probes for a type's fields or variants, and for its derives.
 pub(super) fn data(data: &Data, names: &Names, out: &mut Probes) {
     let generics = &data.ast.generics;
     let Some(instance) = Instance::of_item(generics, names, Round::Numbers) else {
@@ -61,8 +61,8 @@ impl Subject<'_> {
 
             let item = format!("{ident}::{}", field_name(field, index));
             let claim = format!("`{item}` is a field of type `{}`", text(&field.ty));
-            // Tests reach a private field through auto-dereferencing: with an `Arc` around it or
-            // without one.
+            // Tests read a private field through auto-dereferencing, so it may or may not be
+            // wrapped in an `Arc`.
             let code = if matches!(field.vis, Visibility::Inherited) {
                 let shared = shared(&field_ty);
                 quote!(const _: fn(&#ty) -> &#shared = |s| &s.#member;)
@@ -76,7 +76,7 @@ impl Subject<'_> {
         }
     }
 
-    /// A struct without secrets can be written as a literal: it has no other fields.
+    /// Adds a probe that builds the struct from a literal, which shows that it has no other fields.
     fn construction(&self, fields: &Fields, out: &mut Probes) {
         let (ty, ident) = (self.ty, &self.data.ast.ident);
         let types: Option<Vec<Type>> = fields
@@ -96,7 +96,8 @@ impl Subject<'_> {
         );
     }
 
-    /// A match without a wildcard: these variants, and no others unless the contract allows more.
+    /// Adds a probe that matches on every variant. The match has a wildcard only if the contract
+    /// allows more variants.
     fn variants(&self, out: &mut Probes) {
         let (ty, ident) = (self.ty, &self.data.ast.ident);
         let variants = self.data.variants();
@@ -131,7 +132,8 @@ impl Subject<'_> {
             let ty = self.instance.spell(&field.ty, self.names)?;
             checks.push(quote!(let _: *const #ty = #value;));
         }
-        // `Name { 0: a }` would match a tuple variant, too: each has its own form.
+        // Use each variant's own pattern syntax, because `Name { 0: a }` would also match a tuple
+        // variant.
         Some(match &variant.fields {
             Fields::Unit => quote!(#ident::#name => {}),
             Fields::Unnamed(_) => quote!(#ident::#name(#(#values),*) => { #(#checks)* }),
@@ -163,7 +165,7 @@ impl Subject<'_> {
                 "`{ident}` derives PartialEq; a hand-written `==` is not accepted, because tests \
                  rely on it"
             );
-            // Only a derived `==` may be used by a pattern.
+            // A constant can be used as a pattern only if its type derives `PartialEq`.
             let code = quote! {
                 const _: fn(#ty) = |x| { const C: #ident = #value; match x { C => {}, _ => {} } };
             };
@@ -171,8 +173,8 @@ impl Subject<'_> {
         }
     }
 
-    /// A value that a constant can hold and that is not the only one of its type, where the
-    /// contract shows how to write one.
+    /// Returns a constant expression of this type, if the contract shows how to write one and the
+    /// type has more than one value.
     fn constant(&self) -> Option<TokenStream> {
         let ident = &self.data.ast.ident;
         if !self.data.ast.generics.params.is_empty() {
@@ -197,7 +199,7 @@ impl Subject<'_> {
     }
 }
 
-/// What an alias stands for.
+/// Adds a probe for an alias's target type.
 pub(super) fn alias(alias: &syn::ItemType, names: &Names, out: &mut Probes) {
     let Some(instance) = Instance::of_item(&alias.generics, names, Round::Numbers) else {
         return;
@@ -206,12 +208,12 @@ pub(super) fn alias(alias: &syn::ItemType, names: &Names, out: &mut Probes) {
         return;
     };
     let (ident, arguments) = (&alias.ident, instance.arguments(&alias.generics));
-    let claim = format!("`{ident}` stands for `{}`", text(&alias.ty));
+    let claim = format!("`{ident}` is an alias for `{}`", text(&alias.ty));
     let code = quote!(const _: fn(*const #ident #arguments) -> *const #target = |x| x;);
     out.add(ident.to_string(), claim, &code);
 }
 
-/// A constant's type, and its value if that is a number.
+/// Adds probes for a constant's type, and for its value if that is an integer.
 pub(super) fn constant(constant: &syn::ItemConst, names: &Names, out: &mut Probes) {
     let Some(ty) = Instance::default().spell(&*constant.ty, names) else {
         return;
@@ -233,7 +235,7 @@ pub(super) fn constant(constant: &syn::ItemConst, names: &Names, out: &mut Probe
     }
 }
 
-/// The trait that a derive implements, spelt in full and as a bound.
+/// Returns the fully qualified bound for the trait that a derive implements.
 fn derived_trait(path: &syn::Path, names: &Names) -> Option<TokenStream> {
     let full = names.full_text(path)?;
     match full.as_str() {
@@ -248,7 +250,7 @@ fn derived_trait(path: &syn::Path, names: &Names) -> Option<TokenStream> {
     }
 }
 
-/// What an `Arc` shares; any other type as it is.
+/// Returns `T` for `Arc<T>`, and any other type unchanged.
 fn shared(ty: &Type) -> &Type {
     if let Type::Path(path) = ty
         && let Some(last) = path.path.segments.last()

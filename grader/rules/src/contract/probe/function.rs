@@ -10,7 +10,7 @@ use super::super::resolve::Names;
 use super::claims::Probes;
 use super::lifetimes;
 
-/// A free function's signature.
+/// Adds probes for a free function's signature.
 pub(super) fn free(function: &Function, names: &Names, out: &mut Probes) {
     let name = &function.sig.ident;
     let claim = format!("`{name}` is `{}`", text(&function.sig));
@@ -21,7 +21,7 @@ pub(super) fn free(function: &Function, names: &Names, out: &mut Probes) {
     }
 }
 
-/// The signatures and constants of a block of methods.
+/// Adds probes for the methods and constants in an inherent `impl` block.
 pub(super) fn methods(block: &Methods, names: &Names, out: &mut Probes) {
     let Some(owner) = type_name(&block.self_ty) else {
         return;
@@ -66,7 +66,7 @@ fn in_both_rounds(code_of: impl Fn(Round) -> Option<TokenStream>) -> Vec<TokenSt
     codes
 }
 
-/// A constant that compiles only if `callee` has the signature `sig`.
+/// Generates a constant that compiles only if `callee` has the signature `sig`.
 pub(super) fn probe(
     sig: &Signature,
     callee: &TokenStream,
@@ -105,23 +105,23 @@ pub(super) fn probe(
         .collect();
     let call = quote!(#callee(#(#arguments),*));
     let body = if sig.asyncness.is_some() {
-        let output = without_names(&output);
+        let output = with_inferred_lifetimes(&output);
         quote!(_future::<#output, _>(#call))
     } else if matches!(output, Type::ImplTrait(_)) {
-        let Type::ImplTrait(returned) = lifetimes::call_all(output, &parse_quote!('r)) else {
+        let Type::ImplTrait(returned) = lifetimes::fill_elided(output, &parse_quote!('r)) else {
             return None;
         };
         let bounds = &returned.bounds;
         quote!({ fn holds<'r, T: #bounds>(_: T) {} holds(#call) })
     } else {
-        // A raw pointer is to exactly this type; a reference might be coerced to it.
-        let output = without_names(&output);
+        // A raw pointer checks the exact type, whereas a reference would allow deref coercion.
+        let output = with_inferred_lifetimes(&output);
         quote!({ let r = #call; let _: *const #output = &raw const r; })
     };
     Some(quote!(const _: #binder fn(#(#inputs),*) = |#(#arguments),*| #body;))
 }
 
-/// The types of the parameters, the receiver's first.
+/// Returns the types of the parameters, starting with the receiver.
 fn inputs(sig: &Signature, instance: &Instance, names: &Names, round: Round) -> Option<Vec<Type>> {
     sig.inputs
         .iter()
@@ -164,8 +164,9 @@ fn receiver_is_reference(sig: &Signature) -> bool {
     })
 }
 
-/// A type as it is written inside a body, where lifetimes are inferred.
-fn without_names(ty: &Type) -> Type {
+/// Replaces every lifetime except `'static` with `'_`, so that the type can be used inside a
+/// function body.
+fn with_inferred_lifetimes(ty: &Type) -> Type {
     struct Forget;
     impl syn::visit_mut::VisitMut for Forget {
         fn visit_lifetime_mut(&mut self, lifetime: &mut syn::Lifetime) {

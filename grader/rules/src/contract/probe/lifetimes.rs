@@ -1,5 +1,5 @@
-//! Names for the lifetimes that a signature leaves out: a function type follows other rules than a
-//! method.
+//! Names the elided lifetimes in a signature. This is needed because function pointer types have
+//! different elision rules from methods.
 
 use syn::visit_mut::{self, VisitMut};
 use syn::{Lifetime, Type};
@@ -8,12 +8,13 @@ use syn::{Lifetime, Type};
 pub(super) struct Named {
     pub(super) inputs: Vec<Type>,
     pub(super) output: Type,
-    /// The lifetimes to bind: those that were named here, and the signature's own.
+    /// The lifetimes for the `for<…>` binder: the newly named ones, and those that the signature
+    /// declares.
     pub(super) binder: Vec<Lifetime>,
 }
 
-/// Names the elided lifetimes of `inputs`; an elided one of `output` is that of a `&self`, or the
-/// only one there is.
+/// Names the elided lifetimes in `inputs`. An elided lifetime in `output` becomes that of `&self`,
+/// or else the only input lifetime.
 pub(super) fn name(
     mut inputs: Vec<Type>,
     mut output: Type,
@@ -33,7 +34,7 @@ pub(super) fn name(
         _ => None,
     });
     if let Some(fixed) = fixed {
-        output = call_all(output, &fixed);
+        output = fill_elided(output, &fixed);
     }
     let mut binder = namer.fresh;
     binder.extend(own);
@@ -44,8 +45,8 @@ pub(super) fn name(
     }
 }
 
-/// `ty` with every elided lifetime called `name`.
-pub(super) fn call_all(mut ty: Type, name: &Lifetime) -> Type {
+/// Returns `ty` with every elided lifetime replaced by `name`.
+pub(super) fn fill_elided(mut ty: Type, name: &Lifetime) -> Type {
     let mut namer = Namer {
         fixed: Some(name.clone()),
         ..Namer::default()
@@ -58,7 +59,7 @@ pub(super) fn call_all(mut ty: Type, name: &Lifetime) -> Type {
 struct Namer {
     fresh: Vec<Lifetime>,
     used: Vec<Lifetime>,
-    /// The name for all elided lifetimes; without it, each gets its own.
+    /// The name to give all elided lifetimes. If this is `None`, each gets a fresh name.
     fixed: Option<Lifetime>,
 }
 
@@ -92,7 +93,7 @@ impl VisitMut for Namer {
         }
     }
 
-    // `Fn(&T)` and `fn(&T)` bind their own.
+    // Skip `Fn(&T)` and `fn(&T)`, which bind their own lifetimes.
     fn visit_parenthesized_generic_arguments_mut(
         &mut self,
         _: &mut syn::ParenthesizedGenericArguments,

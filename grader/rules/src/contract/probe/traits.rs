@@ -12,8 +12,8 @@ use super::super::resolve::Names;
 use super::claims::Probes;
 use super::{function, lifetimes};
 
-/// Bounds that our dummy type satisfies by its derives.
-const OF_THE_PROBE: [&str; 13] = [
+/// The bounds that the dummy type satisfies through derives and auto traits.
+const DUMMY_BOUNDS: [&str; 13] = [
     "Clone",
     "Copy",
     "Debug",
@@ -29,7 +29,7 @@ const OF_THE_PROBE: [&str; 13] = [
     "Unpin",
 ];
 
-/// `names` with the traits that our dummy type will implement.
+/// Records in `names` which of the contract's traits the dummy type will implement.
 pub(super) fn probed(contract: &Contract, names: Names) -> Names {
     let traits = contract.items.iter().filter_map(|item| match item {
         Item::Trait(item) if item.generics.params.is_empty() => {
@@ -41,9 +41,10 @@ pub(super) fn probed(contract: &Contract, names: Names) -> Names {
     names.with_probed(traits)
 }
 
-/// A trait: a type of ours implements exactly what the contract requires of implementors.
+/// Adds probes for a trait definition. The dummy type implements it with exactly the items that the
+/// contract requires.
 pub(super) fn definition(item: &syn::ItemTrait, names: &Names, out: &mut Probes) {
-    // A trait with parameters is shown by its implementations.
+    // A generic trait is checked through the probes for its implementations.
     if !item.generics.params.is_empty() {
         return;
     }
@@ -57,12 +58,12 @@ pub(super) fn definition(item: &syn::ItemTrait, names: &Names, out: &mut Probes)
     supertraits(item, names, out);
 }
 
-/// `impl Trait for _Dummy`, with the required items only.
+/// Generates `impl Trait for _Dummy`, with only the required items.
 fn implemented(item: &syn::ItemTrait, names: &Names) -> Option<TokenStream> {
     let satisfied = item.supertraits.iter().all(|bound| match bound {
         syn::TypeParamBound::Trait(bound) => bound.path.segments.last().is_some_and(|last| {
             let name = last.ident.to_string();
-            OF_THE_PROBE.contains(&name.as_str()) || names.is_own(&name)
+            DUMMY_BOUNDS.contains(&name.as_str()) || names.is_own(&name)
         }),
         _ => true,
     });
@@ -93,7 +94,7 @@ fn implemented(item: &syn::ItemTrait, names: &Names) -> Option<TokenStream> {
     Some(quote!(#(#attributes)* impl #name for #dummy { #(#members)* }))
 }
 
-/// The method as an implementor writes it, with a body that is never reached.
+/// Generates an implementation of the method with an unreachable body.
 fn method(sig: &syn::Signature, names: &Names) -> Option<TokenStream> {
     let mut sig = Instance::default().spell(sig, names)?;
     for (index, input) in sig.inputs.iter_mut().enumerate() {
@@ -108,7 +109,7 @@ fn method(sig: &syn::Signature, names: &Names) -> Option<TokenStream> {
     Some(quote!(#sig { ::core::unreachable!() }))
 }
 
-/// Methods with a default: callable although our type does not implement them.
+/// Adds probes that use each default method, which the dummy type does not implement itself.
 fn defaults(item: &syn::ItemTrait, names: &Names, out: &mut Probes) {
     let (trait_name, dummy) = (&item.ident, format_ident!("{DUMMY}"));
     let Some(instance) = Instance::default().with_self(&parse_quote!(#dummy), names) else {
@@ -134,7 +135,7 @@ fn defaults(item: &syn::ItemTrait, names: &Names, out: &mut Probes) {
     }
 }
 
-/// What every implementor is, too.
+/// Adds a probe that the trait has the contract's supertraits.
 fn supertraits(item: &syn::ItemTrait, names: &Names, out: &mut Probes) {
     let bounds: Option<Vec<syn::TypeParamBound>> = item
         .supertraits
@@ -145,7 +146,7 @@ fn supertraits(item: &syn::ItemTrait, names: &Names, out: &mut Probes) {
         return;
     };
     let name = &item.ident;
-    let claim = format!("`{name}` demands `{}`", text(&item.supertraits));
+    let claim = format!("`{name}` has the supertraits `{}`", text(&item.supertraits));
     let code = quote! {
         const _: () = {
             fn _holds<T: ?::core::marker::Sized + #(#bounds)+*>() {}
@@ -155,7 +156,8 @@ fn supertraits(item: &syn::ItemTrait, names: &Names, out: &mut Probes) {
     out.add(name.to_string(), claim, &code);
 }
 
-/// An attribute such as `#[async_trait]`, spelt in full; documentation and lints are dropped.
+/// Returns an `#[async_trait]` attribute with its path fully qualified, and `None` for any other
+/// attribute.
 fn macro_attribute(attribute: &syn::Attribute, names: &Names) -> Option<TokenStream> {
     if !is_called(attribute.path(), "async_trait") {
         return None;
@@ -172,7 +174,7 @@ fn macro_attribute(attribute: &syn::Attribute, names: &Names) -> Option<TokenStr
     Some(quote!(#[#path #arguments]))
 }
 
-/// A type implements a trait, with the associated types that the contract names.
+/// Adds a probe that a type implements a trait, with the contract's associated types.
 pub(super) fn implementation(block: &Implementation, names: &Names, out: &mut Probes) {
     let instance = Instance::of_item(&block.generics, names, Round::Numbers)
         .and_then(|instance| instance.with_self(&block.self_ty, names));
@@ -180,17 +182,17 @@ pub(super) fn implementation(block: &Implementation, names: &Names, out: &mut Pr
     let (Some(bound), Some(ty)) = (bound(block, &instance, names), instance.self_ty()) else {
         return;
     };
-    // Outside of a signature nothing fills in a lifetime that is left out.
+    // Lifetimes cannot be elided outside a signature, so use `'static`.
     let longest = parse_quote!('static);
-    let bound = lifetimes::call_all(parse_quote!(#bound), &longest);
-    let ty = lifetimes::call_all(parse_quote!(#ty), &longest);
+    let bound = lifetimes::fill_elided(parse_quote!(#bound), &longest);
+    let ty = lifetimes::fill_elided(parse_quote!(#ty), &longest);
     let shown = type_name(&block.self_ty).unwrap_or_else(|| text(&block.self_ty));
     let claim = format!("`{shown}` implements `{}`", text(&block.trait_));
     let code = quote!(const _: fn() = || { fn holds<T: ?::core::marker::Sized + #bound>() {} holds::<#ty>() };);
     out.add(block.path(), claim, &code);
 }
 
-/// The implemented trait as a bound: `Iterator<Item = u8>`.
+/// Returns the implemented trait as a bound, such as `Iterator<Item = u8>`.
 fn bound(block: &Implementation, instance: &Instance, names: &Names) -> Option<syn::Path> {
     let mut path = instance.spell(&block.trait_, names)?;
     let last = path.segments.last_mut()?;

@@ -189,7 +189,7 @@ fn a_type_of_another_shape_is_told() {
         "pub payload: T,",
         more,
         "Event::more",
-        &["field `more`", "does not know"],
+        &["field `more`", "is not in the contract"],
     );
     says(
         "pub payload: T,",
@@ -213,7 +213,7 @@ fn a_type_of_another_shape_is_told() {
         "    After,\n",
         "    After,\n    Other,\n",
         "Order::Other",
-        &["does not know"],
+        &["is not in the contract"],
     );
     says(
         "Lost(NodeId)",
@@ -231,13 +231,13 @@ fn a_type_of_another_shape_is_told() {
         "pub type NodeId = String;",
         "pub type NodeId = u64;",
         "NodeId",
-        &["stands for `u64`"],
+        &["is an alias for `u64`"],
     );
     says(
         "pub type NodeId = String;",
         "pub struct NodeId;",
         "NodeId",
-        &["type of its own"],
+        &["a new type, not an alias"],
     );
     says(
         "pub const LIMIT: u64",
