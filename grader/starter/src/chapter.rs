@@ -16,7 +16,7 @@ pub fn read(course: &Course, chapter: &Chapter) -> io::Result<String> {
     let is_allowed = |it: char| matches!(it, 'a'..='z' | '0'..='9' | '-');
     if !chapter.name.chars().all(is_allowed) {
         return Err(io::Error::other(
-            "a chapter's name has only lowercase letters, digits and hyphens",
+            "a chapter's name may contain only lowercase letters, digits and hyphens",
         ));
     }
     rules::text::read(&course.root().join(chapter.path()))

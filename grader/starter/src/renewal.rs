@@ -9,9 +9,9 @@ const MOST_TOOLS_LISTED: usize = 10;
 /// The lines that tell the user what `renewal` did to the workspace at `to`.
 pub fn describe(renewal: &export::Renewal, to: &Path) -> String {
     let renewed = match renewal.renewed.len() {
-        0 => "no file had to be renewed".to_owned(),
-        1 => "1 file renewed".to_owned(),
-        count => format!("{count} files renewed"),
+        0 => "no file needed to change".to_owned(),
+        1 => "1 file changed".to_owned(),
+        count => format!("{count} files changed"),
     };
     let mut text = format!(
         "updated {} in {}: {renewed}\n",
@@ -29,18 +29,19 @@ pub fn describe(renewal: &export::Renewal, to: &Path) -> String {
         &copies(renewal),
     );
     text += &list(
-        "the starter has changed, but these sources belong to begun work and stay; `cargo xtask reset EXERCISE` in \
-         the workspace brings the new starter",
+        "the starter has changed, but these files were kept because work on the exercise has \
+         begun; to get the new starter, run `cargo xtask reset EXERCISE` in the workspace",
         &renewal.held_back,
     );
     text += &list(
-        "no longer part of the course, and left in place",
+        "these are no longer part of the course, but were left in place",
         &renewal.obsolete,
     );
     text += &changed_tests(renewal);
     for name in &renewal.changed_contracts {
         text += &format!(
-            "the prototype of {name} has changed: `cargo xtask check {name}` in the workspace shows what src/ lacks\n"
+            "the prototype of {name} has changed: run `cargo xtask check {name}` in the workspace \
+             to see what to change in src/\n"
         );
     }
     text

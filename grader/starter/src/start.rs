@@ -48,7 +48,8 @@ fn make_repository(folder: &Path) -> Result<(), String> {
         && run_git(folder, &["check-ignore", "--quiet", "Cargo.toml"]).is_err()
     {
         return Err(format!(
-            "the workspace lies in the git repository {}, so it gets none of its own; commit your work there",
+            "the workspace is inside the git repository {}, so no new repository was created; \
+             commit your work there",
             outer.display()
         ));
     }
@@ -70,8 +71,8 @@ fn make_repository(folder: &Path) -> Result<(), String> {
         // This folder was made just now. Without it, the next `start` tries again.
         let _ = std::fs::remove_dir_all(folder.join(".git"));
         format!(
-            "git has not made the first commit. The workspace works without it; to get one, fix this and run \
-             `start` again:\n{error}"
+            "git could not make the first commit. The workspace works without one. If you want \
+             it, fix this error and run `start` again:\n{error}"
         )
     })
 }

@@ -31,7 +31,7 @@ pub fn command(root: &Path) -> Command {
 
 pub fn not_started(error: std::io::Error) -> Failure {
     Failure::setup(format!(
-        "cargo does not start: {error}; check your installation of Rust"
+        "cargo cannot be started: {error}; check your installation of Rust"
     ))
 }
 
@@ -124,7 +124,7 @@ fn build(mut cargo: Command, root: &Path, kind: &str) -> Result<Build, Failure> 
     })?;
     read_build(&events, root, kind).ok_or_else(|| {
         Failure::setup(format!(
-            "cargo has failed, and names no line of your Rust code:\n{}{}",
+            "cargo failed, but its error does not point to a line of your Rust code:\n{}{}",
             rendered_errors(&events),
             String::from_utf8_lossy(&output.stderr).trim_end()
         ))

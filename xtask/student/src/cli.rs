@@ -14,7 +14,7 @@ grade [EXERCISE] [--verbose]      Run the hidden tests, and record the grade
   solution [EXERCISE]               After a pass, put the reference solution beside your code
   hunt [EXERCISE] [NUMBER]          Find the mistake in a running cluster, without seeing its code
   book [--open]                     Build the lessons and handouts for the browser";
-const FOR_A_CLASS: &str = "submit [EXERCISE]                 Write the zip file to hand in";
+const FOR_A_CLASS: &str = "submit [EXERCISE]                 Write your submission as a zip file";
 
 pub fn help(is_learners: bool) -> String {
     let finishing = if is_learners {
@@ -26,26 +26,27 @@ pub fn help(is_learners: bool) -> String {
         "\
 Usage: cargo xtask COMMAND [EXERCISE]
 
-  next [EXERCISE]                   Name the next exercise and its lesson, or turn to another one
-  check [EXERCISE] [--all]          Check rules and prototype, and run the public tests and stories
+  next [EXERCISE]                   Show the next exercise and its lesson, or switch to EXERCISE
+  check [EXERCISE] [--all]          Check the grader's rules and the prototype, and run the public
+                                    tests and stories
   watch [EXERCISE]                  Check again whenever you save a file
   replay [EXERCISE] [TEST|STORY|SEED] [--debugger gdb|lldb|editor] [--all]
-                                    Run what has failed again, with your prints and a backtrace;
+                                    Rerun a failure, with your code's output and a backtrace;
                                     --all prints the whole schedule of a simulation
   hint [EXERCISE] [SECTION]         Show one more hint for the first failing test, or for a section
                                     of the handout (1.4) or a criterion of your report (merging)
   why [EXERCISE] [SECTION|STORY]    Show what goes wrong without a rule, and try it on your code
   play [EXERCISE] [--web [--port PORT]] [--seed SEED]
-                                    Be the network for your code, with --web in the browser;
-                                    --seed takes over a failing run
+                                    Run a cluster of your code and control its network; --web uses
+                                    the browser, and --seed starts from a failing run
   quiz [EXERCISE | CHAPTER]         Answer the questions of a handout or a chapter
   progress [--add REPORT.json] [--json]
-                                    Show how far you are; --add records a graded report
+                                    Show your progress; --add records the grade from a report
   {finishing}
-  reset EXERCISE                    Bring the starter back, and keep your version beside it
+  reset EXERCISE                    Restore the starter code, and keep a copy of your version
 
-Without EXERCISE: the folder that you are in, else the exercise that you used last, else the first
-that is not done.
+If you leave out EXERCISE, the command uses the exercise whose folder you are in. Outside such a
+folder, it uses the exercise that you worked on last, or else the first unfinished one.
 
 Exit codes: 0 success; 1 your code is at fault; 2 the command is wrong, or an input is above its
 limit; 3 the machine or the workspace is at fault; 70 a bug in this program.

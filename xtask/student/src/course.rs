@@ -19,7 +19,7 @@ use link::program;
 pub fn grade(workspace: &Workspace, exercise: &Exercise, verbose: bool) -> Result<u8, Failure> {
     let mut program = program(
         workspace,
-        "your instructor grades; `check` runs the public tests",
+        "your instructor grades this workspace, but you can run the public tests with `check`",
     )?;
     program.envs((!verbose).then_some((BRIEF_VARIABLE, "1")));
     let (package, folder) = (&exercise.spec.package, workspace.folder(exercise));
@@ -42,15 +42,16 @@ pub fn grade(workspace: &Workspace, exercise: &Exercise, verbose: bool) -> Resul
         return Ok(code);
     }
     let grade = progress::grade_in(&report).ok_or_else(|| {
-        Failure::setup("the grader has stopped without a report, so no grade was recorded")
+        Failure::setup("the grader stopped without a report, so no grade was recorded")
     })?;
     let result = state::Change::Graded(Some(grade));
     state::record(workspace.root(), package, Some(result))?;
     terminal::print(&format!("\n{}", advice(workspace, exercise, &report)));
     terminal::print(if grade.passed {
-        "Recorded. Read the reference with `cargo xtask solution`, or go on with `cargo xtask next`.\n"
+        "Your grade was recorded.\nRead the reference solution with `cargo xtask solution`, or \
+         continue with `cargo xtask next`.\n"
     } else {
-        "Recorded.\n"
+        "Your grade was recorded.\n"
     });
     Ok(code)
 }
@@ -126,7 +127,7 @@ pub fn hidden_test(
 pub fn solution(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure> {
     let mut program = program(
         workspace,
-        "a workspace from an instructor has no solutions; `hint` helps",
+        "a workspace from an instructor has no solutions, but `hint` can help if you are stuck",
     )?;
     let package = &exercise.spec.package;
     // With the dot, the grader finds no second solution in the exercise's folder.
@@ -143,7 +144,8 @@ pub fn solution(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failur
         .is_some_and(|it| it.passed)
     {
         return Err(Failure::findings(format!(
-            "the solution comes after a pass: run `cargo xtask grade {package}`, or `cargo xtask hint` if you are stuck"
+            "the solution is available only after you pass; run `cargo xtask grade {package}`, or \
+             `cargo xtask hint` if you are stuck"
         )));
     }
     let code = run(program.args(["write-solution", package]).arg(folder))?;
@@ -168,7 +170,8 @@ pub fn hunt(
 ) -> Result<u8, Failure> {
     let mut program = program(
         workspace,
-        "a hunt needs the course's solutions, which a workspace from an instructor lacks; `play` runs your own code",
+        "a hunt needs the reference solutions, which a workspace from an instructor does not \
+         have; use `play` to run your own code",
     )?;
     program.args(["hunt", &exercise.spec.package]).args(number);
     run(program
@@ -191,7 +194,7 @@ pub fn book(workspace: &Workspace, open: bool) -> Result<u8, Failure> {
 fn run(program: &mut Command) -> Result<u8, Failure> {
     let fault = |cause: String| {
         Failure::setup(format!(
-            "the course's program has failed ({cause}), and not because of your code"
+            "the course's program failed ({cause}); this is not caused by your code"
         ))
     };
     let status = program.status().map_err(|error| fault(error.to_string()))?;

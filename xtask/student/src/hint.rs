@@ -126,7 +126,7 @@ fn show(workspace: &Workspace, exercise: &Exercise, heading: &str) -> Result<u8,
     }
     if shown == hints.len() {
         text += &format!(
-            "There is no further hint: read section {number} of crates/{package}/README.md.\n"
+            "There are no more hints. Read section {number} of crates/{package}/README.md.\n"
         );
     }
     terminal::print(&text);

@@ -53,6 +53,6 @@ pub fn check_nesting(name: impl std::fmt::Display, json: &str) -> Result<(), Fai
 
 pub fn refuse(name: impl std::fmt::Display, cause: &str) -> Failure {
     Failure::usage(format!(
-        "{name} is not read: {cause}; correct it, or bring an earlier version back with `git restore`"
+        "{name} was not read: {cause}; correct it, or restore an earlier version with `git restore`"
     ))
 }

@@ -39,7 +39,8 @@ pub fn command(workspace: &Workspace, reports: &[PathBuf], json: bool) -> Result
                 ));
             } else if verdict.outcome == "grader_fault" {
                 terminal::note(&format!(
-                    "the report has no grade for `{exercise}`: the grader has failed; ask your instructor"
+                    "the report has no grade for `{exercise}` because the grader failed; ask your \
+                     instructor"
                 ));
             } else {
                 // Of several grades for one exercise, the last counts.
@@ -67,7 +68,7 @@ pub fn grade_in(report: &Path) -> Option<Grade> {
 fn read_report(path: &Path) -> Result<Vec<Verdict>, Failure> {
     let fault = |cause: String| {
         Failure::usage(format!(
-            "{} is not read: {cause}; `--add` takes a report in the grader's JSON format",
+            "{} was not read: {cause}; `--add` takes a report in the grader's JSON format",
             path.display()
         ))
     };
@@ -79,6 +80,8 @@ fn read_report(path: &Path) -> Result<Vec<Verdict>, Failure> {
     let report: Report = serde_json::from_str(&text).map_err(|error| fault(error.to_string()))?;
     match report.schema_version {
         1 => Ok(report.verdicts),
-        other => Err(fault(format!("its schema_version is {other}, expected 1"))),
+        other => Err(fault(format!(
+            "its schema_version is {other}, but only 1 is supported"
+        ))),
     }
 }

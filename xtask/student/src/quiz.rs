@@ -36,7 +36,7 @@ pub fn of_chapter(workspace: &Workspace, chapter: &Chapter) -> Result<u8, Failur
 fn ask_all(name: &str, quiz: &[Question]) -> Result<Option<Share>, Failure> {
     let total = quiz.len();
     terminal::print(&format!(
-        "{BOLD}{name}{BOLD:#}: answer with a letter and Enter; q ends the quiz\n"
+        "{BOLD}{name}{BOLD:#}: type a letter and press Enter to answer, or type q to quit\n"
     ));
     let mut passed = 0;
     for (number, question) in (1..).zip(quiz) {
@@ -45,7 +45,7 @@ fn ask_all(name: &str, quiz: &[Question]) -> Result<Option<Share>, Failure> {
             wrap(&format!("{number} of {total}  {}", question.question), "")
         ));
         let Some(answer) = ask(question)? else {
-            terminal::print("The quiz has ended early; the result is not recorded.\n");
+            terminal::print("The quiz ended early, so the result was not recorded.\n");
             return Ok(None);
         };
         let verdict = if answer == question.answer {

@@ -22,7 +22,7 @@ pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure
     let added: Vec<&PathBuf> = in_sources.iter().filter(is_added).collect();
     if edited.is_empty() && added.is_empty() {
         terminal::print(&format!(
-            "crates/{package} is the starter already; nothing was changed.\n"
+            "crates/{package} already contains the starter code, so nothing was changed.\n"
         ));
         return Ok(SUCCESS);
     }
@@ -32,7 +32,7 @@ pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure
         .map(|path| folder.join(path))
         .filter(|path| path.exists());
     let kept: Vec<PathBuf> = in_sources.iter().cloned().chain(others).collect();
-    let mut text = format!("crates/{package} is the starter again.");
+    let mut text = format!("crates/{package} was reset to the starter code.");
     if !kept.is_empty() {
         let copy = keep(&folder, &kept).map_err(|error| {
             Failure::setup(format!(

@@ -88,7 +88,7 @@ fn require<'a>(
         let others: Vec<&str> = others.map(|it| it.spec.package.as_str()).collect();
         let advice = match others.as_slice() {
             [] => String::new(),
-            others => format!("; these have one: {}", others.join(", ")),
+            others => format!("; these exercises have one: {}", others.join(", ")),
         };
         Failure::usage(format!("{} has no {what}{advice}", exercise.spec.package))
     })
@@ -100,7 +100,8 @@ fn build(workspace: &Workspace, package: &str, is_for_debugging: bool) -> Result
         Build::Errors(errors) => {
             terminal::print(&format!("{}\n", errors[0].rendered));
             Err(Failure::findings(
-                "the simulation runs on your code, so that must compile first; `cargo xtask check` says more",
+                "the simulation runs on your code, which does not compile; run `cargo xtask \
+                 check` for details",
             ))
         }
     }

@@ -34,8 +34,8 @@ pub fn library(folder: &Path) -> Result<Result<Files, String>, Failure> {
         size += text.len();
         if text.len() > LARGEST_FILE || size > LARGEST_LIBRARY || count > MOST_FILES {
             return Err(Unread::Finding(format!(
-                "{path} is too much: the grader takes at most {MOST_FILES} source files, {} MiB in each and {} MiB in all; \
-                 make src/ smaller",
+                "{path} exceeds a limit: the grader accepts at most {MOST_FILES} source files, {} \
+                 MiB per file and {} MiB in total; make src/ smaller",
                 LARGEST_FILE >> 20,
                 LARGEST_LIBRARY >> 20
             )));
@@ -44,7 +44,8 @@ pub fn library(folder: &Path) -> Result<Result<Files, String>, Failure> {
     });
     match files {
         Ok(files) if files.is_empty() => Ok(Err(format!(
-            "{} is missing; restore it from git, or bring the starter back with `cargo xtask reset`",
+            "{} is missing; restore it from git, or get the starter code back with `cargo xtask \
+             reset`",
             folder.join(ROOT_FILE).display()
         ))),
         Ok(files) => Ok(Ok(files)),
@@ -78,7 +79,7 @@ pub fn test_files(folder: &Path) -> Result<(Files, Vec<String>), Failure> {
         }
         if size > input::LARGEST_FILE {
             let limit = input::LARGEST_FILE >> 20;
-            let cause = format!("with it, src/ and tests/ are over the limit of {limit} MiB");
+            let cause = format!("it would take src/ and tests/ over the limit of {limit} MiB");
             return Err(input::refuse(whole.display(), &cause));
         }
     }

@@ -191,7 +191,7 @@ impl Workspace {
         here.or_else(|| self.named(state.last.as_deref()?))
             .or_else(|| self.first_open(state))
             .or(all.first())
-            .ok_or_else(|| damaged("it lists no exercise"))
+            .ok_or_else(|| damaged("it lists no exercises"))
     }
 
     /// The exercise used last, until it is done.

@@ -63,7 +63,7 @@ pub(super) fn check(
             faults.push((
                 token.range.start,
                 format!(
-                    "the starter keeps this mention of `{}`, which goes",
+                    "the starter still mentions `{}` here, although that item is removed from it",
                     word.trim_matches('"')
                 ),
                 "put the field or item that mentions it into a `// solution` region, or mark the \

@@ -63,12 +63,12 @@ pub(super) fn open(reference: &SourceTree) -> Result<Opened, Vec<DeriveFault>> {
         let fault = |error: rules::source::SyntaxError| DeriveFault {
             line: first_region(reference, &error.path),
             message: format!(
-                "without its solution regions the file is not Rust: {}",
+                "without its solution regions, the file is not valid Rust: {}",
                 error.message
             ),
             remedy:
-                "let each region hold whole items, fields or statements, and its `// starter:` \
-                     lines what must stand in their place"
+                "put only whole items, fields or statements in a region, and write any code that \
+                 must replace them in `// starter:` lines"
                     .to_owned(),
             path: error.path,
         };
@@ -118,7 +118,7 @@ fn edits(file: &SourceFile) -> Result<Vec<Edit>, DeriveFault> {
         if !indent.trim().is_empty() {
             return Err(fault(
                 line,
-                "a marker stands behind code",
+                "a marker follows code on the same line",
                 "give the marker a line of its own",
             ));
         }
@@ -155,7 +155,7 @@ fn edits(file: &SourceFile) -> Result<Vec<Edit>, DeriveFault> {
         None => Ok(edits),
         Some((from, _)) => Err(fault(
             lexed.line(from),
-            "a solution region does not end",
+            "a solution region is never closed",
             "close it with `// end solution`",
         )),
     }
@@ -221,7 +221,7 @@ mod tests {
     fn markers_that_do_not_pair_are_told() {
         check_refused(
             "struct A;\n// solution\nstruct S;\n",
-            "src/lib.rs:2: a solution region does not end",
+            "src/lib.rs:2: a solution region is never closed",
         );
         check_refused(
             "// end solution\nstruct S;\n",
@@ -231,7 +231,7 @@ mod tests {
             "// solution\n// solution\n// end solution\n",
             "src/lib.rs:2: a solution region starts",
         );
-        check_refused("struct S; // solution\n", "behind code");
+        check_refused("struct S; // solution\n", "follows code on the same line");
         check_refused(
             "struct S\n// solution\n;\n// end solution\n",
             "src/lib.rs:2: without its solution",

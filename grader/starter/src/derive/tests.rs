@@ -199,16 +199,16 @@ fn a_private_file_goes_with_its_line_and_what_is_re_exported_stays() {
 fn kept_code_that_mentions_what_goes_is_told_where_it_stands() {
     check_refused(
         "// solution\n// end solution\npub struct Clock {\n    inner: Inner,\n}\n\nstruct Inner;\n",
-        &["src/lib.rs:4: the starter keeps this mention of `Inner`, which goes"],
+        &["src/lib.rs:4: the starter still mentions `Inner` here, although that item is removed"],
     );
     check_refused(
         "#[serde(with = \"wire::hex\")]\npub struct Clock;\n\nmod wire {\n    fn hex() {}\n}\n",
-        &["src/lib.rs:1: the starter keeps this mention of `wire::hex`"],
+        &["src/lib.rs:1: the starter still mentions `wire::hex`"],
     );
     check_refused(
         "impl S {\n    // given\n    pub fn f(&self) {\n        Self::g();\n        help();\n        self.len();\n    }\n\n    fn g() {}\n\n    fn len(&self) {}\n}\n\nfn help() {}\npub struct S;\n",
         &[
-            "src/lib.rs:4: the starter keeps this mention of `g`",
+            "src/lib.rs:4: the starter still mentions `g`",
             "src/lib.rs:5:",
         ],
     );

@@ -22,8 +22,7 @@ pub(super) fn check(root: &Path, to: &Path) -> Result<(), ExportFault> {
         Err(_) if exists => refuse("is not a folder that can be read"),
         Ok(true) => refuse("is not empty"),
         _ if is_part_of_course(root, to) => refuse(
-            "lies in the checkout, where cargo would take it for a part of the course and a \
-             commit would add it",
+            "is inside the checkout, where cargo and git would treat it as part of the course",
         ),
         _ => Ok(()),
     }

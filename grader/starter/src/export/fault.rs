@@ -12,7 +12,8 @@ use rules::contract::ContractFault;
 #[derive(Debug, thiserror::Error)]
 pub enum ExportFault {
     /// There is something where the workspace should go.
-    #[error("{} {trouble}; name a folder that is new or empty, or an earlier export; nothing was changed", to.display())]
+    #[error("{} {trouble}, so nothing was changed; name a folder that is new or empty, or an \
+             earlier export", to.display())]
     Destination {
         /// The folder asked for.
         to: PathBuf,
@@ -48,7 +49,7 @@ pub enum ExportFault {
         error: std::io::Error,
     },
     /// A file cannot be written.
-    #[error("{} cannot be written ({error}); what had been written was removed", path.display())]
+    #[error("{} cannot be written ({error}); the files written so far were removed", path.display())]
     Write {
         /// The file or folder.
         path: PathBuf,
@@ -56,7 +57,8 @@ pub enum ExportFault {
         error: std::io::Error,
     },
     /// A file of an earlier export cannot be replaced.
-    #[error("{} cannot be replaced ({error}); the students' work is safe; remove the cause and export again", path.display())]
+    #[error("{} cannot be replaced ({error}); the students' work is safe, so fix the problem and \
+             export again", path.display())]
     Update {
         /// The file.
         path: PathBuf,

@@ -40,7 +40,7 @@ impl fmt::Display for Leak {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             f,
-            "line {} of {} of `{}` would say `{}`, which is {}",
+            "line {} of {} of `{}` would contain `{}`, which is {}",
             self.line, self.path, self.exercise, self.text, self.origin
         )
     }

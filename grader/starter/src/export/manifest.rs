@@ -280,8 +280,8 @@ fn cut(
         return Err(ManifestFault {
             path,
             fault: format!(
-                "depends on `{name}`, which lies in this checkout and which students do not get; \
-                 make it a dev-dependency, or take it out"
+                "depends on `{name}`, a package in this checkout that students do not get; make \
+                 it a dev-dependency, or remove it"
             ),
         });
     }

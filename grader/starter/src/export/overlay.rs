@@ -29,8 +29,9 @@ pub(super) fn recall(
         Err(error) => Err(CourseFault::Unreadable {
             path,
             fault: format!(
-                "is the overlay of this workspace, and cannot be read ({error}); name its new place with `--overlay`, or \
-                 an empty folder to do without it; nothing was changed"
+                "is the overlay of this workspace, but cannot be read ({error}), so nothing was \
+                 changed; pass its new location with `--overlay`, or pass an empty folder to stop \
+                 using it"
             ),
         }),
     }

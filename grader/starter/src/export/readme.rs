@@ -40,9 +40,10 @@ pub(super) fn text(
         "**Get your grade** for the exercise with `cargo xtask grade`, as often as you like"
             .to_owned()
     } else if has_commands {
-        "**Hand in** the zip that `cargo xtask submit` writes, or the exercise's folder".to_owned()
+        "**Submit** the zip file that `cargo xtask submit` writes, or the exercise's folder"
+            .to_owned()
     } else {
-        format!("**Hand in** the exercise's folder, such as `crates/{example}`, or a zip of it")
+        format!("**Submit** the exercise's folder, such as `crates/{example}`, or a zip of it")
     };
     let with_tests = specs.iter().filter(|it| it.student_tests_percent.is_some());
     let with_tests: String = with_tests
@@ -51,37 +52,39 @@ pub(super) fn text(
     let graded = match with_tests.as_str() {
         "" => "Only its `src/` is graded.".to_owned(),
         list => format!(
-            "Its `src/` is graded. Your own tests, in `src/` and `tests/`, are graded too in:{list}"
+            "Its `src/` is graded. In these exercises, your own tests in `src/` and `tests/` are \
+             graded too:{list}"
         ),
     };
     format!(
         "\
 # {title}: your workspace
 
-Each folder in `crates/` is an exercise: a handout that says what is asked for, a starter that
-compiles and does nothing yet, and a few tests to start with. You need {rust}.
+Each exercise has a folder in `crates/`, with a handout that describes the task, starter code that
+compiles but does nothing yet, and a few tests to start with. You need {rust}.
 
 {commands}## How to work
 
 1. **Follow the lesson**, `LESSON.md`, if the exercise has one: it explains the ideas step by step.
-   Then read the handout, its `README.md`, to the end. It holds every rule that you are graded by.
-2. **Fill in `src/`.** Every `todo!()` is yours, and you may add items and files. Keep the names and
-   signatures of the prototype. Leave `Cargo.toml` as it is: the grader uses the given one. Of an
-   earlier exercise, use only the prototype: the grader builds with the course's solution of it.
+   Then read the handout, its `README.md`, to the end. It lists every rule that is graded.
+2. **Fill in `src/`.** Replace every `todo!()`, and add items and files as you need them. Keep the names
+   and signatures that the handout's prototype shows. Do not change `Cargo.toml`, because the grader
+   uses the original. If the exercise builds on an earlier one, use only the items in that exercise's
+   prototype, because the grader replaces your solution of it with the course's.
 3. **Run the tests**, as often as you like:
 
    ```sh
    cargo test -p {example}
    ```
 
-   Those in `public/` help you to start, but passing them is not enough to be sure. The grade comes
-   from other tests, which check what the handout says. Write some of your own, in `src/`.
+   The tests in `public/` help you get started, but they do not cover everything. Your grade comes
+   from hidden tests that check the rules in the handout, so write some tests of your own in `src/`.
 4. {hand_in}.
    {graded}
 
-Do without `unsafe`, files, processes and the environment, and without the network unless the
-handout allows it: a solution that uses them is refused, and you are told where it does and what to
-do instead. [All that is refused](#what-is-refused) is listed below.
+Do not use `unsafe`, files, processes or environment variables, and use the network only if the
+handout allows it. The grader refuses such code, shows you the line, and says what to do instead.
+[What is refused](#what-is-refused) has the full list.
 
 ## The exercises
 
@@ -89,7 +92,7 @@ The times are estimates.{reading}
 {tables}
 ## What is refused
 
-A refusal takes no point for good: change the line, and try again.
+If your code is refused, change the line that the message names, and try again.
 
 | Rule | Why | Instead |
 |---|---|---|
@@ -101,7 +104,8 @@ const FOR_LEARNERS: &str = "\
 | `grade` | Runs the hidden tests, shows the report, and records the grade. It uses the course that this workspace was started from. |
 | `solution` | After a pass, puts the reference solution beside your code. |
 | `book --open` | Opens the lessons and handouts in your browser. It needs mdBook. |";
-const FOR_A_CLASS: &str = "| `submit` | Writes the zip file to hand in, with your own tests, and checks it. It uploads nothing. |";
+const FOR_A_CLASS: &str = "| `submit` | Writes your submission as a zip file, including your own tests, and checks it. \
+     You upload the file yourself. |";
 
 fn commands(example: &str, is_learners: bool) -> String {
     let finishing = if is_learners {
@@ -119,21 +123,23 @@ cargo xtask check {example}
 
 | `cargo xtask …` | What it does |
 |---|---|
-| `next` | Names the next exercise and its lesson. |
-| `check` | Checks the grader's rules and the prototype, compiles as the grader does, and runs the public tests and the stories. It shows the first fault, with what the test printed, and the compiler's warnings; `--all` shows all. |
-| `replay TEST` | Runs a failed test, a story or the seed from a report again, with your prints and a backtrace. `--debugger gdb`, `lldb` or `editor` stops at your breakpoints. |
+| `next` | Shows the next exercise and what to read for it. |
+| `check` | Checks your code against the grader's rules and the prototype, compiles it as the grader does, and runs the public tests and the stories. It shows the first failure with the test's output, and the compiler's warnings. `--all` shows every failure. |
+| `replay TEST` | Reruns a failed test, a story or the seed from a report, and shows what your code prints and a backtrace. `--debugger gdb`, `lldb` or `editor` stops at your breakpoints. |
 | `watch` | Checks again whenever you save a file. |
 | `hint` | Gives one more hint for the first failing test. After a grade, name a section or a criterion of your report: `hint 1.4`, `hint merging`. |
-| `why` | Lists the stories of an exercise. `why 1.5` shows what goes wrong without a rule, and runs the same moves on your code. |
-| `play` | Lets you be the network for your code: deliver, drop and delay its messages. A game that you save becomes a test. |
+| `why` | Lists an exercise's stories, which are short scripted runs of a cluster. `why 1.5` shows what goes wrong without the rule in section 1.5 of the handout, and runs the same steps on your code. |
+| `play` | Runs a cluster of your code in which you control the network: you deliver, drop and delay its messages. A game that you save becomes a test. |
 | `quiz` | Asks the questions of the handout, or of the chapter that you name. |
 {finishing}
-| `reset EXERCISE` | Brings the starter back, and keeps your version in the exercise's folder, in `.before-reset-1`. |
-| `progress` | Shows how far you are. `--add report.json` records a grade, and `--json` is for scripts. |
+| `reset EXERCISE` | Restores the starter code, and saves your version in `.before-reset-1` inside the exercise's folder. |
+| `progress` | Shows your progress in each exercise. `--add report.json` records a grade, and `--json` is for scripts. |
 
-Without the name of an exercise, a command takes the folder that you are in, else the exercise that
-you used last, else the first that is not done. Your progress is in the folder `progress`. Add its new
-files to your commits, with `git add --all`, to have it on other computers: it merges without conflicts.
+If you do not name an exercise, a command uses the one whose folder you are in. Outside such a folder,
+it uses the exercise that you worked on last, or else the first unfinished one.
+
+Your progress is saved in the folder `progress`. To have it on other computers, run `git add --all`
+before you commit, so that its new files are included. They merge without conflicts.
 
 "
     )

@@ -304,7 +304,7 @@ fn the_readme_lists_the_exercises_and_how_to_work_on_them() {
         "Rust 1.88 or newer",
         "cargo test -p quorum",
         "| `quorum` | [Majorities](crates/quorum/README.md) | 2/10 | 30 min | 70 of 100 points |",
-        "| `fn-pointer` | A function pointer type that may hide",
+        "| `fn-pointer` | A function pointer type that might hide",
     ] {
         assert!(readme.contains(said), "{said} is missing:\n{readme}");
     }
@@ -351,7 +351,7 @@ fn only_a_new_or_empty_folder_outside_of_the_checkout_is_written_to() {
     check_destination(
         &course,
         &inside("crates/students"),
-        Err("lies in the checkout"),
+        Err("is inside the checkout"),
     );
     check_destination(&course, &inside("target/students"), Ok(()));
     let fault = export(&course, &[], &to("full")).unwrap_err();

@@ -32,7 +32,7 @@ impl Handout {
         match programs[..] {
             [] => Err(HandoutBreach::missing(
                 "section 3 shows no program",
-                "put a ```rust block with `fn main()` into it, which uses the crate and asserts",
+                "add a ```rust block with a `fn main()` that uses the crate and asserts the result",
             )),
             [block] => match block
                 .language
@@ -42,7 +42,7 @@ impl Handout {
                 Some(word) => Err(HandoutBreach::at(
                     block.line,
                     format!("the usage example is marked `{word}`, but it must run"),
-                    "mark it `rust` alone",
+                    "mark it only as `rust`",
                 )),
                 None => Ok(Example {
                     code: block.code.clone(),
@@ -52,7 +52,7 @@ impl Handout {
             [_, second, ..] => Err(HandoutBreach::at(
                 second.line,
                 "section 3 shows a second program with `fn main`",
-                "join the two, or leave `fn main` away in what is only a part",
+                "combine the two, or remove `fn main` from the one that is only a fragment",
             )),
         }
     }

@@ -37,7 +37,9 @@ impl Cause {
                 ),
                 None if finished.has_ended => format!("the test ended with {}", finished.status),
                 None => format!(
-                    "a call does not return, so the test has not ended after {limit:?}: look for a loop without an end, a lock that is taken twice, or a wait for a message that is never sent"
+                    "a call does not return, so the test was stopped after {limit:?}: look for an \
+                     endless loop, a lock that is taken twice, or a wait for a message that is \
+                     never sent"
                 ),
             };
             return Self {

@@ -44,7 +44,8 @@ impl OwnTests<'_> {
         if !edited.is_empty() {
             let files = edited.join(", ");
             notes.push(format!(
-                "You have changed {files}. This check counts the public tests as they were given."
+                "You have changed {files}. This check uses the original public tests for its \
+                 result."
             ));
         } else if !has_tests_folder && !self.has_tests_in_library() {
             return Ok(notes);
@@ -86,12 +87,14 @@ impl OwnTests<'_> {
         let first = errors.iter().find(|error| self.is_in_tests(error))?;
         let effect = match self.exercise.spec.student_tests_percent {
             Some(_) => {
-                "It keeps its points, but your tests are graded too, and those that do not compile earn nothing."
+                "Your solution keeps its points, but your tests are graded too, and tests that do \
+                 not compile earn nothing."
             }
-            None => "The grader leaves them out, so your grade is the same.",
+            None => "The grader ignores your tests, so this does not affect your grade.",
         };
         let text = format!(
-            "Your own tests do not compile; your solution does. {effect} `cargo test -p {package}` shows all errors."
+            "Your own tests do not compile, but your solution does. {effect} `cargo test -p \
+             {package}` shows all errors."
         );
         Some(format!("{}{}", wrap(&text, ""), first.rendered))
     }

@@ -17,7 +17,8 @@ pub fn report(workspace: &Workspace, exercise: &Exercise, checked: &Checked, all
     let advice = match &checked.outcome {
         outcome if outcome.is_success() => wrap(
             &format!(
-                "The grade comes from other tests: compare your code with the handout's rules, then run `cargo xtask {}`.",
+                "Your grade comes from the hidden tests, so compare your code with the handout's \
+                 rules, then run `cargo xtask {}`.",
                 workspace.finishing_command()
             ),
             "",
@@ -41,7 +42,7 @@ pub fn report(workspace: &Workspace, exercise: &Exercise, checked: &Checked, all
                 .first_failure()
                 .is_some_and(|it| it.cause.kind != Kind::PanicOrHang) =>
         {
-            "The grade comes from other tests; these are a start. Stuck? cargo xtask hint\n"
+            "Your grade comes from the hidden tests. If you are stuck, run `cargo xtask hint`.\n"
                 .to_owned()
         }
         _ => String::new(),
@@ -90,7 +91,7 @@ pub fn findings(exercise: &Exercise, checked: &Checked, all: bool) -> String {
     text += &faults[..shown].concat();
     if faults.len() > shown {
         text += &format!(
-            "{} more: cargo xtask check {package} --all\n",
+            "To see {} more, run: cargo xtask check {package} --all\n",
             faults.len() - shown
         );
     }
@@ -98,7 +99,7 @@ pub fn findings(exercise: &Exercise, checked: &Checked, all: bool) -> String {
     let shown = warnings.len().min(limit(WARNINGS));
     text.extend(warnings[..shown].iter().map(|it| format!("{it}\n")));
     if let more @ 1.. = warnings.len() - shown {
-        text += &format!("{more} more warnings: cargo xtask check {package} --all\n");
+        text += &format!("To see {more} more warnings, run: cargo xtask check {package} --all\n");
     }
     for note in &checked.notes {
         text += &match note.contains('\n') {
@@ -109,7 +110,8 @@ pub fn findings(exercise: &Exercise, checked: &Checked, all: bool) -> String {
     if outcome.is_success() && !CAN_LIMIT_MEMORY {
         let limit = exercise.spec.limits.memory_mib;
         text += &format!(
-            "The grader allows a test {limit} MiB of memory; only on Linux is that checked here.\n"
+            "The grader allows a test {limit} MiB of memory. This command checks that limit only \
+             on Linux.\n"
         );
     }
     text
@@ -171,5 +173,7 @@ fn failed_test(package: &str, failed: &FailedTest) -> String {
         };
         text += &format!("  The test printed:\n{gap}{lines}");
     }
-    text + &format!("  {FAINT}Only this test: cargo xtask replay {package} {function}{FAINT:#}\n")
+    text + &format!(
+        "  {FAINT}To rerun this test: cargo xtask replay {package} {function}{FAINT:#}\n"
+    )
 }

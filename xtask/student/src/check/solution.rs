@@ -156,7 +156,8 @@ impl<'a> Solution<'a> {
             Outcome::DoesNotCompile(explained.into_iter().map(|it| it.rendered).collect())
         };
         let has_tests = errors.iter().any(|it| library[&it.path].contains("test]"));
-        let note = "A syntax error counts even in a test of your own, if the test shares its file with the solution.";
+        let note = "A syntax error in one of your own tests also breaks your solution if both are \
+                    in the same file.";
         let notes = Vec::from_iter(has_tests.then(|| note.to_owned()));
         Ok(Checked::with_notes(outcome, notes))
     }
@@ -216,7 +217,10 @@ impl<'a> Solution<'a> {
             let counted = edited
                 .filter(|path| *path == "Cargo.toml" || !is_exercise && path.starts_with("src/"));
             notes.extend(counted.map(|path| {
-                format!("You have changed crates/{name}/{path}. The grader uses the given file, and so does this check.")
+                format!(
+                    "You have changed crates/{name}/{path}. The grader uses the original \
+                         file, and so does this check."
+                )
             }));
         }
         Ok(notes)

@@ -106,7 +106,7 @@ fn run(
             TIME_LIMIT.as_secs()
         ));
     } else if !matches!(finished.status.code(), Some(0..=2)) {
-        lines.push(format!("The stories have crashed ({}).", finished.status));
+        lines.push(format!("The stories crashed ({}).", finished.status));
     }
     Ok((finished.has_passed(), lines))
 }

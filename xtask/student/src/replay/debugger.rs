@@ -60,7 +60,7 @@ impl Debugger {
             .find(|it| works(it));
         let mut debugger = Command::new(found.ok_or_else(|| {
             Failure::setup(format!(
-                "{name} does not start; install it, or choose another `--debugger`: {}",
+                "{name} cannot be started; install it, or choose another `--debugger`: {}",
                 choices(std::env::consts::OS).join(" or ")
             ))
         })?);
@@ -76,7 +76,7 @@ impl Debugger {
             "Set a breakpoint with `b FILE:LINE`, such as `b lib.rs:40`, and start with `run`. Then `bt` shows the calls.\n",
         );
         hand_over_terminal(program.prepare(&mut debugger))
-            .map_err(|error| Failure::setup(format!("{name} does not start: {error}")))?;
+            .map_err(|error| Failure::setup(format!("{name} cannot be started: {error}")))?;
         Ok(SUCCESS)
     }
 }
@@ -95,7 +95,8 @@ fn choices(system: &str) -> &'static [&'static str] {
 pub fn advice(replay: &str, system: &str) -> String {
     let choices = choices(system);
     format!(
-        "To stop in your code (or with {}):\n    {replay} --debugger {}\n",
+        "To step through your code in a debugger (you can also choose {}):\n    {replay} \
+         --debugger {}\n",
         choices[1..].join(", or "),
         choices[0]
     )
@@ -146,11 +147,13 @@ fn for_an_editor(workspace: &Workspace, program: &Program) -> Result<u8, Failure
         let file = json!({ "version": "0.2.0", "configurations": [&configuration] });
         state::replace(&path, format!("{OURS}\n{file:#}\n").as_bytes())?;
         format!(
-            "This is now in {LAUNCH_FILE}. In VS Code with the extension CodeLLDB, set a breakpoint and press F5."
+            "This configuration was written to {LAUNCH_FILE}. In VS Code with the extension \
+             CodeLLDB, set a breakpoint and press F5."
         )
     } else {
         format!(
-            "{LAUNCH_FILE} is your own, so it stays as it is. Add this to its `configurations`."
+            "{LAUNCH_FILE} is your own file, so it was not changed. Add this configuration to its \
+             `configurations`."
         )
     };
     let advice = advice

@@ -61,7 +61,7 @@ pub fn failure(workspace: &Workspace, rerun: &Rerun, has_own_result: bool) -> St
     let finished = &rerun.finished;
     let text = heading(&match finished.crash() {
         Some(crash) => format!("The last call does not return; {crash}"),
-        None if finished.has_ended => format!("The test has crashed ({})", finished.status),
+        None if finished.has_ended => format!("The test crashed ({})", finished.status),
         None => format!(
             "The last call does not return within {:?}",
             rerun.program.limit
@@ -69,12 +69,14 @@ pub fn failure(workspace: &Workspace, rerun: &Rerun, has_own_result: bool) -> St
     });
     text + &match rerun.stack().map(|stack| stack.frames).as_deref() {
         None if cfg!(target_os = "linux") => wrap(
-            "This command shows the line if gdb is installed and may trace programs, which some containers forbid.",
+            "To see the line here, install gdb. It must be allowed to trace programs, which some \
+             containers forbid.",
             "  ",
         ),
         None => "  To find the line, run it in a debugger and interrupt it.\n".to_owned(),
         Some([]) => wrap(
-            "No function of yours is running. If your code is async, look for an `.await` that nothing completes.",
+            "None of your functions is running. If your code is async, look for an `.await` that \
+             never completes.",
             "  ",
         ),
         Some(frames) => backtrace(workspace, frames),

@@ -38,7 +38,7 @@ pub fn read_text(root: &Path, name: &str, limit: u64) -> Result<Option<String>, 
             Undecodable::NotUtf8 { line, .. } => format!("is not UTF-8 in line {line}"),
         };
         Failure::setup(format!(
-            "{name} {cause}; save it as UTF-8, or bring it back with `git restore {name}`"
+            "{name} {cause}; save it as UTF-8, or restore it with `git restore {name}`"
         ))
     })
 }
@@ -69,8 +69,8 @@ pub fn json_lines<'a, T: DeserializeOwned>(
             Ok(value) => values.push((line, value)),
             Err(_) => NOTE.call_once(|| {
                 terminal::note(&format!(
-                    "{} is damaged or from a newer version, and does not count; update the workspace, or correct or \
-                     delete the line",
+                    "{} is damaged or from a newer version, so it is ignored; update the \
+                     workspace, or correct or delete the line",
                     place()
                 ));
             }),

@@ -115,8 +115,8 @@ fn set_aside(root: &Path, error: &serde_json::Error) -> Result<(), Failure> {
     std::fs::rename(root.join(FILE), root.join(&kept))
         .map_err(|error| Failure::setup(format!("cannot rename the damaged {FILE}: {error}")))?;
     terminal::note(&format!(
-        "{FILE} is damaged ({error}); it is kept as {kept}, and its results count again when you have corrected it and \
-         renamed it back"
+        "{FILE} is damaged ({error}); it was renamed to {kept}; to get its results back, correct \
+         it and restore its name"
     ));
     Ok(())
 }

@@ -38,7 +38,7 @@ fn one_fault_is_shown_unless_all_are_asked_for() {
         1,
         &[
             "half is no majority",
-            "1 more: cargo xtask check quorum --all",
+            "To see 1 more, run: cargo xtask check quorum --all",
         ],
     );
     assert!(
@@ -83,7 +83,7 @@ fn a_test_that_hangs_or_overflows_its_stack_hides_no_other_result() {
     workspace.solve("while nodes == 4 { eprintln!(\"again\"); } 2");
     workspace.run("check").expect(
         1,
-        &["public tests 1 of 2", "has not ended after 2s", "│ again"],
+        &["public tests 1 of 2", "was stopped after 2s", "│ again"],
     );
     workspace.solve("if nodes == 4 { majority(nodes) + 1 } else { 2 }");
     workspace
@@ -108,7 +108,7 @@ fn public_tests_that_are_unmounted_or_weakened_do_not_count_as_passed() {
 fn what_the_failing_test_printed_is_shown_with_the_students_own_lines() {
     let workspace = Workspace::new();
     workspace.solve("println!(\"of {nodes}\"); eprintln!(\"half\"); nodes / 2");
-    let printed = "first_steps.rs:12\n  The test printed:\n  │ of 4\n  │ half\n  Only this test";
+    let printed = "first_steps.rs:12\n  The test printed:\n  │ of 4\n  │ half\n  To rerun this test";
     workspace.run("check").expect(1, &[printed]);
     let edited = workspace
         .read(FIRST_STEPS)

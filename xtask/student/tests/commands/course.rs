@@ -87,7 +87,7 @@ fn a_learner_gets_from_start_to_the_solution() {
     xtask("check").expect(1, &["a story fails", "cargo xtask why raft-core old-entry"]);
     xtask("grade").expect(1, &["NOT PASSED", "cargo xtask why raft-core old-entry"]);
     xtask("replay old-entry").expect(1, &["node 1: timer Election runs out", "Broken guarantee"]);
-    xtask("solution").expect(1, &["comes after a pass"]);
+    xtask("solution").expect(1, &["only after you pass"]);
 
     // A panic inside the standard library, so that only a debug build has the line.
     solve();
@@ -160,7 +160,7 @@ fn a_learner_gets_from_start_to_the_solution() {
         &clone,
         &["solution", "raft-core"],
     )
-    .expect(1, &["comes after a pass"]);
+    .expect(1, &["only after you pass"]);
 
     let moves = folder.path().join("moves");
     std::fs::write(&moves, "timeout 1\n").unwrap();

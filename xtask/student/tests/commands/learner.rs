@@ -11,7 +11,7 @@ fn the_workspace_of_a_class_has_neither_grade_nor_solution() {
     workspace.run("solution").expect(2, &["has no solutions"]);
     workspace
         .run("hunt")
-        .expect(2, &["`play` runs your own code"]);
+        .expect(2, &["use `play` to run your own code"]);
     assert!(!workspace.run("--help").text.contains("solution"));
 }
 
@@ -81,14 +81,16 @@ fn a_failure_of_the_grader_records_no_grade_and_reuses_no_report() {
     };
     let report = r#"echo '{"schema_version": 1, "verdicts":
         [{"exercise": "quorum", "outcome": "graded", "points": 60, "passed": false}]}' >"$3""#;
-    grade(&format!("{report}; exit 1")).expect(1, &["Recorded."]);
+    grade(&format!("{report}; exit 1")).expect(1, &["Your grade was recorded."]);
     grade("exit 1").expect(3, &["without a report"]);
-    grade("exit 101").expect(3, &["not because of your code"]);
+    grade("exit 101").expect(3, &["not caused by your code"]);
     grade(&format!("{}; exit 3", report.replace("60", "0"))).expect(3, &["no grade was recorded"]);
     workspace
         .run("progress")
         .expect(0, &["graded 60", "not passed"]);
-    workspace.run("solution").expect(1, &["comes after a pass"]);
+    workspace
+        .run("solution")
+        .expect(1, &["only after you pass"]);
     workspace.author("hunt", |_| r#"echo "$@""#.to_owned());
     workspace
         .run("hunt 3")

@@ -11,7 +11,7 @@ fn each_call_shows_one_more_hint_for_the_first_failing_test() {
     assert!(!first.text.contains("Add one."), "{}", first.text);
     workspace
         .run("hint 1.2")
-        .expect(0, &["hint 2 of 2", "Add one.", "no further hint"]);
+        .expect(0, &["hint 2 of 2", "Add one.", "no more hints"]);
     workspace
         .run("hint quorum decisions")
         .expect(0, &["1.3 Decisions, hint 1 of 1"]);
@@ -106,7 +106,7 @@ fn a_graded_report_gives_the_experience_points() {
         &["graded 60", "not passed", "0 of 10 XP", "Next: quorum"],
     );
     report("graded", 92.5).expect(0, &["graded 92.5", "done", "10 of 10 XP"]);
-    report("grader_fault", 0.0).expect(0, &["graded 92.5", "the grader has failed"]);
+    report("grader_fault", 0.0).expect(0, &["graded 92.5", "the grader failed"]);
     workspace.write("report.html", "<!doctype html>");
     workspace
         .run("progress --add report.html")
@@ -174,7 +174,7 @@ fn a_damaged_file_is_kept_and_a_newer_one_is_not_touched() {
     workspace.write("progress.json", "<<<<<<< HEAD");
     workspace
         .run("hint 1.2")
-        .expect(0, &["kept as progress.json.bad", "hint 1 of 2"]);
+        .expect(0, &["renamed to progress.json.bad", "hint 1 of 2"]);
     assert_eq!(read("progress.json.bad"), "<<<<<<< HEAD");
     workspace.write("progress.json", r#"{"version": 2}"#);
     workspace.run("hint 1.2").expect(3, &["has version 2"]);

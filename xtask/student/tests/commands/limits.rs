@@ -96,5 +96,5 @@ fn a_source_that_the_grader_would_refuse_is_a_finding() {
     workspace.append(NODES, &" ".repeat(1 << 20));
     workspace
         .run("check")
-        .expect(1, &["src/nodes.rs", "1 MiB in each"]);
+        .expect(1, &["src/nodes.rs", "1 MiB per file"]);
 }

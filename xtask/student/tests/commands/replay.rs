@@ -71,7 +71,7 @@ fn an_editor_gets_the_run_unless_the_student_has_a_launch_file() {
     for _ in 0..2 {
         workspace
             .run(&command)
-            .expect(0, &["now in .vscode/launch.json"]);
+            .expect(0, &["written to .vscode/launch.json"]);
     }
     let text = workspace.read(launch);
     let file: serde_json::Value = serde_json::from_str(text.split_once('\n').unwrap().1).unwrap();
@@ -140,7 +140,7 @@ fn a_gdb_that_may_not_trace_gives_no_diagnosis() {
     workspace.solve("majority(nodes) + 1");
     let script = "echo 'ptrace: Operation not permitted.'; echo 'No stack.'";
     let answer = with_gdb(&workspace, script, REPLAY);
-    answer.expect(1, &["the stack overflowed", "may trace programs"]);
+    answer.expect(1, &["the stack overflowed", "allowed to trace programs"]);
     assert!(!answer.text.contains(".await"), "{}", answer.text);
 }
 

@@ -15,7 +15,7 @@ fn the_starter_comes_back_and_every_version_of_the_student_is_kept() {
     let (starter, public) = (read("crates/quorum"), workspace.read(FIRST_STEPS));
     workspace
         .run("reset quorum")
-        .expect(0, &["is the starter already"]);
+        .expect(0, &["already contains the starter code"]);
     workspace.write("progress.json", include_str!("progress-1.json"));
     workspace.write("crates/quorum/tests/mine.rs", "// stays");
     for round in ["1", "2"] {
@@ -56,6 +56,6 @@ fn deleted_sources_stop_neither_cargo_nor_the_command() {
         .expect(0, &[]);
     workspace
         .run("reset quorum")
-        .expect(0, &["is the starter again"]);
+        .expect(0, &["was reset to the starter code"]);
     assert_eq!(workspace.read(NODES), starter);
 }

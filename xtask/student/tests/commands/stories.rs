@@ -95,9 +95,10 @@ fn play_and_why_pass_on_arguments_and_input_and_show_no_warning() {
     workspace.run("why nine").expect(0, &["<why nine>"]);
     workspace.run("why quorum 1.2").expect(0, &["<why 1.2>"]);
     workspace.solve("true");
-    workspace
-        .run("play")
-        .expect(1, &["mismatched types", "must compile first"]);
+    workspace.run("play").expect(
+        1,
+        &["mismatched types", "your code, which does not compile"],
+    );
     Workspace::new()
         .run("why")
         .expect(2, &["quorum has no story"]);
