@@ -26,7 +26,8 @@ impl Caller {
             &action,
             actual,
             expected,
-            "the passing instances, each time they change (1.9)",
+            "`next` must first return the passing instances, and then return whenever that list changes, and \
+             only then. During an outage it keeps waiting. (1.9)",
         );
     }
 }
@@ -62,7 +63,7 @@ async fn a_watch_never_reports_a_failing_instance() {
         "`next` after the check of `a` has failed",
         list.map(ids),
         Ok(vec!["b".into()]),
-        "only passing instances (1.8)",
+        "A watch must report only the instances whose checks, and whose node's checks, are all `passing`. (1.8)",
     );
     for (status, expected) in [("warning", vec![]), ("passing", vec!["b".to_owned()])] {
         network.set_once("/v1/health/service/web", Mode::Down);
@@ -82,7 +83,12 @@ async fn a_watch_never_reports_a_failing_instance() {
             }
         })
         .await;
-        check_eq(&action, list, expected, "only passing instances (1.8)");
+        check_eq(
+            &action,
+            list,
+            expected,
+            "A watch must report only the instances whose checks, and whose node's checks, are all `passing`. (1.8)",
+        );
     }
 }
 
@@ -140,17 +146,22 @@ async fn the_first_list_may_be_empty_and_a_dropped_call_loses_nothing() {
         "the first list",
         first,
         Ok(vec![]),
-        "there is no instance (1.9)",
+        "The first `next` must return the current list at once, even if it is empty. (1.9)",
     );
     let idle = timeout(secs(3), watch.next()).await.ok();
-    check_next("`next` without a change", idle, None, "it waits (1.9)");
+    check_next(
+        "`next` without a change",
+        idle,
+        None,
+        "After the first list, `next` must wait until the list changes. (1.9)",
+    );
     consul.set(web("a"));
     let second = within(1, "`next` after a call was dropped (1.9)", watch.next()).await;
     check_eq(
         "the list after a dropped call",
         second.map(ids),
         Ok(vec!["a".into()]),
-        "an instance was added (1.9)",
+        "Dropping a call of `next` must not lose a change, so the next call must report the instance that was added. (1.9)",
     );
 }
 
@@ -285,18 +296,23 @@ async fn a_refusal_is_reported_and_the_watch_goes_on() {
         "`next` after the refusal",
         list.map(ids),
         Ok(vec!["a".into()]),
-        "Consul answers again (1.9)",
+        "A watch must continue after a refusal, so `next` must return the list once Consul answers again. (1.9)",
     );
     for status in [403, 404, 429] {
         network.set_once("/v1/health/service/web", Mode::Status(status));
         let action = format!("`next` when Consul later answers {status}");
         let result = within(40, &action, watch.next()).await;
-        check(result.is_err(), &action, &result, "the error (1.9)");
+        check(
+            result.is_err(),
+            &action,
+            &result,
+            "an error. `next` must report every refusal. (1.9)",
+        );
     }
     check_next(
         "`next` after these refusals",
         timeout(secs(40), watch.next()).await.ok(),
         None,
-        "the list is the same (1.9)",
+        "`next` must not return a list that equals the last one it returned, even after a refusal. (1.9)",
     );
 }

@@ -83,7 +83,7 @@ async fn check_no_success<T: std::fmt::Debug, E: std::fmt::Debug>(
 ) {
     if let Ok(result) = timeout(secs(10), call).await {
         let action = format!("`{name}` when the server {mode}");
-        let expected = "an error: a failure never looks like a success (1.5)";
+        let expected = "an error. A failure must never look like a success. (1.5)";
         check(result.is_err(), &action, &result, expected);
     }
 }
@@ -166,7 +166,7 @@ async fn each_failure_of_etcd_is_its_error_in_each_call() {
             "`get` after the failure",
             client.get("key").await,
             Ok(Some("value".into())),
-            "the same client works again (1.5)",
+            "A client must work again as soon as the server has recovered. (1.5)",
         );
     }
 }
@@ -189,10 +189,10 @@ async fn each_failure_of_consul_is_its_error_in_each_call() {
         }
         check_failure("kv_put", mode, client.kv_put("key", b"value")).await;
         check_eq(
-            &format!("the health requests of one call when Consul {mode}"),
+            &format!("the number of health requests made by one call, when Consul {mode}"),
             network.requests("/v1/health/service/web"),
             1,
-            "a call makes one request (1.5)",
+            "A call to Consul must make exactly one request, even if that request fails. (1.5)",
         );
         // These two calls need nothing from the body.
         if matches!(mode, Mode::Down | Mode::Silent | Mode::Status(_)) {
@@ -210,7 +210,7 @@ async fn each_failure_of_consul_is_its_error_in_each_call() {
             "`kv_put` after the failure",
             client.kv_put("key", b"").await,
             works,
-            "the same client works again (1.5)",
+            "A client must work again as soon as the server has recovered. (1.5)",
         );
     }
     let (_, network, client) = agent();
@@ -223,7 +223,7 @@ async fn each_failure_of_consul_is_its_error_in_each_call() {
         "`healthy_services` and `kv_put` when Consul answers 404",
         got,
         (Err(ConsulError::NotFound), Err(ConsulError::NotFound)),
-        "a failure is never an empty list (1.5)",
+        "For these calls, Consul's 404 must become `NotFound`. A failure must never look like an empty list or a success. (1.5)",
     );
 }
 
@@ -240,7 +240,7 @@ async fn the_third_endpoint_answers_when_two_fail() {
             &action,
             value,
             Ok(Some("value".into())),
-            "each endpoint gets its own timeout (1.5)",
+            "After an outage of one endpoint, a call must try the next one, and each endpoint gets the whole timeout. (1.5)",
         );
         for (failing, works) in [(C, B), (B, A)] {
             network.set(failing, mode);
@@ -257,7 +257,7 @@ async fn the_third_endpoint_answers_when_two_fail() {
                 &action,
                 within(11, &action, write).await,
                 Ok(()),
-                "all calls try each endpoint (1.5)",
+                "Every kind of call, including a write, must try the next endpoint after an outage. (1.5)",
             );
         }
     }
@@ -270,7 +270,7 @@ async fn the_third_endpoint_answers_when_two_fail() {
         "two calls at once with a timeout of 90 s, when only endpoint 21 answers, after 80 s",
         both,
         (Ok(None), Ok(None)),
-        "each call tries each endpoint (1.5)",
+        "Each call must try all endpoints in turn, each with the whole timeout, even while another call is running. (1.5)",
     );
 }
 
@@ -296,7 +296,7 @@ async fn calls_begin_at_the_endpoint_that_answered_last() {
         "the next `put`",
         second,
         Ok(()),
-        "the second endpoint works (1.5)",
+        "A call must begin at the endpoint that last answered this client or one of its clones. (1.5)",
     );
     network.set(A, Mode::Up);
     network.set(B, Mode::Down);
@@ -306,7 +306,7 @@ async fn calls_begin_at_the_endpoint_that_answered_last() {
         action,
         client.get("key").await,
         Ok(Some("2".into())),
-        "after the last endpoint comes the first (1.5)",
+        "When the last endpoint in the list has an outage, a call must wrap around to the first. (1.5)",
     );
 }
 
@@ -323,10 +323,10 @@ async fn a_refusal_is_final_and_each_endpoint_is_tried_once() {
         "`Status(403, …)` with the body (1.5)",
     );
     check_eq(
-        "requests to the second endpoint",
+        "the number of requests to the second endpoint, after the first answered 403",
         network.requests(B),
         0,
-        "it would refuse too (1.5)",
+        "A refusal is final, so the call must not try another endpoint. (1.5)",
     );
 
     network.set(A, Mode::Down);
@@ -341,13 +341,13 @@ async fn a_refusal_is_final_and_each_endpoint_is_tried_once() {
         "`put` when no endpoint works",
         result,
         Err(EtcdError::Timeout),
-        "the error of the last endpoint (1.5)",
+        "If all endpoints fail, a call must return the error of the last one that it tried. (1.5)",
     );
     check_eq(
-        "requests to both endpoints",
+        "the numbers of requests to the two endpoints, after one call was refused by the first and another failed at both",
         [network.requests(A), network.requests(B)],
         [2, 1],
-        "one for each call that reached it (1.5)",
+        "A call must try each endpoint at most once. (1.5)",
     );
 
     network.set(B, Mode::Up);
@@ -358,16 +358,16 @@ async fn a_refusal_is_final_and_each_endpoint_is_tried_once() {
             result.is_err(),
             &format!("`get` when the endpoint that last refused answers {status}"),
             &result,
-            "`Status`: the call begins there, and a refusal is final (1.5)",
+            "`Status`. A call begins at the endpoint that last answered or refused, and a refusal is final. (1.5)",
         );
     }
     network.set(A, Mode::Up);
     let _ = client.revoke_lease(1).await;
     check_eq(
-        "further requests to the second endpoint after `LeaseNotFound`",
+        "the number of further requests to the second endpoint after `LeaseNotFound`",
         network.requests(B) - 1,
         0,
-        "a refusal is final (1.5)",
+        "`LeaseNotFound` is a refusal and therefore final, so the call must not try another endpoint. (1.5)",
     );
 
     let (_, _, client) = cluster(&[]);
@@ -375,7 +375,7 @@ async fn a_refusal_is_final_and_each_endpoint_is_tried_once() {
         "`get` without endpoints",
         client.get("key").await,
         Err(EtcdError::ConnectionFailed),
-        "nothing to connect to (1.5)",
+        "A client without endpoints must fail with `ConnectionFailed`. (1.5)",
     );
 }
 
@@ -393,9 +393,9 @@ async fn calls_begin_at_an_endpoint_that_has_refused() {
         .await;
     }
     check_eq(
-        "requests of two calls to an endpoint that hangs and to one that answers 403",
+        "the numbers of requests that two calls make to an endpoint that hangs and to one that answers 403",
         [network.requests(A), network.requests(B)],
         [1, 2],
-        "the second call begins at the endpoint that has refused (1.5)",
+        "A call must begin at the endpoint that last answered or refused, so the second call skips the one that hangs. (1.5)",
     );
 }

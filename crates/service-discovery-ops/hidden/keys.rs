@@ -42,7 +42,7 @@ async fn random_calls_read_what_a_map_would_hold() {
                     &format!("`put({key:?}, {value:?})`"),
                     client.put(key, value).await,
                     Ok(()),
-                    "etcd works (1.4)",
+                    "`put` must return `Ok` when etcd has stored the value. (1.4)",
                 );
                 map.insert(key.into(), value.into());
             }
@@ -55,7 +55,8 @@ async fn random_calls_read_what_a_map_would_hold() {
                 map.retain(|other, _| !other.starts_with(key));
             }
             4 | 5 => {
-                let rule = "an absent key is `None`, an empty value is not (1.4)";
+                let rule = "`get` must return the key's current value. An absent key is `None`, and an empty \
+                            value is `Some(\"\")`. (1.4)";
                 check_eq(
                     &format!("`get({key:?})` in {map:?}"),
                     client.get(key).await,
@@ -73,7 +74,8 @@ async fn random_calls_read_what_a_map_would_hold() {
                     &action,
                     client.get_prefix(key).await,
                     Ok(expected.collect()),
-                    "all keys with the prefix, sorted (1.4)",
+                    "`get_prefix` must return exactly the keys that begin with the prefix, with their values, \
+                     sorted by key. (1.4)",
                 );
             }
         }
@@ -91,7 +93,7 @@ async fn the_empty_prefix_reads_all_of_4200_keys() {
         "the number of pairs from `get_prefix(\"\")`",
         found,
         Ok(testbed::MANY),
-        "every key begins with the empty prefix (1.4)",
+        "The empty prefix matches every key. To ask etcd for all keys, set both `key` and `range_end` to the single byte 0. (1.4)",
     );
     client
         .put("large", &"x".repeat(1_100_000))
@@ -105,7 +107,7 @@ async fn the_empty_prefix_reads_all_of_4200_keys() {
         "the length of a large value",
         length,
         Ok(Some(1_100_000)),
-        "as it was put (1.4)",
+        "`get` must return the whole value that was put, however large it is. (1.4)",
     );
 }
 
@@ -126,27 +128,27 @@ async fn a_key_lives_and_ends_with_its_lease() {
         "`revoke_lease`",
         client.revoke_lease(leases[2]).await,
         Ok(()),
-        "the lease is alive (1.4)",
+        "Renewing or revoking a lease that is still alive must succeed. (1.4)",
     );
     sleep(secs(8)).await;
     check_eq(
         "the keys after 8 s, each put with its own lease of 10 s",
         alive(),
         vec!["forgotten".into(), "renewed".into()],
-        "only the lease of \"revoked\" has ended (1.4)",
+        "A key exists for as long as its lease does. So far, only the lease of \"revoked\" has ended. (1.4)",
     );
     check_eq(
         "`keep_alive`",
         client.keep_alive(leases[0]).await,
         Ok(()),
-        "the lease is alive (1.4)",
+        "Renewing or revoking a lease that is still alive must succeed. (1.4)",
     );
     sleep(secs(8)).await;
     check_eq(
         "the keys after 16 s, each put with its own lease of 10 s",
         alive(),
         vec!["renewed".into()],
-        "only the lease of \"renewed\" was renewed, after 8 s (1.4)",
+        "A lease ends one TTL after it was granted or last renewed. Only the lease of \"renewed\" was renewed, after 8 s. (1.4)",
     );
 }
 
@@ -155,7 +157,11 @@ async fn each_call_with_an_expired_lease_says_so() {
     let (_, _, client) = cluster(&[A]);
     let lease = client.grant_lease(5).await.expect_ok("`grant_lease`");
     sleep(secs(6)).await;
-    let (gone, rule) = (Err(EtcdError::LeaseNotFound), "the lease has expired (1.4)");
+    let (gone, rule) = (
+        Err(EtcdError::LeaseNotFound),
+        "A call with an expired lease must fail with `LeaseNotFound`. etcd signals this with a 404, or for a \
+         keep-alive with an answer that has no `TTL`. (1.4)",
+    );
     check_eq("`keep_alive`", &client.keep_alive(lease).await, &gone, rule);
     check_eq(
         "`put_with_lease`",
@@ -178,12 +184,12 @@ async fn a_client_without_a_transport_of_its_own_uses_tcp() {
         "`put` over TCP",
         client.put("key", "").await,
         Ok(()),
-        "etcd works (1.4)",
+        "`put` must return `Ok` when etcd has stored the value. (1.4)",
     );
     check_eq(
         "`get` over TCP",
         client.get("key").await,
         Ok(Some(String::new())),
-        "the value is empty (1.4)",
+        "etcd leaves an empty value out of its answer, and `get` must return it as `Some(\"\")`. (1.4)",
     );
 }

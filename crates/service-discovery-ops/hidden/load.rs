@@ -29,10 +29,11 @@ async fn check_requests(
     }
     check(
         requests.values().max().is_some_and(|&most| most <= limit),
-        &format!("the requests to each path in {seconds} s of {what}"),
+        &format!("the number of requests to each path in {seconds} s of {what}"),
         &requests,
         &format!(
-            "some, and at most {limit} to one path: clients do not poll, and pause for 50 ms to 1 s after a failure (1.12)"
+            "some requests, but at most {limit} to any one path. A client must not poll, and must pause for 50 \
+             ms to 1 s after a failure. (1.12)"
         ),
     );
 }
@@ -59,22 +60,22 @@ async fn a_registration_asks_seldom_and_pauses_after_a_failure() {
     network.set_once("/v3/kv/range", Mode::Status(503));
     sleep(secs(25)).await;
     check_eq(
-        "the puts of a key that another client has changed, and whose read failed once",
+        "the number of puts of a key that another client has changed, and whose read failed once",
         etcd.writes() - writes,
         0,
-        "a renewal puts no key that exists (1.12)",
+        "A renewal may put the key only if it has found that the key does not exist. (1.12)",
     );
     check_eq(
-        "the puts of a key that existed, in 90 s of a registration",
+        "the number of puts of a key that already existed, in 90 s of a registration",
         etcd.writes().saturating_sub(etcd.deletions() + 2),
         0,
-        "a renewal puts no key that exists (1.12)",
+        "A renewal may put the key only if it has found that the key does not exist. (1.12)",
     );
     check(
         (8..=10).contains(&renewals),
-        "the renewals in 90 s, with a TTL of 30 s",
+        "the number of renewals in 90 s, with a TTL of 30 s",
         &renewals,
-        "9: one after each third of the TTL (1.6)",
+        "about 9, one after each third of the TTL (1.6)",
     );
     network.set_path("/v3/kv/put", Mode::Status(403));
     etcd.delete("");
@@ -145,26 +146,26 @@ async fn a_dropped_watch_closes_its_connection() {
         .expect_ok("the first `next`");
     let _ = timeout(secs(1), watch.next()).await;
     check_eq(
-        "open connections of a watch",
+        "the number of open connections of a watch",
         network.open_connections(),
         1,
-        "it waits for changes (1.7)",
+        "A watch must keep one connection open while it waits for changes. (1.7)",
     );
     drop(watch);
     let before = network.paths().len();
     sleep(secs(1)).await;
     check_eq(
-        "open connections after the watch was dropped",
+        "the number of open connections after the watch was dropped",
         network.open_connections(),
         0,
-        "it has ended (1.12)",
+        "A watch that was dropped must close its connection and make no further requests. (1.12)",
     );
     sleep(secs(100)).await;
     check_eq(
-        "requests after the watch was dropped",
+        "the number of requests after the watch was dropped",
         network.paths().len() - before,
         0,
-        "it has ended (1.12)",
+        "A watch that was dropped must close its connection and make no further requests. (1.12)",
     );
     let watch = client.watch("key").await.expect_ok("starting a watch");
     network.kill(A);
@@ -174,10 +175,10 @@ async fn a_dropped_watch_closes_its_connection() {
     let before = network.paths().len();
     sleep(secs(10)).await;
     check_eq(
-        "requests of a watch that was dropped during an outage",
+        "the number of further requests of a watch that was dropped during an outage",
         network.paths().len() - before,
         0,
-        "it has ended (1.12)",
+        "A watch that was dropped must close its connection and make no further requests. (1.12)",
     );
 }
 
@@ -215,10 +216,11 @@ async fn a_watch_of_etcd_keeps_a_connection_that_works() {
     }
     caller.abort();
     check_eq(
-        "connections of a watch with a change every 29 s",
+        "the number of connections opened by a watch with a change every 29 s",
         network.requests("/v3/watch"),
         1,
-        "the 30 s of silence begin again with each line (1.7, 1.12)",
+        "A watch must keep a connection that works. It reconnects after 30 s of silence, and each line restarts \
+         that timer. (1.7, 1.12)",
     );
 }
 

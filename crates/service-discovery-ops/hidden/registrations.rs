@@ -27,10 +27,10 @@ async fn register_both(registry: &EtcdServiceRegistry, etcd: &Etcd) {
             .expect_ok("`register`");
     }
     check_eq(
-        &testbed::in_setup("keys after two calls of `register`"),
+        &testbed::in_setup("the number of keys after two calls of `register`"),
         etcd.pairs("").len(),
         2,
-        "one for each instance (1.6)",
+        "`register` must put one key for each instance. (1.6)",
     );
 }
 
@@ -89,7 +89,7 @@ async fn registrations_outlive_many_ttls() {
             &situation,
             instances,
             0,
-            "each lease is renewed (1.6)",
+            "The registry must keep renewing the lease of every registered instance, so that its key never vanishes. (1.6)",
         );
     }
 }
@@ -114,7 +114,7 @@ async fn a_registration_comes_back_after_each_long_outage() {
             "the keys 70 s after they came back from an outage",
             etcd.keys(""),
             both(),
-            "the new leases are renewed (1.6)",
+            "After an outage, the registry must keep renewing the new leases that it has granted. (1.6)",
         );
     }
 }
@@ -127,10 +127,10 @@ async fn registrations_end_within_their_ttl_when_the_registry_is_dropped() {
     drop(registry);
     sleep(secs(7)).await;
     check_eq(
-        "keys 7 s after the registry was dropped",
+        "the keys 7 s after the registry was dropped",
         etcd.pairs(""),
         vec![],
-        "the TTL is 6 s (1.6)",
+        "A dropped registry must stop renewing, so that its keys expire within their TTL, here 6 s. (1.6)",
     );
     let (etcd, network, registry) = two_instances().await;
     network.fail_slowly();
@@ -141,10 +141,11 @@ async fn registrations_end_within_their_ttl_when_the_registry_is_dropped() {
     network.set(A, Mode::Up);
     sleep(secs(5)).await;
     check_eq(
-        "keys after an outage, during which the registry was dropped",
+        "the keys after an outage during which the registry was dropped",
         etcd.pairs(""),
         vec![],
-        "nothing registers them again (1.6)",
+        "An instance must not be registered again after it was deregistered or its registry was dropped, even if \
+         that happened during an outage. (1.6)",
     );
 }
 
@@ -207,7 +208,8 @@ async fn a_key_exists_while_it_is_wanted_whichever_request_fails() {
                     &action,
                     [etcd.has(KEY_ONE), etcd.has("/services/web/10.0.0.1:8080")],
                     [is_wanted, true],
-                    "from a successful `register` until `deregister` (1.6)",
+                    "An instance must be registered from a successful `register` until `deregister`, and at no \
+                     other time, whichever request fails. Other instances must not be affected. (1.6)",
                 );
             }
         }
@@ -252,7 +254,8 @@ async fn a_late_request_of_a_failed_call_spares_the_next_registration() {
                 }
             );
             sleep(secs(if leaves { 12 } else { 45 })).await;
-            let rule = "an instance stays registered from a successful `register` until `deregister` (1.6)";
+            let rule = "An instance must be registered from a successful `register` until `deregister`, and no \
+                        longer, even if a request of an earlier, failed call arrives late. (1.6)";
             check_kept(&etcd, &situation, 1, deletions, rule);
             if leaves {
                 registry
@@ -274,20 +277,20 @@ async fn deregistration_is_immediate_and_spares_the_other_instance() {
         "`deregister`",
         registry.deregister("web", TWO).await,
         Ok(()),
-        "the instance is registered (1.6)",
+        "`deregister` must return `Ok` for an instance that this registry has registered. (1.6)",
     );
     check_eq(
         &format!("the keys after `deregister` of {TWO}"),
         etcd.keys(""),
         vec![KEY_ONE.into()],
-        "only the second is removed, at once (1.6)",
+        "`deregister` must remove the instance's key at once, and leave the other instances registered. (1.6)",
     );
     let again = registry.deregister("web", TWO).await;
     check_eq(
         "a second `deregister`",
         again,
         Err(EtcdError::KeyNotFound),
-        "the instance is not registered (1.6)",
+        "`deregister` must fail with `KeyNotFound` if this registry has no such instance. (1.6)",
     );
     registry
         .register("web", TWO)
@@ -308,7 +311,8 @@ async fn deregistration_is_immediate_and_spares_the_other_instance() {
         situation,
         2,
         2,
-        "both instances of `web` are renewed (1.6)",
+        "An instance that is registered again must be renewed as usual. Deregistering its address from another \
+         service must not affect it. (1.6)",
     );
 }
 
@@ -330,7 +334,8 @@ async fn short_outages_cost_no_registration() {
             sleep(secs(20)).await;
             let situation =
                 format!("when etcd {mode} from second {start} for {length} s, with a TTL of 30 s");
-            let rule = "renew after each third of the TTL, and repeat a failure within 1 s (1.6)";
+            let rule = "The registry must renew each lease after a third of the TTL, and retry a failed renewal \
+                        within 1 s, so that a short outage loses no key. (1.6)";
             check_kept(&etcd, &situation, 2, 0, rule);
         }
     }
@@ -346,7 +351,7 @@ async fn short_outages_cost_no_registration() {
         situation,
         2,
         0,
-        "repeat a failed renewal within 1 s (1.6)",
+        "The registry must retry a failed renewal within 1 s. (1.6)",
     );
 }
 
@@ -363,7 +368,7 @@ async fn renewals_move_to_another_endpoint() {
         situation,
         1,
         0,
-        "the second endpoint renews the lease (1.6)",
+        "When one endpoint hangs, the registry must renew its leases through the next one. (1.6)",
     );
 }
 
@@ -392,10 +397,10 @@ async fn a_key_that_is_missing_under_a_live_lease_is_written_again() {
     drop(registry);
     sleep(secs(31)).await;
     check_eq(
-        "keys 31 s after the registry was dropped",
+        "the keys 31 s after the registry was dropped",
         etcd.pairs(""),
         vec![],
-        "keys that were written again have a lease too (1.6)",
+        "When a renewal puts a missing key again, it must attach the lease, so that the key still expires. (1.6)",
     );
 }
 
@@ -422,7 +427,7 @@ async fn deregistration_revokes_the_current_lease_even_if_its_put_is_late() {
             &action,
             etcd.has(KEY_ONE),
             false,
-            "revoke the lease of the latest put (1.6)",
+            "`deregister` must revoke the lease of the latest put, even if that put is still in flight. (1.6)",
         );
     }
 }
@@ -436,7 +441,7 @@ async fn a_failed_call_leaves_no_registration_behind() {
         "`deregister` when etcd is down",
         result,
         Err(EtcdError::ConnectionFailed),
-        "the key still exists (1.6)",
+        "If `deregister` cannot revoke the lease, it must return the error, because the key may still exist. (1.6)",
     );
     network.set(A, Mode::Up);
     network.set_once("/v3/kv/put", Mode::Late(6));
@@ -445,28 +450,28 @@ async fn a_failed_call_leaves_no_registration_behind() {
         "`register` whose put takes 6 s",
         result,
         Err(EtcdError::Timeout),
-        "the timeout is 5 s (1.5)",
+        "A call must fail with `Timeout` if the answer takes longer than the timeout, here 5 s. (1.5)",
     );
     sleep(secs(40)).await;
     check_eq(
         "the pairs 40 s after a failed `deregister` of web at 10.0.0.1:80, and a failed `register` of api",
         etcd.pairs(""),
         vec![(KEY_TWO.into(), TWO.into())],
-        "neither key is renewed (1.6)",
+        "After `register` or `deregister` has failed, the registry must not renew that instance's lease. (1.6)",
     );
     registry.register("api", ONE).await.expect_ok("`register`");
     check_eq(
-        "keys after `register` was repeated",
+        "the number of keys after the failed `register` was repeated",
         etcd.pairs("").len(),
         2,
-        "the failed call has registered nothing (1.6)",
+        "A failed `register` does not count as a registration, so calling it again must register the instance. (1.6)",
     );
     end_all_leases(&etcd);
     check_eq(
         "`deregister` after the lease has expired",
         registry.deregister("web", TWO).await,
         Ok(()),
-        "the key is gone (1.6)",
+        "`deregister` must return `Ok` if the instance's lease has already ended. (1.6)",
     );
 }
 
@@ -478,24 +483,30 @@ async fn an_instance_that_is_registered_twice_is_deregistered_once() {
         "two calls of `register` at the same time",
         twice,
         (Ok(()), Ok(())),
-        "the second changes nothing (1.6)",
+        "Registering an instance twice must succeed and change nothing, even if both calls run at the same time. (1.6)",
     );
     let writes = etcd.writes();
     check_eq(
         "a second `register`",
         registry.register("web", ONE).await,
         Ok(()),
-        "it changes nothing (1.6)",
+        "Registering an instance that is already registered must succeed and change nothing. (1.6)",
     );
     check_eq(
-        "puts for three instances, before and after that call",
+        "the number of puts for three instances, before and after one of them is registered again",
         [writes, etcd.writes()],
         [3; 2],
-        "registering again changes nothing (1.6)",
+        "Registering an instance that is already registered must not put its key again. (1.6)",
     );
     sleep(secs(70)).await;
     let situation = "70 s after two of three instances were registered twice";
-    check_kept(&etcd, situation, 3, 0, "all are renewed (1.6)");
+    check_kept(
+        &etcd,
+        situation,
+        3,
+        0,
+        "The registry must keep renewing an instance that was registered twice. (1.6)",
+    );
     for service in ["api", "web"] {
         registry
             .deregister(service, ONE)
@@ -504,10 +515,10 @@ async fn an_instance_that_is_registered_twice_is_deregistered_once() {
     }
     for _ in 0..2 {
         check_eq(
-            "keys after `deregister`",
+            "the keys after `deregister`",
             etcd.pairs(""),
             vec![(KEY_TWO.into(), TWO.into())],
-            "one call removes an instance (1.6)",
+            "A single `deregister` must remove an instance for good, even if it was registered twice. (1.6)",
         );
         sleep(secs(70)).await;
     }
@@ -527,7 +538,8 @@ async fn deregistration_spares_the_key_of_a_successor() {
         action,
         etcd.has(KEY_ONE),
         true,
-        "the key now belongs to the lease of the new registry (1.6)",
+        "`deregister` must revoke its own lease and not delete the key, which may now belong to a successor at \
+         the same address. (1.6)",
     );
 }
 
@@ -546,7 +558,7 @@ async fn discover_finds_one_service_whichever_registry_has_registered_it() {
         pairs == [(format!("/prod/web/{TWO}"), TWO.into())],
         "the pairs of `web`",
         &pairs,
-        "`{prefix}/{service}/{address}` with the address (1.6)",
+        "the key `{prefix}/{service}/{address}`, with the address as its value (1.6)",
     );
     etcd.put("/prod/web/1", ONE);
     etcd.put("/test/web/1", "10.0.0.5:80");
@@ -556,14 +568,15 @@ async fn discover_finds_one_service_whichever_registry_has_registered_it() {
         "`discover(\"web\")`, sorted",
         found,
         Ok(vec![ONE.into(), TWO.into()]),
-        "the values below `/prod/web/` (1.6)",
+        "`discover` must return the values of all keys below the service's prefix, here `/prod/web/`, whichever \
+         client wrote them. (1.6)",
     );
     etcd.delete("/prod/web/");
     check_eq(
         "`discover(\"web\")` without keys",
         registry.discover("web").await,
         Ok(vec![]),
-        "it reads etcd each time (1.6)",
+        "`discover` must read from etcd on every call, and not rely on what this registry has registered. (1.6)",
     );
 }
 
@@ -582,10 +595,10 @@ async fn a_registration_that_came_back_ends_within_its_ttl_too() {
     drop(registry);
     sleep(secs(7)).await;
     check_eq(
-        "keys 7 s after a registry with a second lease was dropped",
+        "the keys 7 s after a registry that had replaced its lease was dropped",
         etcd.pairs(""),
         vec![],
-        "each lease has the TTL of 6 s (1.6)",
+        "A replacement lease must have the configured TTL too, here 6 s. (1.6)",
     );
 }
 
@@ -632,9 +645,10 @@ async fn a_renewal_on_another_thread_leaves_no_key_behind() {
     sleep(secs(1) / 2).await;
     end_all_leases(&etcd);
     check_eq(
-        "the keys without a lease, after `deregister` met a renewal on another thread",
+        "the keys without a lease, after `deregister` ran at the same time as a renewal on another thread",
         etcd.keys(""),
         vec![],
-        "an aborted task runs on until it next waits (1.6)",
+        "An aborted task keeps running until its next wait, so even a renewal that races with `deregister` must \
+         never put the key without a lease. (1.6)",
     );
 }

@@ -44,7 +44,9 @@ async fn backends(etcd_mode: Mode, consul_mode: Mode, dns_works: bool) -> Unifie
 
 fn check_includes(action: &str, found: &[String], expected: &[(&str, bool)]) {
     for (address, _) in expected.iter().filter(|(_, works)| *works) {
-        let rule = format!("{address} among them: a backend that fails hides no other (1.11)");
+        let rule = format!(
+            "a list that includes {address}. A backend that fails or hangs must not hide the results of the others. (1.11)"
+        );
         check(
             found.iter().any(|found| found == address),
             action,
@@ -156,7 +158,7 @@ async fn all_backends_are_asked_at_the_same_time_and_each_gets_its_time() {
         action,
         within(7, action, discovery.report("web")).await,
         expected,
-        "it waits for all, at the same time (1.11)",
+        "`report` must ask all backends at the same time, and wait for each until it answers or reaches its own timeout. (1.11)",
     );
 }
 
@@ -175,7 +177,8 @@ async fn a_report_tells_a_failure_from_a_service_without_instances() {
         "the error in `report` when Consul answers 404",
         refused,
         Some(ConsulError::NotFound),
-        "only DNS's `NotFound` is none (1.11)",
+        "`report` must include each backend's error, and that includes Consul's `NotFound`. Only DNS's \
+         `NotFound` does not count as an error. (1.11)",
     );
     let action = "`report` when all backends fail";
     let errors = (report.etcd_error, report.consul_error);
@@ -186,7 +189,7 @@ async fn a_report_tells_a_failure_from_a_service_without_instances() {
             Some(EtcdError::ConnectionFailed),
             Some(ConsulError::Timeout),
         ),
-        "the errors of etcd and Consul (1.11)",
+        "`report` must include the error of each backend that failed. (1.11)",
     );
     check(
         matches!(report.dns_error, Some(DnsError::Failed(_))),
@@ -198,7 +201,8 @@ async fn a_report_tells_a_failure_from_a_service_without_instances() {
         backends(Mode::Up, Mode::Up, true).await,
         UnifiedDiscovery::new(),
     ] {
-        let rule = "neither an unknown service nor a missing backend is an error (1.11)";
+        let rule = "An unknown service is not an error, and neither is a backend that is not configured. The \
+                    report is then empty. (1.11)";
         check_eq(
             "`report` of an unknown service",
             discovery.report("api").await,
@@ -259,7 +263,8 @@ async fn addresses_are_merged_in_the_order_of_the_backends() {
             "`discover`",
             &found,
             &expected,
-            "etcd, Consul, DNS; each address once; IPv6 in brackets (1.11)",
+            "`discover` lists etcd's addresses first, then Consul's, then those from DNS. Each address appears \
+             only once, as `host:port`, with IPv6 hosts in brackets. (1.11)",
         );
         etcd.put("/services/web/0", "10.0.0.1:80");
         expected.rotate_right(1);
@@ -274,6 +279,6 @@ async fn addresses_are_merged_in_the_order_of_the_backends() {
         "the number of addresses with 1,100 more in etcd",
         discovery.discover("web").await.len(),
         1_107,
-        "each once (1.11)",
+        "`discover` must return every distinct address exactly once, however many there are. (1.11)",
     );
 }

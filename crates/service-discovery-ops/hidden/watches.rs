@@ -55,9 +55,12 @@ async fn expect_events(watch: &mut WatchStream, situation: &str, expected: &[Wat
         let action = format!("event {} within 3 s, when {situation}", number + 1);
         let rule = match event {
             Some(WatchEvent::Snapshot(_)) => {
-                "a snapshot comes first, and again after a compaction or a restore (1.7)"
+                "A watch must begin with a `Snapshot`, and report a new one when the history that it needs was \
+                 compacted or etcd was restored. (1.7)"
             }
-            _ => "each change once, in order (1.7)",
+            _ => {
+                "After its snapshot, a watch must report each change of its keys exactly once, in order, and nothing else. (1.7)"
+            }
         };
         check_next(&action, actual, event.cloned().map(Ok), rule);
     }
@@ -137,7 +140,7 @@ async fn a_copy_of_the_keys_is_right_after_each_restart_and_compaction() {
                 &action,
                 copy.follow(watch).await,
                 etcd.pairs(key),
-                "a watch misses no change (1.7)",
+                "A caller that applies all events must end up with what etcd holds, even after outages and compactions. (1.7)",
             );
         }
     }
@@ -161,7 +164,7 @@ async fn a_change_between_the_snapshot_and_the_watch_is_not_missed() {
         "the caller's copy when `/v3/watch` takes 2 s",
         copy,
         etcd.pairs("/w/"),
-        "watch from the revision after the snapshot (1.7)",
+        "A watch must start at the revision right after its snapshot, so that it misses no change made while it connects. (1.7)",
     );
 }
 
@@ -248,7 +251,7 @@ async fn random_outages_lose_and_repeat_no_event() {
         }
     }
     network.set(A, Mode::Up);
-    let events = reader.await.expect("no panic in `next`");
+    let events = reader.await.expect("`next` should not panic");
     for number in 0..events.len().max(expected.len()) {
         let action = format!(
             "event {} of {} amid random outages",
@@ -259,7 +262,7 @@ async fn random_outages_lose_and_repeat_no_event() {
             &action,
             events.get(number).cloned(),
             expected.get(number).cloned().map(Ok),
-            "each change once, in order (1.7)",
+            "After its snapshot, a watch must report each change of its keys exactly once, in order, and nothing else. (1.7)",
         );
     }
 }
@@ -285,7 +288,8 @@ async fn a_copy_of_the_keys_is_right_when_connections_break_while_they_catch_up(
             &action,
             copy.follow(&mut watch).await,
             etcd.pairs("/w/"),
-            "the revision in a header may be ahead of the events (1.7)",
+            "A watch must resume after the `mod_revision` of its last event. The revision in a header may be \
+             ahead of the events received so far. (1.7)",
         );
     }
 }
@@ -317,7 +321,8 @@ async fn after_a_compaction_comes_a_snapshot_and_then_the_changes() {
         "the event after a compaction",
         first,
         Ok(snapshot(&[])),
-        "all keys were deleted meanwhile (1.7)",
+        "When the history that it needs was compacted, a watch must report a new `Snapshot`, even an empty one, \
+         retrying the read if it fails. (1.7)",
     );
     etcd.put("/w/3", "c");
     expect_events(
@@ -370,14 +375,15 @@ async fn a_silent_connection_is_replaced() {
         "the event after 30 s of silence",
         event,
         Ok(put("/w/1", "a")),
-        "the second endpoint continues (1.7)",
+        "After 30 s without a line, a watch must reconnect, moving on to the next endpoint if the first does not answer. (1.7)",
     );
     let idle = timeout(secs(200), watch.next()).await.ok();
     check_next(
         "`next` during 200 s without a change",
         idle,
         None,
-        "silence is neither an event nor an error (1.7)",
+        "While nothing changes, `next` must keep waiting. Reconnecting after a silence produces neither an event \
+         nor an error. (1.7)",
     );
 }
 
@@ -397,7 +403,7 @@ async fn a_slow_caller_that_drops_its_calls_gets_all_of_1500_events() {
                 "the next event of a slow caller",
                 event,
                 Ok(put("/w/1", &count.to_string())),
-                "none is lost (1.7)",
+                "A watch must deliver every event in order, even if the caller is slow or drops calls of `next`. (1.7)",
             );
             count += 1;
             if count == 10 {
@@ -406,10 +412,10 @@ async fn a_slow_caller_that_drops_its_calls_gets_all_of_1500_events() {
         }
     }
     check_eq(
-        "the events of a caller that waits 20 ms each time",
+        "the number of events received by a caller that drops each `next` after 20 ms",
         count,
         1500,
-        "dropping `next` stops nothing (1.7)",
+        "Dropping the future of `next` must neither lose an event nor interrupt the watch's attempt to connect. (1.7)",
     );
 }
 
@@ -447,7 +453,7 @@ async fn a_refusal_is_reported_and_the_watch_goes_on() {
         "`next` during an outage of 300 s",
         idle,
         None,
-        "it waits (1.7)",
+        "During an outage, `next` must keep waiting and not return an error. (1.7)",
     );
     network.set(A, Mode::Up);
     etcd.put("/w/1", "b");
@@ -486,7 +492,7 @@ async fn a_copy_of_the_keys_is_right_when_the_caller_reads_late() {
             &action,
             copy.follow(&mut watch).await.len(),
             etcd.keys("/w/").len(),
-            "a slow caller misses no change (1.7)",
+            "A caller that applies all events must end up with what etcd holds, however late it reads them. (1.7)",
         );
     }
 }
@@ -526,14 +532,15 @@ async fn a_copy_of_the_keys_is_right_after_a_restore() {
             &action,
             copy.follow(&mut watch).await,
             etcd.pairs("/w/"),
-            "a revision below the last event's needs a new snapshot, however late (1.7)",
+            "If etcd's revision is below that of the last event, etcd was restored. The watch must then report a \
+             new `Snapshot`, even if it can read one only much later. (1.7)",
         );
         etcd.put("/w/next", "new");
         check_eq(
-            &format!("{action}, and one more"),
+            &format!("{action}, and one more put after that"),
             copy.follow(&mut watch).await,
             etcd.pairs("/w/"),
-            "the watch goes on at the new revision (1.7)",
+            "After the snapshot of a restored etcd, the watch must continue from that snapshot's revision. (1.7)",
         );
     }
 }

@@ -32,7 +32,10 @@ async fn an_instance_without_an_address_has_that_of_its_node() {
     let client = ConsulClient::new("agent:1")
         .with_token("secret")
         .with_transport(script.clone());
-    let found = client.healthy_services("web").await.expect("a list");
+    let found = client
+        .healthy_services("web")
+        .await
+        .expect("`healthy_services` should succeed");
     let found: Vec<_> = found
         .iter()
         .map(|s| (s.id.as_str(), s.address.as_str(), s.port))
@@ -89,11 +92,11 @@ async fn a_watch_blocks_at_the_index_of_the_last_answer() {
     for instances in [0, 1] {
         let list = timeout(Duration::from_secs(5), watch.next())
             .await
-            .expect("a list within 5 s");
+            .expect("`next` should return a list within 5 s");
         assert_eq!(
             list.map(|list| list.len()),
             Ok(instances),
-            "expected this number of instances"
+            "expected an empty list first, and then a list with one instance"
         );
     }
     let second = &script.requests("")[1];

@@ -39,7 +39,8 @@ impl Script {
     /// A field such as `/create_request/key` in the body of each of these requests, without quotes.
     pub fn fields(&self, path: &str, field: &str) -> Vec<String> {
         let text = |request: HttpRequest| {
-            let body: Value = serde_json::from_slice(&request.body).expect("a body in JSON");
+            let body: Value = serde_json::from_slice(&request.body)
+                .expect("the body of the request should be JSON");
             body.pointer(field)
                 .unwrap_or(&Value::Null)
                 .to_string()
