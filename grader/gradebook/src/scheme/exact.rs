@@ -1,179 +1,89 @@
-//! Numbers without rounding errors: a binary fraction can put a mark of exactly 80 just below its letter.
+//! Numbers without rounding errors. In floating point, a mark of exactly 80 can end up just below its letter.
 
-use std::cmp::Ordering;
 use std::fmt;
 use std::iter::Sum;
 use std::ops::{Add, Div, Mul, Sub};
 
 use grader::score::Points;
 use num_rational::BigRational;
-use num_traits::ToPrimitive;
+use num_traits::{Signed, ToPrimitive, Zero};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 
 use super::Rounding;
 
-/// The decimals that are displayed.
+/// How many decimals are displayed.
 const DECIMALS: usize = 4;
-/// No `f64` is written with more digits.
-const MOST_DIGITS: usize = 400;
+/// Enough digits to write any `f64` without an exponent.
+const MAX_DIGITS: usize = 400;
 
 /// A fraction. It is displayed as a decimal, which ends in `...` if it is cut off.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Exact(Fraction);
-
-/// Each number has one form: in lowest terms, with a positive denominator, and `Big` only if it is too large for `Small`.
-/// Nearly all numbers of a mark are small, and in a debug build `BigRational` takes fifty times as long for them.
-#[derive(Debug, Clone, PartialEq, Eq)]
-enum Fraction {
-    Small(i64, i64),
-    Big(BigRational),
-}
+#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Exact(BigRational);
 
 impl Exact {
-    /// The number in a text such as `17`, `17.5` or `17,5`.
+    /// Reads a number such as `17`, `17.5` or `17,5`.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let (whole, part) = text.split_once(['.', ',']).unwrap_or((text, ""));
         let digits = format!("{whole}{part}");
-        if digits.len() > MOST_DIGITS || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
+        if digits.len() > MAX_DIGITS || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
             return None;
         }
-        match (digits.parse(), 10_i128.checked_pow(part.len() as u32)) {
-            (Ok(numerator), Some(denominator)) => Some(Self::reduced(numerator, denominator)),
-            _ => {
-                let fraction = format!("{digits}/1{}", "0".repeat(part.len()));
-                fraction.parse().ok().map(Self::of_big)
-            }
-        }
+        let denominator = num_traits::pow(10.into(), part.len());
+        Some(Self(BigRational::new(digits.parse().ok()?, denominator)))
     }
 
-    fn reduced(numerator: i128, denominator: i128) -> Self {
-        assert!(denominator != 0, "division by zero");
-        let mut divisor = numerator.unsigned_abs();
-        let mut rest = denominator.unsigned_abs();
-        while rest != 0 {
-            (divisor, rest) = (rest, divisor % rest);
-        }
-        let divisor = divisor as i128 * denominator.signum();
-        let (numerator, denominator) = (numerator / divisor, denominator / divisor);
-        Self(match (numerator.try_into(), denominator.try_into()) {
-            (Ok(numerator), Ok(denominator)) => Fraction::Small(numerator, denominator),
-            _ => Fraction::Big(BigRational::new_raw(numerator.into(), denominator.into())),
-        })
+    fn ratio(numerator: usize, denominator: usize) -> Self {
+        Self(BigRational::new(numerator.into(), denominator.into()))
     }
 
-    fn of_big(number: BigRational) -> Self {
-        Self(match (number.numer().to_i64(), number.denom().to_i64()) {
-            (Some(numerator), Some(denominator)) => Fraction::Small(numerator, denominator),
-            _ => Fraction::Big(number),
-        })
-    }
-
-    fn big(&self) -> BigRational {
-        match &self.0 {
-            &Fraction::Small(numerator, denominator) => {
-                BigRational::new_raw(numerator.into(), denominator.into())
-            }
-            Fraction::Big(number) => number.clone(),
-        }
-    }
-
-    /// `[a, b, c, d]` for `a/b` and `c/d`, if both are small. A sum of two products of these cannot overflow.
-    fn terms(&self, other: &Self) -> Option<[i128; 4]> {
-        match (&self.0, &other.0) {
-            (&Fraction::Small(a, b), &Fraction::Small(c, d)) => {
-                Some([a.into(), b.into(), c.into(), d.into()])
-            }
-            _ => None,
-        }
-    }
-
-    /// Full marks, in per cent.
+    /// Returns full marks, in per cent.
     #[must_use]
     pub fn hundred() -> Self {
-        Self(Fraction::Small(100, 1))
+        Self::from(100)
     }
 
     pub(super) fn hundredth() -> Self {
-        Self(Fraction::Small(1, 100))
+        Self::ratio(1, 100)
     }
 
-    /// Whether this is 0.
+    /// Returns whether this number is 0.
     #[must_use]
     pub fn is_zero(&self) -> bool {
-        matches!(self.0, Fraction::Small(0, _))
-    }
-
-    fn floor(&self) -> Self {
-        match &self.0 {
-            Fraction::Small(numerator, denominator) => {
-                Self(Fraction::Small(numerator.div_euclid(*denominator), 1))
-            }
-            Fraction::Big(number) => Self::of_big(number.floor()),
-        }
+        self.0.is_zero()
     }
 
     pub(super) fn is_multiple_of(&self, step: &Self) -> bool {
-        self.rounded(step, Rounding::Down) == *self
+        (self / step).0.is_integer()
     }
 
     pub(super) fn rounded(&self, step: &Self, rounding: Rounding) -> Self {
         let steps = self / step;
         let steps = match rounding {
-            Rounding::Down => steps.floor(),
-            Rounding::Nearest => (steps + Self(Fraction::Small(1, 2))).floor(),
-            Rounding::Up => Self::default() - (Self::default() - steps).floor(),
+            Rounding::Down => steps.0.floor(),
+            Rounding::Nearest => (steps + Self::ratio(1, 2)).0.floor(),
+            Rounding::Up => steps.0.ceil(),
         };
-        &steps * step
+        Self(steps * &step.0)
     }
 
-    /// Rounded down to the two decimals of a table, so that it is never shown as more than it is.
+    /// Rounds down to the two decimals of a table, so that the number is never shown as more than it is.
     #[must_use]
     pub fn to_hundredths(&self) -> Self {
         self.rounded(&Self::hundredth(), Rounding::Down)
     }
 
-    /// The nearest binary fraction, for a table.
+    /// Returns the nearest floating-point number.
     #[must_use]
     pub fn to_f64(&self) -> f64 {
-        /// Up to here, `f64` has every whole number.
-        const WHOLE: u64 = 1 << f64::MANTISSA_DIGITS;
-        match self.0 {
-            Fraction::Small(numerator, denominator)
-                if numerator.unsigned_abs().max(denominator.unsigned_abs()) <= WHOLE =>
-            {
-                numerator as f64 / denominator as f64
-            }
-            _ => self.big().to_f64().unwrap_or(f64::NAN),
-        }
-    }
-}
-
-impl Default for Exact {
-    fn default() -> Self {
-        Self(Fraction::Small(0, 1))
-    }
-}
-
-impl Ord for Exact {
-    fn cmp(&self, other: &Self) -> Ordering {
-        match self.terms(other) {
-            Some([a, b, c, d]) => (a * d).cmp(&(c * b)),
-            None => self.big().cmp(&other.big()),
-        }
-    }
-}
-
-impl PartialOrd for Exact {
-    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
-        Some(self.cmp(other))
+        self.0.to_f64().unwrap_or(f64::NAN)
     }
 }
 
 impl From<usize> for Exact {
     fn from(number: usize) -> Self {
-        Self::reduced(number as i128, 1)
+        Self(BigRational::from_integer(number.into()))
     }
 }
 
@@ -183,7 +93,7 @@ impl From<Points> for Exact {
     }
 }
 
-/// The decimal that was written, and not the binary fraction that is nearest to it.
+/// Reads the decimal as it was written, and not the floating-point number that is nearest to it.
 impl<'de> Deserialize<'de> for Exact {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let no_number = |_| D::Error::custom("expected a number such as 60 or 7.5, without quotes");
@@ -197,19 +107,14 @@ impl<'de> Deserialize<'de> for Exact {
 
 impl fmt::Display for Exact {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let zero = Self::default();
-        if *self < zero {
-            return write!(formatter, "-{}", &zero - self);
+        if self.0.is_negative() {
+            return write!(formatter, "-{}", Self(self.0.abs()));
         }
-        let scaled = self * &Self::from(10_usize.pow(DECIMALS as u32));
-        let whole = scaled.floor();
-        let digits = match &whole.0 {
-            Fraction::Small(number, _) => format!("{number:0width$}", width = DECIMALS + 1),
-            Fraction::Big(number) => number.to_string(),
-        };
+        let scaled = (self * &Self::from(10_usize.pow(DECIMALS as u32))).0;
+        let digits = format!("{:0width$}", scaled.to_integer(), width = DECIMALS + 1);
         let (units, decimals) = digits.split_at(digits.len() - DECIMALS);
         match decimals.trim_end_matches('0') {
-            _ if whole != scaled => write!(formatter, "{units}.{decimals}..."),
+            _ if !scaled.is_integer() => write!(formatter, "{units}.{decimals}..."),
             "" => formatter.write_str(units),
             decimals => write!(formatter, "{units}.{decimals}"),
         }
@@ -217,12 +122,12 @@ impl fmt::Display for Exact {
 }
 
 macro_rules! operator {
-    ($name:ident, $method:ident, |$terms:pat_param| $numerator:expr, $denominator:expr) => {
+    ($name:ident, $method:ident) => {
         impl $name for Exact {
             type Output = Self;
 
             fn $method(self, other: Self) -> Self {
-                (&self).$method(&other)
+                Self(self.0.$method(other.0))
             }
         }
 
@@ -230,19 +135,16 @@ macro_rules! operator {
             type Output = Exact;
 
             fn $method(self, other: Self) -> Exact {
-                match self.terms(other) {
-                    Some($terms) => Exact::reduced($numerator, $denominator),
-                    None => Exact::of_big(self.big().$method(other.big())),
-                }
+                Exact((&self.0).$method(&other.0))
             }
         }
     };
 }
 
-operator!(Add, add, |[a, b, c, d]| a * d + c * b, b * d);
-operator!(Sub, sub, |[a, b, c, d]| a * d - c * b, b * d);
-operator!(Mul, mul, |[a, b, c, d]| a * c, b * d);
-operator!(Div, div, |[a, b, c, d]| a * d, b * c);
+operator!(Add, add);
+operator!(Sub, sub);
+operator!(Mul, mul);
+operator!(Div, div);
 
 impl Sum for Exact {
     fn sum<I: Iterator<Item = Self>>(numbers: I) -> Self {
@@ -254,44 +156,12 @@ impl Sum for Exact {
 mod tests {
     use super::{Exact, Rounding};
 
-    /// Small and big numbers, and those at the border between them.
-    fn numbers() -> Vec<Exact> {
-        let texts = [
-            "0",
-            "1",
-            "0.1",
-            "45,5",
-            "45.333333333333336",
-            "9223372036854775807",
-            "9223372036854775808",
-            "0.0000000000000000000000000000000000000003",
-        ];
-        let numbers = texts.map(|text| Exact::parse(text).unwrap());
-        let third = |number: &Exact| number / &Exact::from(3);
-        let negative = |number: &Exact| &Exact::default() - number;
-        let kinds = numbers
-            .iter()
-            .map(|it| [it.clone(), third(it), negative(it)]);
-        kinds.flatten().collect()
-    }
-
     #[test]
-    fn small_numbers_give_the_results_of_big_ones() {
-        let numbers = numbers();
-        for one in &numbers {
-            assert_eq!(one.floor(), Exact::of_big(one.big().floor()), "{one:?}");
-            for other in &numbers {
-                let (a, b) = (one.big(), other.big());
-                let case = format!("{one:?} and {other:?}");
-                assert_eq!(one + other, Exact::of_big(&a + &b), "{case}");
-                assert_eq!(one - other, Exact::of_big(&a - &b), "{case}");
-                assert_eq!(one * other, Exact::of_big(&a * &b), "{case}");
-                assert_eq!(one.cmp(other), a.cmp(&b), "{case}");
-                if !other.is_zero() {
-                    assert_eq!(one / other, Exact::of_big(&a / &b), "{case}");
-                }
-            }
-        }
+    fn arithmetic_has_no_rounding_errors() {
+        let number = |text| Exact::parse(text).unwrap();
+        assert_eq!(number("0.1") + number("0,2"), number("0.3"));
+        assert_eq!(number("80") / 3.into() * 3.into(), number("80"));
+        assert_eq!((number("0.1") - number("0.35")).to_string(), "-0.25");
     }
 
     #[test]
