@@ -32,6 +32,8 @@ pub struct Journal {
 pub struct Uncommitted<'a> {
     folder: &'a Path,
     files: Vec<(&'a String, &'a String)>,
+    /// The ids of the entries in these files.
+    ids: HashSet<String>,
 }
 
 impl Journal {
@@ -89,8 +91,11 @@ impl Journal {
                 !tracked.contains(*name) && text.len() < FULL && **name == name_for(text)
             }));
         }
+        let lines = files.iter().flat_map(|(_, text)| text.lines());
+        let entries = lines.filter_map(|line| serde_json::from_str::<Entry>(line).ok());
         Uncommitted {
             folder: &self.folder,
+            ids: entries.map(|entry| entry.id).collect(),
             files,
         }
     }
@@ -98,8 +103,7 @@ impl Journal {
 
 impl Uncommitted<'_> {
     pub fn contains(&self, entry: &Entry) -> bool {
-        let start = format!("{{\"id\":\"{}\"", entry.id);
-        self.files.iter().any(|(_, text)| text.contains(&start))
+        self.ids.contains(&entry.id)
     }
 
     /// Replaces the files by one that also has these entries.
