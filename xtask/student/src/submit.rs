@@ -1,11 +1,13 @@
 //! `submit`: packs the files that the grader reads. It uploads nothing.
 
-mod zip;
-
+use std::io::{Cursor, Write};
 use std::path::Path;
 
 use rules::catalogue::Exercise;
 use rules::source::Files;
+use zip::result::ZipResult;
+use zip::write::SimpleFileOptions;
+use zip::{CompressionMethod, System, ZipWriter};
 
 use crate::check;
 use crate::exit::{FINDINGS, Failure, SUCCESS};
@@ -30,11 +32,7 @@ pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure
     let library = sources::library(&folder)?.map_err(Failure::findings)?;
     let (mut files, unreadable) = sources::test_files(&folder)?;
     files.extend(library.clone());
-    let archive = zip::pack(package, &files).map_err(|_| {
-        Failure::findings(format!(
-            "crates/{package} has more sources than a zip can hold; remove what is not needed"
-        ))
-    })?;
+    let archive = pack(package, &files).map_err(Failure::bug)?;
     let name = format!("{package}.zip");
     // Before the check: a deadline does not wait for a compiler.
     state::replace(&workspace.root().join(&name), &archive)?;
@@ -67,7 +65,21 @@ pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure
     Ok(SUCCESS)
 }
 
-/// The student's own files that the grader does not read.
+/// Returns a zip archive that has the `files` inside `folder`. The same files always give the same bytes.
+fn pack(folder: &str, files: &Files) -> ZipResult<Vec<u8>> {
+    let options = SimpleFileOptions::DEFAULT
+        .compression_method(CompressionMethod::Stored)
+        .system(System::Unix)
+        .unix_permissions(0o644);
+    let mut archive = ZipWriter::new(Cursor::new(Vec::new()));
+    for (path, text) in files {
+        archive.start_file(format!("{folder}/{path}"), options)?;
+        archive.write_all(text.as_bytes())?;
+    }
+    Ok(archive.finish()?.into_inner())
+}
+
+/// Lists the student's own files that the grader does not read.
 fn left_out(folder: &Path, packed: &Files) -> Vec<String> {
     let all = sources::all_files(folder);
     let inner = all.iter().filter_map(|path| path.strip_prefix(folder).ok());
@@ -76,4 +88,30 @@ fn left_out(folder: &Path, packed: &Files) -> Vec<String> {
         .map(|path| path.to_string_lossy().replace('\\', "/"))
         .filter(|path| !packed.contains_key(path))
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::{Cursor, read_to_string};
+
+    use super::{Files, pack};
+
+    #[test]
+    fn the_archive_has_every_name_and_text() {
+        let files = [
+            ("src/empty.rs", String::new()),
+            ("src/größe.rs", "// ✓\r\n".to_owned()),
+            ("src/lib.rs", "PK\u{5}\u{6}".repeat(20_000)),
+        ];
+        let files = Files::from(files.map(|(path, text)| (path.to_owned(), text)));
+        let packed = pack("quorum", &files).unwrap();
+        let mut archive = zip::ZipArchive::new(Cursor::new(packed)).unwrap();
+        assert_eq!(archive.len(), 3);
+        for (path, text) in files {
+            let file = archive.by_name(&format!("quorum/{path}")).unwrap();
+            assert_eq!(file.unix_mode(), Some(0o100_644));
+            assert_eq!(file.last_modified(), Some(zip::DateTime::DEFAULT));
+            assert_eq!(read_to_string(file).unwrap(), text);
+        }
+    }
 }

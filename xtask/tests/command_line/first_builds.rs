@@ -45,7 +45,7 @@ fn start_is_built_without_the_grader() {
 
 #[test]
 fn the_first_grade_is_built_without_archives_and_diagnosis() {
-    let later = ["authoring", "crc32fast", "diffy", "flate2", "tar", "zip"];
+    let later = ["authoring", "diffy", "flate2", "tar"];
     let all = trees(&PROGRAMS);
     let needed = Vec::from_iter(all.lines().map(name).filter(|name| later.contains(name)));
     assert_eq!(needed, [""; 0]);
