@@ -81,7 +81,8 @@ jobs:
       - run: .ci/learner
       - if: runner.os != 'Linux'
         name: Build the course's own tests
-        run: cargo test --locked --no-run
+        # The two excluded packages use the Kafka client, which does not build on Windows.
+        run: cargo test --locked --no-run --workspace --exclude message-queues --exclude real-peers
 
   # The one check for a branch's protection rule. A job that was skipped or cancelled fails it.
   passed:

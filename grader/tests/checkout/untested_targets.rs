@@ -55,18 +55,18 @@ fn metadata() -> Value {
 }
 
 #[test]
-fn plain_cargo_test_leaves_out_exactly_the_users_of_the_kafka_client() {
+fn plain_cargo_test_covers_exactly_the_core_exercises() {
     let metadata = metadata();
     let defaults = metadata["workspace_default_members"].as_array().unwrap();
-    for package in metadata["packages"].as_array().unwrap() {
-        let mut dependencies = package["dependencies"].as_array().unwrap().iter();
-        let needs_kafka =
-            dependencies.any(|it| it["name"] == "rdkafka" || it["name"] == "message-queues");
+    let packages = metadata["packages"].as_array().unwrap();
+    let course: Value = serde_json::from_str(&read(&root().join("spec/course.json"))).unwrap();
+    for exercise in course["exercises"].as_array().unwrap() {
+        let name = &exercise["crate"];
+        let package = packages.iter().find(|it| it["name"] == *name).unwrap();
         assert_eq!(
             defaults.contains(&package["id"]),
-            !needs_kafka,
-            "whether {} is among the `default-members` in Cargo.toml",
-            package["name"]
+            exercise["core"] == true,
+            "whether {name} is among the `default-members` in Cargo.toml"
         );
     }
 }
