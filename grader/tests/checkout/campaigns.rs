@@ -16,6 +16,6 @@ fn every_exercise_that_can_meet_a_fault_has_a_campaign() {
     });
     assert_eq!(
         lacking, WITHOUT_FAULT_MODEL,
-        "the exercises without a campaign; docs/campaigns.md says how to write one"
+        "the exercises without a campaign; docs/reference/campaigns.md says how to write one"
     );
 }

@@ -6,7 +6,7 @@ use crate::mutant::{SURVIVORS_FILE, Survivor, SurvivorKind};
 use verdict::course::{Course, Exercise};
 
 /// The page that has the table.
-pub(crate) const PAGE: &str = "docs/evidence.md";
+pub(crate) const PAGE: &str = "docs/reference/evidence.md";
 
 /// The part of `mutants/generated.json` that is counted.
 #[derive(Deserialize)]
