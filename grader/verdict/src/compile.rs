@@ -6,7 +6,7 @@ use std::time::Duration;
 
 mod diagnostics;
 pub(crate) mod digest;
-mod fault;
+mod error;
 mod fingerprint;
 mod libraries;
 mod lock;
@@ -22,7 +22,7 @@ mod warnings;
 mod without_proc;
 
 pub use diagnostics::{CrateError, Diagnostic, Side};
-pub use fault::CompileFault;
+pub use error::CompileFault;
 pub use recipe::Recipe;
 pub use record::become_recorder_if_asked;
 pub use test_crate::{CompiledCrate, CrateCompiler};
@@ -33,7 +33,7 @@ use crate::stage::Staged;
 use sandbox::{Command, Ending, Output, Profile};
 
 /// `SIGKILL`, which the system sends to a process when it runs out of memory.
-const KILLED: i32 = 9;
+const SIGKILL: i32 = 9;
 
 /// A compiled submission. Dropping it deletes the file.
 #[derive(Debug)]
@@ -129,7 +129,7 @@ pub(crate) fn library(recipe: &Recipe, staged: &Staged, to: &Path) -> Result<(),
     let command = command(recipe, staged, Kind::Library, to);
     let command = command.args(tuning::library_passes(&recipe.arguments).iter().copied());
     let output = slots::COMPILERS.run(|| command.run(Profile::Off));
-    let output = output.map_err(|fault| fault.to_string())?;
+    let output = output.map_err(|error| error.to_string())?;
     if output.success() {
         return Ok(());
     }
@@ -148,7 +148,7 @@ enum Kind {
 fn why_stopped(output: &Output) -> Result<String, CompileFault> {
     let why = match output.ending {
         Ending::TimedOut | Ending::CpuExhausted => "did not finish in time",
-        Ending::OutOfMemory | Ending::Signalled(KILLED) => "exceeded its memory limit",
+        Ending::OutOfMemory | Ending::Signalled(SIGKILL) => "exceeded its memory limit",
         // The same recipe compiles the reference, so these sources must have caused the crash.
         Ending::Signalled(_) => "crashed",
         Ending::Exited(_) if output.stderr.text.contains("internal compiler error") => "crashed",

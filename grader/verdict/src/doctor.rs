@@ -5,11 +5,11 @@ use crate::course::Course;
 use crate::grade::Options;
 
 mod confinement;
+mod exercises;
 mod finding;
 mod machine;
-mod papers;
-mod rehearsal;
 mod render;
+mod smoke_test;
 mod toolchain;
 
 pub use finding::{Finding, State, is_fit};
@@ -21,16 +21,19 @@ pub use render::render;
 pub fn examine(course: &Course, options: &Options) -> Vec<Finding> {
     let mut findings = toolchain::examine(course);
     findings.extend(machine::examine(&course.work_folder()));
-    findings.extend(papers::examine(course));
+    findings.extend(exercises::examine(course));
     let probed = sandbox::probe();
-    let profile = probed.as_ref().ok().and_then(|able| able.profiles.first());
+    let profile = probed
+        .as_ref()
+        .ok()
+        .and_then(|capabilities| capabilities.profiles.first());
     let options = profile.map(|profile| Options {
         profile: *profile,
         ..options.clone()
     });
     findings.push(confinement::judge(probed));
     if let Some(options) = options {
-        findings.extend(rehearsal::examine(course, &options));
+        findings.extend(smoke_test::examine(course, &options));
     }
     findings
 }

@@ -8,18 +8,18 @@ use std::path::{Path, PathBuf};
 use tempfile::{Builder, NamedTempFile};
 
 /// The maximum number of symbolic links that are followed.
-const LINKS_MAX: usize = 40;
+const MAX_LINKS: usize = 40;
 
 /// An output file that has been checked to be writable.
 #[derive(Debug)]
 pub struct Outlet {
     path: PathBuf,
-    way: Way,
+    mode: WriteMode,
 }
 
 /// How a file is written.
 #[derive(Debug)]
-enum Way {
+enum WriteMode {
     /// Write a temporary file in the same folder, and then rename it. It gets the permissions of
     /// the file that it replaces, if there is one.
     Moved(Option<Permissions>),
@@ -55,19 +55,22 @@ impl Outlet {
     ///
     /// Returns an [`OutletFault`], whose message says what to fix.
     pub fn open(path: &Path) -> Result<Self, OutletFault> {
-        let path = followed(path);
-        let fault = |error| OutletFault::Io {
+        let path = resolve_links(path);
+        let io_error = |error| OutletFault::Io {
             path: path.clone(),
             error,
         };
-        let way = match fs::metadata(&path) {
+        let mode = match fs::metadata(&path) {
             Ok(found) if found.is_dir() => return Err(OutletFault::IsFolder(path)),
-            Ok(found) if !found.is_file() || is_of_a_process(&path) => Way::Appended,
+            Ok(found) if !found.is_file() || is_open_descriptor(&path) => WriteMode::Appended,
             Ok(found) => {
-                OpenOptions::new().append(true).open(&path).map_err(fault)?;
-                match beside(&path, None) {
-                    Ok(_) => Way::Moved(Some(found.permissions())),
-                    Err(_) => Way::Overwritten,
+                OpenOptions::new()
+                    .append(true)
+                    .open(&path)
+                    .map_err(io_error)?;
+                match temp_file_beside(&path, None) {
+                    Ok(_) => WriteMode::Moved(Some(found.permissions())),
+                    Err(_) => WriteMode::Overwritten,
                 }
             }
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
@@ -75,12 +78,12 @@ impl Outlet {
                 if !folder.is_dir() {
                     return Err(OutletFault::NoFolder(folder.to_owned()));
                 }
-                beside(&path, None).map_err(fault)?;
-                Way::Moved(None)
+                temp_file_beside(&path, None).map_err(io_error)?;
+                WriteMode::Moved(None)
             }
-            Err(error) => return Err(fault(error)),
+            Err(error) => return Err(io_error(error)),
         };
-        Ok(Self { path, way })
+        Ok(Self { path, mode })
     }
 
     /// Writes `text` to the file.
@@ -111,39 +114,39 @@ impl Outlet {
         &self,
         content: impl FnOnce(&mut dyn Write) -> io::Result<()>,
     ) -> Result<(), OutletFault> {
-        self.written(content).map_err(|error| OutletFault::Io {
+        self.try_write(content).map_err(|error| OutletFault::Io {
             path: self.path.clone(),
             error,
         })
     }
 
-    fn written(&self, content: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
+    fn try_write(&self, content: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
         let fill = |file: &File| {
             let mut buffered = BufWriter::new(file);
             content(&mut buffered)?;
             buffered.flush()
         };
-        match &self.way {
-            Way::Moved(permissions) => {
-                let file = beside(&self.path, permissions.as_ref())?;
+        match &self.mode {
+            WriteMode::Moved(permissions) => {
+                let file = temp_file_beside(&self.path, permissions.as_ref())?;
                 fill(file.as_file())?;
                 // A full disk may not be reported until the file is synced.
                 file.as_file().sync_all()?;
                 file.persist(&self.path)?;
                 Ok(())
             }
-            Way::Overwritten => fill(&File::create(&self.path)?),
-            Way::Appended => fill(&OpenOptions::new().append(true).open(&self.path)?),
+            WriteMode::Overwritten => fill(&File::create(&self.path)?),
+            WriteMode::Appended => fill(&OpenOptions::new().append(true).open(&self.path)?),
         }
     }
 }
 
 /// Follows symbolic links to their target, even if the target does not exist yet.
-fn followed(path: &Path) -> PathBuf {
+fn resolve_links(path: &Path) -> PathBuf {
     let mut path = path.to_owned();
-    for _ in 0..LINKS_MAX {
+    for _ in 0..MAX_LINKS {
         match fs::read_link(&path) {
-            Ok(target) if !is_of_a_process(&path) => path = folder_of(&path).join(target),
+            Ok(target) if !is_open_descriptor(&path) => path = folder_of(&path).join(target),
             _ => break,
         }
     }
@@ -152,13 +155,13 @@ fn followed(path: &Path) -> PathBuf {
 
 /// Returns whether `path` refers to a file that is already open, such as `/dev/stdout`. Such a file
 /// must not be replaced.
-fn is_of_a_process(path: &Path) -> bool {
+fn is_open_descriptor(path: &Path) -> bool {
     let roots = ["/dev/stdout", "/dev/stderr", "/dev/fd", "/proc"];
     roots.iter().any(|root| path.starts_with(root))
 }
 
 /// Creates a temporary file in the same folder as `path`. It is deleted unless it is persisted.
-fn beside(path: &Path, permissions: Option<&Permissions>) -> io::Result<NamedTempFile> {
+fn temp_file_beside(path: &Path, permissions: Option<&Permissions>) -> io::Result<NamedTempFile> {
     let mut builder = Builder::new();
     builder.prefix(".report-");
     #[cfg(unix)]

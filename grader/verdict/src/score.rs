@@ -59,7 +59,7 @@ pub fn broken_rules(spec: &Spec, results: &BTreeMap<String, TestResult>) -> Vec<
 
 /// Keeps only the `rules` that a test actually saw broken. A test that ended in a panic, a hang or
 /// a stall never got to check its rule.
-pub(crate) fn seen_broken(
+pub(crate) fn confirmed_broken(
     mut rules: Vec<BrokenRule>,
     results: &BTreeMap<String, TestResult>,
 ) -> Vec<BrokenRule> {

@@ -14,20 +14,20 @@ mod archive;
 mod bounds;
 mod candidate;
 mod choice;
-mod fault;
+mod error;
 mod folder;
 mod label;
-mod left;
 mod library;
 #[cfg_attr(not(feature = "archives"), allow(dead_code))]
 mod listing;
-mod nothing;
+mod no_library;
 mod test_files;
 mod tests_alone;
 mod text;
+mod unused;
 
 pub use bounds::{LARGEST_FILE, LARGEST_SUBMISSION, MOST_FILES};
-pub use fault::{SubmissionFault, Unusable};
+pub use error::{SubmissionFault, Unusable};
 use listing::{Content, Listing};
 
 /// The sources that a student submitted for one exercise.
@@ -107,7 +107,7 @@ impl HandIn {
         Ok(Submission {
             origin: self.path.clone(),
             folder: self.at(Path::new(&candidate.folder)),
-            ignored: left::beside(&self.listing, &candidate, &files),
+            ignored: unused::unused_files(&self.listing, &candidate, &files),
             files,
         })
     }
@@ -157,7 +157,7 @@ pub fn needs_archives(path: &Path) -> bool {
     }
     match list(path) {
         Ok(listing) => listing
-            .closed
+            .unreadable_paths
             .iter()
             .any(|(_, fault)| fault.is_lack_of_archives()),
         Err(fault) => fault.is_lack_of_archives(),

@@ -12,9 +12,9 @@ use std::time::{Duration, SystemTime};
 /// The folder that contains the folders of all runs.
 const RUNS: &str = "runs";
 /// The file that a run keeps locked while it is alive.
-const ALIVE: &str = "alive";
+const RUN_LOCK: &str = "alive";
 /// The file that is locked while a run's folder is created, or stale ones are removed.
-const GATE: &str = "gate";
+const CLEANUP_LOCK: &str = "gate";
 /// The prefix of temporary files that will replace another file once they are complete.
 const UNFINISHED: &str = ".tmp";
 /// A temporary file that is older than this must have been abandoned.
@@ -48,23 +48,23 @@ impl Workplace {
     ///
     /// Fails if `work_folder` cannot be written to.
     pub fn open(work_folder: &Path) -> Result<Self, WorkplaceFault> {
-        Self::opened(work_folder).map_err(|error| WorkplaceFault {
+        Self::try_open(work_folder).map_err(|error| WorkplaceFault {
             folder: work_folder.to_owned(),
             error,
         })
     }
 
-    fn opened(work_folder: &Path) -> io::Result<Self> {
+    fn try_open(work_folder: &Path) -> io::Result<Self> {
         let runs = work_folder.join(RUNS);
         fs::create_dir_all(&runs)?;
         // Until a new run holds its own lock, it looks dead, so keep other runs from cleaning up
         // meanwhile.
-        let _gate = Lock::wait_for(&runs.join(GATE))?;
-        clear(&runs);
+        let _gate = Lock::wait_for(&runs.join(CLEANUP_LOCK))?;
+        remove_dead_runs(&runs);
         clear_unfinished(work_folder);
         let folder = runs.join(uuid::Uuid::new_v4().simple().to_string());
         fs::create_dir(&folder)?;
-        let alive = Lock::wait_for(&folder.join(ALIVE))?;
+        let alive = Lock::wait_for(&folder.join(RUN_LOCK))?;
         Ok(Self {
             folder,
             alive: Some(alive),
@@ -89,10 +89,10 @@ impl Drop for Workplace {
 }
 
 /// Removes the folders of runs that have ended. Errors are ignored, since leftovers are harmless.
-fn clear(runs: &Path) {
+fn remove_dead_runs(runs: &Path) {
     for run in fs::read_dir(runs).into_iter().flatten().flatten() {
         let folder = run.path();
-        if folder.is_dir() && Lock::is_free(&folder.join(ALIVE)) {
+        if folder.is_dir() && Lock::is_free(&folder.join(RUN_LOCK)) {
             let _ = fs::remove_dir_all(&folder);
         }
     }
@@ -181,7 +181,7 @@ fn lock_file() -> OpenOptions {
 mod tests {
     use std::fs;
 
-    use super::{ALIVE, RUNS, Workplace};
+    use super::{RUN_LOCK, RUNS, Workplace};
 
     #[test]
     fn the_next_run_clears_away_what_a_killed_one_left_and_nothing_of_one_that_lives() {
@@ -191,7 +191,7 @@ mod tests {
         // A killed run leaves its files, and nobody holds their lock.
         let killed = work.path().join(RUNS).join("killed");
         fs::create_dir_all(killed.join("stage")).unwrap();
-        fs::write(killed.join(ALIVE), "").unwrap();
+        fs::write(killed.join(RUN_LOCK), "").unwrap();
 
         let next = Workplace::open(work.path()).unwrap();
 

@@ -8,10 +8,10 @@ use crate::stage::Staged;
 use rules::source::{Files, Place, resolve_path};
 
 /// The maximum number of errors that are reported. Later errors usually follow from the first ones.
-const MOST_ERRORS: usize = 20;
+const MAX_ERRORS: usize = 20;
 
 /// A compiler note is included in a message only if it has fewer characters than this.
-const NOTE_CHARACTERS: usize = 120;
+const MAX_NOTE_CHARS: usize = 120;
 
 /// A compiler error.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -36,13 +36,13 @@ pub struct Diagnostic {
 
 /// The error codes for a compiled crate that is missing, damaged or cannot be loaded. Source code
 /// could cause them only with `extern crate`, which submissions may not use.
-pub(super) const OF_A_LIBRARY: [&str; 8] = [
+pub(super) const LIBRARY_ERROR_CODES: [&str; 8] = [
     "E0460", "E0461", "E0462", "E0463", "E0464", "E0514", "E0519", "E0786",
 ];
 
 /// The beginnings of errors that source code cannot cause, such as a missing dependency, a linker
 /// failure or a full disk.
-const OF_THE_MACHINE: [&str; 4] = [
+const MACHINE_ERROR_PREFIXES: [&str; 4] = [
     "extern location for ",
     "linking with ",
     "linker ",
@@ -62,7 +62,7 @@ impl Diagnostic {
     #[must_use]
     pub fn is_about_a_library(&self) -> bool {
         let code = self.code.as_deref();
-        code.is_some_and(|code| OF_A_LIBRARY.contains(&code))
+        code.is_some_and(|code| LIBRARY_ERROR_CODES.contains(&code))
     }
 
     /// Returns whether the machine or the grader caused the error. Such an error must never cost a
@@ -70,7 +70,7 @@ impl Diagnostic {
     #[must_use]
     pub fn is_about_the_machine(&self) -> bool {
         !matches!(self.side, Side::Student { .. })
-            && OF_THE_MACHINE
+            && MACHINE_ERROR_PREFIXES
                 .iter()
                 .any(|begin| self.message.starts_with(begin))
     }
@@ -163,7 +163,7 @@ pub(super) fn read(stderr: &str, staged: &Staged) -> Vec<Diagnostic> {
     let reader = Reader { staged };
     errors(stderr)
         .map(|message| reader.diagnostic(&message))
-        .take(MOST_ERRORS)
+        .take(MAX_ERRORS)
         .collect()
 }
 
@@ -352,7 +352,7 @@ fn types(message: &Message) -> Option<String> {
         .find(|note| {
             note.starts_with("expected ")
                 && note.contains(", found ")
-                && note.chars().count() < NOTE_CHARACTERS
+                && note.chars().count() < MAX_NOTE_CHARS
         })
 }
 

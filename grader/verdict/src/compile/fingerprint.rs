@@ -6,12 +6,12 @@ use std::path::Path;
 use toml_edit::{DocumentMut, Item};
 
 use super::digest::Digest;
-use super::fault::CompileFault;
+use super::error::CompileFault;
 use super::lock;
 use crate::course::{Course, Exercise};
 
 /// The version of the recording method. Changing it invalidates all cached recipes.
-const RECORDING: u8 = 4;
+const RECORDING_VERSION: u8 = 4;
 
 /// Hashes everything that could change how an exercise is compiled: the compiler, the manifests,
 /// the exercise's part of the lock file, and the sources of the workspace packages that it depends
@@ -23,7 +23,7 @@ pub(super) fn of(
 ) -> Result<String, CompileFault> {
     let mut digest = Digest::default();
     digest.add(compiler);
-    digest.add([RECORDING]);
+    digest.add([RECORDING_VERSION]);
     let root = course.root();
     digest.add(read(&exercise.folder.join("Cargo.toml"))?);
     let lock = read(&root.join("Cargo.lock"))?;

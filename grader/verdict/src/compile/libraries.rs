@@ -7,7 +7,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use serde::{Deserialize, Serialize};
 
 /// The extensions of library files that the compiler reads.
-const ENDINGS: [&str; 5] = ["rlib", "rmeta", "so", "dylib", "dll"];
+const EXTENSIONS: [&str; 5] = ["rlib", "rmeta", "so", "dylib", "dll"];
 
 /// One file of a compiled dependency, with its size and time from when cargo built it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -55,7 +55,7 @@ pub(super) fn named_in(messages: &str) -> Vec<Library> {
         .filter(|message| message.reason == "compiler-artifact")
         .flat_map(|message| message.filenames)
         .filter(|path| {
-            ENDINGS
+            EXTENSIONS
                 .iter()
                 .any(|end| path.extension() == Some(end.as_ref()))
         })

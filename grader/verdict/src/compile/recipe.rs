@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
-use super::fault::CompileFault;
+use super::error::CompileFault;
 use super::fingerprint;
 use super::libraries::{self, Library};
 use super::record::{self, Build};
@@ -63,7 +63,7 @@ impl Recipe {
         {
             return Ok(recipe);
         }
-        let recipe = Self::recorded(course, exercise, &toolchain, &fingerprint)?;
+        let recipe = Self::record_and_check(course, exercise, &toolchain, &fingerprint)?;
         cache
             .put(&exercise.name, &fingerprint, &recipe)
             .map_err(|error| CompileFault::io(&cache.path(&exercise.name), &error))?;
@@ -133,7 +133,7 @@ impl Recipe {
 
     /// Records the recipe and checks that its dependencies work. Damaged dependencies are rebuilt
     /// once.
-    fn recorded(
+    fn record_and_check(
         course: &Course,
         exercise: &Exercise,
         toolchain: &Toolchain,
@@ -144,7 +144,7 @@ impl Recipe {
         let tuning = Tuning::of(toolchain);
         let build = || record::build(course, exercise, toolchain, &tuning, &folder);
         let tried = |build: &Build| {
-            let recipe = Self::of_build(build, exercise, toolchain, &tuning, fingerprint)?;
+            let recipe = Self::from_build(build, exercise, toolchain, &tuning, fingerprint)?;
             usable::check(&recipe, &course.work_folder()).map(|()| recipe)
         };
         let first = build()?;
@@ -157,7 +157,7 @@ impl Recipe {
         }
     }
 
-    fn of_build(
+    fn from_build(
         build: &Build,
         exercise: &Exercise,
         toolchain: &Toolchain,

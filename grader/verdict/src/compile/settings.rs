@@ -18,10 +18,10 @@ use std::process::Command;
 
 use toml_edit::{DocumentMut, Item, Table, Value, value};
 
-use super::fault::CompileFault;
+use super::error::CompileFault;
 
 /// The tables of a `config.toml` that say where crates come from.
-const ORIGINS: [&str; 6] = [
+const ORIGIN_TABLES: [&str; 6] = [
     "credential-alias",
     "http",
     "net",
@@ -37,14 +37,14 @@ const ORIGIN_VARIABLES: [&str; 4] = [
     "CARGO_REGISTRY_",
 ];
 /// The tables of a `config.toml` that change what is compiled, or how.
-const ALTERING: [&str; 8] = [
+const BUILD_TABLES: [&str; 8] = [
     "build", "env", "host", "patch", "paths", "profile", "target", "unstable",
 ];
 /// The settings whose values are paths, relative to the parent of the folder that contains the
 /// file.
-const PATHS: [&str; 4] = ["cainfo", "directory", "local-registry", "proxy-cainfo"];
+const PATH_SETTINGS: [&str; 4] = ["cainfo", "directory", "local-registry", "proxy-cainfo"];
 /// The possible names of a configuration file. Cargo prefers the first.
-const FILES: [&str; 2] = ["config", "config.toml"];
+const CONFIG_FILES: [&str; 2] = ["config", "config.toml"];
 
 /// Configures `cargo` to run in the file system's root with these compiler `flags`. The only
 /// settings that it keeps are those that say where the course at `root` gets its crates.
@@ -58,11 +58,11 @@ pub(super) fn confine(
         cargo.env_remove(name);
     }
     let top = root.ancestors().last().unwrap_or(root);
-    if let Some(fault) = inescapable(&top.join(".cargo")) {
+    if let Some(fault) = unavoidable_settings_error(&top.join(".cargo")) {
         return Err(fault);
     }
     let home = work_folder.join("cargo-home");
-    furnish(&home, root).map_err(|error| CompileFault::io(&home, &error))?;
+    set_up_home(&home, root).map_err(|error| CompileFault::io(&home, &error))?;
     // A panic in a dependency shows its path, which should not reveal this machine's folders.
     let remap = format!(
         "--remap-path-prefix={}=",
@@ -77,11 +77,13 @@ pub(super) fn confine(
 }
 
 /// Returns an error if the settings in `folder`, which cargo always reads, would change a build.
-fn inescapable(folder: &Path) -> Option<CompileFault> {
+fn unavoidable_settings_error(folder: &Path) -> Option<CompileFault> {
     settings_in(folder)
         .into_iter()
         .find_map(|(path, settings)| {
-            let table = ALTERING.iter().find(|name| settings.contains_key(name))?;
+            let table = BUILD_TABLES
+                .iter()
+                .find(|name| settings.contains_key(name))?;
             Some(CompileFault::Settings { path, table })
         })
 }
@@ -89,7 +91,7 @@ fn inescapable(folder: &Path) -> Option<CompileFault> {
 /// Returns the configuration file in `folder` and the files that it includes, in order of
 /// precedence.
 fn settings_in(folder: &Path) -> Vec<(PathBuf, DocumentMut)> {
-    let mut files = FILES.iter().map(|file| folder.join(file));
+    let mut files = CONFIG_FILES.iter().map(|file| folder.join(file));
     let mut found = Vec::new();
     if let Some(path) = files.find(|path| path.is_file()) {
         read_with_included(path, &mut found);
@@ -135,7 +137,7 @@ fn alters_a_build(name: &OsStr) -> bool {
 
 /// Sets up `home` as a cargo home. It shares the downloads of the real home, but not its build
 /// settings.
-fn furnish(home: &Path, root: &Path) -> std::io::Result<()> {
+fn set_up_home(home: &Path, root: &Path) -> std::io::Result<()> {
     std::fs::create_dir_all(home)?;
     let real = real_home();
     if let Some(real) = &real {
@@ -151,7 +153,7 @@ fn furnish(home: &Path, root: &Path) -> std::io::Result<()> {
 fn link_all_but_settings(real: &Path, home: &Path) -> std::io::Result<()> {
     for entry in std::fs::read_dir(real).into_iter().flatten().flatten() {
         let link = home.join(entry.file_name());
-        if link.exists() || FILES.iter().any(|file| entry.file_name() == *file) {
+        if link.exists() || CONFIG_FILES.iter().any(|file| entry.file_name() == *file) {
             continue;
         }
         // Replace a dangling link.
@@ -179,7 +181,10 @@ fn origins(real_home: Option<PathBuf>, root: &Path) -> DocumentMut {
         for (path, settings) in settings_in(&folder) {
             // Paths are relative to the parent of the folder that contains the file.
             let base = path.ancestors().nth(2).unwrap_or(&folder);
-            for (name, item) in settings.iter().filter(|(name, _)| ORIGINS.contains(name)) {
+            for (name, item) in settings
+                .iter()
+                .filter(|(name, _)| ORIGIN_TABLES.contains(name))
+            {
                 add(merged.as_table_mut(), name, item, base);
             }
         }
@@ -199,7 +204,7 @@ fn add(table: &mut Table, name: &str, item: &Item, base: &Path) {
             }
         }
     } else if !table.contains_key(name) {
-        let path = item.as_str().filter(|_| PATHS.contains(&name));
+        let path = item.as_str().filter(|_| PATH_SETTINGS.contains(&name));
         let item = path.map_or_else(
             || item.clone(),
             |path| value(base.join(path).display().to_string()),
@@ -210,7 +215,7 @@ fn add(table: &mut Table, name: &str, item: &Item, base: &Path) {
 
 #[cfg(test)]
 mod tests {
-    use super::{alters_a_build, inescapable, origins};
+    use super::{alters_a_build, origins, unavoidable_settings_error};
 
     #[test]
     fn only_the_variables_that_say_where_crates_come_from_are_kept() {
@@ -272,11 +277,13 @@ mod tests {
     fn settings_that_cargo_cannot_be_kept_from_are_told_if_they_would_change_a_build() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("config.toml");
-        assert!(inescapable(folder.path()).is_none());
+        assert!(unavoidable_settings_error(folder.path()).is_none());
         std::fs::write(&path, "[net]\nretry = 7\n[alias]\nx = 'run'").unwrap();
-        assert!(inescapable(folder.path()).is_none());
+        assert!(unavoidable_settings_error(folder.path()).is_none());
         std::fs::write(&path, "[profile.dev]\noverflow-checks = false").unwrap();
-        let said = inescapable(folder.path()).unwrap().to_string();
+        let said = unavoidable_settings_error(folder.path())
+            .unwrap()
+            .to_string();
         assert!(
             said.contains("config.toml") && said.contains("[profile]"),
             "{said}"

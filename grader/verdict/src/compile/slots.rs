@@ -13,7 +13,7 @@ pub(super) struct Slots {
 }
 
 /// A guard that releases its slot when it is dropped, even during a panic.
-struct Taken<'a>(&'a Slots);
+struct SlotGuard<'a>(&'a Slots);
 
 impl Slots {
     fn new(count: usize) -> Self {
@@ -30,12 +30,12 @@ impl Slots {
             .released
             .wait_while(free, |free| *free == 0)
             .unwrap_or_else(PoisonError::into_inner) -= 1;
-        let _taken = Taken(self);
+        let _taken = SlotGuard(self);
         work()
     }
 }
 
-impl Drop for Taken<'_> {
+impl Drop for SlotGuard<'_> {
     fn drop(&mut self) {
         *self.0.free.lock().unwrap_or_else(PoisonError::into_inner) += 1;
         self.0.released.notify_one();

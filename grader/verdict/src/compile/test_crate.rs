@@ -6,8 +6,8 @@
 
 use std::path::Path;
 
-use super::diagnostics::{self, CrateError, OF_A_LIBRARY};
-use super::fault::CompileFault;
+use super::diagnostics::{self, CrateError, LIBRARY_ERROR_CODES};
+use super::error::CompileFault;
 use super::recipe::Recipe;
 use super::{Binary, compiler, slots, why_stopped, without_proc};
 use crate::stage::{self, Names};
@@ -147,7 +147,7 @@ impl CrateCompiler<'_> {
         let mut errors = diagnostics::of_crate(&output.stderr.text, files);
         let is_damage = |error: &&CrateError| {
             let code = error.code.as_deref();
-            code.is_some_and(|code| OF_A_LIBRARY.contains(&code))
+            code.is_some_and(|code| LIBRARY_ERROR_CODES.contains(&code))
         };
         if let Some(error) = errors.iter().find(is_damage) {
             return Err(CompileFault::Dependency(error.message.clone()));

@@ -6,7 +6,7 @@ use std::process::Command;
 use std::sync::{Mutex, PoisonError};
 use std::time::SystemTime;
 
-use super::fault::CompileFault;
+use super::error::CompileFault;
 
 /// The toolchain that compiles submissions and their dependencies.
 #[derive(Clone)]
@@ -31,8 +31,8 @@ impl Toolchain {
             return Ok(toolchain.clone());
         }
         let toolchain = Self {
-            sysroot: PathBuf::from(asked(&["--print", "sysroot"])?.trim()),
-            version: asked(&["-vV"])?,
+            sysroot: PathBuf::from(query_rustc(&["--print", "sysroot"])?.trim()),
+            version: query_rustc(&["-vV"])?,
         };
         *cached = toolchain.modified().map(|time| (toolchain.clone(), time));
         Ok(toolchain)
@@ -68,15 +68,15 @@ impl Toolchain {
     }
 }
 
-fn asked(arguments: &[&str]) -> Result<String, CompileFault> {
+fn query_rustc(arguments: &[&str]) -> Result<String, CompileFault> {
     let program = std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into());
     let output = Command::new(&program)
         .args(arguments)
         .output()
         .map_err(|error| CompileFault::NoToolchain(error.to_string()))?;
     if !output.status.success() {
-        let said = String::from_utf8_lossy(&output.stderr).into_owned();
-        return Err(CompileFault::NoToolchain(said));
+        let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
+        return Err(CompileFault::NoToolchain(stderr));
     }
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use super::fault::CompileFault;
+use super::error::CompileFault;
 use super::recipe::Recipe;
 use rules::source::{Files, ROOT_FILE};
 use sandbox::{Command, Profile};

@@ -4,21 +4,21 @@ use super::finding::{Finding, State};
 use sandbox::{Capabilities, Profile, SandboxFault};
 
 pub(super) fn judge(probed: Result<Capabilities, SandboxFault>) -> Finding {
-    let able = match probed {
-        Ok(able) => able,
-        Err(fault) => {
+    let capabilities = match probed {
+        Ok(capabilities) => capabilities,
+        Err(error) => {
             let remedy = "do not grade other people's code on this machine until this is fixed";
-            return Finding::bad("sandbox", State::Missing, fault.to_string(), remedy);
+            return Finding::bad("sandbox", State::Missing, error.to_string(), remedy);
         }
     };
-    let strictest = able.strictest();
+    let strictest = capabilities.strictest();
     if strictest == Profile::Full {
-        let said = format!("all profiles work (Landlock {})", able.landlock_abi);
+        let said = format!("all profiles work (Landlock {})", capabilities.landlock_abi);
         return Finding::good("sandbox", said);
     }
     let mut lacks = Vec::new();
     let mut remedies = Vec::new();
-    for lack in &able.missing {
+    for lack in &capabilities.missing {
         lacks.push(format!("{} ({})", lack.feature, lack.reason));
         remedies.push(lack.remedy.as_str());
     }

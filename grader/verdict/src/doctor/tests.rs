@@ -1,6 +1,6 @@
 use std::path::Path;
 
-use super::{Finding, State, confinement, is_fit, machine, papers, render, toolchain};
+use super::{Finding, State, confinement, exercises, is_fit, machine, render, toolchain};
 use crate::course::Course;
 use sandbox::{Capabilities, Missing, Profile, SandboxFault};
 
@@ -37,22 +37,22 @@ fn a_toolchain_is_as_new_as_the_workspace_asks() {
 
 #[test]
 fn a_linker_is_there() {
-    let judge = toolchain::judge_linker;
+    let judge = toolchain::check_linker;
     check(&judge(Some("cc 12")), State::Good, "cc 12");
     check(&judge(None), State::Missing, "`cc` cannot be run");
 }
 
 #[test]
 fn disk_memory_and_processors_suffice() {
-    let disk = |mib| machine::judge_disk(Path::new("target"), mib);
+    let disk = |mib| machine::check_disk(Path::new("target"), mib);
     check(&disk(8192), State::Good, "8.0 GiB free at target");
     check(&disk(1536), State::Weak, "1.5 GiB");
     check(&disk(100), State::Missing, "100 MiB");
-    check(&machine::judge_memory(4096), State::Good, "4.0 GiB");
-    check(&machine::judge_memory(1024), State::Weak, "1.0 GiB");
-    check(&machine::judge_memory(512), State::Missing, "512 MiB");
-    check(&machine::judge_processors(1), State::Weak, "one");
-    check(&machine::judge_processors(2), State::Good, "2");
+    check(&machine::check_memory(4096), State::Good, "4.0 GiB");
+    check(&machine::check_memory(1024), State::Weak, "1.0 GiB");
+    check(&machine::check_memory(512), State::Missing, "512 MiB");
+    check(&machine::check_processors(1), State::Weak, "one");
+    check(&machine::check_processors(2), State::Good, "2");
 }
 
 #[test]
@@ -107,14 +107,14 @@ fn a_course_that_cannot_be_read_names_the_exercise() {
     std::fs::write(folder.path().join("spec/course.json"), plan).unwrap();
     let course = Course::find(folder.path()).unwrap();
     check(
-        &papers::examine(&course)[0],
+        &exercises::examine(&course)[0],
         State::Missing,
         "the course has no exercises",
     );
 
     std::fs::create_dir_all(folder.path().join("crates/quorum")).unwrap();
     std::fs::write(folder.path().join("crates/quorum/Cargo.toml"), "").unwrap();
-    let findings = papers::examine(&course);
+    let findings = exercises::examine(&course);
     assert_eq!(
         (findings.len(), findings[0].what.as_str()),
         (1, "exercise quorum")

@@ -15,7 +15,7 @@ pub(super) fn examine(course: &Course) -> Vec<Finding> {
         .map(|tool| judge(tool, version_of(tool).as_deref(), needed.as_deref()))
         .collect();
     if cfg!(unix) {
-        findings.push(judge_linker(version_of("cc").as_deref()));
+        findings.push(check_linker(version_of("cc").as_deref()));
     }
     findings
 }
@@ -53,7 +53,7 @@ pub(super) fn judge(tool: &str, said: Option<&str>, needed: Option<&str>) -> Fin
     }
 }
 
-pub(super) fn judge_linker(said: Option<&str>) -> Finding {
+pub(super) fn check_linker(said: Option<&str>) -> Finding {
     match said {
         Some(said) => Finding::good("linker", super::render::printable(said)),
         None => Finding::bad(

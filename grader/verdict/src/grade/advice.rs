@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use crate::course::Course;
-use crate::score::failure_group::NOT_WRITTEN;
+use crate::score::failure_group::TODO_MESSAGE;
 use crate::score::{Finding, FindingKind, Outcome, Place, Points, TestResult, Verdict};
 use rules::contract::{Contract, Item};
 use rules::source::{Enclosing, Files, SourceTree};
@@ -17,8 +17,8 @@ pub(super) fn other_exercise(course: &Course, exercise: &str, files: &Files) -> 
     let known = |name: &str| {
         let contract = Contract::load(&course.contract_path_of(name)).ok()?;
         let types = types_of(&contract);
-        let met = types.intersection(&declared).count();
-        Some((met, types.len()))
+        let shared = types.intersection(&declared).count();
+        Some((shared, types.len()))
     };
     if known(exercise)?.0 > 0 {
         return None;
@@ -28,19 +28,21 @@ pub(super) fn other_exercise(course: &Course, exercise: &str, files: &Files) -> 
         .into_iter()
         .filter(|name| *name != exercise);
     others
-        .find(|name| known(name).is_some_and(|(met, all)| met > 1 && met * 2 > all))
+        .find(|name| known(name).is_some_and(|(shared, all)| shared > 1 && shared * 2 > all))
         .map(str::to_owned)
 }
 
 fn declared_types(files: &Files) -> Option<BTreeSet<String>> {
     let tree = SourceTree::parse(files).ok()?;
     let mut names = BTreeSet::new();
-    let mut open: Vec<&syn::Item> = tree.files().flat_map(|file| &file.ast.items).collect();
-    while let Some(item) = open.pop() {
+    let mut pending: Vec<&syn::Item> = tree.files().flat_map(|file| &file.ast.items).collect();
+    while let Some(item) = pending.pop() {
         match item {
             syn::Item::Struct(item) => drop(names.insert(item.ident.to_string())),
             syn::Item::Enum(item) => drop(names.insert(item.ident.to_string())),
-            syn::Item::Mod(item) => open.extend(item.content.iter().flat_map(|(_, items)| items)),
+            syn::Item::Mod(item) => {
+                pending.extend(item.content.iter().flat_map(|(_, items)| items))
+            }
             _ => {}
         }
     }
@@ -60,13 +62,13 @@ fn types_of(contract: &Contract) -> BTreeSet<String> {
 
 /// Tells the student where to start if every test ended at a `todo!()`, which means that the
 /// submission is still the starter code.
-pub(super) fn nothing_written(verdict: &Verdict, files: &Files) -> Option<Finding> {
+pub(super) fn starter_advice(verdict: &Verdict, files: &Files) -> Option<Finding> {
     let mut tests = verdict.criteria.iter().flat_map(|row| &row.tests);
     let untouched = verdict.outcome == Outcome::Graded
         && verdict.points == Some(Points::ZERO)
         && tests.all(|test| {
-            let said = test.message.as_deref();
-            said.is_some_and(|said| said.contains(NOT_WRITTEN))
+            let message = test.message.as_deref();
+            message.is_some_and(|message| message.contains(TODO_MESSAGE))
         });
     let first = verdict.criteria.first().filter(|_| untouched)?;
     let passage = &first.passage;

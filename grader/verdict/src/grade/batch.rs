@@ -6,7 +6,7 @@ use super::examiner::Examiner;
 use super::options::Options;
 use super::provenance;
 use super::stopped::Stopped;
-use super::verdict::{stopped, without_a_spec};
+use super::verdict::{stopped, verdict_without_spec};
 use crate::course::{Course, CourseFault};
 use crate::score::Verdict;
 use crate::submission::{HandIn, Submission, SubmissionFault};
@@ -39,9 +39,9 @@ impl BatchFault {
     #[must_use]
     pub fn is_usage(&self) -> bool {
         match self {
-            Self::Course(fault) => {
+            Self::Course(error) => {
                 matches!(
-                    fault,
+                    error,
                     CourseFault::UnknownExercise { .. }
                         | CourseFault::NotWritten { .. }
                         | CourseFault::NoCourse { .. }
@@ -84,13 +84,13 @@ fn read_and_grade(
         let folder = course.folder_of(&name);
         let submission = match &hand_in {
             Some((_, Ok(hand_in))) => hand_in.submission(&name, course.entries()),
-            Some((_, Err(fault))) => Err(fault.clone()),
+            Some((_, Err(error))) => Err(error.clone()),
             None => reference(course, &folder, &name),
         };
-        if let Err(fault @ (SubmissionFault::NoSuchPath(_) | SubmissionFault::Ambiguous { .. })) =
+        if let Err(error @ (SubmissionFault::NoSuchPath(_) | SubmissionFault::Ambiguous { .. })) =
             submission
         {
-            return Err(BatchFault::Submission(fault));
+            return Err(BatchFault::Submission(error));
         }
         let origin = path.map_or(folder, Path::to_owned);
         tasks.push((name, origin, submission));
@@ -106,12 +106,12 @@ fn read_and_grade(
                     None => examiner.examine_reference(&exercise, &origin, submission),
                 }
             })
-            .unwrap_or_else(|fault| {
-                let why = Stopped::fault(&fault.to_string());
+            .unwrap_or_else(|error| {
+                let why = Stopped::fault(&error.to_string());
                 stopped(&exercise.spec, &origin, options, why)
             }),
             // Report the broken exercise in its verdict, and continue with the others.
-            Err(fault) => without_a_spec(&name, &origin, &fault.to_string(), options),
+            Err(error) => verdict_without_spec(&name, &origin, &error.to_string(), options),
         };
         verdict.provenance = Some(provenance.clone());
         verdict
@@ -129,7 +129,7 @@ fn packages(
     match (names, hand_in) {
         ([], None) => Ok(written),
         // We cannot tell which exercise an unreadable archive was meant for.
-        ([], Some((_, Err(fault)))) => Err(BatchFault::Submission(fault.clone())),
+        ([], Some((_, Err(error)))) => Err(BatchFault::Submission(error.clone())),
         ([], Some((path, Ok(hand_in)))) => {
             let found = hand_in.exercises(course.entries());
             let mut packages = written;

@@ -17,7 +17,7 @@ use sandbox::Profile;
 
 /// Returns an error that blames the course if the submission was not admitted and the reference is
 /// not admitted either.
-pub(super) fn of_admission(
+pub(super) fn check_admission(
     prepared: &Prepared,
     admitted: &Result<Files, Stopped>,
 ) -> Result<(), Stopped> {
@@ -29,34 +29,34 @@ pub(super) fn of_admission(
     }
     match reference(prepared) {
         Ok(_) => Ok(()),
-        Err(fault) => Err(at_fault(prepared, &fault)),
+        Err(error) => Err(course_error(prepared, &error)),
     }
 }
 
 /// Returns an error that blames the course or the machine if the submission did not compile and the
 /// reference does not compile either.
-pub(super) fn of_build(
+pub(super) fn check_build(
     prepared: &Prepared,
     built: &Built,
     profile: Profile,
 ) -> Result<(), Stopped> {
-    let fault = match built {
+    let error = match built {
         Built::Ready(_) => None,
         // The machine may be overloaded or short of memory right now, so a cached result is no use.
-        Built::Stopped(_) => tried(prepared, profile).fault().map(str::to_owned),
+        Built::Stopped(_) => run_control(prepared, profile).fault().map(str::to_owned),
         Built::Rejected(errors) if errors.iter().all(Diagnostic::is_of_the_submission) => None,
         Built::Rejected(errors) if errors.iter().any(|error| error.side == Side::Nowhere) => {
-            tried(prepared, profile).fault().map(str::to_owned)
+            run_control(prepared, profile).fault().map(str::to_owned)
         }
-        Built::Rejected(_) => kept_or_tried(prepared, profile),
+        Built::Rejected(_) => cached_control(prepared, profile),
     };
-    fault.map_or(Ok(()), |fault| Err(at_fault(prepared, &fault)))
+    error.map_or(Ok(()), |error| Err(course_error(prepared, &error)))
 }
 
-fn at_fault(prepared: &Prepared, fault: &str) -> Stopped {
+fn course_error(prepared: &Prepared, error: &str) -> Stopped {
     let name = &prepared.kit.exercise.name;
-    Stopped::fault_of_the_course(
-        fault,
+    Stopped::course_error(
+        error,
         &format!(
             "fix it (`cargo xtask verify {name}` checks the whole exercise), then grade again"
         ),
@@ -67,24 +67,24 @@ fn at_fault(prepared: &Prepared, fault: &str) -> Stopped {
 /// be compiled.
 pub(super) fn reference(prepared: &Prepared) -> Result<Files, String> {
     let exercise = &prepared.kit.exercise;
-    let tree = exercise.reference().map_err(|fault| fault.to_string())?;
+    let tree = exercise.reference().map_err(|error| error.to_string())?;
     let tags = &prepared.spec().tags;
     sources(&prepared.rules, tags, &prepared.contract, &tree.texts()).map_err(|found| {
         let first = found.findings.first();
-        let said = first.map_or(String::new(), |finding| {
+        let detail = first.map_or(String::new(), |finding| {
             let place = finding.place.as_ref();
             let place = place.map_or(String::new(), |place| format!("{place}: "));
             format!(": {place}{}", finding.message)
         });
         format!(
-            "the reference of `{}` fails these checks too{said}",
+            "the reference of `{}` fails these checks too{detail}",
             exercise.name
         )
     })
 }
 
 /// The result of compiling the reference as a control.
-enum Tried {
+enum ControlResult {
     Compiles(TestBinary),
     /// The course is at fault. This will not change until the course does, so it can be cached.
     Course(String),
@@ -92,78 +92,78 @@ enum Tried {
     Machine(String),
 }
 
-impl Tried {
+impl ControlResult {
     fn fault(&self) -> Option<&str> {
         match self {
             Self::Compiles(_) => None,
-            Self::Course(fault) | Self::Machine(fault) => Some(fault),
+            Self::Course(error) | Self::Machine(error) => Some(error),
         }
     }
 }
 
-fn kept_or_tried(prepared: &Prepared, profile: Profile) -> Option<String> {
+fn cached_control(prepared: &Prepared, profile: Profile) -> Option<String> {
     let name = &prepared.kit.exercise.name;
     let digest = digest(prepared);
     let cache = Cache::new(&prepared.kit.work_folder, "controls");
     if let Some(answer) = cache.get::<Option<String>>(name, &digest) {
         return answer;
     }
-    let tried = tried(prepared, profile);
-    let fault = tried.fault().map(str::to_owned);
-    if !matches!(tried, Tried::Machine(_)) {
+    let result = run_control(prepared, profile);
+    let error = result.fault().map(str::to_owned);
+    if !matches!(result, ControlResult::Machine(_)) {
         // If the cache cannot be written, the next run repeats the control.
-        let _ = cache.put(name, &digest, &fault);
+        let _ = cache.put(name, &digest, &error);
     }
-    fault
+    error
 }
 
 /// Hashes everything that the result of the control depends on.
 fn digest(prepared: &Prepared) -> String {
-    let kit = &prepared.kit;
+    let context = &prepared.kit;
     let mut digest = Digest::default();
-    digest.add(kit.recipe.fingerprint());
-    digest.add(&kit.probes.code);
+    digest.add(context.recipe.fingerprint());
+    digest.add(&context.probes.code);
     let reference = reference(prepared).unwrap_or_default();
-    digest.add_files(&kit.hidden.files);
+    digest.add_files(&context.hidden.files);
     digest.add_files(&reference);
     digest.text()
 }
 
 /// Compiles the reference with the hidden tests, or explains why that failed.
 pub(super) fn build_reference(prepared: &Prepared, profile: Profile) -> Result<TestBinary, String> {
-    match tried(prepared, profile) {
-        Tried::Compiles(binary) => Ok(binary),
-        Tried::Course(fault) | Tried::Machine(fault) => Err(fault),
+    match run_control(prepared, profile) {
+        ControlResult::Compiles(binary) => Ok(binary),
+        ControlResult::Course(error) | ControlResult::Machine(error) => Err(error),
     }
 }
 
 /// Compiles the reference in the same way as a submission.
-fn tried(prepared: &Prepared, profile: Profile) -> Tried {
-    let kit = &prepared.kit;
+fn run_control(prepared: &Prepared, profile: Profile) -> ControlResult {
+    let context = &prepared.kit;
     let files = match reference(prepared) {
         Ok(files) => files,
-        Err(fault) => return Tried::Course(fault),
+        Err(error) => return ControlResult::Course(error),
     };
     let request = BuildRequest {
         files: &files,
-        suites: &[(HIDDEN, &kit.hidden)],
-        probes: Some(&kit.probes.code),
+        suites: &[(HIDDEN, &context.hidden)],
+        probes: Some(&context.probes.code),
         own_name: None,
         names: &crate::stage::Names::fresh(),
     };
-    match build(kit, &request, profile) {
-        Ok(Built::Ready(binary)) => Tried::Compiles(binary),
-        Ok(Built::Rejected(errors)) => told(prepared, &errors[0]),
+    match build(context, &request, profile) {
+        Ok(Built::Ready(binary)) => ControlResult::Compiles(binary),
+        Ok(Built::Rejected(errors)) => describe_error(prepared, &errors[0]),
         Ok(Built::Stopped(why)) => {
-            Tried::Machine(format!("{why}, and did not compile the reference either"))
+            ControlResult::Machine(format!("{why}, and did not compile the reference either"))
         }
-        Err(fault) => Tried::Machine(fault.to_string()),
+        Err(error) => ControlResult::Machine(error.to_string()),
     }
 }
 
 /// Describes a compiler error in the reference so that the author can find it. A student may read
 /// the message, so it never quotes the hidden tests.
-fn told(prepared: &Prepared, error: &Diagnostic) -> Tried {
+fn describe_error(prepared: &Prepared, error: &Diagnostic) -> ControlResult {
     let name = &prepared.kit.exercise.name;
     let code = error.code.as_deref().unwrap_or("an error");
     if let Some(place) = &error.hidden_place {
@@ -171,24 +171,24 @@ fn told(prepared: &Prepared, error: &Diagnostic) -> Tried {
             prepared.kit.exercise.place_of_hidden(&place.file),
             place.line,
         );
-        return Tried::Course(format!(
+        return ControlResult::Course(format!(
             "a hidden test does not compile with the reference either: {code} in {file}:{line}"
         ));
     }
     match &error.side {
-        Side::Student { place, .. } => Tried::Course(format!(
+        Side::Student { place, .. } => ControlResult::Course(format!(
             "the reference does not compile: {code} in crates/{name}/{}:{}",
             place.file, place.line
         )),
         Side::Probe { line } => {
             let claim = prepared.kit.probes.explain(*line);
             let item = claim.map_or("an item", |claim| &claim.item);
-            Tried::Course(format!(
+            ControlResult::Course(format!(
                 "the reference does not match the contract: {code} for `{item}` of the contract \
                  of `{name}`"
             ))
         }
-        Side::Hidden | Side::Nowhere => Tried::Machine(format!(
+        Side::Hidden | Side::Nowhere => ControlResult::Machine(format!(
             "the reference does not compile either: {}",
             error.message
         )),

@@ -31,8 +31,8 @@ pub enum ReplayFault {
     Ours(String),
 }
 
-fn ours(fault: impl ToString) -> ReplayFault {
-    ReplayFault::Ours(fault.to_string())
+fn internal_error(error: impl ToString) -> ReplayFault {
+    ReplayFault::Ours(error.to_string())
 }
 
 /// A learner's sources with the hidden tests, compiled with debug information.
@@ -58,8 +58,8 @@ impl DebugBuild {
         path: &Path,
         options: &Options,
     ) -> Result<Self, ReplayFault> {
-        let prepared = Prepared::of(course, exercise).map_err(ours)?;
-        let kit = &prepared.kit;
+        let prepared = Prepared::of(course, exercise).map_err(internal_error)?;
+        let context = &prepared.kit;
         let submission = Submission::read(path, &exercise.name, course.entries());
         let files = submission.map_err(|_| ReplayFault::NotBuilt)?.files;
         let files = admit(&prepared, &files, options).map_err(|_| ReplayFault::NotBuilt)?;
@@ -67,24 +67,24 @@ impl DebugBuild {
         let plan = Plan {
             own_name: None,
             files: &files,
-            suites: &[(HIDDEN, &kit.hidden)],
+            suites: &[(HIDDEN, &context.hidden)],
             probes: None,
             names: &Names {
                 folder: HIDDEN.to_owned(),
                 ..Names::fresh()
             },
         };
-        let path = std::path::absolute(path).map_err(ours)?;
+        let path = std::path::absolute(path).map_err(internal_error)?;
         let folder = path
             .parent()
             .filter(|_| path.ends_with("src"))
             .unwrap_or(&path);
-        let staged = stage::stage(&kit.workplace.folder().join("stage"), &plan);
-        let staged = staged.map_err(ours)?.with_sources_in(folder);
+        let staged = stage::stage(&context.workplace.folder().join("stage"), &plan);
+        let staged = staged.map_err(internal_error)?.with_sources_in(folder);
         let mut program = Program::default().with(SEED_VARIABLE, &options.seed);
         let name = format!("{}{}", exercise.name, std::env::consts::EXE_SUFFIX);
-        program.path = kit.work_folder.join("replay").join(name);
-        if !compile::for_replay(&kit.recipe, &staged, &program.path).map_err(ours)? {
+        program.path = context.work_folder.join("replay").join(name);
+        if !compile::for_replay(&context.recipe, &staged, &program.path).map_err(internal_error)? {
             return Err(ReplayFault::NotBuilt);
         }
         program.crates = folder.parent().unwrap_or(folder).to_owned();

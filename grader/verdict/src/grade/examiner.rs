@@ -21,7 +21,7 @@ use rules::source::Files;
 
 /// The version of the grading logic, which is part of every fingerprint. Increase it with any
 /// change that can alter a test's result, so that stored results are graded again.
-const JUDGEMENT: u32 = 3;
+const GRADING_VERSION: u32 = 3;
 
 /// Hashes a submission's sources and nothing else, so that identical submissions have the same
 /// digest.
@@ -72,22 +72,22 @@ impl<'a> Examiner<'a> {
     pub fn fingerprint(&mut self, exercise: &Exercise, files: &Files) -> Option<String> {
         self.prepare(exercise);
         let prepared = self.prepared.get(&exercise.name)?.as_ref().ok()?;
-        let kit = &prepared.kit;
+        let context = &prepared.kit;
         let spec = prepared.spec();
         let mut digest = Digest::default();
-        digest.add(JUDGEMENT.to_le_bytes());
+        digest.add(GRADING_VERSION.to_le_bytes());
         digest.add(&exercise.name);
-        digest.add(kit.recipe.fingerprint());
+        digest.add(context.recipe.fingerprint());
         digest.add(&self.options.seed);
         digest.add(format!("{:?} {:?}", prepared.rules, spec.limits));
-        digest.add(&kit.probes.code);
+        digest.add(&context.probes.code);
         digest.add(std::fs::read(exercise.contract_path()).ok()?);
-        for test in kit.hidden.names() {
+        for test in context.hidden.names() {
             digest.add(spec.timeout_ms(test).to_le_bytes());
         }
         // The count marks the boundary between the tests and the sources.
-        digest.add((kit.hidden.files.len() as u64).to_le_bytes());
-        digest.add_files(&kit.hidden.files);
+        digest.add((context.hidden.files.len() as u64).to_le_bytes());
+        digest.add_files(&context.hidden.files);
         digest.add_files(files);
         Some(digest.text())
     }
@@ -150,9 +150,9 @@ impl<'a> Examiner<'a> {
         submission: Result<Submission, SubmissionFault>,
     ) -> Verdict {
         if submission.is_ok()
-            && let Err(fault) = self.overlay_control(exercise)
+            && let Err(error) = self.overlay_control(exercise)
         {
-            return stopped(&exercise.spec, origin, &self.options, fault);
+            return stopped(&exercise.spec, origin, &self.options, error);
         }
         self.judge(exercise, origin, submission)
     }
@@ -170,7 +170,7 @@ impl<'a> Examiner<'a> {
             && let Some(fingerprint) = self.fingerprint_of_control(exercise)
             && let Ok(prepared) = &self.prepared[&exercise.name]
         {
-            overlay_control::keep_pass(prepared, &fingerprint);
+            overlay_control::record_pass(prepared, &fingerprint);
         }
         verdict
     }
@@ -186,14 +186,14 @@ impl<'a> Examiner<'a> {
         // Report an error of the course before any error of the submission.
         let prepared = match &self.prepared[&exercise.name] {
             Ok(prepared) => prepared,
-            Err(fault) => return stop(Stopped::fault(fault)),
+            Err(error) => return stop(Stopped::fault(error)),
         };
         let submission = match submission {
             Ok(submission) => submission,
             Err(SubmissionFault::Unusable(why)) => {
                 return stop(Stopped::unusable(&why.to_string()));
             }
-            Err(fault) => return stop(Stopped::fault(&fault.to_string())),
+            Err(error) => return stop(Stopped::fault(&error.to_string())),
         };
         let mut verdict = grade_within(prepared, &submission, &self.options, self.limit);
         if verdict.outcome == Outcome::ContractBroken
@@ -204,7 +204,7 @@ impl<'a> Examiner<'a> {
             let why = Unusable::OtherExercise { exercise, found };
             verdict = stop(Stopped::unusable(&why.to_string()));
         }
-        let findings = match advice::nothing_written(&verdict, &submission.files) {
+        let findings = match advice::starter_advice(&verdict, &submission.files) {
             Some(where_to_start) => vec![where_to_start],
             None => failure_findings::findings(&verdict, &submission.files),
         };
@@ -221,7 +221,7 @@ impl<'a> Examiner<'a> {
             .entry(exercise.name.clone())
             .or_insert_with(|| {
                 self.options.report_step(&exercise.name, "preparing");
-                Prepared::of(self.course, exercise).map_err(|fault| fault.to_string())
+                Prepared::of(self.course, exercise).map_err(|error| error.to_string())
             });
         prepared.as_ref().ok()
     }

@@ -7,12 +7,12 @@ use crate::score::{Finding, FindingKind, Verdict};
 use rules::source::{Enclosing, Files};
 
 // These limits apply only to findings. The test's own message is kept in full.
-const MOST_CALLS: usize = 10;
+const MAX_CALLS: usize = 10;
 /// The calls before a hang have not been shrunk, so most of them are irrelevant and fewer are
 /// shown.
-const MOST_CALLS_OF_A_HANG: usize = 3;
-const MOST_LINES: usize = 8;
-const LONGEST_VALUE: usize = 160;
+const MAX_CALLS_BEFORE_HANG: usize = 3;
+const MAX_LINES: usize = 8;
+const MAX_VALUE_CHARS: usize = 160;
 
 /// Returns one finding for each group of failed tests. `files` are the submission's sources.
 pub(super) fn findings(verdict: &Verdict, files: &Files) -> Vec<Finding> {
@@ -40,18 +40,18 @@ pub(super) fn finding(group: &FailureGroup<'_>, files: &Files) -> Finding {
 
 fn message(group: &FailureGroup<'_>) -> String {
     let mut record = group.record.clone();
-    let most_calls = match group.kind {
-        FindingKind::Hang => MOST_CALLS_OF_A_HANG,
-        _ => MOST_CALLS,
+    let max_calls = match group.kind {
+        FindingKind::Hang => MAX_CALLS_BEFORE_HANG,
+        _ => MAX_CALLS,
     };
-    if record.calls.len() > most_calls + 1 {
-        let earlier = record.calls.len() - most_calls;
+    if record.calls.len() > max_calls + 1 {
+        let earlier = record.calls.len() - max_calls;
         let remark = format!("… {earlier} earlier calls");
         record.calls.splice(..earlier, [remark]);
     }
-    record.shorten_values(LONGEST_VALUE);
+    record.shorten_values(MAX_VALUE_CHARS);
     for text in [&mut record.what, &mut record.note] {
-        if let Some((end, _)) = text.match_indices('\n').nth(MOST_LINES) {
+        if let Some((end, _)) = text.match_indices('\n').nth(MAX_LINES) {
             text.replace_range(end.., "\n  …");
         }
     }
@@ -238,11 +238,37 @@ mod tests {
         );
         assert_eq!(brief.matches("✗ A ").count(), 1, "{brief}");
 
-        verdict.findings[1].message += &"\none more line".repeat(30);
+        verdict.findings[1].message += &"\none more line".repeat(38);
         let brief = render_brief(std::slice::from_ref(&verdict), &Style::default());
         let line = "\n  ✗ A wrong value. In the test \"a majority is more than half\"\n";
         assert!(brief.contains(line) && !brief.contains("half()"), "{brief}");
         assert!(full.contains(expected) && full.contains("half()"), "{full}");
+    }
+
+    #[test]
+    fn a_long_rule_and_a_long_test_name_are_wrapped_under_their_own_indentation() {
+        let rule = "A clock happened before another if none of its counts is greater and at least \
+                    one is smaller. A count that is missing from either of the two clocks is \
+                    treated as zero, even after a merge. (1.5)";
+        let name = "votes::a_candidate_that_hears_from_a_leader_of_the_same_term_steps_down";
+        let (mut verdict, _) = graded(Vec::new());
+        verdict.criteria[0].tests = vec![
+            recorded(OTHER, Kind::WrongValue, &["half()"], rule),
+            recorded(name, Kind::WrongValue, &["vote(1)", "vote(2)"], "once"),
+        ];
+        verdict.findings = super::findings(&verdict, &Default::default());
+        let brief = render_brief(&[verdict], &Style::default());
+        let wrapped_rule = "
+      why:      A clock happened before another if none of its counts is greater
+                and at least one is smaller. A count that is missing from either
+                of the two clocks is treated as zero, even after a merge. (1.5)
+";
+        let wrapped_name = "
+  ✗ A wrong value. In the test \"a candidate that hears from a leader of the same
+    term steps down\"
+";
+        assert!(brief.contains(wrapped_rule), "{brief}");
+        assert!(brief.contains(wrapped_name), "{brief}");
     }
 
     #[test]

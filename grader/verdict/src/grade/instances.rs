@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use super::build_context::BuildContext;
-use super::judge::{BuildFault, BuildRequest, Built, HIDDEN, build, build_by};
+use super::judge::{BuildFault, BuildRequest, Built, HIDDEN, build, build_with_recipe};
 use super::options::Options;
 use crate::compile::{self, digest::Digest};
 use crate::report::sanitize;
@@ -25,7 +25,7 @@ use rules::source::{Files, ROOT_FILE};
 /// The library is built once a process has started to compile this many submissions of an exercise.
 /// It takes about eight submissions to pay off, but a process that compiles two is probably grading
 /// a class.
-const BUILT_AT: usize = 2;
+const BUILD_THRESHOLD: usize = 2;
 
 /// How this process has used a library.
 #[derive(Default)]
@@ -51,11 +51,11 @@ pub fn notes() -> Vec<String> {
     usage().values().filter_map(|it| it.note.clone()).collect()
 }
 
-fn note(kit: &BuildContext, library: &Path, what: &str, cause: &str) {
+fn note(context: &BuildContext, library: &Path, what: &str, cause: &str) {
     let note = format!(
         "the library that speeds up compiling `{}` ({}) {what}: {}. Grading without it is slower, and gives the same \
          results; if this happens again, please report it",
-        kit.exercise.name,
+        context.exercise.name,
         library.display(),
         sanitize::line(cause),
     );
@@ -66,71 +66,74 @@ fn note(kit: &BuildContext, library: &Path, what: &str, cause: &str) {
 
 /// Builds a submission with the hidden tests and the contract's probes.
 pub(super) fn build_submission(
-    kit: &BuildContext,
+    context: &BuildContext,
     files: &Files,
     options: &Options,
 ) -> Result<Built, BuildFault> {
     let request = BuildRequest {
         files,
-        suites: &[(HIDDEN, &kit.hidden)],
-        probes: Some(&kit.probes.code),
+        suites: &[(HIDDEN, &context.hidden)],
+        probes: Some(&context.probes.code),
         own_name: None,
         names: &Names::fresh(),
     };
-    let Some(library) = find_or_build(kit) else {
-        return build(kit, &request, options.profile);
+    let Some(library) = find_or_build(context) else {
+        return build(context, &request, options.profile);
     };
     // Like the reference, the library gets a name that no submission can guess.
     let name = Names::fresh().reference;
-    let probes = format!("{}\nextern crate {name} as _;\n", kit.probes.code);
+    let probes = format!("{}\nextern crate {name} as _;\n", context.probes.code);
     let with_library = BuildRequest {
         probes: Some(&probes),
         ..request
     };
-    let mut recipe = kit.recipe.with_library(&name, &library);
+    let mut recipe = context.recipe.with_library(&name, &library);
     if options.jobs == 1 {
         recipe = recipe.on_one_processor();
     }
-    let failed = build_by(&recipe, kit, &with_library, options.profile);
+    let failed = build_with_recipe(&recipe, context, &with_library, options.profile);
     let is_about_the_sources = failed.is_ok();
     let cause = match failed {
         Ok(Built::Ready(ready)) => return Ok(Built::Ready(ready)),
         Ok(Built::Rejected(errors)) => errors.first().map(ToString::to_string).unwrap_or_default(),
         Ok(Built::Stopped(why)) => why,
-        Err(BuildFault::Compile(fault)) if fault.is_damage() => {
+        Err(BuildFault::Compile(error)) if error.is_damage() => {
             // The next run rebuilds the library. If it cannot be removed, we only lose time.
             let _ = std::fs::remove_file(&library);
             "the compiler could not use the file, so it was removed".to_owned()
         }
-        Err(fault) => fault.to_string(),
+        Err(error) => error.to_string(),
     };
     // Compile again without the library, because a student's error messages must not mention it.
-    let built = build(kit, &request, options.profile)?;
+    let built = build(context, &request, options.profile)?;
     if matches!(built, Built::Ready(_)) {
         note(
-            kit,
+            context,
             &library,
             "failed on a submission that compiles without it",
             &cause,
         );
     } else if !is_about_the_sources {
-        note(kit, &library, "failed", &cause);
+        note(context, &library, "failed", &cause);
     }
     Ok(built)
 }
 
 /// Returns the library for the exercise's current tests. Builds it first if that is now worthwhile.
-fn find_or_build(kit: &BuildContext) -> Option<PathBuf> {
+fn find_or_build(context: &BuildContext) -> Option<PathBuf> {
     let mut digest = Digest::default();
     digest.add(env!("CARGO_PKG_VERSION"));
-    digest.add(kit.recipe.fingerprint());
-    digest.add_files(&kit.hidden.files);
-    let folder = kit.work_folder.join("instances").join(&kit.exercise.name);
+    digest.add(context.recipe.fingerprint());
+    digest.add_files(&context.hidden.files);
+    let folder = context
+        .work_folder
+        .join("instances")
+        .join(&context.exercise.name);
     let library = folder.join(format!("lib{}.rlib", digest.text()));
-    if !library.exists() && count_miss(&library) == BUILT_AT {
-        let built = on_a_deep_stack(|| build_library(kit, &folder, &library));
-        if let Err(cause) = built.unwrap_or_else(|fault| Err(fault.into())) {
-            note(kit, &library, "cannot be built", &cause.to_string());
+    if !library.exists() && count_miss(&library) == BUILD_THRESHOLD {
+        let built = on_a_deep_stack(|| build_library(context, &folder, &library));
+        if let Err(cause) = built.unwrap_or_else(|error| Err(error.into())) {
+            note(context, &library, "cannot be built", &cause.to_string());
         }
     }
     library.exists().then_some(library)
@@ -146,13 +149,13 @@ fn count_miss(library: &Path) -> usize {
 /// Builds `library` and moves it into place atomically, so that several processes can do this at
 /// once.
 fn build_library(
-    kit: &BuildContext,
+    context: &BuildContext,
     folder: &Path,
     library: &Path,
 ) -> Result<(), Box<dyn Error + Send + Sync>> {
     std::fs::create_dir_all(folder)?;
     let names = Names::fresh();
-    let mut files = kit.exercise.reference()?.without_tests().texts();
+    let mut files = context.exercise.reference()?.without_tests().texts();
     // The compiler generates code only for what a public function can reach.
     let entry = format!("\npub fn {}() {{ main() }}\n", names.probe);
     files
@@ -162,13 +165,13 @@ fn build_library(
     let plan = Plan {
         own_name: None,
         files: &files,
-        suites: &[(HIDDEN, &kit.hidden)],
+        suites: &[(HIDDEN, &context.hidden)],
         probes: None,
         names: &names,
     };
-    let staged = stage(&kit.workplace.folder().join("stage"), &plan)?;
+    let staged = stage(&context.workplace.folder().join("stage"), &plan)?;
     let built = staged.folder().join("libinstances.rlib");
-    compile::library(&kit.recipe, &staged, &built)?;
+    compile::library(&context.recipe, &staged, &built)?;
     for earlier in std::fs::read_dir(folder)?.flatten() {
         if earlier.path() != library {
             // If an outdated library cannot be removed, it only wastes space.

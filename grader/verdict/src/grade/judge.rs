@@ -64,21 +64,21 @@ pub enum BuildFault {
 /// Fails if the machine or the grader does. Sources that do not compile give [`Built::Rejected`]
 /// instead.
 pub fn build(
-    kit: &BuildContext,
+    context: &BuildContext,
     request: &BuildRequest<'_>,
     profile: Profile,
 ) -> Result<Built, BuildFault> {
-    build_by(&kit.recipe, kit, request, profile)
+    build_with_recipe(&context.recipe, context, request, profile)
 }
 
 /// Works like [`build`], but uses `recipe` instead of the exercise's own.
-pub(super) fn build_by(
+pub(super) fn build_with_recipe(
     recipe: &Recipe,
-    kit: &BuildContext,
+    context: &BuildContext,
     request: &BuildRequest<'_>,
     profile: Profile,
 ) -> Result<Built, BuildFault> {
-    let folder = kit.workplace.folder();
+    let folder = context.workplace.folder();
     let staged = stage::stage(&folder.join("stage"), request)?;
     let compiled = compile::compile(recipe, &staged, profile, folder)?;
     Ok(match compiled {
@@ -98,14 +98,14 @@ pub(super) fn build_by(
 ///
 /// Fails if the sandbox does, which says nothing about the code under test.
 pub fn run(
-    kit: &BuildContext,
+    context: &BuildContext,
     ready: &TestBinary,
     cases: &[Case],
     controls: NegativeControls,
     options: &Options,
 ) -> Result<Vec<TestResult>, SandboxFault> {
     run_within(
-        kit,
+        context,
         ready,
         cases,
         controls,
@@ -117,14 +117,14 @@ pub fn run(
 /// Works like [`run()`], but lets `deadlines` shorten the tests' time limits, for example after
 /// several tests have hung.
 pub(super) fn run_within(
-    kit: &BuildContext,
+    context: &BuildContext,
     ready: &TestBinary,
     cases: &[Case],
     controls: NegativeControls,
     options: &Options,
     deadlines: &TestDeadlines<'_>,
 ) -> Result<Vec<TestResult>, SandboxFault> {
-    let spec = kit.spec();
+    let spec = context.spec();
     let plan = run::Plan {
         binary: ready.binary.path().to_owned(),
         profile: options.profile,
@@ -140,14 +140,14 @@ pub(super) fn run_within(
 
 /// Returns the sandbox settings of the exercise's hidden tests, for running a different `binary`.
 #[must_use]
-pub fn runner_spec(kit: &BuildContext, binary: &Path, options: &Options) -> RunnerSpec {
+pub fn runner_spec(context: &BuildContext, binary: &Path, options: &Options) -> RunnerSpec {
     let always = run::ENVIRONMENT.map(|(name, value)| (name.to_owned(), value.to_owned()));
     RunnerSpec {
         profile: options.profile,
         binary: binary.to_owned(),
-        limits: sandbox_limits(kit.spec()),
+        limits: sandbox_limits(context.spec()),
         environment: always.into_iter().chain(environment(options)).collect(),
-        loopback: kit.spec().permits(Permission::Network),
+        loopback: context.spec().permits(Permission::Network),
     }
 }
 

@@ -23,13 +23,13 @@ static ANSWERS: Mutex<BTreeMap<String, Result<(), Stopped>>> = Mutex::new(BTreeM
 
 /// Returns the tests that the overlay adds or runs under different limits.
 pub(super) fn affected_tests(prepared: &Prepared) -> BTreeSet<&str> {
-    let kit = &prepared.kit;
+    let context = &prepared.kit;
     let spec = prepared.spec();
-    if kit.exercise.overlay_origin().is_none() {
+    if context.exercise.overlay_origin().is_none() {
         return BTreeSet::new();
     }
-    let Ok(own) = kit.exercise.spec_without_overlay() else {
-        return kit.hidden.names().collect();
+    let Ok(own) = context.exercise.spec_without_overlay() else {
+        return context.hidden.names().collect();
     };
     let has_other_limits = own.limits != spec.limits
         || own.permits(Permission::Network) != spec.permits(Permission::Network);
@@ -37,7 +37,7 @@ pub(super) fn affected_tests(prepared: &Prepared) -> BTreeSet<&str> {
     let is_affected = |test: &&str| {
         has_other_limits || !known.contains(test) || own.timeout_ms(test) != spec.timeout_ms(test)
     };
-    kit.hidden.names().filter(is_affected).collect()
+    context.hidden.names().filter(is_affected).collect()
 }
 
 /// Returns an error if the reference fails one of the [`affected_tests`]. `fingerprint` identifies
@@ -54,7 +54,7 @@ pub(super) fn check(
         if cache(prepared).get(name, fingerprint) != Some(true) {
             options.report_step(name, "testing the overlay on the reference");
             test_reference(prepared, options)?;
-            keep_pass(prepared, fingerprint);
+            record_pass(prepared, fingerprint);
         }
         Ok(())
     });
@@ -62,7 +62,7 @@ pub(super) fn check(
 }
 
 /// Records that the reference has passed, so that later runs can skip the control.
-pub(super) fn keep_pass(prepared: &Prepared, fingerprint: &str) {
+pub(super) fn record_pass(prepared: &Prepared, fingerprint: &str) {
     // If the cache cannot be written, the next run repeats the control.
     let _ = cache(prepared).put(&prepared.kit.exercise.name, fingerprint, true);
 }
@@ -72,17 +72,17 @@ fn cache(prepared: &Prepared) -> Cache {
 }
 
 fn test_reference(prepared: &Prepared, options: &Options) -> Result<(), Stopped> {
-    let kit = &prepared.kit;
+    let context = &prepared.kit;
     let binary = control::build_reference(prepared, options.profile)
-        .map_err(|fault| at_fault(prepared, &fault))?;
+        .map_err(|error| overlay_error(prepared, &error))?;
     let failures = |names: BTreeSet<&str>| {
         let tests = binary
             .tests
             .iter()
             .filter(|test| names.contains(test.name.as_str()));
-        let cases: Vec<Case> = tests.map(|test| kit.case(test, 0)).collect();
-        let results = run(kit, &binary, &cases, NegativeControls::None, options);
-        let mut results = results.map_err(|fault| Stopped::fault(&fault.to_string()))?;
+        let cases: Vec<Case> = tests.map(|test| context.case(test, 0)).collect();
+        let results = run(context, &binary, &cases, NegativeControls::None, options);
+        let mut results = results.map_err(|error| Stopped::fault(&error.to_string()))?;
         results.retain(|result| result.status != Status::Passed);
         Ok::<Vec<TestResult>, Stopped>(results)
     };
@@ -100,21 +100,21 @@ fn test_reference(prepared: &Prepared, options: &Options) -> Result<(), Stopped>
         .iter()
         .map(|result| format!("`{}`", result.name))
         .collect();
-    Err(at_fault(
+    Err(overlay_error(
         prepared,
         &format!("the reference solution fails {}", names.join(", ")),
     ))
 }
 
-fn at_fault(prepared: &Prepared, fault: &str) -> Stopped {
+fn overlay_error(prepared: &Prepared, error: &str) -> Stopped {
     let exercise = &prepared.kit.exercise;
     let folder = exercise
         .overlay_origin()
         .unwrap_or(&exercise.folder)
         .display();
-    Stopped::fault_of_the_course(
+    Stopped::course_error(
         &format!(
-            "the instructor must correct the overlay {folder}: {fault}; `{} grade {} --overlay {folder}` shows the failure",
+            "the instructor must correct the overlay {folder}: {error}; `{} grade {} --overlay {folder}` shows the failure",
             command(),
             exercise.name
         ),

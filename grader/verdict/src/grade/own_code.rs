@@ -17,10 +17,10 @@ use rules::rerun::{Line, Rerun};
 use rules::source::{Enclosing, Files};
 
 /// The maximum number of callers that a finding lists.
-const MOST_CALLERS: usize = 3;
+const MAX_CALLERS: usize = 3;
 /// The number of lines in a brief report that a quoted loop shares with the criteria that lost
 /// points. A loop that does not fit is not quoted.
-const LINES_FOR_A_LOOP: usize = 28;
+const LOOP_LINE_BUDGET: usize = 28;
 
 /// Adds a `replay` command to each finding about failed tests, for the learner's own code at
 /// `path`.
@@ -47,7 +47,7 @@ pub fn add_backtraces_and_commands(
         .criteria
         .iter()
         .filter(|row| !row.points.reaches(row.max));
-    let room = LINES_FOR_A_LOOP.saturating_sub(losses.count());
+    let room = LOOP_LINE_BUDGET.saturating_sub(losses.count());
     let mut places = BTreeMap::new();
     let mut details = BTreeMap::new();
     for group in verdict.failure_groups() {
@@ -138,7 +138,7 @@ fn details_of(group: &FailureGroup<'_>, rerun: &Rerun, frames: &[Place], files: 
             _ => None,
         }));
     }
-    for caller in frames.iter().skip(1).take(MOST_CALLERS) {
+    for caller in frames.iter().skip(1).take(MAX_CALLERS) {
         let function = Enclosing::of(text_of(files, caller), caller).in_function();
         text += &format!(
             "\nIt was called from {}:{}{function}.",
@@ -150,7 +150,7 @@ fn details_of(group: &FailureGroup<'_>, rerun: &Rerun, frames: &[Place], files: 
 
 /// Quotes the loop that begins at `head`, up to its closing brace. Returns `None` if the loop has
 /// more than `max_lines` lines.
-fn quote_loop(source: &str, head: &Place, most: usize) -> Option<String> {
+fn quote_loop(source: &str, head: &Place, max_lines: usize) -> Option<String> {
     Enclosing::of(source, head)
         .in_loop
         .filter(|found| found.line == head.line)?;
@@ -159,7 +159,7 @@ fn quote_loop(source: &str, head: &Place, most: usize) -> Option<String> {
     let brace = format!("{indent}}}");
     let last = lines
         .iter()
-        .take(most)
+        .take(max_lines)
         .position(|line| line.starts_with(&brace))?;
     let mut text = "\nIt was stopped in this loop:".to_owned();
     for line in &lines[..=last] {

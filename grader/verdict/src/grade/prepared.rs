@@ -66,7 +66,7 @@ impl Prepared {
         let folder = exercise.folder.join("hidden");
         let hidden =
             Suite::read(&exercise.hidden_files()?, &folder).map_err(PreparedFault::Suite)?;
-        agree(course, exercise, &hidden)?;
+        check_tests_match_spec(course, exercise, &hidden)?;
         let contract = Contract::load(&exercise.contract_path())?;
         let probes = contract::probes(&contract);
         let recipe = Recipe::of(course, exercise)?;
@@ -80,7 +80,7 @@ impl Prepared {
         }
         let work_folder = course.work_folder();
         let workplace = Workplace::open(&work_folder)?;
-        let kit = BuildContext {
+        let context = BuildContext {
             exercise: exercise.clone(),
             recipe,
             hidden,
@@ -89,7 +89,7 @@ impl Prepared {
             workplace,
         };
         Ok(Self {
-            kit,
+            kit: context,
             contract,
             rules,
         })
@@ -103,7 +103,11 @@ impl Prepared {
 }
 
 /// Checks that every test in the spec exists, and that every hidden test is in the spec.
-fn agree(course: &Course, exercise: &Exercise, hidden: &Suite) -> Result<(), PreparedFault> {
+fn check_tests_match_spec(
+    course: &Course,
+    exercise: &Exercise,
+    hidden: &Suite,
+) -> Result<(), PreparedFault> {
     let spec = &exercise.spec;
     let path = exercise.spec_path();
     let file = path.strip_prefix(course.root()).unwrap_or(&path).display();
@@ -117,9 +121,9 @@ fn agree(course: &Course, exercise: &Exercise, hidden: &Suite) -> Result<(), Pre
         )));
     }
     let named = spec.tests();
-    let there: std::collections::BTreeSet<&str> = hidden.names().collect();
-    if let Some(test) = named.difference(&there).next() {
-        let hint = rules::text::nearest(test, there.iter().copied())
+    let existing: std::collections::BTreeSet<&str> = hidden.names().collect();
+    if let Some(test) = named.difference(&existing).next() {
+        let hint = rules::text::nearest(test, existing.iter().copied())
             .map_or(String::new(), |near| format!("; did you mean `{near}`?"));
         return Err(PreparedFault::Tests(format!(
             "{file} names the test `{test}`, which crates/{}/hidden does not have{hint}",
@@ -127,14 +131,14 @@ fn agree(course: &Course, exercise: &Exercise, hidden: &Suite) -> Result<(), Pre
         )));
     }
     let mut essential = spec.essential_rules.iter().flat_map(|rule| &rule.tests);
-    if let Some(test) = essential.find(|test| !there.contains(test.as_str())) {
+    if let Some(test) = essential.find(|test| !existing.contains(test.as_str())) {
         return Err(PreparedFault::Tests(format!(
             "{file} names the test `{test}` for an essential rule, but crates/{}/hidden does not \
              have it",
             spec.package
         )));
     }
-    if let Some(test) = there.difference(&named).next() {
+    if let Some(test) = existing.difference(&named).next() {
         let overlay = exercise
             .overlay_origin()
             .filter(|_| path.starts_with(course.spec_folder()));

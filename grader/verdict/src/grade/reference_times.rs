@@ -16,20 +16,20 @@ use rules::source::Files;
 
 /// Returns the reference's running time for each hidden test that it passes. If the reference
 /// cannot be built, the result is empty and grading continues.
-pub(super) fn of(kit: &BuildContext, options: &Options) -> ReferenceTimes {
+pub(super) fn of(context: &BuildContext, options: &Options) -> ReferenceTimes {
     let reference = on_a_deep_stack(|| {
-        let tree = kit.exercise.reference().ok()?;
+        let tree = context.exercise.reference().ok()?;
         Some(tree.without_tests().texts())
     });
     let Ok(Some(reference)) = reference else {
         return ReferenceTimes::new();
     };
-    let name = &kit.exercise.name;
-    let fingerprint = fingerprint(kit, &reference, options);
-    let cache = Cache::new(&kit.work_folder, "reference-times");
+    let name = &context.exercise.name;
+    let fingerprint = fingerprint(context, &reference, options);
+    let cache = Cache::new(&context.work_folder, "reference-times");
     let known: Option<BTreeMap<String, u64>> = cache.get(name, &fingerprint);
     let milliseconds = known.or_else(|| {
-        let milliseconds = measured(kit, &reference, options)?;
+        let milliseconds = measure(context, &reference, options)?;
         // If the cache cannot be written, the next run measures again.
         let _ = cache.put(name, &fingerprint, &milliseconds);
         Some(milliseconds)
@@ -42,39 +42,43 @@ pub(super) fn of(kit: &BuildContext, options: &Options) -> ReferenceTimes {
 
 /// Hashes everything that the times depend on: the sources, the tests, the recipe and the sandbox
 /// profile.
-fn fingerprint(kit: &BuildContext, reference: &Files, options: &Options) -> String {
+fn fingerprint(context: &BuildContext, reference: &Files, options: &Options) -> String {
     let mut digest = Digest::default();
     digest.add_files(reference);
-    digest.add_files(&kit.hidden.files);
-    digest.add(kit.recipe.fingerprint());
+    digest.add_files(&context.hidden.files);
+    digest.add(context.recipe.fingerprint());
     digest.add(options.profile.to_string());
     digest.text()
 }
 
 /// Builds the reference and runs its hidden tests once.
-fn measured(
-    kit: &BuildContext,
+fn measure(
+    context: &BuildContext,
     reference: &Files,
     options: &Options,
 ) -> Option<BTreeMap<String, u64>> {
-    options.report_step(&kit.exercise.name, "measuring the reference");
+    options.report_step(&context.exercise.name, "measuring the reference");
     let request = BuildRequest {
         files: reference,
-        suites: &[(HIDDEN, &kit.hidden)],
+        suites: &[(HIDDEN, &context.hidden)],
         probes: None,
         own_name: None,
         names: &Names::fresh(),
     };
-    let Ok(Built::Ready(ready)) = build(kit, &request, options.profile) else {
+    let Ok(Built::Ready(ready)) = build(context, &request, options.profile) else {
         return None;
     };
-    let cases: Vec<Case> = ready.tests.iter().map(|test| kit.case(test, 0)).collect();
+    let cases: Vec<Case> = ready
+        .tests
+        .iter()
+        .map(|test| context.case(test, 0))
+        .collect();
     // If the reference hangs too, give its remaining tests the shortest deadline.
     let no_time = |name: &str| (name.to_owned(), Duration::ZERO);
-    let at_once = || kit.hidden.names().map(no_time).collect();
+    let at_once = || context.hidden.names().map(no_time).collect();
     let deadlines = TestDeadlines::by_the_pace_of(&at_once);
     let controls = NegativeControls::None;
-    let ran = run_within(kit, &ready, &cases, controls, options, &deadlines).ok()?;
+    let ran = run_within(context, &ready, &cases, controls, options, &deadlines).ok()?;
     let passed = ran.into_iter().filter(|result| result.passed());
     Some(passed.map(|test| (test.name, test.elapsed_ms)).collect())
 }

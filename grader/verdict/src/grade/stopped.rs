@@ -36,7 +36,7 @@ impl Stopped {
     }
 
     /// Stops because the exercise itself is broken.
-    pub(super) fn fault_of_the_course(why: &str, remedy: &str) -> Self {
+    pub(super) fn course_error(why: &str, remedy: &str) -> Self {
         Self::new(
             Outcome::GraderFault,
             vec![Finding::new("course", why, Some(remedy))],

@@ -16,7 +16,7 @@ pub(super) struct SyntaxHint {
 }
 
 /// Explains the syntax error at `line` and `column` of `text`, if it has a known cause.
-pub(super) fn behind(text: &str, line: usize, column: usize) -> Option<SyntaxHint> {
+pub(super) fn explain(text: &str, line: usize, column: usize) -> Option<SyntaxHint> {
     merge_conflict(text).or_else(|| foreign_character(text, line, column))
 }
 
@@ -69,14 +69,14 @@ fn foreign_character(text: &str, line: usize, column: usize) -> Option<SyntaxHin
 
 #[cfg(test)]
 mod tests {
-    use super::{SyntaxHint, behind};
+    use super::{SyntaxHint, explain};
     use rules::source::{Files, SourceTree};
 
     /// The hint for the first syntax error of `text`.
     fn found(text: &str) -> Option<SyntaxHint> {
         let files = Files::from([("src/lib.rs".to_owned(), text.to_owned())]);
         let error = SourceTree::parse(&files).unwrap_err().remove(0);
-        behind(text, error.line, error.column)
+        explain(text, error.line, error.column)
     }
 
     #[test]

@@ -18,11 +18,11 @@ pub(super) fn verdict(
     spec: &Spec,
     origin: &Path,
     options: &Options,
-    way: impl FnOnce(&mut Times) -> Result<Vec<TestResult>, Stopped>,
+    stages: impl FnOnce(&mut Times) -> Result<Vec<TestResult>, Stopped>,
 ) -> Verdict {
     let began = Instant::now();
     let mut times = Times::default();
-    let (outcome, findings, results) = match way(&mut times) {
+    let (outcome, findings, results) = match stages(&mut times) {
         Ok(results) => (outcome(&results), Vec::new(), results),
         Err(stopped) => (stopped.outcome, stopped.findings, Vec::new()),
     };
@@ -59,9 +59,9 @@ pub fn with_student_tests(
             verdict.findings.extend(findings);
             verdict.set_ignored(verdict.ignored.clone());
         }
-        Err(fault) => {
+        Err(error) => {
             verdict.outcome = Outcome::GraderFault;
-            verdict.findings = Stopped::fault(&fault).findings;
+            verdict.findings = Stopped::fault(&error).findings;
         }
     }
     scored_anew(spec, &verdict)
@@ -90,7 +90,7 @@ fn scored(spec: &Spec, verdict: Verdict, results: Vec<TestResult>) -> Verdict {
     };
     let mut summary = wording::summary(outcome, points, spec.passing_score);
     let is_capped = points.is_some_and(|points| points < sum) && !unproven.is_empty();
-    let broken_rules = score::seen_broken(unproven, &results);
+    let broken_rules = score::confirmed_broken(unproven, &results);
     if is_capped && broken_rules.is_empty() {
         summary.push_str(", since an essential rule could not be checked");
     } else if is_capped {
@@ -145,7 +145,12 @@ pub(super) fn stopped(spec: &Spec, origin: &Path, options: &Options, why: Stoppe
 
 /// Returns the verdict for an exercise whose spec cannot be loaded, so that its criteria are
 /// unknown.
-pub(super) fn without_a_spec(name: &str, origin: &Path, why: &str, options: &Options) -> Verdict {
+pub(super) fn verdict_without_spec(
+    name: &str,
+    origin: &Path,
+    why: &str,
+    options: &Options,
+) -> Verdict {
     let mut findings = Stopped::fault(why).findings;
     for finding in &mut findings {
         // The error message already says what to fix, and in which file.

@@ -63,7 +63,7 @@ fn nesting(error: &SyntaxError, files: &Files) -> Finding {
 
 fn syntax(error: &SyntaxError, files: &Files) -> Finding {
     let text = files.get(&error.path).map_or("", String::as_str);
-    let hint = syntax_hints::behind(text, error.line, error.column).unwrap_or(SyntaxHint {
+    let hint = syntax_hints::explain(text, error.line, error.column).unwrap_or(SyntaxHint {
         line: error.line,
         column: error.column,
         message: error.message.clone(),
@@ -95,10 +95,10 @@ pub(super) fn breaches(breaches: &[Breach], files: &Files) -> Vec<Finding> {
 
 /// Reports the compiler's errors. If all of them are in the contract's probes, the outcome is a
 /// broken contract.
-pub(super) fn rejected(diagnostics: &[Diagnostic], kit: &BuildContext) -> Stopped {
+pub(super) fn rejected(diagnostics: &[Diagnostic], context: &BuildContext) -> Stopped {
     let findings = diagnostics
         .iter()
-        .map(|found| diagnostic(found, kit))
+        .map(|found| diagnostic(found, context))
         .collect();
     let contract_only = diagnostics
         .iter()
@@ -111,7 +111,7 @@ pub(super) fn rejected(diagnostics: &[Diagnostic], kit: &BuildContext) -> Stoppe
     Stopped::new(outcome, findings)
 }
 
-fn diagnostic(found: &Diagnostic, kit: &BuildContext) -> Finding {
+fn diagnostic(found: &Diagnostic, context: &BuildContext) -> Finding {
     if let (Side::Student { place, source_line }, Some(name)) = (&found.side, &found.unlinked) {
         return Finding {
             subject: policy::FOREIGN_CRATE.id.to_owned(),
@@ -120,7 +120,7 @@ fn diagnostic(found: &Diagnostic, kit: &BuildContext) -> Finding {
                 "there is no module `{name}` here, and the exercise does not list a crate of that \
                  name"
             ),
-            remedy: Some(without_the_crate(found, kit)),
+            remedy: Some(without_the_crate(found, context)),
             source_line: Some(source_line.clone()),
         };
     }
@@ -138,7 +138,7 @@ fn diagnostic(found: &Diagnostic, kit: &BuildContext) -> Finding {
             source_line: Some(source_line.clone()),
         },
         Side::Probe { line } => {
-            let claim = kit.probes.explain(*line);
+            let claim = context.probes.explain(*line);
             let item = claim.map_or("the contract", |claim| &claim.item);
             let must = claim.map_or("as in the handout's prototype", |claim| &claim.claim);
             Finding::new(
@@ -158,8 +158,8 @@ fn diagnostic(found: &Diagnostic, kit: &BuildContext) -> Finding {
 
 /// Returns the compiler's suggestion, such as an import, followed by the crates that the exercise
 /// allows.
-fn without_the_crate(found: &Diagnostic, kit: &BuildContext) -> String {
-    let listed = policy::may_use(&kit.spec().dependencies);
+fn without_the_crate(found: &Diagnostic, context: &BuildContext) -> String {
+    let listed = policy::may_use(&context.spec().dependencies);
     match &found.help {
         Some(help) => format!("{help}; {listed}"),
         None => listed,

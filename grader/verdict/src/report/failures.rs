@@ -20,7 +20,7 @@ const WITHHELD: &str = "The tests of this criterion passed, but its points are w
 pub fn groups(row: &Row) -> Vec<Vec<&TestResult>> {
     let mut groups: Vec<Vec<&TestResult>> = Vec::new();
     for test in row.tests.iter().filter(|it| it.failure_kind().is_some()) {
-        match groups.iter_mut().find(|group| alike(group[0], test)) {
+        match groups.iter_mut().find(|group| failed_alike(group[0], test)) {
             Some(group) => group.push(test),
             None => groups.push(vec![test]),
         }
@@ -38,14 +38,14 @@ pub fn groups(row: &Row) -> Vec<Vec<&TestResult>> {
 /// includes its picture.
 pub(super) fn message(test: &TestResult, limit: Limit) -> Vec<String> {
     match limit {
-        Limit::FURTHER => sanitize::lines(&test.message_without_picture(), limit),
-        _ => sanitize::lines(test.message.as_deref().unwrap_or_default(), limit),
+        Limit::FURTHER => sanitize::lines_keeping_rule(&test.message_without_picture(), limit),
+        _ => sanitize::lines_keeping_rule(test.message.as_deref().unwrap_or_default(), limit),
     }
 }
 
 /// Returns whether the handout's rule for this criterion is relevant to its failures. The rule does
 /// not explain a panic or a hang.
-pub(super) fn concerns_its_passage(row: &Row) -> bool {
+pub(super) fn is_rule_relevant(row: &Row) -> bool {
     let kinds = row.tests.iter().filter_map(TestResult::failure_kind);
     let mut kinds = kinds.peekable();
     kinds.peek().is_none()
@@ -54,7 +54,7 @@ pub(super) fn concerns_its_passage(row: &Row) -> bool {
 
 /// Tracks which failures a report has already shown, so that each reason appears only once.
 #[derive(Debug, Default)]
-pub struct Told<'a> {
+pub struct ShownFailures<'a> {
     groups: Vec<(&'a TestResult, &'a Row)>,
     findings: Vec<&'a Finding>,
 }
@@ -68,7 +68,7 @@ pub(super) enum Reason<'a> {
     Remark(String),
 }
 
-impl<'a> Told<'a> {
+impl<'a> ShownFailures<'a> {
     /// Starts with the failures that the findings of `verdict` already cover.
     pub(super) fn after_findings(verdict: &'a Verdict) -> Self {
         let mut findings = Vec::from_iter(&verdict.findings);
@@ -91,7 +91,7 @@ impl<'a> Told<'a> {
         for group in groups {
             if let Some(words) = self.reference_to_finding(group[0]) {
                 above.entry(words).or_default().extend(group);
-            } else if let Some(again) = self.again(row, &group) {
+            } else if let Some(again) = self.reference_to_earlier(row, &group) {
                 reasons.push(Reason::Remark(again));
             } else if reasons.is_empty() && !self.is_a_further_stall(group[0]) {
                 reasons.push(Reason::Failed(group, Limit::MESSAGE));
@@ -114,7 +114,7 @@ impl<'a> Told<'a> {
         let record = test.failure()?;
         let kind = finding_kind(&record)?;
         let message = test.message.as_deref()?.trim_end();
-        let tells_it = |finding: &&Finding| {
+        let covers_it = |finding: &&Finding| {
             let has_its_cause = match kind {
                 FindingKind::Panic => test.place.is_some() && finding.place == test.place,
                 FindingKind::Hang | FindingKind::Todo => finding.kind() == kind,
@@ -122,7 +122,7 @@ impl<'a> Told<'a> {
             };
             finding.message.contains(message) || has_its_cause && !is_example(finding, test)
         };
-        if !self.findings.iter().any(tells_it) {
+        if !self.findings.iter().any(covers_it) {
             let follows = record.kind == Kind::Unreached && !self.findings.is_empty();
             return follows.then(|| "not checked because of another failure".to_owned());
         }
@@ -146,9 +146,12 @@ impl<'a> Told<'a> {
 
     /// If the failure of `group` has already been shown, returns a sentence that says where.
     /// Otherwise, records it as shown under `row`.
-    fn again(&mut self, row: &'a Row, group: &[&'a TestResult]) -> Option<String> {
+    fn reference_to_earlier(&mut self, row: &'a Row, group: &[&'a TestResult]) -> Option<String> {
         let first = group[0];
-        let before = self.groups.iter().find(|(told, _)| alike(told, first));
+        let before = self
+            .groups
+            .iter()
+            .find(|(shown_failures, _)| failed_alike(shown_failures, first));
         let Some((_, before)) = before.filter(|_| first.message.is_some()) else {
             self.groups.push((first, row));
             return None;
@@ -169,7 +172,7 @@ fn is_example(finding: &Finding, test: &TestResult) -> bool {
     finding.message.contains(&name)
 }
 
-fn alike(one: &TestResult, other: &TestResult) -> bool {
+fn failed_alike(one: &TestResult, other: &TestResult) -> bool {
     one.status == other.status
         && one.message == other.message
         && one.place == other.place

@@ -9,9 +9,9 @@ use super::{failures, markdown, reasons, words};
 use crate::score::{Finding, Outcome, Place, Row, TestResult, Verdict};
 
 /// GitHub shows at most this many annotations of each level for a step.
-const MOST: usize = 10;
+const MAX_ANNOTATIONS: usize = 10;
 /// GitHub discards the entire summary if it is longer than this many bytes.
-const SUMMARY_BYTES: u64 = 1024 * 1024;
+const MAX_SUMMARY_BYTES: u64 = 1024 * 1024;
 /// Keeps a message below the length at which GitHub silently truncates it, even if every character
 /// counts twice.
 const MESSAGE: Limit = Limit {
@@ -38,14 +38,14 @@ impl Level {
 
 /// The subject of an annotation, in order of importance.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum About {
+enum Subject {
     Verdict,
     Finding,
     Test,
 }
 
 struct Annotation {
-    about: About,
+    subject: Subject,
     level: Level,
     title: String,
     /// The annotated location, with its path relative to the grader's working directory.
@@ -57,14 +57,14 @@ struct Annotation {
 /// GitHub's limit are printed as plain log lines.
 pub(super) fn render(verdicts: &[Verdict]) -> String {
     let mut annotations: Vec<Annotation> = verdicts.iter().flat_map(of_verdict).collect();
-    annotations.sort_by_key(|it| (it.about, Reverse(it.level)));
+    annotations.sort_by_key(|it| (it.subject, Reverse(it.level)));
     let mut shown: BTreeMap<Level, usize> = BTreeMap::new();
     let mut commands = String::new();
     let mut log = String::new();
     for annotation in &annotations {
         let shown = shown.entry(annotation.level).or_default();
         *shown += 1;
-        if *shown <= MOST {
+        if *shown <= MAX_ANNOTATIONS {
             commands += &annotation.command();
         } else {
             log += &annotation.plain();
@@ -79,7 +79,7 @@ pub(super) fn render(verdicts: &[Verdict]) -> String {
 pub fn summary(verdicts: &[Verdict], taken: u64) -> String {
     // Start with a blank line to end whatever block another program wrote last.
     let gap = if taken > 0 { "\n" } else { "" };
-    let room = SUMMARY_BYTES.saturating_sub(taken + gap.len() as u64);
+    let room = MAX_SUMMARY_BYTES.saturating_sub(taken + gap.len() as u64);
     let room = usize::try_from(room).unwrap_or(usize::MAX);
     match markdown::within(verdicts, room).as_str() {
         "" => String::new(),
@@ -106,7 +106,7 @@ fn of_verdict(verdict: &Verdict) -> Vec<Annotation> {
     };
     let reasons = reasons::of_verdict(&without_findings);
     let mut annotations = vec![Annotation {
-        about: About::Verdict,
+        subject: Subject::Verdict,
         level,
         title: format!("{} {}", verdict.id, verdict.title),
         place: None,
@@ -120,7 +120,7 @@ fn of_verdict(verdict: &Verdict) -> Vec<Annotation> {
     for finding in &findings {
         annotations.push(of_finding(verdict, finding, level_of_loss));
     }
-    for row in words::rows_with_news(verdict) {
+    for row in words::rows_to_show(verdict) {
         let groups = failures::groups(row).into_iter();
         annotations.extend(groups.map(|group| of_tests(verdict, row, &group, level_of_loss)));
     }
@@ -132,7 +132,7 @@ fn of_finding(verdict: &Verdict, finding: &Finding, level: Level) -> Annotation 
     let remedy = finding.remedy.as_deref().unwrap_or_default();
     lines.extend(sanitize::lines(remedy, MESSAGE));
     Annotation {
-        about: About::Finding,
+        subject: Subject::Finding,
         level,
         title: format!("{} {}", verdict.id, finding.subject),
         place: of_place(verdict, finding.place.as_ref()),
@@ -146,7 +146,7 @@ fn of_tests(verdict: &Verdict, row: &Row, group: &[&TestResult], level: Level) -
     lines.extend(reasons::of_test(group[0], MESSAGE));
     lines.push(words::passage(row));
     Annotation {
-        about: About::Test,
+        subject: Subject::Test,
         level,
         title: format!("{} {}", verdict.id, row.name),
         place: of_place(verdict, group[0].place.as_ref()),

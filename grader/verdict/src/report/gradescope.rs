@@ -3,7 +3,7 @@
 use serde::Serialize;
 use serde_json::Number;
 
-use super::failures::{self, Reason, Told};
+use super::failures::{self, Reason, ShownFailures};
 use super::sanitize;
 use super::words::{self, Mark};
 use super::{json, reasons};
@@ -219,8 +219,8 @@ fn output(verdict: &Verdict, presentation: Presentation) -> String {
 }
 
 fn tests(verdict: &Verdict, alone: bool, presentation: Presentation) -> Vec<Test> {
-    let mut told = Told::after_findings(verdict);
-    let rows = words::rows_with_news(verdict).into_iter();
+    let mut shown_failures = ShownFailures::after_findings(verdict);
+    let rows = words::rows_to_show(verdict).into_iter();
     rows.map(|row| Test {
         name: sanitize::line(&if alone {
             row.name.clone()
@@ -233,7 +233,7 @@ fn tests(verdict: &Verdict, alone: bool, presentation: Presentation) -> Vec<Test
         status: status(Mark::of(row) == Mark::Full),
         output: match Mark::of(row) {
             Mark::Full => String::new(),
-            _ => lost(row, &mut told),
+            _ => lost(row, &mut shown_failures),
         },
         visibility: None,
     })
@@ -246,9 +246,9 @@ fn number(value: f64) -> Option<Number> {
 }
 
 /// Explains why `row` lost points, in the same words as the other reports.
-fn lost<'a>(row: &'a Row, told: &mut Told<'a>) -> String {
+fn lost<'a>(row: &'a Row, shown_failures: &mut ShownFailures<'a>) -> String {
     let mut paragraphs = vec![words::passage(row)];
-    for reason in told.reasons(row) {
+    for reason in shown_failures.reasons(row) {
         let (group, limit) = match reason {
             Reason::Failed(group, limit) => (group, limit),
             Reason::Remark(remark) => {

@@ -12,7 +12,7 @@ use crate::score::Verdict;
 pub const SCHEMA_VERSION: u32 = 1;
 
 /// The maximum number of characters in a text field. A note replaces the rest.
-const LONGEST_TEXT: usize = 16_384;
+const MAX_TEXT_CHARS: usize = 16_384;
 
 /// A grading report, which holds any number of verdicts.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -86,12 +86,12 @@ fn bounded(verdict: &Verdict) -> Verdict {
         texts.extend(it.place.iter_mut().map(|place| &mut place.file));
     }
     for it in verdict.criteria.iter_mut().flat_map(|row| &mut row.tests) {
-        it.map_printed(|text| sanitize::bounded(&text, LONGEST_TEXT));
+        it.map_printed(|text| sanitize::bounded(&text, MAX_TEXT_CHARS));
         texts.extend(&mut it.message);
         texts.extend(it.place.iter_mut().map(|place| &mut place.file));
     }
     for text in texts {
-        *text = sanitize::bounded(text, LONGEST_TEXT);
+        *text = sanitize::bounded(text, MAX_TEXT_CHARS);
     }
     verdict
 }

@@ -3,7 +3,7 @@
 //! Text that a submission can influence goes into code blocks and code spans, where it cannot
 //! become markup, a link or a mention. All other text is escaped.
 
-use super::failures::{self, Reason, Told};
+use super::failures::{self, Reason, ShownFailures};
 use super::sanitize::{self, Limit};
 use super::terminal;
 use super::words::{self, Mark};
@@ -92,18 +92,18 @@ fn in_full(blocks: &mut Vec<String>, verdict: &Verdict) {
             rules.join("\n")
         ));
     }
-    blocks.extend(words::held_back(verdict));
+    blocks.extend(words::cap_explanation(verdict));
     if !verdict.findings.is_empty() {
         blocks.push(fenced(&terminal::listing(&verdict.shown_findings()), ""));
     }
-    let rows = words::rows_with_news(verdict);
+    let rows = words::rows_to_show(verdict);
     if !rows.is_empty() {
         blocks.push(criteria(&rows));
     }
     blocks.extend(words::measurements(verdict).map(|measured| fenced(&measured, "")));
-    let mut told = Told::after_findings(verdict);
+    let mut shown_failures = ShownFailures::after_findings(verdict);
     for row in rows.into_iter().filter(|row| Mark::of(row) != Mark::Full) {
-        lost(blocks, row, &mut told);
+        lost(blocks, row, &mut shown_failures);
     }
     if !verdict.ignored.is_empty() {
         blocks.push(prose(&words::ignored(&verdict.ignored)));
@@ -129,7 +129,7 @@ fn criteria(rows: &[&Row]) -> String {
     lines.join("\n")
 }
 
-fn lost<'a>(blocks: &mut Vec<String>, row: &'a Row, told: &mut Told<'a>) {
+fn lost<'a>(blocks: &mut Vec<String>, row: &'a Row, shown_failures: &mut ShownFailures<'a>) {
     blocks.push(format!(
         "### {}: {} of {} points",
         prose(&row.name),
@@ -141,7 +141,7 @@ fn lost<'a>(blocks: &mut Vec<String>, row: &'a Row, told: &mut Told<'a>) {
         prose(&row.passage),
         prose(&row.expect)
     ));
-    for reason in told.reasons(row) {
+    for reason in shown_failures.reasons(row) {
         match reason {
             Reason::Remark(remark) => blocks.push(prose(&remark)),
             Reason::Failed(group, limit) => failure(blocks, &group, limit),

@@ -8,10 +8,10 @@ use super::sanitize::{self, Limit};
 use rules::text::fill;
 
 /// The minimum page width. A narrower terminal wraps the lines itself.
-const NARROWEST: usize = 60;
+const MIN_WIDTH: usize = 60;
 /// The maximum page width, since longer lines are hard to read.
-const WIDEST: usize = 100;
-const LONGEST_LABEL: usize = "expected:".len();
+const MAX_WIDTH: usize = 100;
+const MAX_LABEL_LEN: usize = "expected:".len();
 
 /// The role of a piece of text, which determines its colour.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -52,7 +52,7 @@ impl Page {
         Self {
             text: String::new(),
             colour: style.colour,
-            width: style.width.clamp(NARROWEST, WIDEST),
+            width: style.width.clamp(MIN_WIDTH, MAX_WIDTH),
         }
     }
 
@@ -85,9 +85,9 @@ impl Page {
         let room = self
             .width
             .saturating_sub(width(first).max(width(rest)))
-            .max(NARROWEST / 2);
+            .max(MIN_WIDTH / 2);
         let mut prefix = first;
-        for raw in sanitize::lines(text, Limit::MESSAGE) {
+        for raw in sanitize::lines_keeping_rule(text, Limit::MESSAGE) {
             for line in wrap(&raw, room) {
                 let line = self.paint(tone, &sanitize::guard(&line));
                 self.line(&format!("{prefix}{line}"));
@@ -112,10 +112,23 @@ pub(super) fn width(text: &str) -> usize {
     columns + rest.width()
 }
 
-/// Sanitizes `raw` for a table cell, and truncates or pads it to exactly `columns`.
-pub(super) fn cell(raw: &str, columns: usize) -> String {
-    let text = fit(&sanitize::line(raw), columns);
-    format!("{text}{}", " ".repeat(columns.saturating_sub(width(&text))))
+/// Sanitizes the texts of one table row and wraps each to the width of its column. Returns the
+/// row's lines, of which there is at least one, with every cell padded to its width.
+pub(super) fn wrap_cells<const N: usize>(cells: [(&str, usize); N]) -> Vec<[String; N]> {
+    let cells = cells.map(|(raw, columns)| (wrap(sanitize::line(raw).trim(), columns), columns));
+    let height = cells.iter().map(|(lines, _)| lines.len()).max();
+    let line = |index: usize| {
+        cells.each_ref().map(|(lines, columns)| {
+            let text = sanitize::guard(lines.get(index).map_or("", String::as_str));
+            pad_right(&text, *columns)
+        })
+    };
+    (0..height.unwrap_or(1)).map(line).collect()
+}
+
+/// Pads `text` with spaces on the right to a width of `columns`.
+pub(super) fn pad_right(text: &str, columns: usize) -> String {
+    format!("{text}{}", " ".repeat(columns.saturating_sub(width(text))))
 }
 
 /// Pads `text` with spaces on the left to a width of `columns`.
@@ -143,7 +156,7 @@ fn wrap(line: &str, room: usize) -> Vec<String> {
     let mut hang = 0;
     if text.len() < line.len() {
         match text.split_once(' ') {
-            Some((label, rest)) if label.ends_with(':') && label.len() <= LONGEST_LABEL => {
+            Some((label, rest)) if label.ends_with(':') && label.len() <= MAX_LABEL_LEN => {
                 text = rest.trim_start_matches(' ');
             }
             _ => hang = 2,

@@ -14,10 +14,10 @@ pub(super) fn of_verdict(verdict: &Verdict) -> String {
     if !rules.is_empty() {
         let lines = rules
             .iter()
-            .map(|rule| format!("\n✗ {}", sanitize::line(rule)));
+            .map(|rule| format!("\n✗ {}", sanitize::long_line(rule)));
         paragraphs.push("An essential rule is broken:".to_owned() + &lines.collect::<String>());
     }
-    paragraphs.extend(words::held_back(verdict));
+    paragraphs.extend(words::cap_explanation(verdict));
     let summary = sanitize::line(&words::summary(verdict));
     paragraphs.extend(Some(summary).filter(|summary| !summary.is_empty()));
     if !verdict.findings.is_empty() {

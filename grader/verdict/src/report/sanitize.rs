@@ -6,6 +6,9 @@
 
 use std::fmt::Write;
 
+/// The maximum number of characters in a [`long_line`].
+const MAX_LONG_LINE_CHARS: usize = 600;
+
 /// How much of a text is shown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Limit {
@@ -41,7 +44,16 @@ impl Limit {
 /// Sanitizes `raw` as a single line, truncated to [`Limit::LINE`].
 #[must_use]
 pub fn line(raw: &str) -> String {
-    let (kept, lost) = cut(raw.trim_end_matches(['\n', '\r']), Limit::LINE.chars);
+    line_within(raw, Limit::LINE.chars)
+}
+
+/// Works like [`line()`], but leaves room for whole sentences, such as a rule from the handout.
+pub(super) fn long_line(raw: &str) -> String {
+    line_within(raw, MAX_LONG_LINE_CHARS)
+}
+
+fn line_within(raw: &str, max_chars: usize) -> String {
+    let (kept, lost) = cut(raw.trim_end_matches(['\n', '\r']), max_chars);
     let mut shown = guard(&visible(kept).replace('\n', "\\n"));
     if lost > 0 {
         write!(shown, "… (cut: {lost} more characters)").expect("a string takes all");
@@ -64,6 +76,26 @@ pub fn lines(raw: &str, limit: Limit) -> Vec<String> {
         shown.extend(shown_lines(tail.strip_prefix('\n').unwrap_or(tail)));
     }
     shown
+}
+
+/// Works like [`lines`], but never cuts the `why:` line of a failure, which states the rule. If the
+/// cut would reach that line, the text before and after it is shortened instead.
+pub(super) fn lines_keeping_rule(raw: &str, limit: Limit) -> Vec<String> {
+    let shown = lines(raw, limit);
+    let Some(start) = raw.find("\n  why: ") else {
+        return shown;
+    };
+    let (before, rest) = (&raw[..start], &raw[start + 1..]);
+    let (rule, after) = rest.split_once('\n').unwrap_or((rest, ""));
+    let rule = long_line(rule.trim_end());
+    if shown.iter().any(|line| line.trim_end() == rule) {
+        return shown;
+    }
+    let share = |parts: usize| Limit {
+        lines: limit.lines.div_ceil(parts),
+        chars: limit.chars.div_ceil(parts),
+    };
+    [lines(before, share(2)), vec![rule], lines(after, share(4))].concat()
 }
 
 /// Returns the end of a test's output as sanitized lines. The last lines are the ones that led to

@@ -1,6 +1,6 @@
 //! The terminal report.
 
-use super::failures::{self, Told};
+use super::failures::{self, ShownFailures};
 use super::format::Style;
 use super::page::{Page, Tone};
 use super::sanitize;
@@ -11,14 +11,14 @@ mod criteria;
 mod findings;
 mod summary;
 
-pub(super) use findings::{MOST as MOST_FINDINGS, code_and_columns_before, listing};
+pub(super) use findings::{MAX_FINDINGS, code_and_columns_before, listing};
 
 /// The width of the bar that shows the points, in columns.
-const BAR: usize = 50;
+const BAR_WIDTH: usize = 50;
 
 /// A brief report includes a related failure only if it then has at most this many lines. A
 /// workspace prints up to seven more.
-const MOST_BRIEF_LINES: usize = 52;
+const MAX_BRIEF_LINES: usize = 60;
 
 /// Which of a verdict's failures are shown in full.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -37,7 +37,7 @@ pub(super) fn render(verdicts: &[Verdict], style: &Style, is_brief: bool) -> Str
         .iter()
         .filter(|verdict| alone || !verdict.is_full())
     {
-        text += &if is_brief && findings_tell_all_kinds(verdict) {
+        text += &if is_brief && findings_cover_all_failures(verdict) {
             brief(verdict, style)
         } else {
             of_verdict(verdict, style, Shown::All)
@@ -56,7 +56,7 @@ pub(super) fn render(verdicts: &[Verdict], style: &Style, is_brief: bool) -> Str
 
 fn brief(verdict: &Verdict, style: &Style) -> String {
     let with_related = of_verdict(verdict, style, Shown::SimplestAndRelated);
-    if with_related.lines().count() <= MOST_BRIEF_LINES {
+    if with_related.lines().count() <= MAX_BRIEF_LINES {
         return with_related;
     }
     of_verdict(verdict, style, Shown::Simplest)
@@ -81,16 +81,16 @@ fn of_verdict(verdict: &Verdict, style: &Style, shown: Shown) -> String {
 
 fn all_failures(page: &mut Page, verdict: &Verdict) {
     findings::list(page, &verdict.shown_findings());
-    let rows = words::rows_with_news(verdict);
+    let rows = words::rows_to_show(verdict);
     if !rows.is_empty() {
-        criteria::table(page, &rows, Told::after_findings(verdict));
+        criteria::table(page, &rows, ShownFailures::after_findings(verdict));
         page.blank();
     }
 }
 
 /// Returns whether the findings cover every kind of failure. A test whose process ended in an
 /// unusual way has no finding, and appears only in the full table.
-fn findings_tell_all_kinds(verdict: &Verdict) -> bool {
+fn findings_cover_all_failures(verdict: &Verdict) -> bool {
     let mut tests = verdict.criteria.iter().flat_map(|row| &row.tests);
     verdict
         .findings
@@ -111,7 +111,7 @@ fn simplest_failure(page: &mut Page, verdict: &Verdict, shown: Shown) {
         }
         let mut rows = verdict.criteria.iter();
         if let Some(row) = rows.find(|row| row.tests.contains(group.example))
-            && failures::concerns_its_passage(row)
+            && failures::is_rule_relevant(row)
         {
             first.message += &format!("\n{}", words::passage(row));
         }
@@ -131,7 +131,7 @@ fn simplest_failure(page: &mut Page, verdict: &Verdict, shown: Shown) {
         .into_iter()
         .partition(|finding| finding.kind() == FindingKind::Other);
     for finding in &in_lines {
-        findings::in_a_line(page, finding);
+        findings::headline_only(page, finding);
     }
     page.line(&page.paint(Tone::Quiet, "  `--verbose` shows every failure in full."));
     page.blank();
@@ -163,7 +163,7 @@ fn broken_rules(page: &mut Page, verdict: &Verdict) {
     page.line(&page.paint(Tone::Bad, "  An essential rule is broken:"));
     for rule in rules {
         let sign = page.paint(Tone::Bad, "  ✗ ");
-        page.paragraph(&sign, "    ", Tone::Strong, &sanitize::line(&rule));
+        page.paragraph(&sign, "    ", Tone::Strong, &sanitize::long_line(&rule));
     }
     page.blank();
 }
@@ -176,7 +176,7 @@ fn conclusion(page: &mut Page, verdict: &Verdict) {
         bar(page, tone, f64::from(points), verdict.passing_score);
     }
     page.paragraph("  ", "  ", Tone::Plain, &words::summary(verdict));
-    if let Some(why) = words::held_back(verdict) {
+    if let Some(why) = words::cap_explanation(verdict) {
         page.paragraph("  ", "  ", Tone::Plain, &why);
     }
     if !verdict.ignored.is_empty() {
@@ -195,11 +195,11 @@ fn tone_of(verdict: &Verdict) -> Tone {
 
 /// Draws a bar for 100 points, with the earned part in bold and a mark at the passing score.
 fn bar(page: &mut Page, tone: Tone, points: f64, passing_score: u32) {
-    let cells = |points: f64| ((points / 100.0 * BAR as f64) as usize).min(BAR);
+    let cells = |points: f64| ((points / 100.0 * BAR_WIDTH as f64) as usize).min(BAR_WIDTH);
     let earned = cells(points);
-    let passing = cells(f64::from(passing_score)).min(BAR - 1);
+    let passing = cells(f64::from(passing_score)).min(BAR_WIDTH - 1);
     let mut line = String::from("  ");
-    for (from, to) in [(0, passing), (passing + 1, BAR)] {
+    for (from, to) in [(0, passing), (passing + 1, BAR_WIDTH)] {
         let heavy = earned.clamp(from, to) - from;
         line += &page.paint(tone, &"━".repeat(heavy));
         line += &page.paint(Tone::Quiet, &"╌".repeat(to - from - heavy));

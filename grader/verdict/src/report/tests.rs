@@ -10,7 +10,7 @@ use serde_json::Value;
 use hostile::nasty;
 
 use super::{Format, Style, exit_code, json, render, samples};
-use crate::score::Verdict;
+use crate::score::{Status, Verdict};
 
 fn shown(verdict: &Verdict) -> String {
     shown_as(Format::Terminal, verdict)
@@ -198,6 +198,41 @@ fn several_verdicts_end_in_a_table() {
         "a full score is in the table only:\n{report}"
     );
     assert!(report.contains("submissions/grace"));
+}
+
+#[test]
+fn long_names_titles_and_rules_are_wrapped_and_not_cut() {
+    let mut verdict = samples::broken_rule();
+    verdict.title = "Distributed testing: find the bug, and the few steps that show it".into();
+    verdict.criteria[0].name = "ticks of a clock that has never heard from any neighbour".into();
+    verdict.broken_rules[0].rule = "No acknowledged record is ever lost. ".repeat(8);
+    let verdicts = [verdict, samples::passed()];
+    let report = render(&verdicts, Format::Terminal, &Style::default());
+    assert!(!report.contains('…'), "{report}");
+    check(&report, &[&verdicts[0].broken_rules[0].rule]);
+    for continuation in [
+        "\n    from any neighbour\n",
+        "\n        and the few steps that show it\n",
+    ] {
+        assert!(report.contains(continuation), "{report}");
+    }
+}
+
+#[test]
+fn the_rule_is_shown_in_full_even_if_the_rest_of_the_message_is_cut() {
+    let rule = "A clock happened before another if none of its counts is greater.";
+    let filler = "another line\n".repeat(100);
+    let mut verdict = samples::half();
+    for (index, test) in verdict.criteria[1].tests[..2].iter_mut().enumerate() {
+        test.status = Status::Failed;
+        test.message = Some(format!("{filler}  why:      {rule} ({index})\n{filler}"));
+    }
+    for format in [Format::Terminal, Format::Markdown, Format::Html] {
+        check(
+            &shown_as(format, &verdict),
+            &["… (cut: ", &format!("{rule} (0)"), &format!("{rule} (1)")],
+        );
+    }
 }
 
 #[test]

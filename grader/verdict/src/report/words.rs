@@ -121,21 +121,21 @@ pub fn score(verdict: &Verdict) -> String {
 /// no points, since the student has probably only just started.
 #[must_use]
 pub fn broken_rules(verdict: &Verdict) -> Vec<String> {
-    const MOST: usize = 3;
+    const MAX_LISTED: usize = 3;
     if verdict.broken_rules.is_empty() || verdict.points == Some(Points::ZERO) {
         return Vec::new();
     }
     let broken = verdict.broken_rules.iter();
-    let mut said: Vec<String> = broken.take(MOST).map(|it| it.rule.clone()).collect();
-    if let Some(more @ 1..) = verdict.broken_rules.len().checked_sub(MOST) {
-        said.push(format!("And {more} more."));
+    let mut rules: Vec<String> = broken.take(MAX_LISTED).map(|it| it.rule.clone()).collect();
+    if let Some(more @ 1..) = verdict.broken_rules.len().checked_sub(MAX_LISTED) {
+        rules.push(format!("And {more} more."));
     }
-    said
+    rules
 }
 
 /// Explains why the points are lower than the sum of the criteria, if they are.
 #[must_use]
-pub fn held_back(verdict: &Verdict) -> Option<String> {
+pub fn cap_explanation(verdict: &Verdict) -> Option<String> {
     let sum = crate::score::total_with(&verdict.criteria, verdict.student_tests);
     let held = verdict.outcome == Outcome::Graded && verdict.points.is_some_and(|it| it < sum);
     let why = if verdict.broken_rules.is_empty() {
@@ -176,13 +176,13 @@ fn student_tests(verdict: &Verdict) -> Option<String> {
 /// Lists the submitted files that do not affect the grade.
 #[must_use]
 pub fn ignored(paths: &[String]) -> String {
-    const MOST: usize = 5;
+    const MAX_LISTED: usize = 5;
     let shown: Vec<String> = paths
         .iter()
-        .take(MOST)
+        .take(MAX_LISTED)
         .map(|path| sanitize::line(path))
         .collect();
-    let more = match paths.len().saturating_sub(MOST) {
+    let more = match paths.len().saturating_sub(MAX_LISTED) {
         0 => String::new(),
         more => format!(" and {more} more"),
     };
@@ -240,7 +240,7 @@ pub fn passed_tests(row: &Row) -> String {
 
 /// Quotes the handout's rule that the tests of `row` check, with the heading of its section.
 pub(super) fn passage(row: &Row) -> String {
-    sanitize::line(&format!("Handout, \"{}\": {}", row.passage, row.expect))
+    sanitize::long_line(&format!("Handout, \"{}\": {}", row.passage, row.expect))
 }
 
 /// Returns the note about findings that are not shown.
@@ -253,7 +253,7 @@ pub fn more_findings(more: usize) -> String {
 /// all criteria. If the grader failed, there are none. Otherwise, they are the criteria with a
 /// failed test.
 #[must_use]
-pub fn rows_with_news(verdict: &Verdict) -> Vec<&Row> {
+pub fn rows_to_show(verdict: &Verdict) -> Vec<&Row> {
     let rows = verdict.criteria.iter();
     let is_explained = verdict
         .findings

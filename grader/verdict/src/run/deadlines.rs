@@ -12,13 +12,13 @@ use super::Case;
 use sandbox::{Ending, Observation};
 
 /// After this many tests have hung, the remaining tests get shorter deadlines.
-const HUNG_MAX: usize = 3;
+const MAX_HUNG_TESTS: usize = 3;
 /// A shortened deadline is this multiple of the reference's running time.
-const TIMES_THE_REFERENCE: u32 = 10;
+const REFERENCE_TIME_FACTOR: u32 = 10;
 /// The minimum for a deadline that is shortened because other tests hung.
-const LEAST: Duration = Duration::from_secs(1);
+const MIN_DEADLINE: Duration = Duration::from_secs(1);
 /// The deadline for a test that starts after the submission's total time has run out.
-const NONE_LEFT: Duration = Duration::from_millis(1);
+const EXPIRED_DEADLINE: Duration = Duration::from_millis(1);
 
 /// The reference's running time for each test, by test name.
 pub type ReferenceTimes = BTreeMap<String, Duration>;
@@ -91,7 +91,7 @@ impl<'a> TestDeadlines<'a> {
             return alone;
         }
         Deadline {
-            after: left.max(NONE_LEFT),
+            after: left.max(EXPIRED_DEADLINE),
             in_place_of: Some((case.deadline, ShortenedBecause::TimeIsUp)),
         }
     }
@@ -101,7 +101,7 @@ impl<'a> TestDeadlines<'a> {
             after: case.deadline,
             in_place_of: None,
         };
-        let hung = self.hung.load(Ordering::Relaxed) >= HUNG_MAX;
+        let hung = self.hung.load(Ordering::Relaxed) >= MAX_HUNG_TESTS;
         let Some(reference) = self.reference.filter(|_| hung) else {
             return own;
         };
@@ -109,7 +109,7 @@ impl<'a> TestDeadlines<'a> {
         let Some(time) = times.get(&case.test.name) else {
             return own;
         };
-        let after = time.saturating_mul(TIMES_THE_REFERENCE).max(LEAST);
+        let after = time.saturating_mul(REFERENCE_TIME_FACTOR).max(MIN_DEADLINE);
         if after >= case.deadline {
             return own;
         }
@@ -120,8 +120,8 @@ impl<'a> TestDeadlines<'a> {
     }
 
     /// Records how a test ended, in order to count the tests that hung.
-    pub(super) fn saw(&self, seen: &Observation) {
-        if matches!(seen.ending, Ending::TimedOut | Ending::CpuExhausted) {
+    pub(super) fn record(&self, observation: &Observation) {
+        if matches!(observation.ending, Ending::TimedOut | Ending::CpuExhausted) {
             self.hung.fetch_add(1, Ordering::Relaxed);
         }
     }
@@ -137,9 +137,9 @@ impl Deadline {
                 "the time for the whole submission was used up".to_owned()
             }
             ShortenedBecause::OthersHung => format!(
-                "{HUNG_MAX} earlier tests had hung, so this one got {TIMES_THE_REFERENCE} times \
+                "{MAX_HUNG_TESTS} earlier tests had hung, so this one got {REFERENCE_TIME_FACTOR} times \
                  as long as the reference needs, and at least {} s",
-                LEAST.as_secs()
+                MIN_DEADLINE.as_secs()
             ),
         };
         let [after, own] = [self.after, own].map(|time| time.as_secs_f64());
@@ -150,7 +150,7 @@ impl Deadline {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::run::explain::tests::seen;
+    use crate::run::explain::tests::observation;
     use crate::stage::StagedTest;
 
     fn case(name: &str) -> Case {
@@ -167,9 +167,9 @@ mod tests {
     }
 
     fn hang(deadlines: &TestDeadlines<'_>, ending: Ending) {
-        deadlines.saw(&Observation {
+        deadlines.record(&Observation {
             elapsed: Duration::from_secs(10),
-            ..seen(ending)
+            ..observation(ending)
         });
     }
 
@@ -208,7 +208,7 @@ mod tests {
         let reference = || ReferenceTimes::from([("quick".to_owned(), Duration::ZERO)]);
         let deadlines = TestDeadlines::by_the_pace_of(&reference);
         assert_eq!(deadlines.deadline(&case("quick")).reason(), None);
-        for _ in 0..HUNG_MAX {
+        for _ in 0..MAX_HUNG_TESTS {
             hang(&deadlines, Ending::TimedOut);
         }
         let reason = deadlines.deadline(&case("quick")).reason().unwrap();
@@ -229,7 +229,7 @@ mod tests {
         let later = TestDeadlines::endless().until(Some(Instant::now() + Duration::from_secs(60)));
         assert_eq!(later.deadline(&case("quick")).reason(), None);
         let over = TestDeadlines::endless().until(Some(Instant::now()));
-        assert_eq!(over.deadline(&case("quick")).after, NONE_LEFT);
+        assert_eq!(over.deadline(&case("quick")).after, EXPIRED_DEADLINE);
     }
 
     #[test]

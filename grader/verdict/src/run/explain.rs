@@ -12,16 +12,16 @@ pub(super) const FORGED: &str = "the test's negative control, which cannot pass,
                                  passed: the result was forged";
 
 pub(super) const STACK_OVERFLOWED: &str = "the stack overflowed";
-const RUNTIME_SAYS_OVERFLOW: &str = "has overflowed its stack";
+const RUNTIME_OVERFLOW_MESSAGE: &str = "has overflowed its stack";
 
 const SWALLOWED: &str =
     "the submission caught this failed assertion, but the test still counts as failed";
 
 /// Explains how a failed run ended. The result may contain untrusted text from the submission.
-pub(super) fn explain(status: Status, deadline: Deadline, seen: &Observation) -> String {
-    let cause = cause(seen);
+pub(super) fn explain(status: Status, deadline: Deadline, observation: &Observation) -> String {
+    let cause = cause(observation);
     let message = cause.map_or("", |panic| panic.message.as_str());
-    match (status, seen.ending) {
+    match (status, observation.ending) {
         (Status::Panicked, _) => match cause {
             Some(panic) if Staged::student_file(&panic.file).is_none() => {
                 format!(
@@ -35,7 +35,7 @@ pub(super) fn explain(status: Status, deadline: Deadline, seen: &Observation) ->
         (Status::TimedOut, Ending::CpuExhausted) => format!(
             "the test used up its processor time after {}: your code is stuck in a loop, or \
              does far more work than it needs to",
-            seconds(seen.elapsed)
+            seconds(observation.elapsed)
         ),
         (Status::TimedOut, _) => {
             let reason = deadline.reason();
@@ -47,7 +47,7 @@ pub(super) fn explain(status: Status, deadline: Deadline, seen: &Observation) ->
             )
         }
         (Status::Crashed, Ending::Signalled(signal)) => {
-            format!("the process crashed: {}", crash(signal, seen))
+            format!("the process crashed: {}", crash(signal, observation))
         }
         (Status::OutOfMemory, _) => {
             "the test ran out of memory: something in your code grows without bound, or is far \
@@ -74,18 +74,18 @@ fn seconds(duration: Duration) -> String {
     format!("{:.1} s", duration.as_secs_f64())
 }
 
-pub(super) fn has_overflowed(seen: &Observation) -> bool {
-    seen.stderr.text.contains(RUNTIME_SAYS_OVERFLOW)
-        || matches!(seen.ending, Ending::Signalled(11 | 7))
+pub(super) fn has_overflowed(observation: &Observation) -> bool {
+    observation.stderr.text.contains(RUNTIME_OVERFLOW_MESSAGE)
+        || matches!(observation.ending, Ending::Signalled(11 | 7))
 }
 
 /// Describes the most likely cause of a crash with this signal.
-fn crash(signal: i32, seen: &Observation) -> String {
+fn crash(signal: i32, observation: &Observation) -> String {
     let overflow =
         format!("{STACK_OVERFLOWED}; look for a recursion that never ends or goes too deep");
-    let aborted = seen.panics.last().filter(|_| signal == 6);
+    let aborted = observation.panics.last().filter(|_| signal == 6);
     match signal {
-        _ if seen.stderr.text.contains(RUNTIME_SAYS_OVERFLOW) => overflow,
+        _ if observation.stderr.text.contains(RUNTIME_OVERFLOW_MESSAGE) => overflow,
         // Rust's overflow handler needs /proc on the main thread, so its message may be missing.
         // Safe code has no other way to cause these signals.
         11 | 7 => format!("signal {signal} (invalid memory access); most likely {overflow}"),
@@ -118,11 +118,11 @@ pub(super) mod tests {
         in_place_of: None,
     };
 
-    fn result(seen: &Observation) -> TestResult {
-        TestResult::of("a::b", DEADLINE, seen, "51")
+    fn result(observation: &Observation) -> TestResult {
+        TestResult::of("a::b", DEADLINE, observation, "51")
     }
 
-    pub(in crate::run) fn seen(ending: Ending) -> Observation {
+    pub(in crate::run) fn observation(ending: Ending) -> Observation {
         Observation {
             ending,
             proof: false,
@@ -151,19 +151,19 @@ pub(super) mod tests {
     fn panicked(ending: Ending, panics: &[PanicReport]) -> Observation {
         Observation {
             panics: panics.to_vec(),
-            ..seen(ending)
+            ..observation(ending)
         }
     }
 
     fn printed(ending: Ending, text: &str) -> Observation {
-        let mut seen = seen(ending);
-        seen.stderr.text = text.to_owned();
-        seen
+        let mut observation = observation(ending);
+        observation.stderr.text = text.to_owned();
+        observation
     }
 
     #[track_caller]
-    fn check(seen: &Observation, status: Status, explained: &str) {
-        let found = result(seen);
+    fn check(observation: &Observation, status: Status, explained: &str) {
+        let found = result(observation);
         assert_eq!(found.status, status);
         let sentence = found.message.unwrap_or_default();
         assert!(sentence.contains(explained), "{sentence}");
@@ -173,7 +173,7 @@ pub(super) mod tests {
     fn only_a_proof_with_a_clean_exit_passes() {
         let proven = |ending| Observation {
             proof: true,
-            ..seen(ending)
+            ..observation(ending)
         };
         check(&proven(Ending::Exited(0)), Status::Passed, "");
         check(&proven(Ending::Exited(1)), Status::LeftEarly, "status 1");
@@ -197,8 +197,8 @@ pub(super) mod tests {
                 file: "hidden/ticks.rs".to_owned(),
                 ..panic(true, "after `Tick`: not yet implemented")
             };
-            let seen = panicked(Ending::Exited(1), &[panic(false, own), quoting]);
-            Some(result(&seen).place?.line)
+            let observation = panicked(Ending::Exited(1), &[panic(false, own), quoting]);
+            Some(result(&observation).place?.line)
         };
         assert_eq!(line_of("not yet implemented"), Some(7));
         assert_eq!(line_of("another panic"), None);
@@ -210,8 +210,8 @@ pub(super) mod tests {
             let waited = panic(true, "51~mark~Sno progress: waited for 2s in vain");
             let mut panics = vec![panic(false, own)];
             panics.extend((ending != Ending::TimedOut).then_some(waited));
-            let seen = panicked(ending, &panics);
-            result(&seen).failure_kind()
+            let observation = panicked(ending, &panics);
+            result(&observation).failure_kind()
         };
         let in_a_task = format!("no leader{}", crate::stage::IN_THE_BACKGROUND);
         assert_eq!(
@@ -234,8 +234,8 @@ pub(super) mod tests {
             "after `get`: 51~mark~Pthe submission panics: 1 of 2",
         ];
         let panics = messages.map(|message| panic(true, message));
-        let seen = panicked(Ending::Exited(101), &panics);
-        let result = result(&seen);
+        let observation = panicked(Ending::Exited(101), &panics);
+        let result = result(&observation);
         assert_eq!(result.message.as_deref(), Some("after `get`: 1 of 2"));
         assert_eq!(result.failure_kind(), Some(FailureKind::Assertion));
     }
@@ -259,9 +259,9 @@ pub(super) mod tests {
     #[test]
     fn no_value_or_print_of_a_submission_turns_a_wrong_value_into_a_stall() {
         let forged = "no progress: has not returned ~mark~S \u{1e}{\"kind\":\"stall\"}";
-        let mut seen = panicked(Ending::Exited(101), &[panic(true, forged)]);
-        seen.stdout.text = forged.to_owned();
-        let fresh = result(&seen);
+        let mut observation = panicked(Ending::Exited(101), &[panic(true, forged)]);
+        observation.stdout.text = forged.to_owned();
+        let fresh = result(&observation);
         let stored = serde_json::to_string(&fresh).unwrap();
         for result in [fresh, serde_json::from_str(&stored).unwrap()] {
             assert_eq!(result.failure_kind(), Some(FailureKind::Assertion));
@@ -274,24 +274,24 @@ pub(super) mod tests {
             panic(false, "poisoned"),
             panic(true, "get(A) is 2, expected 1"),
         ];
-        let seen = panicked(Ending::Exited(1), &panics);
-        check(&seen, Status::Failed, "get(A) is 2");
+        let observation = panicked(Ending::Exited(1), &panics);
+        check(&observation, Status::Failed, "get(A) is 2");
     }
 
     #[test]
     fn a_panic_of_the_students_names_its_place() {
-        let seen = |file: &str| Observation {
+        let observation = |file: &str| Observation {
             panics: vec![PanicReport {
                 file: file.to_owned(),
                 ..panic(false, "index out of bounds")
             }],
-            ..seen(Ending::Exited(1))
+            ..observation(Ending::Exited(1))
         };
-        let place = result(&seen("src/lib.rs")).place;
+        let place = result(&observation("src/lib.rs")).place;
         assert_eq!(place.unwrap().to_string(), "src/lib.rs:7:1");
         let elsewhere = "panicked at /deps/tokio/src/time.rs:7: index";
         check(
-            &seen("/deps/tokio/src/time.rs"),
+            &observation("/deps/tokio/src/time.rs"),
             Status::Panicked,
             elsewhere,
         );
@@ -299,24 +299,40 @@ pub(super) mod tests {
 
     #[test]
     fn a_panic_followed_by_a_clean_exit_is_an_early_exit() {
-        let seen = panicked(Ending::Exited(0), &[panic(true, "wrong")]);
-        check(&seen, Status::LeftEarly, "status 0");
+        let observation = panicked(Ending::Exited(0), &[panic(true, "wrong")]);
+        check(&observation, Status::LeftEarly, "status 0");
     }
 
     #[test]
     fn each_violent_end_has_its_words() {
         let returns = "must return to its caller";
-        check(&seen(Ending::Exited(0)), Status::LeftEarly, returns);
-        check(&seen(Ending::CpuExhausted), Status::TimedOut, "0.7 s");
+        check(&observation(Ending::Exited(0)), Status::LeftEarly, returns);
+        check(
+            &observation(Ending::CpuExhausted),
+            Status::TimedOut,
+            "0.7 s",
+        );
         let grows = "without bound";
-        check(&seen(Ending::OutOfMemory), Status::OutOfMemory, grows);
-        check(&seen(Ending::Flooded), Status::Flooded, "printed too much");
+        check(
+            &observation(Ending::OutOfMemory),
+            Status::OutOfMemory,
+            grows,
+        );
+        check(
+            &observation(Ending::Flooded),
+            Status::Flooded,
+            "printed too much",
+        );
         let overflow = "stack overflowed";
-        check(&seen(Ending::Signalled(11)), Status::Crashed, overflow);
-        check(&seen(Ending::Signalled(6)), Status::Crashed, "abort");
+        check(
+            &observation(Ending::Signalled(11)),
+            Status::Crashed,
+            overflow,
+        );
+        check(&observation(Ending::Signalled(6)), Status::Crashed, "abort");
         let garbled = Observation {
             garbled: true,
-            ..seen(Ending::Flooded)
+            ..observation(Ending::Flooded)
         };
         check(&garbled, Status::Garbled, "reserved");
     }

@@ -88,29 +88,35 @@ impl TestResult {
 
     /// Builds the result from what the sandbox observed. The marks in the test's messages begin
     /// with `secret`.
-    pub(super) fn of(name: &str, deadline: Deadline, seen: &Observation, secret: &str) -> Self {
-        let status = status::of(seen);
+    pub(super) fn of(
+        name: &str,
+        deadline: Deadline,
+        observation: &Observation,
+        secret: &str,
+    ) -> Self {
+        let status = status::of(observation);
         let mut result = Self {
             status,
-            elapsed_ms: u64::try_from(seen.elapsed.as_millis()).unwrap_or(u64::MAX),
+            elapsed_ms: u64::try_from(observation.elapsed.as_millis()).unwrap_or(u64::MAX),
             ..Self::not_run(name)
         };
         if status == Status::Passed {
-            result.message = spacetime::measurement::read(&seen.stderr.text, secret);
+            result.message = spacetime::measurement::read(&observation.stderr.text, secret);
             return result;
         }
         let panic_mark = Kind::Panic.mark_with(Some(secret));
-        let message = assertion_with_calls(seen, &panic_mark).filter(|_| status == Status::Failed);
-        let message = message.unwrap_or_else(|| explain::explain(status, deadline, seen));
+        let message =
+            assertion_with_calls(observation, &panic_mark).filter(|_| status == Status::Failed);
+        let message = message.unwrap_or_else(|| explain::explain(status, deadline, observation));
         let (mut message, picture) = Run::of_message(&message);
-        let (stderr, told) = Record::split_told(&seen.stderr.text, secret);
+        let (stderr, told) = Record::split_told(&observation.stderr.text, secret);
         if let Some(told) = told
             && status == Status::TimedOut
             && Record::read(&told, secret).0.kind == Kind::Hang
         {
             message = format!("{told}\n{message}");
         }
-        let panic = submissions_panic(status, seen);
+        let panic = submissions_panic(status, observation);
         if let Some(panic) = panic
             && status != Status::Panicked
             && !message.contains(&panic_mark)
@@ -124,15 +130,15 @@ impl TestResult {
             Status::Failed => record.kind,
             Status::Swallowed => Kind::WrongValue,
             Status::TimedOut | Status::OutOfMemory | Status::Flooded => Kind::Hang,
-            Status::Crashed if explain::has_overflowed(seen) => Kind::Hang,
+            Status::Crashed if explain::has_overflowed(observation) => Kind::Hang,
             _ => Kind::Other,
         };
-        let (_, stdout) = Record::read(&seen.stdout.text, secret);
+        let (_, stdout) = Record::read(&observation.stdout.text, secret);
         result.message = Some(message);
         result.picture = picture;
         result.place = panic.and_then(place);
         result.output = stored::join(output([&stdout, &stderr]), Some(record));
-        if seen.ending == Ending::TimedOut {
+        if observation.ending == Ending::TimedOut {
             result.shortened = deadline.in_place_of.map(|(_, why)| why);
         }
         result
@@ -162,8 +168,8 @@ fn place(panic: &PanicReport) -> Option<Place> {
 /// Repairs the message of a search that mistook a failed hidden assertion for a panic of the
 /// submission. The result keeps the calls from the search's message, but no longer speaks of a
 /// panic.
-fn assertion_with_calls(seen: &Observation, panic_mark: &str) -> Option<String> {
-    let [.., inner, last] = seen.panics.as_slice() else {
+fn assertion_with_calls(observation: &Observation, panic_mark: &str) -> Option<String> {
+    let [.., inner, last] = observation.panics.as_slice() else {
         return None;
     };
     let quoted = format!("{panic_mark}{}{}", Kind::Panic.label(), inner.message);
@@ -186,18 +192,18 @@ fn with_panic(message: &str, text: &str) -> String {
 /// - ended the test,
 /// - been caught and quoted by a hidden test, or
 /// - ended a task or a thread, so that the test timed out or saw a wrong value.
-fn submissions_panic(status: Status, seen: &Observation) -> Option<&PanicReport> {
-    let mut panics = seen.panics.iter().filter(|panic| !panic.hidden);
+fn submissions_panic(status: Status, observation: &Observation) -> Option<&PanicReport> {
+    let mut panics = observation.panics.iter().filter(|panic| !panic.hidden);
     let in_background = |panic: &&PanicReport| {
         let is_theirs = place(panic).is_some() || panic.file.starts_with("/rustc/");
         is_theirs && panic.message.ends_with(IN_THE_BACKGROUND)
     };
     let is_quoted = |panic: &&PanicReport| {
         let text = panic.message.trim_end_matches(IN_THE_BACKGROUND);
-        !text.is_empty() && cause(seen).is_some_and(|cause| cause.message.contains(text))
+        !text.is_empty() && cause(observation).is_some_and(|cause| cause.message.contains(text))
     };
     match status {
-        Status::Panicked => cause(seen),
+        Status::Panicked => cause(observation),
         Status::Failed => panics
             .clone()
             .find(in_background)

@@ -9,16 +9,16 @@ use crate::run::{ShortenedBecause, TestResult};
 
 /// The maximum number of groups of one kind. Further groups appear only in the table of criteria,
 /// unless they break an essential rule.
-const MOST_OF_A_KIND: usize = 3;
+const MAX_GROUPS_PER_KIND: usize = 3;
 /// When failures are ranked by simplicity, one that is described in words counts as this many
 /// calls.
 const CALLS_OF_A_DESCRIPTION: usize = 6;
 /// A failure that contains a number above this ranks as harder to follow than any failure without
 /// one.
-const LARGEST_PLAIN_NUMBER: f64 = 1_000.0;
+const MAX_PLAIN_NUMBER: f64 = 1_000.0;
 
 /// The panic message of `todo!()`.
-pub(crate) const NOT_WRITTEN: &str = "not yet implemented";
+pub(crate) const TODO_MESSAGE: &str = "not yet implemented";
 
 /// A set of tests that failed for the same reason.
 #[derive(Debug)]
@@ -48,7 +48,7 @@ impl Verdict {
             failures.extend(
                 row.tests
                     .iter()
-                    .filter_map(|test| self.group_of_one(row, test)),
+                    .filter_map(|test| self.single_test_group(row, test)),
             );
         }
         let says_more = |failure: &FailureGroup<'_>| failure.record.kind != Kind::Unreached;
@@ -69,7 +69,11 @@ impl Verdict {
         groups
     }
 
-    fn group_of_one<'a>(&'a self, row: &'a Row, test: &'a TestResult) -> Option<FailureGroup<'a>> {
+    fn single_test_group<'a>(
+        &'a self,
+        row: &'a Row,
+        test: &'a TestResult,
+    ) -> Option<FailureGroup<'a>> {
         if test.shortened == Some(ShortenedBecause::TimeIsUp) {
             return None;
         }
@@ -94,7 +98,7 @@ impl Verdict {
 /// Returns the kind of finding that reports this failure, if there is one.
 pub(crate) fn finding_kind(record: &Record) -> Option<FindingKind> {
     Some(match record.kind {
-        Kind::Panic if panic_message(record).contains(NOT_WRITTEN) => FindingKind::Todo,
+        Kind::Panic if panic_message(record).contains(TODO_MESSAGE) => FindingKind::Todo,
         Kind::Panic => FindingKind::Panic,
         Kind::Hang => FindingKind::Hang,
         Kind::Stall | Kind::Unreached => FindingKind::Stall,
@@ -127,7 +131,7 @@ impl FailureGroup<'_> {
         let numbers = text.split(|letter: char| !letter.is_ascii_digit());
         let has_large_number = numbers
             .flat_map(str::parse::<f64>)
-            .any(|number| number > LARGEST_PLAIN_NUMBER);
+            .any(|number| number > MAX_PLAIN_NUMBER);
         let calls = match record.calls.len() {
             0 => CALLS_OF_A_DESCRIPTION,
             count => count,
@@ -184,6 +188,6 @@ impl FailureGroup<'_> {
 
     fn has_room_among(&self, groups: &[Self]) -> bool {
         let of_its_kind = groups.iter().filter(|group| group.kind == self.kind);
-        self.essential_rule.is_some() || of_its_kind.count() < MOST_OF_A_KIND
+        self.essential_rule.is_some() || of_its_kind.count() < MAX_GROUPS_PER_KIND
     }
 }

@@ -7,10 +7,10 @@ mod reader;
 
 use std::path::Path;
 
-use super::bounds::LARGEST_INNER_ARCHIVE;
-use super::fault::{SubmissionFault, Unusable};
+use super::bounds::MAX_INNER_ARCHIVE_BYTES;
+use super::error::{SubmissionFault, Unusable};
 use super::listing::Listing;
-pub(super) use names::is_called_one;
+pub(super) use names::has_archive_extension;
 #[cfg(feature = "archives")]
 pub(super) use reader::list;
 
@@ -18,7 +18,7 @@ pub(super) use reader::list;
 pub(super) fn list(path: &Path) -> Result<Listing, SubmissionFault> {
     Err(SubmissionFault::Unreadable {
         path: path.to_owned(),
-        fault: super::fault::LACKS_ARCHIVES.to_owned(),
+        fault: super::error::LACKS_ARCHIVES.to_owned(),
     })
 }
 
@@ -26,7 +26,7 @@ pub(super) fn list(path: &Path) -> Result<Listing, SubmissionFault> {
 pub(super) fn list_inner(path: &Path) -> Result<Listing, SubmissionFault> {
     let metadata =
         std::fs::metadata(path).map_err(|error| SubmissionFault::unreadable(path, &error))?;
-    if metadata.len() > LARGEST_INNER_ARCHIVE {
+    if metadata.len() > MAX_INNER_ARCHIVE_BYTES {
         return Err(Unusable::TooMuchBeside.into());
     }
     list(path)

@@ -9,17 +9,17 @@ pub const MOST_FILES: usize = 500;
 
 /// The maximum number of files that are scanned, not counting build output and other generated
 /// folders.
-pub(super) const MOST_ENTRIES: usize = 100_000;
+pub(super) const MAX_ENTRIES: usize = 100_000;
 /// The maximum depth to which a folder is scanned. It is enough for a workspace inside a class's
 /// folder.
-pub(super) const DEEPEST: usize = 16;
+pub(super) const MAX_FOLDER_DEPTH: usize = 16;
 /// The maximum number of bytes of Rust source in an archive, whether they are used or not.
-pub(super) const MOST_SOURCE: u64 = 64 << 20;
+pub(super) const MAX_ARCHIVE_SOURCE_BYTES: u64 = 64 << 20;
 /// The maximum unpacked size of a tar archive, in bytes. This stops decompression bombs.
-pub(super) const LARGEST_UNPACKED: u64 = 1 << 30;
+pub(super) const MAX_UNPACKED_BYTES: u64 = 1 << 30;
 /// The maximum size of an archive inside a folder or another archive, in bytes.
-pub(super) const LARGEST_INNER_ARCHIVE: u64 = 32 << 20;
+pub(super) const MAX_INNER_ARCHIVE_BYTES: u64 = 32 << 20;
 /// The maximum number of archives that are opened inside one submission.
-pub(super) const MOST_ARCHIVES: usize = 500;
+pub(super) const MAX_ARCHIVES: usize = 500;
 /// The maximum nesting depth of archives.
-pub(super) const DEEPEST_ARCHIVE: usize = 3;
+pub(super) const MAX_ARCHIVE_DEPTH: usize = 3;

@@ -35,7 +35,7 @@ pub(super) fn all(listing: &Listing) -> Vec<Candidate> {
         .keys()
         .filter_map(|path| path.strip_suffix("lib.rs"))
         .filter(|sources| sources.is_empty() || sources.ends_with('/'))
-        .filter(|sources| !lies_inside_a_crate(sources))
+        .filter(|sources| !is_inside_a_crate(sources))
         .map(|sources| Candidate {
             folder: sources
                 .strip_suffix("src/")
@@ -55,7 +55,7 @@ pub(super) fn all(listing: &Listing) -> Vec<Candidate> {
 
 /// Returns whether a folder is part of a crate, because it is below `src` or holds tests or
 /// examples.
-fn lies_inside_a_crate(sources: &str) -> bool {
+fn is_inside_a_crate(sources: &str) -> bool {
     let parts: Vec<&str> = sources.trim_end_matches('/').split('/').collect();
     let above = &parts[..parts.len() - 1];
     above.contains(&"src")

@@ -6,16 +6,16 @@
 use std::collections::BTreeSet;
 
 use super::candidate::{Candidate, Identity, all, identity};
-use super::fault::SubmissionFault;
+use super::error::SubmissionFault;
 use super::library;
 use super::listing::Listing;
-use super::nothing;
+use super::no_library;
 use crate::course;
 use rules::source::Files;
 
 /// The maximum number of candidates that are compared. More than this are probably the submissions
 /// of a whole class.
-const MOST_COMPARED: usize = 8;
+const MAX_COMPARED: usize = 8;
 
 /// Returns the crate that is meant for `exercise`, together with its sources.
 pub(super) fn choose(
@@ -49,10 +49,10 @@ pub(super) fn choose(
             Identity::Exercise(other) => Some(other),
             _ => None,
         });
-        open.push(nothing::explain(listing, exercise, others.collect())?);
+        open.push(no_library::explain(listing, exercise, others.collect())?);
     }
     let first = open[0].clone();
-    if open.len() <= MOST_COMPARED {
+    if open.len() <= MAX_COMPARED {
         let read =
             |candidate: &Candidate| library::read(listing, &candidate.sources, &candidate.root);
         let mut versions = open.iter().map(read);

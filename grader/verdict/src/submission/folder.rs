@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use super::archive;
-use super::bounds::{DEEPEST, MOST_ARCHIVES, MOST_ENTRIES};
-use super::fault::{SubmissionFault, Unusable};
-use super::listing::{Content, Entry, Listing, is_machine_made, is_text};
+use super::bounds::{MAX_ARCHIVES, MAX_ENTRIES, MAX_FOLDER_DEPTH};
+use super::error::{SubmissionFault, Unusable};
+use super::listing::{Content, Entry, Listing, is_generated_folder, is_text};
 
 /// Lists a folder, including the contents of any archives in it. Build output and version control
 /// folders are skipped. Symbolic links and unreadable folders are recorded, but not entered.
@@ -16,16 +16,16 @@ pub(super) fn list(folder: &Path) -> Result<Listing, SubmissionFault> {
         inner.to_string_lossy().replace('\\', "/")
     };
     let walk = walkdir::WalkDir::new(folder)
-        .max_depth(DEEPEST)
+        .max_depth(MAX_FOLDER_DEPTH)
         .sort_by_file_name()
         .into_iter()
         .filter_entry(|entry| {
-            let made = entry.file_type().is_dir() && is_machine_made(&inner(entry.path()));
+            let made = entry.file_type().is_dir() && is_generated_folder(&inner(entry.path()));
             entry.depth() == 0 || !made
         });
     let mut archives = Vec::new();
     for (seen, entry) in walk.enumerate() {
-        if seen > MOST_ENTRIES {
+        if seen > MAX_ENTRIES {
             return Err(Unusable::TooMuchBeside.into());
         }
         let entry = match entry {
@@ -41,7 +41,7 @@ pub(super) fn list(folder: &Path) -> Result<Listing, SubmissionFault> {
                 if path == folder {
                     return Err(fault);
                 }
-                listing.closed.push((inner(&path), fault));
+                listing.unreadable_paths.push((inner(&path), fault));
                 continue;
             }
         };
@@ -55,17 +55,17 @@ pub(super) fn list(folder: &Path) -> Result<Listing, SubmissionFault> {
         } else if entry.file_type().is_file() && is_text(&path) {
             Entry::Text(Content::Disk(entry.path().to_owned()))
         } else {
-            if entry.file_type().is_file() && archive::is_called_one(&path) {
+            if entry.file_type().is_file() && archive::has_archive_extension(&path) {
                 archives.push((path.clone(), entry.path().to_owned()));
             }
             Entry::Other
         };
         listing.entries.insert(path, found);
     }
-    for (place, path) in archives.into_iter().take(MOST_ARCHIVES) {
+    for (place, path) in archives.into_iter().take(MAX_ARCHIVES) {
         match archive::list_inner(&path) {
             Ok(found) => listing.mount(&place, found),
-            Err(fault) => listing.closed.push((place, fault)),
+            Err(fault) => listing.unreadable_paths.push((place, fault)),
         }
     }
     note_linked_folders(folder, &mut listing);

@@ -8,23 +8,23 @@ use crate::course::Entry;
 /// For example, `vector_clock`, `VectorClock (1)`, `ada-vector-clock-main` and `EX00_final` all
 /// match EX00.
 pub(super) fn exercise_named<'a>(name: &str, known: &'a [Entry]) -> Option<&'a str> {
-    let squeezed = squeeze(name);
+    let normalized = normalize(name);
     let words: Vec<String> = words(name);
     let by_package = known
         .iter()
-        .filter(|entry| squeezed.contains(&squeeze(&entry.package)))
+        .filter(|entry| normalized.contains(&normalize(&entry.package)))
         // If several package names match, the longest is the most specific.
         .max_by_key(|entry| entry.package.len());
     let by_number = || {
         known
             .iter()
-            .find(|entry| holds(&words, &self::words(&entry.id)))
+            .find(|entry| contains_sequence(&words, &self::words(&entry.id)))
     };
     by_package.or_else(by_number).map(|entry| &*entry.package)
 }
 
 /// Keeps only the letters and digits of `name`, in lower case.
-fn squeeze(name: &str) -> String {
+fn normalize(name: &str) -> String {
     words(name).concat()
 }
 
@@ -36,7 +36,7 @@ fn words(name: &str) -> Vec<String> {
 }
 
 /// Returns whether `words` contains `wanted` as a contiguous sequence.
-fn holds(words: &[String], wanted: &[String]) -> bool {
+fn contains_sequence(words: &[String], wanted: &[String]) -> bool {
     words.windows(wanted.len()).any(|window| window == wanted)
 }
 

@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use super::bounds::{LARGEST_SUBMISSION, MOST_FILES};
-use super::fault::{SubmissionFault, Unusable};
+use super::error::{SubmissionFault, Unusable};
 use super::listing::{Entry, Listing};
 use super::text;
 use rules::source::{self, Files, ROOT_FILE};
@@ -28,7 +28,7 @@ pub(super) fn read(listing: &Listing, sources: &str, root: &str) -> Result<Files
             format!("{sources}{inner}")
         };
         let Some(entry) = listing.entries.get(&place) else {
-            blocked(listing, &place)?;
+            check_readable(listing, &place)?;
             continue;
         };
         let text = match entry {
@@ -44,7 +44,7 @@ pub(super) fn read(listing: &Listing, sources: &str, root: &str) -> Result<Files
             return Err(Unusable::TooLarge.into());
         }
         for module in source::declared_modules(&path, &text) {
-            misspelt(listing, sources, &module)?;
+            check_capitalisation(listing, sources, &module)?;
             waiting.extend(module.files());
         }
         files.insert(path, text);
@@ -57,18 +57,18 @@ pub(super) fn read(listing: &Listing, sources: &str, root: &str) -> Result<Files
 
 /// Returns an error if `place` is missing because its folder cannot be read, which is not the
 /// student's fault.
-fn blocked(listing: &Listing, place: &str) -> Result<(), SubmissionFault> {
-    let closed = listing.closed.iter().find(|(folder, _)| {
+fn check_readable(listing: &Listing, place: &str) -> Result<(), SubmissionFault> {
+    let unreadable_paths = listing.unreadable_paths.iter().find(|(folder, _)| {
         place
             .strip_prefix(folder.as_str())
             .is_some_and(|rest| rest.starts_with('/'))
     });
-    closed.map_or(Ok(()), |(_, fault)| Err(fault.clone()))
+    unreadable_paths.map_or(Ok(()), |(_, fault)| Err(fault.clone()))
 }
 
 /// Returns an error if a module's file has the wrong capitalisation. On Windows and macOS, `mod
 /// clock;` also finds `Clock.rs`, but in the grader it does not.
-fn misspelt(
+fn check_capitalisation(
     listing: &Listing,
     sources: &str,
     module: &source::DeclaredModule,

@@ -2,7 +2,7 @@
 
 use super::bounds::{LARGEST_SUBMISSION, MOST_FILES};
 use super::candidate::Candidate;
-use super::fault::SubmissionFault;
+use super::error::SubmissionFault;
 use super::listing::{Entry, Listing};
 use super::text;
 use rules::source::Files;

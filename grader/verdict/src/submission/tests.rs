@@ -1,4 +1,4 @@
-//! Hand-ins as people pack and save them.
+//! Tests with submissions as people actually pack and save them.
 
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -248,7 +248,7 @@ fn what_cannot_be_used_is_told_with_its_cause() {
         (&[("notes.txt", b"hello")], "no other Rust file either"),
         (
             &[("src/main.rs", b"fn main() {}")],
-            "only src/main.rs, a program",
+            "only src/main.rs, but the exercise is a library",
         ),
         (&[("src/Lib.rs", b"")], "src/Lib.rs must be called lib.rs"),
         (

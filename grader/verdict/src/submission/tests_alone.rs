@@ -1,7 +1,7 @@
 //! Reads tests that were submitted without a library.
 
 use super::candidate::Candidate;
-use super::fault::SubmissionFault;
+use super::error::SubmissionFault;
 use super::listing::Listing;
 use super::test_files;
 use rules::source::Files;

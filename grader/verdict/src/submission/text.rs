@@ -2,7 +2,7 @@
 
 use rules::text::{self, Undecodable};
 
-use super::fault::Unusable;
+use super::error::Unusable;
 
 /// Decodes a source file as UTF-8. `path` is used in error messages.
 pub(super) fn decode(path: &str, bytes: &[u8]) -> Result<String, Unusable> {

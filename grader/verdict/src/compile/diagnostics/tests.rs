@@ -1,4 +1,4 @@
-//! What the compiler prints, in its own words, and what of it is told.
+//! Tests which parts of the compiler's output are reported to the student.
 
 use serde_json::{Value, json};
 
@@ -24,7 +24,7 @@ fn staged() -> Staged {
     .unwrap()
 }
 
-/// The error "mismatched types" in `file`, with its notes and helps, as it is told.
+/// The error "mismatched types" in `file`, with its notes and helps, as it is reported.
 fn told_in(file: &str, children: &[(&str, &str)], staged: &Staged) -> Diagnostic {
     told_with("in this function", file, children, staged)
 }
@@ -52,7 +52,7 @@ fn told_with(label: &str, file: &str, children: &[(&str, &str)], staged: &Staged
     told.remove(0)
 }
 
-/// What is told of the error in the submission: its message, and its remedy.
+/// Checks the message and the remedy that are reported for an error in the submission.
 fn check(children: &[(&str, &str)], message: &str, help: Option<&str>) {
     let told = told_in("./src/clock.rs", children, &staged());
     assert_eq!(told.message, message, "{children:?}");

@@ -23,7 +23,7 @@ pub(super) fn check(recipe: &Recipe, work_folder: &Path) -> Result<(), CompileFa
     // This is only the course's code and its dependencies, so it needs no sandbox.
     match compile(recipe, &staged, Profile::Off, work_folder)? {
         Compiled::Binary(_) => Ok(()),
-        Compiled::Rejected(errors) => Err(fault_of(&errors)),
+        Compiled::Rejected(errors) => Err(classify_errors(&errors)),
         Compiled::Stopped(why) => Err(CompileFault::Compiler(why)),
     }
 }
@@ -31,7 +31,7 @@ pub(super) fn check(recipe: &Recipe, work_folder: &Path) -> Result<(), CompileFa
 /// Explains why the empty crate was rejected. An error with a code must be about the harness. An
 /// error without one means that a library cannot be loaded, for example from a disk mounted
 /// `noexec`.
-fn fault_of(errors: &[Diagnostic]) -> CompileFault {
+fn classify_errors(errors: &[Diagnostic]) -> CompileFault {
     match errors.iter().find(|error| error.code.is_some()) {
         Some(error) => CompileFault::Harness(error.to_string()),
         None => CompileFault::Dependency(errors[0].to_string()),
@@ -40,7 +40,7 @@ fn fault_of(errors: &[Diagnostic]) -> CompileFault {
 
 #[cfg(test)]
 mod tests {
-    use super::fault_of;
+    use super::classify_errors;
     use crate::compile::{Diagnostic, Side};
 
     fn said_of(code: Option<&str>, message: &str) -> String {
@@ -53,7 +53,7 @@ mod tests {
             hidden_place: None,
             unlinked: None,
         };
-        fault_of(&[error]).to_string()
+        classify_errors(&[error]).to_string()
     }
 
     #[test]

@@ -2,16 +2,16 @@
 
 use crate::report::markup::{add, escaped, text};
 use crate::report::sanitize::{self, Limit};
-use crate::report::terminal::{MOST_FINDINGS, code_and_columns_before};
+use crate::report::terminal::{MAX_FINDINGS, code_and_columns_before};
 use crate::report::words;
 use crate::score::{Finding, Place};
 
 /// Adds `findings` to the page, up to the same limit as in the other reports.
 pub(super) fn list(html: &mut String, findings: &[Finding]) {
-    for finding in findings.iter().take(MOST_FINDINGS) {
+    for finding in findings.iter().take(MAX_FINDINGS) {
         one(html, finding);
     }
-    if let Some(more @ 1..) = findings.len().checked_sub(MOST_FINDINGS) {
+    if let Some(more @ 1..) = findings.len().checked_sub(MAX_FINDINGS) {
         add!(html, "<p>{}</p>", text(&words::more_findings(more)));
     }
 }

@@ -2,7 +2,7 @@
 
 use super::findings;
 use super::picture::picture;
-use crate::report::failures::{self, Reason, Told};
+use crate::report::failures::{self, Reason, ShownFailures};
 use crate::report::markup::{add, escaped, text};
 use crate::report::sanitize::{self, Limit};
 use crate::report::words::{self, Mark};
@@ -31,20 +31,23 @@ pub fn fragment(verdict: &Verdict, heading: u8) -> String {
         }
         html.push_str("</ul></div>\n");
     }
-    for remark in [Some(words::summary(verdict)), words::held_back(verdict)] {
+    for remark in [
+        Some(words::summary(verdict)),
+        words::cap_explanation(verdict),
+    ] {
         paragraph(&mut html, &remark.unwrap_or_default());
     }
     findings::list(&mut html, &verdict.shown_findings());
-    let rows = words::rows_with_news(verdict);
+    let rows = words::rows_to_show(verdict);
     if !rows.is_empty() {
         criteria(&mut html, &rows);
     }
     if let Some(measured) = words::measurements(verdict) {
         add!(html, "<p class=\"lines\">{}</p>", escaped(&measured));
     }
-    let mut told = Told::after_findings(verdict);
+    let mut shown_failures = ShownFailures::after_findings(verdict);
     for row in rows.into_iter().filter(|row| Mark::of(row) != Mark::Full) {
-        lost(&mut html, row, heading.clamp(2, 6), &mut told);
+        lost(&mut html, row, heading.clamp(2, 6), &mut shown_failures);
     }
     html.push_str("<footer class=\"quiet\">\n");
     if !verdict.ignored.is_empty() {
@@ -114,7 +117,7 @@ fn sign(mark: Mark) -> String {
     )
 }
 
-fn lost<'a>(html: &mut String, row: &'a Row, heading: u8, told: &mut Told<'a>) {
+fn lost<'a>(html: &mut String, row: &'a Row, heading: u8, shown_failures: &mut ShownFailures<'a>) {
     add!(
         html,
         "<h{heading}>{} {}: {} of {} points</h{heading}>",
@@ -130,7 +133,7 @@ fn lost<'a>(html: &mut String, row: &'a Row, heading: u8, told: &mut Told<'a>) {
         text(&row.passage),
         text(&row.expect)
     );
-    for reason in told.reasons(row) {
+    for reason in shown_failures.reasons(row) {
         match reason {
             Reason::Remark(remark) => paragraph(html, &remark),
             Reason::Failed(group, limit) => failure(html, &group, limit),
@@ -150,7 +153,7 @@ fn failure(html: &mut String, group: &[&TestResult], limit: Limit) {
     paragraph(html, words::remark(first).unwrap_or_default());
     quoted(
         html,
-        &sanitize::lines(&first.message_without_picture(), limit),
+        &sanitize::lines_keeping_rule(&first.message_without_picture(), limit),
     );
     if let Some(run) = first.picture.as_ref().filter(|_| limit == Limit::MESSAGE) {
         picture(html, run);

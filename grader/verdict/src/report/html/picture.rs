@@ -10,22 +10,22 @@ use super::placement::{Area, Occupied, Point};
 use crate::report::markup::{add, text};
 
 /// The width of the left margin, which holds the step numbers.
-const LEFT: f64 = 40.0;
+const LEFT_MARGIN: f64 = 40.0;
 /// The total width available for the nodes.
-const PAGE: f64 = 660.0;
+const NODES_WIDTH: f64 = 660.0;
 /// The maximum distance between two neighbouring nodes.
-const GAP: f64 = 212.0;
+const MAX_NODE_GAP: f64 = 212.0;
 /// The vertical distance between two steps.
-const STEP: f64 = 46.0;
+const STEP_HEIGHT: f64 = 46.0;
 /// The height of a line that names a fault.
-const FAULT: f64 = 20.0;
+const FAULT_HEIGHT: f64 = 20.0;
 /// Half the width of a state's box, if there is enough room.
-const HALF: f64 = 62.0;
+const STATE_HALF_WIDTH: f64 = 62.0;
 /// The width of an average letter.
-const LETTER: f64 = 6.4;
-const LABEL: f64 = 13.0;
+const CHAR_WIDTH: f64 = 6.4;
+const LABEL_HEIGHT: f64 = 13.0;
 /// The maximum number of characters in a label. Hovering over the step shows the full text.
-const LETTERS: usize = 32;
+const MAX_LABEL_CHARS: usize = 32;
 
 /// Adds the diagram. On a narrow page it shrinks to 400 pixels, and below that it scrolls.
 pub(super) fn picture(html: &mut String, run: &Run) {
@@ -143,7 +143,7 @@ impl Label {
         let ((x, side), cause) = (self.anchor, text(&self.text));
         add!(
             html,
-            "<rect class=\"label\" x=\"{left:.0}\" y=\"{top:.0}\" width=\"{width:.0}\" height=\"{LABEL}\"/>\
+            "<rect class=\"label\" x=\"{left:.0}\" y=\"{top:.0}\" width=\"{width:.0}\" height=\"{LABEL_HEIGHT}\"/>\
                  <text x=\"{x:.0}\" y=\"{:.0}\" text-anchor=\"{side}\">{cause}</text>",
             top + 10.0
         );
@@ -166,17 +166,18 @@ impl<'a> Drawing<'a> {
         let mut height = 30.0;
         let mut heights = Vec::new();
         for row in &run.rows {
-            height += FAULT * row.faults.len() as f64 + STEP;
-            heights.push(height - STEP / 2.0);
+            height += FAULT_HEIGHT * row.faults.len() as f64 + STEP_HEIGHT;
+            heights.push(height - STEP_HEIGHT / 2.0);
         }
         let nodes = run.nodes();
         // If there are many nodes, move them as close together as their names and states allow.
         let names = nodes.iter().filter_map(|&node| run.name(node));
         let texts = names.chain(run.rows.iter().filter_map(Row::state_in_brief));
         let letters = texts.map(|text| text.chars().count()).max().unwrap_or(0);
-        let least = (LETTER * letters as f64 / 2.0 + 4.0).clamp(HALF / 2.0, HALF);
-        let share = (PAGE / nodes.len() as f64).min(GAP);
-        let half = (share / 2.0 - 4.0).clamp(least, HALF).floor();
+        let least = (CHAR_WIDTH * letters as f64 / 2.0 + 4.0)
+            .clamp(STATE_HALF_WIDTH / 2.0, STATE_HALF_WIDTH);
+        let share = (NODES_WIDTH / nodes.len() as f64).min(MAX_NODE_GAP);
+        let half = (share / 2.0 - 4.0).clamp(least, STATE_HALF_WIDTH).floor();
         Self {
             run,
             gap: share.floor().max(2.0 * half + 4.0),
@@ -188,12 +189,12 @@ impl<'a> Drawing<'a> {
     }
 
     fn width(&self) -> f64 {
-        LEFT + self.gap * self.nodes.len() as f64
+        LEFT_MARGIN + self.gap * self.nodes.len() as f64
     }
 
     fn column(&self, node: u64) -> f64 {
         let lane = self.nodes.iter().position(|other| *other == node);
-        LEFT + self.gap * (lane.unwrap_or(0) as f64 + 0.5)
+        LEFT_MARGIN + self.gap * (lane.unwrap_or(0) as f64 + 0.5)
     }
 
     fn lanes(&self, html: &mut String) {
@@ -242,12 +243,12 @@ impl<'a> Drawing<'a> {
                 width,
                 height: 24.0,
             };
-            let faults = FAULT * row.faults.len() as f64;
-            areas.push(area(0.0, LEFT));
+            let faults = FAULT_HEIGHT * row.faults.len() as f64;
+            areas.push(area(0.0, LEFT_MARGIN));
             areas.push(area(self.column(row.node) - half, 2.0 * half));
             if !row.faults.is_empty() {
                 areas.push(Area {
-                    top: y - STEP / 2.0 - 5.0 - faults,
+                    top: y - STEP_HEIGHT / 2.0 - 5.0 - faults,
                     height: faults,
                     ..area(0.0, self.width())
                 });
@@ -255,7 +256,7 @@ impl<'a> Drawing<'a> {
         }
         let places = 0..self.run.rows.len();
         Occupied {
-            width: self.width().max(LEFT + PAGE),
+            width: self.width().max(LEFT_MARGIN + NODES_WIDTH),
             arrows: places.filter_map(|place| self.path(place)).collect(),
             areas,
         }
@@ -281,7 +282,7 @@ impl<'a> Drawing<'a> {
         let (x, y) = (self.column(row.node), self.heights[place]);
         for (nth, fault) in row.faults.iter().rev().enumerate() {
             // Leave room for the label above the step.
-            let y = y - STEP / 2.0 - 7.0 - FAULT * nth as f64;
+            let y = y - STEP_HEIGHT / 2.0 - 7.0 - FAULT_HEIGHT * nth as f64;
             add!(
                 html,
                 "<path class=\"fault\" d=\"M0 {y}H{}\"/>",
@@ -306,7 +307,7 @@ impl<'a> Drawing<'a> {
         add!(
             html,
             "<text class=\"number\" x=\"{}\" y=\"{}\">{}</text>",
-            LEFT - 8.0,
+            LEFT_MARGIN - 8.0,
             y + 4.0,
             row.step
         );
@@ -342,20 +343,24 @@ impl<'a> Drawing<'a> {
     fn label(&self, row: &Row, y: f64, occupied: &mut Occupied) -> Label {
         let x = self.column(row.node);
         let mut cause = row.cause_in_brief();
-        if cause.chars().count() > LETTERS {
-            cause = cause.chars().take(LETTERS - 1).chain(['…']).collect();
+        if cause.chars().count() > MAX_LABEL_CHARS {
+            cause = cause
+                .chars()
+                .take(MAX_LABEL_CHARS - 1)
+                .chain(['…'])
+                .collect();
         }
-        let width = LETTER * cause.chars().count() as f64;
+        let width = CHAR_WIDTH * cause.chars().count() as f64;
         let at = |left, top| Area {
             left,
             top,
             width,
-            height: LABEL,
+            height: LABEL_HEIGHT,
         };
         let away = self.half_of(row) + 6.0;
         let (before, behind) = (x - away - width, x + away);
-        let above = at(x - width / 2.0, y - 15.0 - LABEL);
-        let level = y - LABEL / 2.0;
+        let above = at(x - width / 2.0, y - 15.0 - LABEL_HEIGHT);
+        let level = y - LABEL_HEIGHT / 2.0;
         let area = match row.from.map(|from| self.column(from) < x) {
             Some(true) => occupied.take([at(before, y + 5.0), at(behind, level), above]),
             Some(false) => occupied.take([at(behind, y + 5.0), at(before, level), above]),

@@ -1,15 +1,15 @@
 //! The table of criteria, with the reasons for lost points.
 
-use crate::report::failures::{self, Reason, Told};
-use crate::report::page::{Page, Tone, cell, pad_left, width};
+use crate::report::failures::{self, Reason, ShownFailures};
+use crate::report::page::{Page, Tone, pad_left, width, wrap_cells};
 use crate::report::sanitize::{self, Limit};
 use crate::report::words::{self, Mark};
 use crate::score::{Row, TestResult};
 
 /// The maximum width of the name column.
-const NAMES: usize = 40;
+const MAX_NAME_WIDTH: usize = 40;
 /// The maximum width of the category column.
-const CATEGORIES: usize = 20;
+const MAX_CATEGORY_WIDTH: usize = 20;
 
 /// The widths of the columns.
 struct Columns {
@@ -19,7 +19,7 @@ struct Columns {
 }
 
 /// Adds a row for each criterion, followed by the reasons if it lost points.
-pub(super) fn table<'a>(page: &mut Page, rows: &[&'a Row], mut told: Told<'a>) {
+pub(super) fn table<'a>(page: &mut Page, rows: &[&'a Row], mut shown_failures: ShownFailures<'a>) {
     let columns = Columns::of(rows, page.width());
     let mut after_details = false;
     for row in rows {
@@ -29,7 +29,7 @@ pub(super) fn table<'a>(page: &mut Page, rows: &[&'a Row], mut told: Told<'a>) {
         head(page, row, &columns);
         after_details = Mark::of(row) != Mark::Full;
         if after_details {
-            details(page, row, &mut told);
+            details(page, row, &mut shown_failures);
         }
     }
 }
@@ -58,9 +58,11 @@ impl Columns {
         let widest =
             |text: fn(&Row) -> String| rows.iter().map(|row| width(&text(row))).max().unwrap_or(0);
         let points = widest(score);
-        let category = widest(|row| sanitize::line(&row.category)).min(CATEGORIES);
+        let category = widest(|row| sanitize::line(&row.category)).min(MAX_CATEGORY_WIDTH);
         let room = page_width.saturating_sub(category + points + 10);
-        let name = widest(|row| sanitize::line(&row.name)).min(NAMES).min(room);
+        let name = widest(|row| sanitize::line(&row.name))
+            .min(MAX_NAME_WIDTH)
+            .min(room);
         Self {
             name,
             category,
@@ -80,13 +82,13 @@ fn head(page: &mut Page, row: &Row, columns: &Columns) {
         Mark::Part => Tone::Half,
         Mark::None => Tone::Bad,
     };
-    let name = cell(&row.name, columns.name);
-    let category = cell(&row.category, columns.category);
+    let cells = wrap_cells([(&row.name, columns.name), (&row.category, columns.category)]);
+    let [name, category] = &cells[0];
     let line = format!(
         "  {} {}  {}  {}",
         page.paint(tone, mark.sign()),
-        page.paint(Tone::Strong, &name),
-        page.paint(Tone::Quiet, &category),
+        page.paint(Tone::Strong, name),
+        page.paint(Tone::Quiet, category),
         page.paint(tone, &pad_left(&score(row), columns.points)),
     );
     let remark = words::passed_tests(row);
@@ -95,12 +97,17 @@ fn head(page: &mut Page, row: &Row, columns: &Columns) {
     } else {
         page.line(&format!("{line}   {}", page.paint(Tone::Quiet, &remark)));
     }
+    for [name, category] in &cells[1..] {
+        let name = page.paint(Tone::Strong, name);
+        let category = page.paint(Tone::Quiet, category.trim_end());
+        page.line(&format!("    {name}  {category}"));
+    }
 }
 
-fn details<'a>(page: &mut Page, row: &'a Row, told: &mut Told<'a>) {
+fn details<'a>(page: &mut Page, row: &'a Row, shown_failures: &mut ShownFailures<'a>) {
     let bar = page.paint(Tone::Quiet, "    │");
     let edge = format!("{bar} ");
-    for (at, reason) in told.reasons(row).into_iter().enumerate() {
+    for (at, reason) in shown_failures.reasons(row).into_iter().enumerate() {
         if at > 0 {
             page.line(&bar);
         }
@@ -112,7 +119,7 @@ fn details<'a>(page: &mut Page, row: &'a Row, told: &mut Told<'a>) {
     if let Some(remark) = failures::not_run(row) {
         page.paragraph(&edge, &edge, Tone::Quiet, &remark);
     }
-    if !failures::concerns_its_passage(row) {
+    if !failures::is_rule_relevant(row) {
         return;
     }
     let corner = page.paint(Tone::Quiet, "    └ ");

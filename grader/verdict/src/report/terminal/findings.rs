@@ -7,15 +7,15 @@ use crate::report::words;
 use crate::score::{Finding, Place};
 
 /// The maximum number of findings that are shown. The JSON report has all of them.
-pub(crate) const MOST: usize = 20;
+pub(crate) const MAX_FINDINGS: usize = 20;
 
 /// Adds `findings`, with a blank line after each.
 pub(super) fn list(page: &mut Page, findings: &[Finding]) {
-    for finding in findings.iter().take(MOST) {
+    for finding in findings.iter().take(MAX_FINDINGS) {
         one(page, finding);
         page.blank();
     }
-    if let Some(more @ 1..) = findings.len().checked_sub(MOST) {
+    if let Some(more @ 1..) = findings.len().checked_sub(MAX_FINDINGS) {
         page.line(&format!("  {}", words::more_findings(more)));
         page.blank();
     }
@@ -32,14 +32,11 @@ pub(crate) fn listing(findings: &[Finding]) -> String {
 }
 
 /// Adds only the subject of `finding` and, if it is about failed tests, the line that names them.
-pub(super) fn in_a_line(page: &mut Page, finding: &Finding) {
+pub(super) fn headline_only(page: &mut Page, finding: &Finding) {
     let mut line = finding.subject.clone();
     if finding.is_about_failed_tests() {
         let tests = finding.message.lines().next().unwrap_or_default();
-        line = fit(
-            &sanitize::line(&format!("{line}. {}", tests.trim_end_matches(':'))),
-            page.width() - 4,
-        );
+        line = sanitize::long_line(&format!("{line}. {}", tests.trim_end_matches(':')));
     }
     page.paragraph(&sign(page, finding), "    ", Tone::Plain, &line);
 }

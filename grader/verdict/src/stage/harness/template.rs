@@ -13,12 +13,12 @@ static HIDDEN_FAILED: AtomicBool = AtomicBool::new(false);
 static MUTANT: AtomicU32 = AtomicU32::new(0);
 /// Counts the panics in hidden files, in the background, and elsewhere. Shrinking can cause
 /// thousands, so only the first few of each are reported.
-static TOLD: [AtomicUsize; 3] = [const { AtomicUsize::new(0) }; 3];
+static PANIC_COUNTS: [AtomicUsize; 3] = [const { AtomicUsize::new(0) }; 3];
 /// Whether the final message has been sent. Another thread may still panic before the process
 /// exits, and must not send anything more.
 static CONCLUDED: ::std::sync::Mutex<bool> = ::std::sync::Mutex::new(false);
-const MOST_TOLD: usize = 12;
-const LONGEST_MESSAGE: usize = 16 * 1024;
+const MAX_REPORTED_PANICS: usize = 12;
+const MAX_MESSAGE_BYTES: usize = 16 * 1024;
 
 pub(crate) fn mutant() -> u32 {
     MUTANT.load(Ordering::Relaxed)
@@ -100,7 +100,7 @@ pub(crate) fn main() {
     order = [0; 48];
     ::std::hint::black_box(&order);
     MUTANT.store(mutant as u32, Ordering::Relaxed);
-    tell_panics(stream.try_clone().expect("the channel can be cloned"));
+    report_panics(stream.try_clone().expect("the channel can be cloned"));
 
     let found = TABLES
         .iter()
@@ -119,7 +119,7 @@ pub(crate) fn main() {
 
 /// Installs a panic hook that reports panics to the grader, and records whether a hidden assertion
 /// has failed.
-fn tell_panics(stream: ::std::fs::File) {
+fn report_panics(stream: ::std::fs::File) {
     // Also keep the last panic that was not reported. A test ends with the run that it reports, so
     // that panic may be the cause of the failure.
     let stream = ::std::sync::Mutex::new((stream, ::std::string::String::new()));
@@ -142,12 +142,12 @@ fn tell_panics(stream: ::std::fs::File) {
                 thread.name(),
                 ::std::option::Option::Some("main" | "comparison")
             )/* IN A TASK */);
-        let told = &TOLD[if hidden {
+        let count = &PANIC_COUNTS[if hidden {
             0
         } else {
             2 - is_background as usize
         }];
-        let is_told = told.fetch_add(1, Ordering::Relaxed) < MOST_TOLD;
+        let is_reported = count.fetch_add(1, Ordering::Relaxed) < MAX_REPORTED_PANICS;
         // `payload_as_str` is newer than the oldest compiler that can grade.
         let payload = info.payload();
         let text = payload.downcast_ref::<&'static str>().copied();
@@ -157,9 +157,10 @@ fn tell_panics(stream: ::std::fs::File) {
                 .map(|text| text.as_str())
         });
         let mut message = text.unwrap_or("(a panic without a text)").to_owned();
-        if message.len() > LONGEST_MESSAGE {
+        if message.len() > MAX_MESSAGE_BYTES {
             // The beginning says what was checked, the end what went wrong.
-            let (mut end, mut start) = (LONGEST_MESSAGE / 2, message.len() - LONGEST_MESSAGE / 2);
+            let (mut end, mut start) =
+                (MAX_MESSAGE_BYTES / 2, message.len() - MAX_MESSAGE_BYTES / 2);
             while !message.is_char_boundary(end) {
                 end -= 1;
             }
@@ -168,7 +169,7 @@ fn tell_panics(stream: ::std::fs::File) {
             }
             message.replace_range(end..start, "\n…\n");
         }
-        let is_told = is_told || hidden && message.contains("QUOTES_A_PANIC");
+        let is_reported = is_reported || hidden && message.contains("QUOTES_A_PANIC");
         let side = if hidden { "H" } else { "S" };
         let mark = if is_background {
             "IN_THE_BACKGROUND"
@@ -177,13 +178,13 @@ fn tell_panics(stream: ::std::fs::File) {
         };
         let text = ::std::format!("{side}\n{file}\n{line}\n{column}\n{message}{mark}");
         if let ::std::result::Result::Ok(mut guard) = stream.lock() {
-            let (stream, untold) = &mut *guard;
-            if !is_told {
-                *untold = text;
+            let (stream, unreported) = &mut *guard;
+            if !is_reported {
+                *unreported = text;
                 return;
             }
-            if hidden && !untold.is_empty() {
-                send(stream, b'P', ::std::mem::take(untold).as_bytes());
+            if hidden && !unreported.is_empty() {
+                send(stream, b'P', ::std::mem::take(unreported).as_bytes());
             }
             send(stream, b'P', text.as_bytes());
         }

@@ -7,13 +7,13 @@ use std::path::Path;
 use zip::CompressionMethod;
 use zip::result::ZipError;
 
-use super::names::{ending_of, is_called_one};
+use super::names::{ending_of, has_archive_extension};
 use crate::submission::bounds::{
-    DEEPEST_ARCHIVE, LARGEST_FILE, LARGEST_INNER_ARCHIVE, LARGEST_UNPACKED, MOST_ARCHIVES,
-    MOST_ENTRIES, MOST_SOURCE,
+    LARGEST_FILE, MAX_ARCHIVE_DEPTH, MAX_ARCHIVE_SOURCE_BYTES, MAX_ARCHIVES, MAX_ENTRIES,
+    MAX_INNER_ARCHIVE_BYTES, MAX_UNPACKED_BYTES,
 };
-use crate::submission::fault::{SubmissionFault, Unusable};
-use crate::submission::listing::{Content, Entry, Listing, is_text, lies_in_machine_made};
+use crate::submission::error::{SubmissionFault, Unusable};
+use crate::submission::listing::{Content, Entry, Listing, is_in_generated_folder, is_text};
 
 /// Lists the archive at `path`.
 pub(in crate::submission) fn list(path: &Path) -> Result<Listing, SubmissionFault> {
@@ -147,7 +147,7 @@ impl Collector {
     }
 
     fn tar(&mut self, reader: impl Read, depth: usize) -> Result<(), Unusable> {
-        let mut archive = tar::Archive::new(reader.take(LARGEST_UNPACKED));
+        let mut archive = tar::Archive::new(reader.take(MAX_UNPACKED_BYTES));
         for entry in archive.entries().map_err(broken)? {
             let mut entry = entry.map_err(broken)?;
             let kind = entry.header().entry_type();
@@ -180,21 +180,24 @@ impl Collector {
         let path = path.trim_start_matches("./").replace('\\', "/");
         if path.starts_with('/') || path.split('/').any(|part| part == "..") {
             let fault = Unusable::Escapes { path: path.clone() };
-            self.listing.closed.push((path, fault.into()));
+            self.listing.unreadable_paths.push((path, fault.into()));
             return Ok(());
         }
-        if lies_in_machine_made(&path) {
+        if is_in_generated_folder(&path) {
             return Ok(());
         }
         self.seen += 1;
-        if self.seen > MOST_ENTRIES {
+        if self.seen > MAX_ENTRIES {
             return Err(Unusable::TooMuchBeside);
         }
         let entry = match found {
             Found::Link => Entry::Link,
             Found::File if is_text(&path) => Entry::Text(self.text(open)?),
             Found::File => {
-                if is_called_one(&path) && depth < DEEPEST_ARCHIVE && self.opened < MOST_ARCHIVES {
+                if has_archive_extension(&path)
+                    && depth < MAX_ARCHIVE_DEPTH
+                    && self.opened < MAX_ARCHIVES
+                {
                     self.opened += 1;
                     self.inner(&path, depth, open);
                 }
@@ -215,12 +218,14 @@ impl Collector {
     ) {
         let bytes = open().and_then(|content| {
             let mut bytes = Vec::new();
-            let mut content = content.take(LARGEST_INNER_ARCHIVE + 1);
+            let mut content = content.take(MAX_INNER_ARCHIVE_BYTES + 1);
             content.read_to_end(&mut bytes).map_err(broken)?;
             Ok(bytes)
         });
         let result = match bytes {
-            Ok(bytes) if bytes.len() as u64 > LARGEST_INNER_ARCHIVE => Err(Unusable::TooMuchBeside),
+            Ok(bytes) if bytes.len() as u64 > MAX_INNER_ARCHIVE_BYTES => {
+                Err(Unusable::TooMuchBeside)
+            }
             Ok(bytes) => {
                 let outer = std::mem::take(&mut self.listing);
                 let result = self.add_archive(Path::new(path), Cursor::new(bytes), depth + 1);
@@ -230,7 +235,9 @@ impl Collector {
             Err(fault) => Err(fault),
         };
         if let Err(fault) = result {
-            self.listing.closed.push((path.to_owned(), fault.into()));
+            self.listing
+                .unreadable_paths
+                .push((path.to_owned(), fault.into()));
         }
     }
 
@@ -252,7 +259,7 @@ impl Collector {
             return Ok(Content::TooLarge);
         }
         self.taken += bytes.len() as u64;
-        if self.taken > MOST_SOURCE {
+        if self.taken > MAX_ARCHIVE_SOURCE_BYTES {
             return Err(Unusable::TooMuchBeside);
         }
         Ok(Content::Memory(bytes))

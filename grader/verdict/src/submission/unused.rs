@@ -9,7 +9,7 @@ use rules::source::Files;
 /// Returns the unused files in the crate's folder. A folder with no used files is listed as one
 /// entry. Source files that no `mod` declares come first, because they may have been left out by
 /// mistake.
-pub(super) fn beside(listing: &Listing, candidate: &Candidate, files: &Files) -> Vec<String> {
+pub(super) fn unused_files(listing: &Listing, candidate: &Candidate, files: &Files) -> Vec<String> {
     let root = format!("{}{}", candidate.sources, candidate.root);
     let used: BTreeSet<String> = files
         .keys()
@@ -20,7 +20,7 @@ pub(super) fn beside(listing: &Listing, candidate: &Candidate, files: &Files) ->
     let mut named: Vec<String> = listing
         .entries
         .keys()
-        .chain(listing.closed.iter().map(|(path, _)| path))
+        .chain(listing.unreadable_paths.iter().map(|(path, _)| path))
         .filter(|path| !used.contains(*path))
         .filter_map(|path| path.strip_prefix(&*candidate.folder))
         .filter(|path| !is_handed_out(path))

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use super::diagnostics::OF_A_LIBRARY;
+use super::diagnostics::LIBRARY_ERROR_CODES;
 use crate::course::CourseFault;
 use crate::stage::StageFault;
 use sandbox::SandboxFault;
@@ -74,7 +74,9 @@ impl CompileFault {
     pub(crate) fn is_damage(&self) -> bool {
         match self {
             Self::Dependency(_) | Self::Compiler(_) => true,
-            Self::Dependencies { said, .. } => OF_A_LIBRARY.iter().any(|code| said.contains(code)),
+            Self::Dependencies { said, .. } => {
+                LIBRARY_ERROR_CODES.iter().any(|code| said.contains(code))
+            }
             _ => false,
         }
     }

@@ -7,12 +7,12 @@ pub(super) fn examine(course: &Course) -> Vec<Finding> {
     let written = course.written();
     let faults: Vec<Finding> = written
         .iter()
-        .filter_map(|name| course.exercise(name).err().map(|fault| (name, fault)))
-        .map(|(name, fault)| {
+        .filter_map(|name| course.exercise(name).err().map(|error| (name, error)))
+        .map(|(name, error)| {
             Finding::bad(
                 &format!("exercise {name}"),
                 State::Missing,
-                fault.to_string(),
+                error.to_string(),
                 "fix the exercise, or use a fresh checkout",
             )
         })

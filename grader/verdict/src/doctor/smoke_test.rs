@@ -17,16 +17,16 @@ const TEST: &str = "#[test]\nfn the_answer_is_right() { assert_eq!(crate::answer
 
 /// Checks the grader's work folder and, if that is usable, grades the tiny submission.
 pub(super) fn examine(course: &Course, options: &Options) -> Vec<Finding> {
-    let folder = judge_folder(&course.work_folder());
+    let folder = check_folder(&course.work_folder());
     let fit = folder.state == State::Good;
-    let grade = fit.then(|| judge_grade(course, options)).flatten();
+    let grade = fit.then(|| check_grading(course, options)).flatten();
     [folder].into_iter().chain(grade).collect()
 }
 
 /// Checks that the grader can write files to its folder and execute them.
-pub(super) fn judge_folder(folder: &Path) -> Finding {
+pub(super) fn check_folder(folder: &Path) -> Finding {
     let (what, at) = ("work folder", folder.display());
-    match executed(folder) {
+    match try_executing(folder) {
         Ok(()) => Finding::good(what, format!("{at} can be written to and executed from")),
         Err((doing, error)) => Finding::bad(
             what,
@@ -40,7 +40,7 @@ pub(super) fn judge_folder(folder: &Path) -> Finding {
 
 /// Writes a program into `folder` and runs it. On failure, returns the step that failed and its
 /// error.
-fn executed(folder: &Path) -> Result<(), (&'static str, std::io::Error)> {
+fn try_executing(folder: &Path) -> Result<(), (&'static str, std::io::Error)> {
     let writing = |error| ("writing", error);
     std::fs::create_dir_all(folder).map_err(writing)?;
     let scratch = tempfile::tempdir_in(folder).map_err(writing)?;
@@ -61,10 +61,10 @@ fn executed(folder: &Path) -> Result<(), (&'static str, std::io::Error)> {
 
 /// Grades the tiny submission with the recipe of the course's first exercise. Returns `None` if
 /// there is no exercise, which another check reports.
-fn judge_grade(course: &Course, options: &Options) -> Option<Finding> {
+fn check_grading(course: &Course, options: &Options) -> Option<Finding> {
     let name = *course.written().first()?;
     let began = Instant::now();
-    Some(match graded(course, name, options) {
+    Some(match grade_sample(course, name, options) {
         Ok(()) => Finding::good(
             "grading",
             format!(
@@ -73,23 +73,23 @@ fn judge_grade(course: &Course, options: &Options) -> Option<Finding> {
                 options.profile
             ),
         ),
-        Err(fault) => Finding::bad(
+        Err(error) => Finding::bad(
             "grading",
             State::Missing,
-            format!("a tiny submission to `{name}` cannot be graded: {fault}"),
+            format!("a tiny submission to `{name}` cannot be graded: {error}"),
             "fix this first: nothing can be graded until then",
         ),
     })
 }
 
-fn graded(course: &Course, name: &str, options: &Options) -> Result<(), String> {
+fn grade_sample(course: &Course, name: &str, options: &Options) -> Result<(), String> {
     let exercise = course.exercise(name).map_err(text)?;
     options.report_step(name, "preparing");
-    let kit = Prepared::of(course, &exercise).map_err(text)?.kit;
+    let context = Prepared::of(course, &exercise).map_err(text)?.kit;
     let file = |path: &str, text: &str| (path.to_owned(), text.to_owned());
     let suite = Files::from([file("mod.rs", "mod only;\n"), file("only.rs", TEST)]);
     let suite = Suite::read(&suite, Path::new("hidden")).map_err(|faults| text(&faults[0]))?;
-    let submission = kit.recipe.every_extern() + SUBMISSION;
+    let submission = context.recipe.every_extern() + SUBMISSION;
     let request = BuildRequest {
         files: &Files::from([file(ROOT_FILE, &submission)]),
         suites: &[("hidden", &suite)],
@@ -98,13 +98,20 @@ fn graded(course: &Course, name: &str, options: &Options) -> Result<(), String> 
         names: &Names::fresh(),
     };
     options.report_step(name, "trying");
-    let ready = match build(&kit, &request, options.profile).map_err(text)? {
+    let ready = match build(&context, &request, options.profile).map_err(text)? {
         Built::Ready(ready) => ready,
         Built::Rejected(errors) => return Err(text(&errors[0])),
         Built::Stopped(why) => return Err(why),
     };
-    let case = kit.case(&ready.tests[0], 0);
-    let ran = run(&kit, &ready, &[case], NegativeControls::sampled(1), options).map_err(text)?;
+    let case = context.case(&ready.tests[0], 0);
+    let ran = run(
+        &context,
+        &ready,
+        &[case],
+        NegativeControls::sampled(1),
+        options,
+    )
+    .map_err(text)?;
     let result = &ran[0];
     match result.status {
         Status::Passed => Ok(()),
@@ -112,6 +119,6 @@ fn graded(course: &Course, name: &str, options: &Options) -> Result<(), String> 
     }
 }
 
-fn text(fault: impl ToString) -> String {
-    fault.to_string()
+fn text(error: impl ToString) -> String {
+    error.to_string()
 }

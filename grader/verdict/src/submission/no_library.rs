@@ -2,14 +2,14 @@
 //! its only source file as the library.
 
 use super::candidate::Candidate;
-use super::fault::{SubmissionFault, Unusable};
+use super::error::{SubmissionFault, Unusable};
 use super::listing::Listing;
 
 /// The maximum number of files that an error message names.
-const MOST_NAMED: usize = 5;
+const MAX_NAMED_FILES: usize = 5;
 
 /// Names that editors, mail programs and learning platforms give to a `lib.rs`.
-const HIDDEN: [&str; 3] = ["lib.rs.txt", "lib.txt", "librs.sec"];
+const MANGLED_NAMES: [&str; 3] = ["lib.rs.txt", "lib.txt", "librs.sec"];
 
 /// Returns the only file that could be the library for `exercise`, or an error that explains why
 /// there is none. `others` are the exercises whose crates were found instead.
@@ -36,14 +36,14 @@ pub(super) fn explain(
         .into());
     }
     let mut files = listing.entries.keys();
-    if let Some(found) = files.find(|path| HIDDEN.iter().any(|name| is_called(path, name))) {
+    if let Some(found) = files.find(|path| MANGLED_NAMES.iter().any(|name| is_called(path, name))) {
         return Err(Unusable::HiddenEnding {
             found: found.clone(),
             wanted: "lib.rs".to_owned(),
         }
         .into());
     }
-    if let Some((_, fault)) = listing.closed.first() {
+    if let Some((_, fault)) = listing.unreadable_paths.first() {
         return Err(fault.clone());
     }
     let mut not_main = sources.clone();
@@ -83,8 +83,8 @@ fn found(sources: &[&str]) -> String {
     if sources.is_empty() {
         return "and no other Rust file either".to_owned();
     }
-    let shown = sources[..sources.len().min(MOST_NAMED)].join(", ");
-    match sources.len().saturating_sub(MOST_NAMED) {
+    let shown = sources[..sources.len().min(MAX_NAMED_FILES)].join(", ");
+    match sources.len().saturating_sub(MAX_NAMED_FILES) {
         0 => format!("only {shown}"),
         more => format!("only {shown} and {more} more"),
     }

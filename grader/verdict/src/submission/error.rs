@@ -244,7 +244,7 @@ impl From<Unusable> for SubmissionFault {
 }
 
 /// The maximum number of candidates that an error message lists.
-const MOST_LISTED: usize = 20;
+const MAX_LISTED: usize = 20;
 
 /// Builds the message for an ambiguous submission, with a command to grade each candidate.
 fn ambiguity(exercise: &str, candidates: &[PathBuf]) -> String {
@@ -253,11 +253,11 @@ fn ambiguity(exercise: &str, candidates: &[PathBuf]) -> String {
          with one of these commands:",
         candidates.len()
     )];
-    lines.extend(candidates.iter().take(MOST_LISTED).map(|folder| {
+    lines.extend(candidates.iter().take(MAX_LISTED).map(|folder| {
         let folder = quoted(&folder.display().to_string());
         format!("  {} grade {exercise} --submission {folder}", command())
     }));
-    let more = candidates.len().saturating_sub(MOST_LISTED);
+    let more = candidates.len().saturating_sub(MAX_LISTED);
     if more > 0 {
         lines.push(format!("  … and {more} more"));
     }
