@@ -93,7 +93,11 @@ mod tests {
                 17,
             ),
             ("const A: i64 = \u{2013}1;", "dash (U+2013)", 16),
-            ("const\u{1b}[0m A: i64 = 1;", "terminal (U+001B)", 6),
+            (
+                "const\u{1b}[0m A: i64 = 1;",
+                "terminal colour code (U+001B)",
+                6,
+            ),
             (
                 "const\u{200b}A: i64 = 1;",
                 "invisible character that is not a space (U+200B)",

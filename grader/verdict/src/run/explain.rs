@@ -342,6 +342,6 @@ pub(super) mod tests {
         let overflowed = printed(Ending::Signalled(6), "thread 'x' has overflowed its stack");
         check(&overflowed, Status::Crashed, "recursion");
         let twice = panicked(Ending::Signalled(6), &[panic(false, "again")]);
-        check(&twice, Status::Crashed, "during another: again");
+        check(&twice, Status::Crashed, "during another panic: again");
     }
 }
