@@ -303,7 +303,7 @@ pub const BREACHES: &[Planted] = &[
         Told::Law(5, "its spec"),
         &[
             "spec/quorum.json",
-            "gives 90 points in all",
+            "gives 90 points in total",
             "must sum to 100",
         ],
     ),
@@ -313,7 +313,7 @@ pub const BREACHES: &[Planted] = &[
         Told::Law(5, "its spec"),
         &[
             "How many of four nodes",
-            "with choice 2, but it has 2, counted from 0",
+            "with choice 2, but it has only 2 choices, which are numbered from 0",
         ],
     ),
     planted(

@@ -175,7 +175,7 @@ fn an_autograder_stops_before_the_longest_timeout_of_gradescope() {
         .current_dir(checkout())
         .output()
         .unwrap();
-    check(&output, 0, "so that is the timeout, and not 60");
+    check(&output, 0, "so the timeout is 40 minutes instead of 60");
     check(&output, 0, "its timeout to 40 minutes");
 }
 

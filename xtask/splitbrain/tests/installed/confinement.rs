@@ -4,7 +4,7 @@ use crate::check;
 use crate::school::Namespaces::{Allowed, Refused};
 use crate::school::{RIGHT, School, WRONG};
 
-const REFUSAL: &str = "The tests of `leases` open sockets, and so need the sandbox profile `full`";
+const REFUSAL: &str = "The tests of `leases` open sockets, so they need the sandbox profile `full`";
 const NOTE: &str = "note: submissions run in the sandbox profile `contained`";
 
 #[test]

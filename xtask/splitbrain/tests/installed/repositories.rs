@@ -32,7 +32,7 @@ fn a_workspace_in_another_repository_gets_none_of_its_own_unless_that_one_ignore
     let outer = tempfile::tempdir().unwrap();
     run_git(outer.path(), &["init"]).unwrap();
     let inner = outer.path().join("course");
-    check(&start(&inner, ""), 0, "so it gets none of its own");
+    check(&start(&inner, ""), 0, "so no new repository was created");
     run_git(outer.path(), &["add", "--all"]).unwrap();
     let tracked = run_git(outer.path(), &["ls-files"]).unwrap();
     assert!(tracked.contains("course/Cargo.toml\n"), "{tracked}");
