@@ -1,9 +1,10 @@
-//! What can be asked for.
+//! The commands and options of the command line. Their doc comments are the help texts.
 
 mod book;
 mod class;
 mod exam;
 mod gradescope;
+mod help;
 mod learner;
 mod marks;
 mod overwrite;
@@ -29,34 +30,44 @@ pub use similar::OtherWorkArgs;
     name = "cargo xtask",
     bin_name = "cargo xtask",
     disable_version_flag = true,
-    after_help = "Exit codes: 0 success (for a class: every hand-in has a verdict); 1 a submission \
-                  below its passing score, a hand-in that needs your decision, a surviving mutant \
-                  or a broken law; 2 a usage error; 3 the reference or the machine is at fault; 70 \
-                  a bug in the grader."
+    after_help = "Run a command with --help to see its options. A learner's workspace has further commands.
+
+\
+                  Exit codes:
+  \
+                  0   Success. For a class, this means that every submission was graded.
+  \
+                  1   A submission did not pass or needs your decision, or a check of `verify` failed.
+  \
+                  2   The command line is wrong.
+  \
+                  3   The reference solution or the machine is at fault.
+  \
+                  70  The grader has a bug."
 )]
 pub struct Cli {
-    /// What to do.
+    /// The command to run.
     #[command(subcommand)]
     pub verb: Verb,
 }
 
-/// All that the command line says: the verb, and the flags that are parsed beside its arguments.
+/// The whole command line. The released argument structs cannot get new fields, so newer flags are kept here.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Invocation {
-    /// What to do.
+    /// The command to run.
     pub verb: Verb,
     /// The flags of `export --gradescope` and `grade --format gradescope`.
     pub gradescope: GradescopeArgs,
-    /// Whether `mutants --messages` is asked for.
+    /// Whether `mutants --messages` was given.
     pub messages: bool,
-    /// Whether `mutants --public` is asked for.
+    /// Whether `mutants --public` was given.
     pub public: bool,
-    /// Whether `mutants --keep-survivors` is asked for.
+    /// Whether `mutants --keep-survivors` was given.
     pub keep_survivors: bool,
-    /// Whether `grade --no-diagnosis` is asked for.
+    /// Whether `grade --no-diagnosis` was given.
     pub no_diagnosis: bool,
-    /// Whether `grade --verbose` is asked for.
+    /// Whether `grade --verbose` was given.
     pub verbose: bool,
     /// The name after `export --plan`.
     pub plan: Option<String>,
@@ -70,17 +81,14 @@ pub struct Invocation {
     pub book: BookArgs,
 }
 
-/// The name that this file writes in texts.
-const NAME: &str = "cargo xtask";
-
-/// What this process was asked for. Ends it if that cannot be understood, or was a question for help.
+/// Parses this process's arguments. Exits the process if they are invalid or ask for help.
 ///
-/// `name` is what the user types for this program, and `version` what it says of itself, if it has one.
+/// `name` is what the user types to start this program, and `version` is the text for `--version`, if there is one.
 pub fn parse(name: &'static str, version: Option<&'static str>) -> Cli {
     parse_with(Cli::command(), name, version, Cli::from_arg_matches)
 }
 
-/// As [`parse`], and with the flags that [`Cli`] does not have.
+/// Like [`parse`], but also accepts the flags that [`Cli`] does not have.
 pub fn parse_invocation(name: &'static str, version: Option<&'static str>) -> Invocation {
     let messages = Arg::new("messages")
         .long("messages")
@@ -91,7 +99,7 @@ pub fn parse_invocation(name: &'static str, version: Option<&'static str>) -> In
         .long("public")
         .action(ArgAction::SetTrue)
         .conflicts_with_all(["messages", "record", "convert", "generated"])
-        .help("Show which mutants the public tests and the stories reject; with --write, record the stories anew");
+        .help("Show which mutants the public tests and the stories reject; with --write, record the stories again");
     let keep_survivors = Arg::new("keep-survivors")
         .long("keep-survivors")
         .action(ArgAction::SetTrue)
@@ -104,18 +112,18 @@ pub fn parse_invocation(name: &'static str, version: Option<&'static str>) -> In
     let verbose = Arg::new("verbose")
         .long("verbose")
         .action(ArgAction::SetTrue)
-        .help("Print every failure in full, as a file or another format has it [default: only the simplest one]");
+        .help("Show every failure in full, as files and the other formats do [default: only the simplest failure]");
     let plan = Arg::new("plan").long("plan").value_name("NAME").conflicts_with("gradescope")
-        .help("Take the exercises of a plan in spec/course.json, besides those that are named: 6-weeks, 14-weeks or core");
+        .help("Also export the exercises of this plan from spec/course.json: 6-weeks, 14-weeks or core");
     let command =
         GradescopeArgs::add_to(Cli::command()).mut_subcommands(|verb| match verb.get_name() {
             "mutants" => verb.args([&messages, &public, &keep_survivors]),
-            "grade" => verb.args([&no_diagnosis, &verbose]),
+            "grade" => verb.next_help_heading(None).args([&no_diagnosis, &verbose]),
             "export" => verb.arg(&plan),
             _ => verb,
         });
     let command = add_flags::<BookArgs>(command, "book", None);
-    let command = LearnerVerb::add_to(command);
+    let command = LearnerVerb::augment_subcommands(command);
     let command = add_flags::<OtherWorkArgs>(command, "similar", None);
     let command = add_flags::<OverwriteArgs>(command, "grade", Some("A whole class"));
     let command = marks::add_to(command);
@@ -144,12 +152,14 @@ pub fn parse_invocation(name: &'static str, version: Option<&'static str>) -> In
     })
 }
 
-/// `command` with the flags of `A` on one `verb`. `augment_args` would replace the verb's description too.
+/// Adds the flags of `A` to the subcommand `verb`. Calling `augment_args` on it would also replace its description.
 fn add_flags<A: Args>(command: Command, verb: &str, heading: Option<&'static str>) -> Command {
     let flags = A::augment_args(Command::new("flags").next_help_heading(heading));
     command.mut_subcommands(|other| {
         if other.get_name() == verb {
-            other.args(flags.get_arguments())
+            let own = other.get_arguments().count();
+            let flags = flags.get_arguments().cloned().zip(own..);
+            other.args(flags.map(|(flag, order)| flag.display_order(order)))
         } else {
             other
         }
@@ -168,7 +178,7 @@ fn parse_with<T>(
     version: Option<&'static str>,
     read: impl FnOnce(&ArgMatches) -> Result<T, clap::Error>,
 ) -> T {
-    let mut command = called(command, name).name(name).bin_name(name);
+    let mut command = help::arrange(command, name).name(name).bin_name(name);
     if let Some(version) = version {
         command = command.disable_version_flag(false).version(version);
     }
@@ -176,46 +186,26 @@ fn parse_with<T>(
     read(&matches).unwrap_or_else(|error| error.format(&mut command).exit())
 }
 
-/// The command with its examples as the user of this program types them.
-fn called(command: Command, name: &str) -> Command {
-    let command = match command.get_after_help() {
-        Some(text) => {
-            let text = text.to_string().replace(NAME, name);
-            command.after_help(text)
-        }
-        None => command,
-    };
-    command.mut_subcommands(|verb| called(verb, name))
-}
-
-/// The verbs.
+/// The commands, except those of `LearnerVerb`.
 #[derive(Debug, Subcommand)]
 pub enum Verb {
-    /// Grade a submission, or the reference solutions themselves
-    #[command(after_help = "Examples:\n  \
-        cargo xtask grade vector-clock                     its reference, which must score 100\n  \
-        cargo xtask grade                                  every reference\n  \
-        cargo xtask grade vector-clock --submission hand-in/ada\n  \
-        cargo xtask grade --submission ada.zip             every exercise found in the archive\n  \
-        cargo xtask grade vector-clock --submission ada --output ada.json\n  \
-        cargo xtask grade vector-clock --class hand-ins.zip --roster participants.csv\n  \
-        cargo xtask grade --final marks.csv                the marks at the end of the term")]
+    /// Grade a submission, a whole class, or the reference solutions
     Grade(Box<GradeArgs>),
     /// Override a student's points and record the reason
     #[command(after_help = "Examples:\n  \
         cargo xtask correct ada@example.org vector-clock 85 --reason \"the proof is right\"\n  \
         cargo xtask correct ada@example.org vector-clock --withdraw")]
     Correct(CorrectArgs),
-    /// Find hand-ins of a class that resemble each other (needs copydetect)
+    /// Find submissions that resemble each other (needs copydetect)
     Similar(SimilarArgs),
-    /// Generate a class with correct and faulty hand-ins, to try out `grade --class`
+    /// Generate a class of correct and faulty submissions, to try out grading
     SimulateClass(SimulateArgs),
-    /// Check that every exercise is consistent: references, tests, mutants, handouts
+    /// Check that each reference solution gets 100 points and each mutant is rejected
     #[command(after_help = "Examples:\n  \
         cargo xtask verify\n  \
         cargo xtask verify vector-clock --repeat 25        25 runs, with fresh seeds")]
     Verify(VerifyArgs),
-    /// Run all hidden and public tests on every mutant and show which fail, or record a new mutant
+    /// Show which tests reject each mutant (a wrong solution), or record a new mutant
     #[command(after_help = "Examples:\n  \
         cargo xtask mutants raft-core\n  \
         cargo xtask mutants raft-core --record vote-not-persisted\n\n\
@@ -223,7 +213,7 @@ pub enum Verb {
         crates/raft-core/mutants/vote-not-persisted.patch, and the reference is restored. To change a \
         mutant, apply its patch in the exercise's folder with `git apply`, edit, and record it again.")]
     Mutants(MutantsArgs),
-    /// Write the students' workspace: starters, handouts and public tests, nothing hidden
+    /// Write the workspace that students get, without solutions or hidden tests
     #[command(after_help = "Examples:\n  \
         cargo xtask export --to ../workspace\n  \
         cargo xtask export --to ../workspace --plan 6-weeks\n  \
@@ -231,18 +221,17 @@ pub enum Verb {
         cargo xtask export vector-clock --gradescope autograder.zip\n  \
         cargo xtask export vector-clock --gradescope autograder.zip --max-points 25 --visibility after_due_date")]
     Export(ExportArgs),
-    /// Scaffold an exercise; `verify` then lists what is left to fill in
+    /// Create a new exercise; `verify` then lists what is left to fill in
     New(NewArgs),
     /// Check whether this machine can grade
     Doctor,
-    /// Show which criteria bind which concept codes
+    /// Show which grading criteria cover each concept of the syllabus
     Concepts(ConceptsArgs),
-    /// Write lessons, handouts and stories as a book for the browser: target/book/book/index.html (needs mdBook)
+    /// Build the lessons and handouts as a website in target/book (needs mdBook)
     Book,
-    /// Update the generated files: the schemas, parts of the handouts, the README's table and
-    /// drawing
+    /// Update the generated files, such as the schemas and parts of the handouts
     Generate(GenerateArgs),
-    /// Pack the program for machines without a checkout: target/dist/splitbrain-….tar.gz
+    /// Pack the program into target/dist, for machines without a checkout
     Dist,
 }
 
@@ -255,12 +244,12 @@ pub struct GradeArgs {
     /// such as ada.zip/v2 [default: the reference solutions]
     #[arg(long, value_name = "PATH")]
     pub submission: Option<PathBuf>,
-    /// Grade the tests that a student has written for one exercise, in a file or folder: they run on the reference, then on
-    /// each mutant
+    /// Grade the tests that a student wrote for one exercise, given as a file or folder. They must pass on the reference
+    /// solution, and earn points for the mutants that they reject
     #[arg(long, value_name = "PATH", conflicts_with = "submission")]
     pub tests: Option<PathBuf>,
-    /// Grade with hidden tests and specs of your own too, from this folder: NAME/*.rs are added to the tests of an exercise,
-    /// NAME.json replaces its spec; a class's gradebook remembers them
+    /// Also use your own hidden tests and specs from this folder. NAME/*.rs are added to the tests of the exercise NAME, and
+    /// NAME.json replaces its spec. The gradebook of a class remembers the overlay
     #[arg(long, value_name = "DIR")]
     pub overlay: Option<PathBuf>,
     /// The report format: terminal, json, markdown, html, junit, gradescope (its results.json) or
@@ -282,7 +271,7 @@ pub struct GradeArgs {
     /// The seed for all random choices [default: the seed in spec/course.json]
     #[arg(long, value_name = "TEXT")]
     pub seed: Option<String>,
-    /// A whole class.
+    /// The options for grading a whole class.
     #[command(flatten)]
     pub whole: ClassArgs,
 }
@@ -316,11 +305,10 @@ pub struct MutantsArgs {
     /// reference, and record which tests fail on the mutant
     #[arg(long, value_name = "NAME", conflicts_with_all = ["write", "convert"])]
     pub record: Option<String>,
-    /// Convert mutants in the format of release 0.1.0, Rust files with whole items, to patches
+    /// Convert the `.rs` mutants of release 0.1.0 to patches
     #[arg(long, conflicts_with = "write")]
     pub convert: bool,
-    /// Generate mutants by rule in every function of the reference, and list those that survive all
-    /// hidden tests
+    /// Make small automatic changes to every function of the reference, and list those that pass all hidden tests
     #[arg(long, conflicts_with_all = ["write", "record", "convert"])]
     pub generated: bool,
     /// How many tests run in parallel [default: one per processor]
@@ -331,9 +319,9 @@ pub struct MutantsArgs {
 /// Arguments of `export`.
 #[derive(Debug, Args)]
 pub struct ExportArgs {
-    /// The exercises [default: all; for an earlier export, those that it has]
+    /// The exercises [default: all, or the exercises of the earlier export in that folder]
     pub exercises: Vec<String>,
-    /// The folder to write: new, empty but for .git, or an earlier export, which is updated without losing an edit
+    /// The folder to write. It must be new, empty except for .git, or an earlier export, which is updated and keeps your edits
     #[arg(long, value_name = "DIR", required_unless_present = "gradescope")]
     pub to: Option<PathBuf>,
     /// Write a Gradescope autograder for one exercise instead of the students' workspace
@@ -366,8 +354,8 @@ pub struct GenerateArgs {
     /// Only check whether the generated files are up to date
     #[arg(long)]
     pub check: bool,
-    /// First write the contract of this exercise from the public items of its reference, if it has
-    /// none or only the one of `new`; review it, since submissions are checked against it
+    /// First write this exercise's contract from the public items of its reference. Only a missing contract or the placeholder
+    /// from `new` is replaced. Review the result, since submissions are checked against it
     #[arg(long, value_name = "EXERCISE", conflicts_with = "check")]
     pub contract: Option<String>,
 }

@@ -1,20 +1,20 @@
-//! How to grade a whole class.
+//! The arguments of the commands that work on a whole class.
 
 use std::path::PathBuf;
 use std::str::FromStr;
 
 use clap::{ArgGroup, Args, ValueEnum};
 
-/// The arguments of `grade` that only a whole class has.
+/// The arguments of `grade` that apply only to a whole class.
 #[derive(Debug, Clone, Default, Args)]
 #[command(
     next_help_heading = "A whole class",
-    // `--final` joins both.
+    // `--final` is added to both groups later.
     group = ArgGroup::new("of_class").arg("class").multiple(true),
     group = ArgGroup::new("table").arg("csv").multiple(true)
 )]
 pub struct ClassArgs {
-    /// Grade the hand-ins of a whole class: the folder or zip downloaded from the learning
+    /// Grade the submissions of a whole class: the folder or zip downloaded from the learning
     /// platform, or a folder with one folder per student
     #[arg(
         long,
@@ -31,16 +31,16 @@ pub struct ClassArgs {
     /// The file that stores all attempts and grades [default: gradebook.db beside the class]
     #[arg(long, value_name = "FILE", requires = "of_class")]
     pub gradebook: Option<PathBuf>,
-    /// Deadlines, late policy, scale and final mark [default: class.toml beside the class, if there is one]
+    /// The file with deadlines, late policy, scale and final marks [default: class.toml beside the class, if there is one]
     #[arg(long, value_name = "FILE", requires = "of_class")]
     pub rules: Option<PathBuf>,
     /// Write an overview of the class as a web page
     #[arg(long, value_name = "FILE", requires = "class")]
     pub html: Option<PathBuf>,
-    /// Leave all individual students out of that page, so that it can be shared
+    /// Leave all individual students out of the --html page, so that it can be shared
     #[arg(long, requires = "html")]
     pub without_names: bool,
-    /// Show on that page the similar work that `similar` has found and written to this folder
+    /// Add the results that the command `similar` wrote to this folder to the --html page
     #[arg(long, value_name = "DIR", requires = "html")]
     pub similar: Option<PathBuf>,
     /// Write a report for every student, in the folder or zip layout that the platform accepts
@@ -50,14 +50,14 @@ pub struct ClassArgs {
     /// beside it, to NAME-graded.csv
     #[arg(long, value_name = "FILE", requires = "of_class")]
     pub grades: Option<PathBuf>,
-    /// The assignment in that gradebook that the grades are for, by its title or number [default:
+    /// The title or number of the assignment to fill in, if the --grades file has several [default:
     /// the only assignment]
     #[arg(long, value_name = "TITLE", requires = "grades")]
     pub column: Option<String>,
     /// Write a table of all grades
     #[arg(long, value_name = "FILE", requires = "class")]
     pub csv: Option<PathBuf>,
-    /// Write that table, or that of --final, for Excel in languages with a decimal comma, or, with `=point`, in English
+    /// Write the table of --csv or --final so that Excel can open it. It has decimal commas, unless you write --excel=point
     #[arg(
         long,
         value_name = "DECIMAL",
@@ -76,11 +76,11 @@ pub struct ClassArgs {
     /// Grade only the K-th of N equal parts of the class; the other parts can run elsewhere
     #[arg(long, value_name = "K/N", requires = "class")]
     pub shard: Option<Shard>,
-    /// Import the results of another gradebook, such as that of a machine that graded another part;
-    /// they are not graded again; may be given more than once
+    /// Import the results from another gradebook, such as one written with --shard, instead of grading those submissions
+    /// again. May be given more than once
     #[arg(long, value_name = "FILE", requires = "class")]
     pub results_of: Vec<PathBuf>,
-    /// The time limit for one hand-in, in seconds [default: only the limits of its tests]
+    /// The time limit for one submission, in seconds [default: only each test's own limit]
     #[arg(
         long,
         value_name = "SECONDS",
@@ -93,15 +93,15 @@ pub struct ClassArgs {
 /// Arguments of `similar`.
 #[derive(Debug, Clone, Args)]
 pub struct SimilarArgs {
-    /// The exercises [default: those that the hand-ins are named after]
+    /// The exercises [default: those that the submissions are named after]
     pub exercises: Vec<String>,
-    /// The hand-ins, as for `grade`
+    /// The submissions, as for `grade`
     #[arg(long, value_name = "DIR|ZIP")]
     pub class: PathBuf,
     /// The list of participants; may be given more than once
     #[arg(long, value_name = "FILE")]
     pub roster: Vec<PathBuf>,
-    /// The file that chooses among a student's versions [default: class.toml beside the class, if there is one]
+    /// The file that says which of a student's submissions counts [default: class.toml beside the class, if there is one]
     #[arg(long, value_name = "FILE")]
     pub rules: Option<PathBuf>,
     /// The prefix of every folder name that is not part of the student's name, such as hw1-
@@ -112,7 +112,7 @@ pub struct SimilarArgs {
     pub to: Option<PathBuf>,
 }
 
-/// What an Excel has before decimals.
+/// The decimal separator that the user's Excel expects.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 pub enum Decimal {
     /// `17,5`, and semicolons between cells.
@@ -124,7 +124,7 @@ pub enum Decimal {
 /// One of several parts of a class.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Shard {
-    /// Which part, from 1.
+    /// The number of this part, starting at 1.
     pub part: u32,
     /// How many parts there are.
     pub of: u32,
@@ -186,7 +186,7 @@ fn points(text: &str) -> Result<f64, String> {
 /// Arguments of `simulate-class`.
 #[derive(Debug, Clone, Args)]
 pub struct SimulateArgs {
-    /// The exercises that the class hands in [default: all]
+    /// The exercises that the class submits [default: all]
     pub exercises: Vec<String>,
     /// How many students the class has
     #[arg(
@@ -199,13 +199,13 @@ pub struct SimulateArgs {
     /// The seed for all random choices: the same seed generates the same class
     #[arg(long, value_name = "S", default_value_t = 1)]
     pub seed: u64,
-    /// The folder to write: new or empty
+    /// The folder to write, which must be new or empty
     #[arg(long, value_name = "DIR")]
     pub to: PathBuf,
     /// The platform whose file names and participant lists are imitated: moodle or canvas
     #[arg(long, value_enum, default_value_t, hide_possible_values = true)]
     pub platform: Platform,
-    /// Pack the hand-ins into one zip, as the platform does
+    /// Pack the submissions into one zip, as the platform does
     #[arg(long)]
     pub zip: bool,
 }

@@ -1,4 +1,4 @@
-//! The flags for Gradescope, which `export` and `grade` have beside their own arguments.
+//! The flags for Gradescope, which are added to `export` and `grade`.
 
 use std::path::PathBuf;
 
@@ -7,11 +7,11 @@ use clap::{Arg, ArgMatches, Args, Command, FromArgMatches};
 
 use verdict::report::gradescope::{Presentation, Visibility};
 
-/// The flags of `export --gradescope`. `grade --format gradescope` has those of `results`.
+/// The flags of `export --gradescope`. `grade --format gradescope` has only the flags in `results`.
 #[derive(Debug, Clone, Default, Args)]
 #[non_exhaustive]
 pub struct GradescopeArgs {
-    /// What `results.json` says.
+    /// The flags that change `results.json`.
     #[command(flatten)]
     pub results: ResultsArgs,
     /// The assignment's timeout on Gradescope, if you have changed it; at most 40 [default: 10]
@@ -20,8 +20,8 @@ pub struct GradescopeArgs {
     /// Do not name known mistakes in the students' results
     #[arg(long)]
     pub no_diagnosis: bool,
-    /// Use your own specs and hidden tests from this folder, as for `grade --overlay`; a workspace gets only the specs
-    /// [default for an earlier export: its overlay]
+    /// Use your own specs and hidden tests from this folder, as for `grade --overlay`. A workspace gets only the specs
+    /// [default: the overlay of the earlier export]
     #[arg(long, value_name = "DIR")]
     pub overlay: Option<PathBuf>,
 }
@@ -33,13 +33,13 @@ pub struct ResultsArgs {
     /// The assignment's autograder points; all scores are scaled to them [default: 100]
     #[arg(long, value_name = "POINTS", value_parser = max_points)]
     pub max_points: Option<f64>,
-    /// When students see their score and tests; why no test could run, they see at once [default: visible]
+    /// When students see their score and test results. If no test could run, they always see the reason at once [default: visible]
     #[arg(long, value_name = "WHEN", value_parser = visibility())]
     pub visibility: Option<Visibility>,
 }
 
 impl ResultsArgs {
-    /// What they ask for, with the defaults for the rest.
+    /// Returns the settings that these flags choose, with defaults for the flags that were not given.
     #[must_use]
     pub fn presentation(&self) -> Presentation {
         let mut presentation = Presentation::default();
@@ -50,7 +50,7 @@ impl ResultsArgs {
 }
 
 impl GradescopeArgs {
-    /// `command` with these flags on its subcommands.
+    /// Adds these flags to the subcommands of `command`.
     pub(super) fn add_to(command: Command) -> Command {
         command.mut_subcommands(|verb| match verb.get_name() {
             "export" => verb.args(flags::<Self>(&["to"])),
@@ -72,7 +72,7 @@ impl GradescopeArgs {
     }
 }
 
-/// The flags of `A` alone: `augment_args` on a subcommand would replace its description too.
+/// Returns only the flags of `A`. Calling `augment_args` on a subcommand would also replace its description.
 fn flags<A: Args>(conflicts: &[&'static str]) -> Vec<Arg> {
     let command = A::augment_args(Command::new("flags"));
     let flags = command.get_arguments().cloned();

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Arg, ArgMatches, Command, value_parser};
 
-/// What is about single hand-ins, or a run of the tests.
+/// The arguments that only make sense when submissions are graded, and so conflict with `--final`.
 const FOR_GRADING: &[&str] = &[
     "exercises",
     "submission",
@@ -25,7 +25,7 @@ const FOR_GRADING: &[&str] = &[
     "similar",
 ];
 
-/// `command` with `--final` on its subcommand `grade`.
+/// Adds `--final` to the subcommand `grade`.
 pub(super) fn add_to(command: Command) -> Command {
     let flag = Arg::new("final")
         .long("final")
@@ -35,8 +35,8 @@ pub(super) fn add_to(command: Command) -> Command {
         .conflicts_with_all(FOR_GRADING)
         .help_heading("A whole class")
         .help(
-            "Write the final marks by the scheme in class.toml, and grade nothing; the gradebook and class.toml are those in \
-             the current folder",
+            "Compute the final marks as class.toml defines them, without grading anything. By default, the gradebook and \
+             class.toml are read from the current folder",
         );
     command.mut_subcommands(|verb| match verb.get_name() {
         "grade" => verb.arg(&flag),
@@ -44,7 +44,7 @@ pub(super) fn add_to(command: Command) -> Command {
     })
 }
 
-/// The file after `--final` in the `matches` of the whole command line.
+/// Reads the file name after `--final` from the `matches` of the whole command line.
 pub(super) fn read(matches: &ArgMatches) -> Option<PathBuf> {
     matches
         .subcommand_matches("grade")?

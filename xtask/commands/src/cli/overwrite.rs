@@ -2,7 +2,7 @@
 
 use clap::Args;
 
-/// Whose grades and comments on the platform are replaced, although no earlier run has written them.
+/// Selects the students whose grades and comments are replaced even though they were entered on the platform by hand.
 #[derive(Debug, Clone, Default, Args)]
 #[non_exhaustive]
 pub struct OverwriteArgs {

@@ -8,6 +8,7 @@ mod earlier_exercise;
 mod learner;
 mod learning;
 mod limits;
+mod manual;
 #[cfg(unix)]
 mod places;
 mod replay;

@@ -1,0 +1,63 @@
+//! The help texts, and the command reference that is generated from them.
+
+#[path = "../../../grader/tests/support/manual.rs"]
+mod pages;
+
+use clap::CommandFactory;
+
+use crate::{checkout, xtask};
+
+/// Returns what the program prints for these `arguments` in a terminal with this many `columns`.
+fn help(arguments: &[&str], columns: &str) -> String {
+    let output = xtask(arguments).env("COLUMNS", columns).output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+    String::from_utf8(output.stdout).unwrap()
+}
+
+/// Returns the commands that `--help` lists under its headings, in order.
+fn listed_commands(overview: &str) -> Vec<&str> {
+    let groups = overview.split("\n\n").filter(|it| it.starts_with("For "));
+    let lines = groups.flat_map(|group| group.lines().skip(1));
+    let names = lines.filter_map(|line| line.strip_prefix("  ")?.split(' ').next());
+    names.filter(|name| !name.is_empty()).collect()
+}
+
+#[test]
+fn every_command_is_listed_once_under_its_reader() {
+    let overview = help(&["--help"], "100");
+    let headings = Vec::from_iter(overview.lines().filter(|line| line.starts_with("For ")));
+    assert_eq!(
+        headings,
+        ["For learners:", "For instructors:", "For authors:"]
+    );
+    let listed = listed_commands(&overview);
+    let public = commands::cli::Cli::command();
+    let names = public.get_subcommands().map(clap::Command::get_name);
+    for name in names.chain(["start", "play", "why", "hunt", "exam"]) {
+        let count = listed.iter().filter(|other| **other == name).count();
+        assert_eq!(count, 1, "how often `{name}` is listed in\n{overview}");
+    }
+}
+
+#[test]
+fn the_summary_of_grade_fits_on_one_screen_and_starts_with_examples() {
+    let summary = help(&["grade", "-h"], "80");
+    assert!(summary.lines().count() <= 24, "{summary}");
+    assert_eq!(summary.lines().nth(2), Some("Examples:"), "{summary}");
+    let full = help(&["grade", "--help"], "80");
+    let place = |flag| full.find(&format!("      {flag} <")).expect(flag);
+    assert!(place("--class") < place("--overwrite"), "{full}");
+}
+
+#[test]
+fn the_manual_shows_the_help_of_every_command() {
+    let overview = help(&["--help"], "100");
+    let mut parts = vec![pages::console("cargo xtask --help", &overview)];
+    for name in listed_commands(&overview) {
+        let text = help(&[name, "--help"], "100");
+        parts.push(format!("## `{name}`"));
+        parts.push(pages::console(&format!("cargo xtask {name} --help"), &text));
+    }
+    let page = checkout().join("docs/reference/commands.md");
+    pages::check_generated(&page, "commands", &parts.join("\n\n"));
+}
