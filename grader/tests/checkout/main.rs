@@ -4,6 +4,7 @@ mod campaigns;
 mod export;
 mod generated_mutants;
 mod lessons;
+mod links;
 mod modules;
 mod oldest_compiler;
 mod students;

@@ -9,11 +9,11 @@ use super::trials::verdict_on;
 /// Set it to write today's verdict into the manual.
 const UPDATE: &str = "SPLITBRAIN_UPDATE_MANUAL";
 /// Where the submission lies in the manual.
-const SHOWN_AT: &str = "hand-in/ada";
+const SHOWN_AT: &str = "submissions/ada";
 
 pub fn the_manual_shows_todays_verdict() -> Result<(), String> {
     let scratch = tempfile::tempdir().map_err(|error| error.to_string())?;
-    hand_in(scratch.path()).map_err(|error| error.to_string())?;
+    write_submission(scratch.path()).map_err(|error| error.to_string())?;
     let mut verdict = verdict_on(scratch.path());
     verdict.folder = Some(SHOWN_AT.to_owned());
     let style = Style {
@@ -51,7 +51,7 @@ fn lasting(verdict: &str) -> Vec<&str> {
 }
 
 /// The reference, but `happened_before` returns `true` for equal clocks.
-fn hand_in(folder: &Path) -> std::io::Result<()> {
+fn write_submission(folder: &Path) -> std::io::Result<()> {
     let sources = root().join("crates/vector-clock/src");
     for entry in std::fs::read_dir(sources)? {
         let entry = entry?;

@@ -4,6 +4,9 @@
 #[path = "../../../grader/tests/gate/copy.rs"]
 mod copy;
 mod first_builds;
+mod help;
+#[cfg(target_os = "linux")]
+mod manual;
 #[cfg(target_os = "linux")]
 #[path = "../../../grader/tests/support/files.rs"]
 mod support;

@@ -30,12 +30,12 @@ pub(super) fn table(course: &Course) -> String {
     }
     let count = |kind| survivors.iter().filter(|other| **other == kind).count();
     format!(
-        "| mutants | the hidden tests | number |\n|---|---|--:|\n\
-         | written | reject them | {written} |\n\
-         | generated | reject them | {rejected} |\n\
-         | generated, equivalent | cannot see the change | {} |\n\
-         | generated, unspecified | accept them, as the handout does | {} |\n\
-         | generated, gaps | accept them, although they break the handout | {} |",
+        "| Mutants | Number |\n|---|--:|\n\
+         | Written by an author, and rejected by the hidden tests | {written} |\n\
+         | Generated, and rejected | {rejected} |\n\
+         | Generated and accepted, because no caller can see the change (*equivalent*) | {} |\n\
+         | Generated and accepted, because the handout allows the change (*unspecified*) | {} |\n\
+         | Generated and accepted, although the change breaks the handout (*gap*) | {} |",
         count(SurvivorKind::Equivalent),
         count(SurvivorKind::Unspecified),
         count(SurvivorKind::Gap),
