@@ -67,10 +67,10 @@ compiles but does nothing yet, and a few tests to start with. You need {rust}.
 
 1. **Follow the lesson**, `LESSON.md`, if the exercise has one: it explains the ideas step by step.
    Then read the handout, its `README.md`, to the end. It lists every rule that is graded.
-2. **Fill in `src/`.** Replace every `todo!()`, and add items and files as you need them. Keep the names
-   and signatures that the handout's prototype shows. Do not change `Cargo.toml`, because the grader
-   uses the original. If the exercise builds on an earlier one, use only the items in that exercise's
-   prototype, because the grader replaces your solution of it with the course's.
+2. **Fill in `src/`.** Replace every `todo!()`, and add items and files as you need them. Keep the
+   names and signatures that the handout's prototype shows. Do not change `Cargo.toml`, because the
+   grader uses the original. If the exercise builds on an earlier one, use only the items in that
+   exercise's prototype, because the grader replaces your solution of it with the course's.
 3. **Run the tests**, as often as you like:
 
    ```sh
@@ -78,7 +78,8 @@ compiles but does nothing yet, and a few tests to start with. You need {rust}.
    ```
 
    The tests in `public/` help you get started, but they do not cover everything. Your grade comes
-   from hidden tests that check the rules in the handout, so write some tests of your own in `src/`.
+   from hidden tests that check the rules in the handout, so write some tests of your own in
+   `src/`.
 4. {hand_in}.
    {graded}
 
@@ -135,8 +136,8 @@ cargo xtask check {example}
 | `reset EXERCISE` | Restores the starter code, and saves your version in `.before-reset-1` inside the exercise's folder. |
 | `progress` | Shows your progress in each exercise. `--add report.json` records a grade, and `--json` is for scripts. |
 
-If you do not name an exercise, a command uses the one whose folder you are in. Outside such a folder,
-it uses the exercise that you worked on last, or else the first unfinished one.
+If you do not name an exercise, a command uses the one whose folder you are in. Outside such a
+folder, it uses the exercise that you worked on last, or else the first unfinished one.
 
 Your progress is saved in the folder `progress`. To have it on other computers, run `git add --all`
 before you commit, so that its new files are included. They merge without conflicts.
