@@ -307,7 +307,7 @@ mod tests {
         assert!(cut(false).ends_with("[1, 2] cannot reach [3]"));
         assert!(told(2, What::Started { restarts: 0 }).ends_with("node 2: starts"));
         assert!(told(2, What::Started { restarts: 2 }).ends_with("node 2: restarts (no. 2)"));
-        assert!(told(2, What::Skewed { by_ms: 5 }).ends_with("set by +5 ms"));
+        assert!(told(2, What::Skewed { by_ms: 5 }).ends_with("jumps by +5 ms"));
     }
 
     #[test]

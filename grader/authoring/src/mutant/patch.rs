@@ -405,7 +405,10 @@ mod tests {
         let patch = diff("two();", "2;");
         let twice = format!("\n{OLD}\n{OLD}");
         let why = changes(&patch, &tree(&[("src/lib.rs", &twice)])).unwrap_err();
-        assert!(why[0].message.ends_with("fit lines 2 and 12"), "{why:?}");
+        assert!(
+            why[0].message.ends_with("now match at lines 2 and 12"),
+            "{why:?}"
+        );
     }
 
     #[test]

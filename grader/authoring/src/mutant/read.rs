@@ -190,7 +190,9 @@ mod tests {
         let text = format!("{}\nfn f( {{}}\n", as_comments());
         let fault = Mutant::parse(Path::new("mutants/a-b.rs"), &text).unwrap_err();
         assert!(
-            fault.to_string().starts_with("mutants/a-b.rs:8: not Rust"),
+            fault
+                .to_string()
+                .starts_with("mutants/a-b.rs:8: not valid Rust"),
             "{fault}"
         );
     }

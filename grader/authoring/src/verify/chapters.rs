@@ -141,8 +141,8 @@ mod tests {
             ("spec/course.json", "votes", "../book/votes", "only lowercase letters"),
             (QUIZZES, "votes", "vote", "`vote`: there is no such chapter"),
             (QUIZZES, "\"answer\":1", "\"answer\":0", "`votes`: option A is the right answer to the quiz's questions 1, 2"),
-            (QUIZZES, "\"x\",\"y\"", "\"x\",\"yy\"", "the longest option is right"),
-            (QUIZZES, "\"answer\":1", "\"answer\":3", "question 2 has the answer 3, and 3 choices"),
+            (QUIZZES, "\"x\",\"y\"", "\"x\",\"yy\"", "the longest option is the right answer"),
+            (QUIZZES, "\"answer\":1", "\"answer\":3", "question 2 has the answer 3, but only 3 choices"),
             (QUIZZES, "choices", "options", "cannot be read (unknown field `options`"),
         ];
         for (path, old, new, expected) in cases {

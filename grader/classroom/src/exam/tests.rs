@@ -151,7 +151,7 @@ fn a_printed_sheet_stays_when_the_roster_or_the_course_changes() {
             && sections(&new.sheets)[30].contains("(A.) (9)")
     );
     assert!(
-        new.notes[0].ends_with("stay: <Ada> (A.) (38), <Ada> (A.) (39)"),
+        new.notes[0].ends_with("were kept: <Ada> (A.) (38), <Ada> (A.) (39)"),
         "{:?}",
         new.notes
     );

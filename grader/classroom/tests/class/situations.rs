@@ -194,7 +194,7 @@ fn earlier_tests() {
     class.remove("ada");
     class.hand_in("ada", Version::Worse);
     let graded = class.grade(&[LIST]);
-    let told = "Ada Example (ada@example.org), quorum: `ada`, again with";
+    let told = "Ada Example (ada@example.org), quorum: grade `ada` again with";
     assert!(graded.summary.contains(told), "{}", graded.summary);
     assert!(!graded.summary.contains("Bob Sample"), "{}", graded.summary);
 }

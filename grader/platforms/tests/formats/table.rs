@@ -194,7 +194,7 @@ fn a_caller_who_knows_the_header_says_so() {
 fn what_is_no_table_is_refused_by_its_cause() {
     let message = |bytes: &[u8]| Table::from_bytes(bytes).unwrap_err().to_string();
     assert!(message(b"PK\x03\x04rest").contains("workbook"));
-    assert!(message(b"\r\n<!DOCTYPE html><html>").contains("login"));
+    assert!(message(b"\r\n<!DOCTYPE html><html>").contains("logged in"));
     assert!(message(b"").contains("empty"));
     assert!(message(b"\xEF\xBB\xBF\r\n;;\r\n").contains("empty"));
     assert!(message(b"\x7fELF\x02\x01\x01\0\0\0").contains("not a text file"));

@@ -129,7 +129,11 @@ fn a_late_student_gets_the_grade_in_place_of_the_automatic_zero_of_canvas() {
         "grade quorum --class hw --roster canvas.csv --roster times.csv --grades canvas.csv",
     );
     check(&output, 0, "Ada (0 becomes 18)");
-    check(&output, 0, "Late Policies): Ada\n");
+    check(
+        &output,
+        0,
+        "Late Policies in the gradebook's settings): Ada\n",
+    );
     let graded = school.read("canvas-graded.csv");
     assert!(
         graded.ends_with("Ada,1,ada,A,18\nBob,2,bob,A,20\nCy,3,cy,A,0.00\n"),

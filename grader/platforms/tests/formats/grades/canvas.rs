@@ -40,8 +40,8 @@ fn the_graded_column_goes_back_alone() {
     assert_eq!(filled.filled, 2);
     let notes: Vec<String> = filled.notes.iter().map(ToString::to_string).collect();
     for (cause, who) in [
-        ("Not in", "999"),
-        ("Excused", "Example, Cy"),
+        ("are not in", "999"),
+        ("excused", "Example, Cy"),
         ("(N/A)", "Example, Di"),
     ] {
         assert!(

@@ -65,9 +65,7 @@ fn moodle_finds_people_by_their_participant_numbers() {
         ]
     );
     assert_eq!(notes.len(), 2, "{notes:?}");
-    assert!(
-        notes[0].starts_with("have no participant number") && notes[0].ends_with(": Bo Example")
-    );
+    assert!(notes[0].contains("have no participant number") && notes[0].ends_with(": Bo Example"));
     assert!(notes[1].starts_with("Upload the grading worksheet first"));
 }
 

@@ -121,8 +121,8 @@ fn what_moodle_passes_over_in_silence_is_a_note() {
     assert!(note(&filled, "above the maximum").ends_with(": Ada Example"));
     assert!(note(&filled, "negative or not numbers").ends_with(": Bo Example"));
     assert!(note(&filled, "0 points").ends_with(": Cy Example"));
-    assert!(note(&filled, "Locked").ends_with(": Cy Example"));
-    assert!(note(&filled, "Not in the worksheet").ends_with(": Di Example"));
+    assert!(note(&filled, "are locked").ends_with(": Cy Example"));
+    assert!(note(&filled, "are not in the worksheet").ends_with(": Di Example"));
     assert!(text(&filled).contains(",101,100.00,") && text(&filled).contains(",55.00,100.00,"));
 }
 

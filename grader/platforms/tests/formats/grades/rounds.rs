@@ -452,7 +452,7 @@ fn a_reopened_attempt_is_graded_only_once_it_is_submitted() {
     assert_eq!(
         (
             moodle.entries[ADA].points,
-            named(&updated, "Reopened").unwrap()
+            named(&updated, "reopened attempt").unwrap()
         ),
         (None, "Ada".to_owned())
     );
