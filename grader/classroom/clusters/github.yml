@@ -1,4 +1,4 @@
-# Grades a class with GitHub Actions. Copy it to .github/workflows/ of a private repository that has the hand-ins in hw1/.
+# Grades a class with GitHub Actions. Copy it to .github/workflows/ of a private repository that has the submissions in hw1/.
 # Students must have no access to that repository: the artifacts hold the grades, and the program with all solutions.
 #
 # In the repository's settings, under "Secrets and variables", "Actions", add:
@@ -11,7 +11,7 @@ permissions:
   contents: read
 
 env:
-  # What to grade; add `--roster FILE` here if there is one. Leave the exercise out if the hand-ins' folders name theirs.
+  # What to grade; add `--roster FILE` here if there is one. Leave the exercise out if the submitted folders name theirs.
   CLASS: vector-clock --class hw1
   # The merge accepts only results of its own compiler.
   RUSTUP_TOOLCHAIN: 1.95.0
@@ -57,7 +57,7 @@ jobs:
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
       - name: Allow the namespaces of the sandbox profile `full`
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      # Exit code 1 says that some hand-ins need a decision, which the merge shows.
+      # Exit code 1 says that some submissions need a decision, which the merge shows.
       - name: Grade
         run: |
           read -ra class <<<"$CLASS"

@@ -1,4 +1,4 @@
-# Grades a class as an Indexed Job, in which each pod grades its part of the hand-ins, and merges the parts in a second Job:
+# Grades a class as an Indexed Job, in which each pod grades its part of the submissions, and merges the parts in a second Job:
 #
 #   kubectl apply -f kubernetes.yaml
 #   kubectl wait --for=condition=complete --timeout=2h job/splitbrain
@@ -27,7 +27,7 @@ spec:
           image: registry.example.org/splitbrain:0.2.0
           workingDir: /class
           command: [sh, -c]
-          # Exit code 1 says that some hand-ins need a decision, which the merge shows.
+          # Exit code 1 says that some submissions need a decision, which the merge shows.
           args:
             - >-
               splitbrain grade vector-clock --class hw1.zip --shard $((JOB_COMPLETION_INDEX + 1))/8

@@ -36,7 +36,7 @@ case " $* " in
 *) set -- "$@" --jobs "$cpus" ;;
 esac
 grade="splitbrain grade$(quote "$@" --class "$class")"
-# Exit code 1 says that some hand-ins need a decision, which the merged result shows.
+# Exit code 1 says that some submissions need a decision, which the merged result shows.
 or_decision='|| [ $? = 1 ]'
 # In the name of a log, % begins a placeholder.
 logs=$(printf '%s\n' "$results" | LC_ALL=C sed 's/%/%%/g')

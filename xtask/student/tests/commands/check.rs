@@ -108,7 +108,8 @@ fn public_tests_that_are_unmounted_or_weakened_do_not_count_as_passed() {
 fn what_the_failing_test_printed_is_shown_with_the_students_own_lines() {
     let workspace = Workspace::new();
     workspace.solve("println!(\"of {nodes}\"); eprintln!(\"half\"); nodes / 2");
-    let printed = "first_steps.rs:12\n  The test printed:\n  │ of 4\n  │ half\n  To rerun this test";
+    let printed =
+        "first_steps.rs:12\n  The test printed:\n  │ of 4\n  │ half\n  To rerun this test";
     workspace.run("check").expect(1, &[printed]);
     let edited = workspace
         .read(FIRST_STEPS)
