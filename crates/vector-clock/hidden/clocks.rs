@@ -61,6 +61,16 @@ impl fmt::Debug for Call {
     }
 }
 
+/// Takes the place of a call when the clocks are compared before any call was made.
+#[derive(Clone)]
+pub(super) struct NewClocks;
+
+impl fmt::Debug for NewClocks {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("three new clocks")
+    }
+}
+
 /// What is compared after each call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Shown {
@@ -80,12 +90,8 @@ pub(super) fn agree_with_the_reference(
     calls: impl FnOnce() -> BoxedStrategy<Vec<Call>> + Send + 'static,
     shown: &'static [Shown],
 ) {
-    // A mistake that shows on new clocks is reported without calls, since none would play a part in it.
-    let mut reference = reference_side::Clocks::new(shown);
-    let mut submission = submission_side::Clocks::new(shown);
-    if let Err(difference) = testbed::lockstep(&[()], &mut reference, &mut submission) {
-        panic!("{}", difference.message);
-    }
+    // If new clocks already show a mistake, the report should not list a random call that plays no part in it.
+    testbed::compare_sides!(name, 1, || Just(vec![NewClocks]), Clocks::new(shown));
     testbed::compare_sides!(name, sequences, calls, Clocks::new(shown));
 }
 

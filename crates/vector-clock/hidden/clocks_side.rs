@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use testbed::{Side, View};
 
-use super::{Call, NODES, Shown, with_plain_names};
+use super::{Call, NODES, NewClocks, Shown, with_plain_names};
 use api::{ClockError, VectorClock};
 
 pub struct Clocks {
@@ -80,13 +80,13 @@ impl Side<Call> for Clocks {
                 }
             }
         }
-        self.apply(&(), view);
+        self.apply(&NewClocks, view);
     }
 }
 
 /// Looks at the clocks without making a call.
-impl Side<()> for Clocks {
-    fn apply(&mut self, (): &(), view: &mut View) {
+impl Side<NewClocks> for Clocks {
+    fn apply(&mut self, _: &NewClocks, view: &mut View) {
         for (number, clock) in self.clocks.iter().enumerate() {
             let name = |method: &str| format!("clock{number}.{method}");
             if self.shown.contains(&Shown::Counts) {
