@@ -91,7 +91,8 @@ pub(super) fn agree_with_the_reference(
     shown: &'static [Shown],
 ) {
     // If new clocks already show a mistake, the report should not list a random call that plays no part in it.
-    testbed::compare_sides!(name, 1, || Just(vec![NewClocks]), Clocks::new(shown));
+    let no_calls = || Just(vec![NewClocks]).boxed();
+    testbed::compare_sides!(name, 1, no_calls, Clocks::new(shown));
     testbed::compare_sides!(name, sequences, calls, Clocks::new(shown));
 }
 
