@@ -264,8 +264,8 @@ fn the_list_of_the_members_is_of_one_state() {
         weights.collect::<Vec<String>>().join(", ")
     };
     let allowed = ["1", "2"].map(|weight| [weight; 8].join(", "));
-    let rule = "The ring must reflect its current members. Adding a member again replaces it, so its new weight applies \
-         everywhere. (1.4, 1.11)";
+    let rule = "Adding a member again replaces that member. From then on, every method must report the member's \
+                new weight. (1.4, 1.11)";
     check_one_state("the weights in nodes()", &states, &look, &allowed, rule);
 
     let look = |shared: &SharedRing| {

@@ -136,9 +136,9 @@ impl Ring {
                     )
                 })
                 .collect();
-            let rule = "A lookup walks clockwise from the hash and takes each node once, until it has \
-                 `replication_factor` nodes or none is left. At a shared position, the smaller id comes first. \
-                 (1.7, 1.8)";
+            let rule = "A lookup walks clockwise from the hash and takes each node once. It stops when it has \
+                        either `replication_factor` nodes or all the nodes on the ring. If two nodes share a \
+                        position, the one with the smaller id comes first. (1.7, 1.8)";
             view.equal("the number of copies", nodes.len(), rule);
             view.equal("the list of the primary and the replicas", nodes, rule);
         }
@@ -189,8 +189,8 @@ impl Side<Call> for Ring {
                     );
                 }
                 let moved = self.ring.remove_node(id);
-                let rule = "`remove_node` must return the positions that the node had, or an empty set if no \
-                    member has that id. (1.10)";
+                let rule = "`remove_node` must return the positions that the node had. If no member has that id, \
+                            it must return an empty set. (1.10)";
                 self.show_moved("remove_node()", id, moved, rule, view);
             }
             Call::Sample { count } => self.keys = keys(*count),
@@ -262,8 +262,8 @@ impl Side<Call> for Ring {
                         "the standard_deviation of {counts:?} is between half and twice {exact:.2}"
                     ),
                     is_even || (exact / 2.0..=exact * 2.0).contains(&deviation),
-                    "You may use any formula for the standard deviation of the key counts, but all of them give \
-                     a result in this range. (1.14)",
+                    "You may use any formula for the standard deviation of the key counts. The result must be \
+                     between half and twice the population standard deviation. (1.14)",
                 );
                 let quotient = stats.standard_deviation / mean;
                 let rule = "The coefficient of variation is the standard deviation divided by the mean. (1.14)";
