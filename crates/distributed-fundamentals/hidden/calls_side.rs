@@ -228,8 +228,8 @@ impl Side<Action> for Caller {
                 }
                 let retries = sent as f64 - f64::from(*count);
                 // Whether a call pays before its retries or after them is not graded.
-                let rule = "Each call adds a tenth of a retry to the budget, and each retry takes a whole one. If the \
-                     budget is empty, the caller does not retry. (1.5)";
+                let rule = "Each call adds a tenth of a retry to the budget, and each retry takes a whole one. \
+                            The caller may retry only if the budget holds a whole retry. (1.5)";
                 view.near("the number of retries", retries, 1.0, rule);
             }
             Action::Call { tries } => {
@@ -331,11 +331,12 @@ impl Caller {
             view.open("the result");
             return;
         }
-        let rule = "A call tries until it gets its response, has made `retry_count` tries, or runs out of budget or \
-             time. Each try waits for at most `try_timeout`. (1.4, 1.5)";
+        let rule = "The caller stops trying when it gets its response, when it has made `retry_count` tries, or \
+                    when its budget or time runs out. It waits at most `try_timeout` for each try. (1.4, 1.5)";
         view.equal("the number of tries", state.tries.len(), rule);
-        let rule = "A call returns the response that has its key. Without one, it returns `NotDone` if every try was \
-             certainly not done, and `Unknown` otherwise. (1.5)";
+        let rule = "A call returns the response that has the call's key. If no such response arrives, the call \
+                    fails. The error is `NotDone` if every try was certainly not carried out, and `Unknown` \
+                    otherwise. (1.5)";
         let shown = outcome.map_or(
             "no result, even after twice the time that the call was given".to_string(),
             |result| format!("{result:?}"),
@@ -393,14 +394,15 @@ impl Caller {
                 self.setup.longest_pause(attempt),
             )
         });
-        let rule = "A try ends with its result, or after `try_timeout`. The caller then pauses for a random time \
-             between half of `backoff` and all of it. (1.4, 1.5)";
+        let rule = "Before a retry, the caller pauses for a random time between `backoff` / 2 and `backoff`. The \
+                    pause begins when the previous try either gets its result or reaches `try_timeout`. (1.4, \
+                    1.5)";
         show_pauses(pauses, rule, view);
 
         let last = state.tries.last().map_or(start, ended);
         let name = "the time from the end of the last try to the end of the call, in ms,";
-        let rule = "A call returns as soon as its last try ends, with no pause. A try ends with its result, after \
-             `try_timeout`, or when the call's time runs out. (1.4, 1.5)";
+        let rule = "A call must return as soon as its last try ends. A try ends when the first of three things \
+                    happens: its result arrives, `try_timeout` passes, or the call's time runs out. (1.4, 1.5)";
         view.near(name, ms_between(last, end), ROUNDING_MS, rule);
 
         let pause = self
@@ -476,8 +478,8 @@ impl Side<Requests> for Service {
                     return;
                 }
                 view.equal("whether the request is carried out", carried_out, rule);
-                let rule = "The receiver answers every request with the request's key, and with the body that `act` \
-                     returned for the first request with that key. (1.5)";
+                let rule = "Every response carries the key of its request. Its body is what `act` returned for \
+                            the first request with that key. (1.5)";
                 let number = response.body.first_chunk().copied().map(u64::from_le_bytes);
                 view.equal("the length of the response", response.body.len(), rule);
                 view.equal("the key of the response", response.key, rule);

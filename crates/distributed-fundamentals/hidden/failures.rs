@@ -36,9 +36,9 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 #[test]
 fn the_mildest_explanation_counts() {
     testbed::compare_sides!("failures", 500, calls, Machine::default());
-    let rule = "The first mode that fits is the result: `Byzantine` (two different answers to a question), `Omission` \
-         (an answer after silence or an announcement), `FailStop` (an announcement), `Crash` (silence), `None`. \
-         (1.7)";
+    let rule = "A machine is `Byzantine` if it gave two different answers to one question. Otherwise, the mode \
+                is `Omission` if it answered after a silence or after `Announced`. Otherwise, `Announced` means \
+                `FailStop`, and silence alone means `Crash`. If none of this happened, the mode is `None`. (1.7)";
     check_eq(
         "failure_mode(&[])",
         failure_mode(&[]),

@@ -181,8 +181,8 @@ const OTHER_LONG_KEY: &str =
 fn only_who_has_the_key_is_believed() {
     let (link, rule) = (
         Link::new(b"\xff"),
-        "`open` must accept a message if, and only if, it was sealed with the same key and no bit has changed, \
-         however often it arrives. (1.3)",
+        "`open` must accept an unchanged message that was sealed with the same key, however often it arrives. It \
+         must reject a message if the key differs or any bit has changed. (1.3)",
     );
     for length in [3, 70_001] {
         let sealed = link.seal(&vec![0xff; length]);

@@ -68,8 +68,8 @@ impl Side<Call> for Links {
                 }
                 let opened = Link::new(opened_with.as_bytes()).open(&sealed);
                 let opened = opened.map(|payload| String::from_utf8_lossy(&payload).into_owned());
-                let rule = "`open` must return the message if, and only if, it was sealed with the same key and neither \
-                     the payload nor the seal has changed. (1.3)";
+                let rule = "`open` must return the message if it was sealed with the same key and is unchanged. \
+                            If the key, the payload or the seal differs, `open` must return `None`. (1.3)";
                 view.equal("open()", opened, rule);
             }
             Call::CommonVersion { ours, theirs } => {
@@ -90,7 +90,7 @@ fn show_costs(link: &Link, message: u64, view: &mut View) {
          message still takes one packet. (1.3)";
     view.equal("wire_bytes()", link.wire_bytes(message), rule);
     let seconds = link.transfer_time(message).as_secs_f64();
-    let rule = "The transfer time is `latency` plus the number of bytes on the wire divided by `bandwidth`. (1.3)";
+    let rule = "The transfer time is `latency` + (bytes on the wire / `bandwidth`). (1.3)";
     view.near(
         "transfer_time() in seconds",
         seconds,

@@ -267,8 +267,7 @@ async fn who_fails_together_does_not_return_together() {
                      to 99, a backoff of 1 s, and {first_key} as `first_key`"
                 ),
                 &equal,
-                "at most 75, because each pause must be drawn at random with `seed`, between half of `backoff` \
-                 and all of it (1.4)",
+                "at most 75, because each pause must be drawn at random, using `seed`, between `backoff` / 2 and `backoff` (1.4)",
             );
         }
     }
@@ -300,7 +299,7 @@ fn a_budget_keeps_layers_from_multiplying() {
         right,
         done,
         &reached,
-        "15,500 to 16,200, because each layer may add only one retry for every ten calls, which multiplies the \
-         calls by 1.1^5 and not by 243 (1.4)",
+        "15,500 to 16,200, because each layer may add only one retry for every ten calls. Five layers then \
+         multiply the number of calls by 1.1^5, instead of 3^5 = 243. (1.4)",
     );
 }

@@ -75,8 +75,8 @@ impl Side<Action> for Retries {
                 };
                 let (start, result, end) = self.runtime.block_on(run);
                 let tries = tries.into_inner();
-                let rule = "`with_retry` tries until it succeeds or has made `retry_count` tries (0 counts as 1), and \
-                     returns the result of the last try. (1.4)";
+                let rule = "`with_retry` tries until it either succeeds or has made `retry_count` tries. It \
+                            returns the result of the last try. A `retry_count` of 0 counts as 1. (1.4)";
                 view.equal("with_retry()", result, rule);
                 view.equal("the number of tries", tries.len(), rule);
                 let first = tries.first().map_or(end, |first| first.0);
@@ -93,7 +93,7 @@ impl Side<Action> for Retries {
                 });
                 show_pauses(
                     between,
-                    "Each pause is a random time between half of `backoff` and all of it. (1.4)",
+                    "Each pause is a random time between `backoff` / 2 and `backoff`. (1.4)",
                     view,
                 );
                 let last = tries.last().map_or(start, |last| last.1);
@@ -111,8 +111,8 @@ impl Side<Action> for Retries {
                     "with a `burst` of {}, the number of retries allowed",
                     self.burst
                 );
-                let rule = "A budget starts with `burst` retries and never holds more (if `burst` is 0, it can hold \
-                     one). Ten calls pay for one retry. (1.4)";
+                let rule = "A budget starts with `burst` retries, and every ten calls add one more. It holds at \
+                            most `burst` retries, or at most one if `burst` is 0. (1.4)";
                 view.equal(name, allowed, rule);
             }
         }
