@@ -41,14 +41,15 @@ fn show(made: &Made<'_>, view: &mut View) {
     let result = made.outcome.text();
     let rule = match made.call {
         Call::ReachableFrom(_) => {
-            "`reachable_from` must list the nodes that answer, in order, including the node that asks. (1.5)"
+            "`reachable_from` must list the nodes that answer, in node order. The list includes the node that asks. (1.5)"
         }
         Call::GivesUp(_) => {
-            "A system gives up the one property of CAP whose letter is missing from its name. (1.2)"
+            "A system gives up the CAP property whose letter is missing from its name. For example, a CP system \
+             gives up availability. (1.2)"
         }
         Call::CheckConsistency(_) => {
-            "`check_consistency` must read every replica directly, without messages, and report each node's \
-             version and whether they all agree. (1.5)"
+            "`check_consistency` must read every replica directly, without sending messages. It reports each \
+             node's version, and whether all the replicas agree. (1.5)"
         }
         Call::Read {
             level: Eventual, ..
@@ -103,7 +104,7 @@ fn partitions_agree_with_the_reference_and_work_with_300_nodes() {
         "node-1 is cut off: reachable_from(node-300)",
         &reached,
         &side,
-        "`reachable_from` must list the nodes that answer, in order, including the node that asks. (1.5)",
+        "`reachable_from` must list the nodes that answer, in node order. The list includes the node that asks. (1.5)",
     );
     system.client_at("node-100");
     let _ = block_on(system.write("tea", vec![1]));
@@ -169,7 +170,8 @@ fn refusal_breach((): &mut (), made: &Made<'_>) -> Option<BrokenRule> {
         ),
         (CA, _) => (
             nodes,
-            "A CA system must serve a write or a strong read if all nodes answer, and refuse it otherwise. (1.5)",
+            "A CA system must serve writes and strong reads when all nodes answer. If any node does not answer, \
+             the system must refuse them. (1.5)",
         ),
     };
     let is_served = result.is_ok();

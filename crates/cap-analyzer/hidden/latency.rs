@@ -54,8 +54,9 @@ fn show(made: &Made<'_>, view: &mut View) {
     let is_write = matches!(made.call, Call::Write { .. });
     let milliseconds = found.latency.as_secs_f64() * 1000.0;
     let rule = if is_strong_read {
-        "A strong read waits only for the answers that it needs, and for a write-back only if fewer than W of \
-         them have the newest record. The client's own node answers at once. (1.4, 1.7)"
+        "A strong read waits only for the answers that it needs. If fewer than W of those answers have the \
+         newest record, the read also waits until W nodes have stored that record. The client's own node answers \
+         at once. (1.4, 1.7)"
     } else if !is_write {
         "The client's own node answers a weaker read at once. If that node lacks what the client must see, the \
          read waits only for the nearest node that has it. (1.6, 1.7)"
@@ -63,8 +64,8 @@ fn show(made: &Made<'_>, view: &mut View) {
         "A write in an AP system takes no time, because it waits only for the client's own node, which answers \
          at once. (1.5, 1.7)"
     } else {
-        "A write waits only for the answers that it needs, and then until W nodes have stored the record. The \
-         client's own node answers at once. (1.4, 1.7)"
+        "A write first waits for as many answers as it needs to choose a version. Then it waits until W nodes \
+         have stored the record. The client's own node answers at once. (1.4, 1.7)"
     };
     if is_usual && (is_write || is_synchronised) {
         view.equal(name, milliseconds, rule);

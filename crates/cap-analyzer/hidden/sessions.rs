@@ -107,20 +107,22 @@ fn show(made: &Made<'_>, view: &mut View) {
                 "An `Eventual` read returns whatever the client's own node has, and is never refused. (1.6)"
             }
             _ if found.is_none() => {
-                "A weaker read must fail with `PartitionUnavailable` if no reachable node has what the client \
-                 must see at this level. (1.6)"
+                "A `Session` or `Causal` read must fail with `PartitionUnavailable` if no reachable node has a \
+                 record that is new enough for this client. (1.6)"
             }
             _ => {
-                "The client's own node answers a weaker read. If it lacks what the client must see at this \
-                 level, the nearest node that has it must answer instead. (1.6)"
+                "The client's own node answers a `Session` or `Causal` read if its record is new enough for this \
+                 client. Otherwise, the nearest node whose record is new enough must answer. (1.6)"
             }
         };
         view.text("the result", made.outcome.text(), rule);
         let rule = match is_write {
             true => {
-                "A write's version names the client's node. Its count may exceed the one shown, but must be \
-                 above that node's record, what the client has read, the causes of those reads and, with \
-                 `monotonic_writes`, the client's earlier writes. (1.2, 1.6)"
+                "A write's version names the client's node. The version must be higher than that of the record \
+                 at that node. It must also be higher than any version of this key that the client has read, or \
+                 that is a cause of a record it has read. With `monotonic_writes`, it must be higher than the \
+                 client's earlier writes to this key too. A higher count than the expected one is allowed. (1.2, \
+                 1.6)"
             }
             false => "A read must report the version of the value that it returns. (1.2)",
         };
@@ -145,8 +147,8 @@ fn show(made: &Made<'_>, view: &mut View) {
             format!("{{{}}}", causes.collect::<Vec<_>>().join(", "))
         })
         .collect();
-    let rule = "A record's `causes` must list the versions of other keys that its writer had seen, and the causes of \
-         those versions too. (1.6)";
+    let rule = "A record's `causes` must list the versions of other keys that its writer had seen. It must also \
+                list the causes of those versions. (1.6)";
     let shown = match causes.is_empty() {
         true => format!("missing: no node has a record with the returned {version:?}"),
         false => Vec::from_iter(causes).join(" and "),
@@ -298,14 +300,14 @@ fn older_breach(clients: &mut Clients, made: &Made<'_>) -> Option<BrokenRule> {
         let knowledge = clients.known.entry(client).or_default();
         let floor = knowledge.floor(key, level);
         let rule = if knowledge.written.get(key) == floor.as_ref() {
-            "The client has written the expected value. With `read_your_writes`, or at `Causal` and stronger \
-             levels, it must not read anything older. (1.6)"
+            "The client has written the expected value, so it must not read anything older. This rule applies \
+             with `read_your_writes`, and always at `Causal` and stronger levels. (1.6)"
         } else if knowledge.read.get(key) == floor.as_ref() {
-            "The client has already read the expected value. With `monotonic_reads`, or at `Causal` and stronger \
-             levels, it must not read anything older. (1.6)"
+            "The client has already read the expected value, so it must not read anything older. This rule \
+             applies with `monotonic_reads`, and always at `Causal` and stronger levels. (1.6)"
         } else {
-            "The expected value is a cause of a record that the client has read. At `Causal` and stronger \
-             levels, the client must not read anything older. (1.6)"
+            "The client has read a record that lists the expected value among its causes. At `Causal` and \
+             stronger levels, the client must not read anything older than that value. (1.6)"
         };
         breach = (found.version < floor).then(|| BrokenRule {
             what: "the result".to_owned(),
@@ -423,11 +425,11 @@ fn lost_breach(clients: &mut Clients, made: &Made<'_>) -> Option<BrokenRule> {
         let rule = match stored == floor.as_ref() {
             true => {
                 "With `monotonic_writes`, a write must get a higher version than the client's earlier writes to \
-                 that key, including those that got no answer. (1.6)"
+                 that key. Earlier writes that got no answer count too. (1.6)"
             }
             false => {
-                "A write must get a higher version than any version of that key that the client has read, or \
-                 that is a cause of something it has read. (1.6)"
+                "A write must get a higher version than every version of that key that the client knows of. The \
+                 client knows of the records that it has read, and of the versions in their `causes`. (1.6)"
             }
         };
         breach = (Some(version) <= floor).then(|| BrokenRule {
@@ -530,7 +532,8 @@ fn needless_breach(clients: &mut Clients, made: &Made<'_>) -> Option<BrokenRule>
             what: "the result".to_owned(),
             found: made.outcome.text(),
             expected: format!("the value of node {node}, which answers and has what the client must see"),
-            rule: "A weaker read may be refused only if no reachable node has what the client must see. (1.6)",
+            rule: "A `Session` or `Causal` read may be refused only if no reachable node has a record that is \
+                   new enough for this client. (1.6)",
         });
     }
     clients.note(made);

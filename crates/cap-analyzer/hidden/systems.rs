@@ -366,8 +366,8 @@ impl Made<'_> {
         };
         match (result, self.call) {
             (Err(CapError::PartitionUnavailable), _) => {
-                "If enough nodes answer to find every write, but fewer than W can store the record, the \
-                 operation must fail with `PartitionUnavailable`. (1.4)"
+                "An operation must fail with `PartitionUnavailable` if it gets enough answers in its first \
+                 round, but then fewer than W nodes can store the record. (1.4)"
             }
             (Ok(_), Call::Read { .. }) => {
                 "When enough nodes answer, a strong read must return the newest record among their answers. (1.4)"
@@ -377,10 +377,11 @@ impl Made<'_> {
                  with `QuorumNotMet`. (1.5)"
             }
             (_, Call::Read { .. }) => {
-                "A strong read needs N - W + 1 answers, or R if that is more. With fewer, it fails with `QuorumNotMet`. (1.4)"
+                "A strong read needs answers from max(R, N - W + 1) nodes. With fewer answers, it fails with \
+                 `QuorumNotMet`. (1.4)"
             }
             _ => {
-                "A write needs N - W + 1 answers, or W if that is more. With fewer, it fails with `QuorumNotMet`. (1.4)"
+                "A write needs answers from max(W, N - W + 1) nodes. With fewer answers, it fails with `QuorumNotMet`. (1.4)"
             }
         }
     }
