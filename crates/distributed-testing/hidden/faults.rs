@@ -162,7 +162,7 @@ fn each_hit_of_a_run_fails_once() {
         (result, failures),
         (Ok(2), vec![0, 0, 1]),
         "`fail_each_hit` counts every hit of the first run, including hits of enabled points. Each run gets a \
-         new registry, in which it makes only one hit fail. (1.9)",
+         new registry. In each later run, `fail_each_hit` makes just one hit fail. (1.9)",
     );
     let mut hits = None;
     let result = fail_each_hit(|registry| {

@@ -26,8 +26,8 @@ impl Default for Program {
 
 impl Side<Call> for Program {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        let fails = "A hit fails exactly when its fail point is enabled. Clones of a registry share their \
-                     points, and separate registries share nothing. (1.9)";
+        let fails = "A hit fails if its fail point is enabled, and succeeds otherwise. Clones of a registry \
+                     share their points. Separate registries share nothing. (1.9)";
         let writes = "A write hits `db_write_fail` once for each pair, and returns an error if one of those hits fails. (1.9)";
         match call {
             Call::Cfg {
@@ -64,9 +64,11 @@ impl Side<Call> for Program {
                     Some(true) => "enabled",
                     Some(false) => "disabled",
                 };
-                let rule = "`cfg` registers and switches a point in a registry and all its clones; a hit \
-                            registers nothing. A new database (here on registry 0) adds its two points only if \
-                            they are missing. (1.9)";
+                let rule = "`cfg` registers a fail point if it is new, and enables or disables it. A hit never \
+                            registers a point. Clones of a registry share their points, but registries 0 and 1 \
+                            are separate and share nothing. `DatabaseService::new` (here on registry 0) \
+                            registers `db_write_fail` and `db_read_timeout`, but leaves them unchanged if they \
+                            exist. (1.9)";
                 view.text(
                     format!("get({name:?}) of registry {index}"),
                     state.to_owned(),

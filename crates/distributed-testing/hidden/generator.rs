@@ -53,7 +53,7 @@ fn no_more_runs_are_made_than_asked_for() {
         );
         let range = runs..=runs + 1;
         let expected = format!(
-            "{range:?}. `find` creates one system for each run, and may create one more to ask for the actions. (1.5)"
+            "{range:?}. `find` creates one system for each run. It may create one extra system in order to call `actions`. (1.5)"
         );
         check(range.contains(&made), &action, &made, &expected);
     }
@@ -86,8 +86,8 @@ fn another_step_is_drawn_if_one_is_not_allowed() {
         long >= 12,
         "the number of histories with more than 20 steps in 240 runs, when one step in twelve is allowed",
         &long,
-        "at least 12. One random history in five must have more than 20 steps, and `find` gives up on a history \
-         only after about 100 refused steps in a row. (1.5)",
+        "at least 12. One random history in five must have more than 20 steps. `find` may give up on a history \
+         only after `allows` has refused about 100 steps in a row. (1.5)",
     );
     let draws = Cell::new(0);
     let lab = Lab::new(&[("a", &[10_000])], |_| Ok(())).allowing(|_, _| {
@@ -99,7 +99,7 @@ fn another_step_is_drawn_if_one_is_not_allowed() {
         (4_000..50_000).contains(&draws.get()),
         "the number of calls of `allows` in 100 runs, when no step is allowed",
         &draws.get(),
-        "about 100 in each run. `find` ends a history after about 100 refused steps in a row. (1.5)",
+        "about 100 in each run. `find` ends a history after `allows` has refused about 100 steps in a row. (1.5)",
     );
 }
 
@@ -116,7 +116,8 @@ fn random_histories_are_varied() {
     let share = |what: &str, count: usize, of: usize, least: usize| {
         let action = format!("in the histories of `find`, the percentage of {what}");
         let expected = format!(
-            "at least {least}. The handout's table of random histories asks for even more. (1.5)"
+            "at least {least}. Random histories must contain this case regularly, or `find` would miss the bugs \
+             that depend on it. (1.5)"
         );
         check(
             of > 0 && count * 100 >= of * least,
@@ -260,8 +261,8 @@ fn numbers_of_a_history_come_up_again() {
     let found = |what: &str, count: usize| {
         let action =
             format!("of {all} reads in the histories of `find`, the number whose key is {what}");
-        let expected = "at least one in 60. One large argument in 20 must repeat an earlier number of its history, and one \
-             in 20 must be next to one. (1.5)";
+        let expected = "at least one in 60. If an argument's limit is above 16, at least one value in 20 must repeat an \
+             earlier number of the same history. At least one in 20 must differ from such a number by 1. (1.5)";
         check(all > 0 && count * 60 >= all, &action, &count, expected);
     };
     found("the key of an earlier write", again);

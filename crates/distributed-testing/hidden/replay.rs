@@ -90,8 +90,8 @@ fn what_is_printed_can_be_read() {
                 &format!("`parse` of the text {text:?}"),
                 parse(&text, &actions),
                 Ok(failure.steps),
-                "The text of a `Failure` has one step on each line, and each line of its message starts with \
-                 `#`, so that `parse` can read the steps back. (1.7)",
+                "The text of a `Failure` must have one step on each line. Each line of the message must start \
+                 with `#`, so that `parse` skips it. (1.7)",
             );
             let has_message = message.lines().all(|line| text.contains(line.trim()));
             let expected = format!("a text with the message {message:?} (1.7)");

@@ -19,9 +19,9 @@ impl Side<Line> for Text {
             Action::new("crash", &[]),
             Action::new("merge", &[9, 9]),
         ];
-        let rule = "`parse` reads one step per line, skipping empty lines and `#` comments. It reports the first \
-                    wrong line, checking `Syntax`, `UnknownAction`, `ArgumentCount` and `AboveLimit` in that \
-                    order. (1.7)";
+        let rule = "`parse` reads one step per line, and skips empty lines and `#` comments. An error names the \
+                    first wrong line. If that line has several problems, the first in this list is reported: \
+                    `Syntax`, `UnknownAction`, `ArgumentCount`, `AboveLimit`. (1.7)";
         let result = match parse(&self.0, &actions) {
             Ok(steps) => format!(
                 "Ok([{}])",

@@ -64,10 +64,10 @@ impl Side<Call> for History {
             is_open: false,
         };
         let outcome = run(|| tank.clone(), &self.steps);
-        let rule = "`run` checks before the first step and after each step, and stops at the first failure or \
-                    disallowed step. (1.4) The tank starts closed, and allows only `open` while closed and only \
-                    the other steps while open. Its `check` fails at 6, 13, 20 and 27 litres, and `apply` panics \
-                    above 30.";
+        let rule = "`run` calls `check` before the first step and after each step. It stops at the first \
+                    failure, or at the first step that is not allowed. (1.4) The system here is a tank that \
+                    starts closed. A closed tank allows only `open`, and an open tank allows every step except \
+                    `open`. Its `check` fails at 6, 13, 20 and 27 litres. Its `apply` panics above 30 litres.";
         view.equal("run() of these steps", outcome, rule);
     }
 }

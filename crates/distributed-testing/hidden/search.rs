@@ -90,7 +90,8 @@ fn is_found<S: System>(mistake: &str, make: impl Fn() -> S) {
         found.is_some(),
         &action,
         "None",
-        "a history that fails. Random histories that follow the handout's table would find this bug many times over. (1.5)",
+        "a history that fails. Random histories must be long and varied enough to find this bug. They need to \
+         include every action, limit values and repeated numbers. (1.5)",
     );
 }
 
@@ -159,8 +160,8 @@ fn tries_all(actions: &[(&'static str, &[u64])], runs: usize, length: usize) {
         let action = format!(
             "the first history of {length} steps that `find` with {runs} runs does not try"
         );
-        let rule = "`find` must try every history of up to four steps when all of them fit in half of the runs, \
-                    as they do here. (1.5)";
+        let rule = "`find` must try every history of up to four steps if the number of such histories is at most \
+                    half of `runs`, as it is here. (1.5)";
         testbed::check_text(
             &action,
             missing.map_or("none".to_owned(), |steps| show(steps)),
@@ -203,7 +204,8 @@ fn every_history_of_up_to_four_steps_is_tried() {
          1], and b is not allowed as the first step",
         tried.borrow().len(),
         all,
-        "`find` must try every history of up to four steps when all of them fit in half of the runs, as these 22,621 do. (1.5)",
+        "`find` must try every history of up to four steps if the number of such histories (here 22,621) is at \
+         most half of `runs`. (1.5)",
     );
 }
 
@@ -327,8 +329,8 @@ fn a_history_that_ends_differently_the_second_time_is_flaky() {
             ),
             found.map(|Failure { message, flaky, .. }| (message, flaky)),
             expected,
-            "`find` runs a failing history once more, and marks it as flaky unless it fails with the same \
-             message. Digits in messages are ignored. (1.5)",
+            "`find` runs a failing history a second time. It marks the failure as flaky if the second run either \
+             passes or fails with a different message. Digits are ignored when messages are compared. (1.5)",
         );
     }
 }
@@ -349,7 +351,8 @@ fn a_history_that_fails_sooner_the_second_time_is_flaky() {
         "the length and `flaky` of a history that fails after three steps the first time, and after two steps the second time",
         found.map(|failure| (failure.steps.len(), failure.flaky)),
         Some((3, true)),
-        "`find` runs a failing history once more, and marks it as flaky if the second run fails after different steps. (1.5)",
+        "`find` runs a failing history a second time. If the second run fails after a different number of steps, \
+         `find` must mark the failure as flaky. (1.5)",
     );
 }
 
@@ -399,8 +402,8 @@ fn a_panic_or_a_passing_error_is_found_after_any_step() {
                 ),
                 found.map(|it| (it.steps.len(), it.message, it.flaky)),
                 Some((steps_left as usize, "panic: broken".to_owned(), false)),
-                "`find` must check random histories like any other: before the first step and after every step, \
-                 treating a panic as a failure. (1.4, 1.5)",
+                "In every history, including the random ones, `find` must call `check` before the first step and \
+                 after each step. A panic in `apply` or `check` counts as a failure. (1.4, 1.5)",
             );
         }
     }

@@ -131,8 +131,8 @@ fn no_number_of_a_shrunk_history_can_be_lowered() {
             &action,
             &small,
             &lab.failure(&small.steps),
-            "The `Failure` that `shrink` returns must carry the message that its own steps produce, not the \
-             original message. (1.6)",
+            "`shrink` must return the message with which the shrunk history fails, and not the message of the \
+             original history. (1.6)",
         );
         let numbers: Vec<u64> = small
             .steps
@@ -179,7 +179,7 @@ fn no_number_of_a_shrunk_history_can_be_lowered() {
         "the last number after shrinking 70 steps, which fail only if the last number is 5 more than the first",
         small.steps[69].args[0],
         5,
-        "`shrink` must try to lower any two numbers together, however far apart their steps are. (1.6)",
+        "`shrink` must also try to lower each pair of numbers at the same time, however far apart they are in the history. (1.6)",
     );
 }
 
@@ -279,8 +279,8 @@ fn shrinking_does_not_slip_into_another_failure() {
         "`shrink` of a history that failed with \"lost\", and now fails with \"stale\"",
         show(&shrink(|| lab.system(), &failure).steps),
         show(&failure.steps),
-        "A failure with a different message is a different failure. If no shorter history fails as before, \
-         `shrink` returns the history unchanged. (1.6)",
+        "A shorter history that fails with a different message does not count as the same failure. If no shorter \
+         history has the same failure, `shrink` returns the history unchanged. (1.6)",
     );
 }
 
@@ -328,7 +328,7 @@ fn a_step_goes_with_the_number_that_needed_it() {
         ),
         &show(&small.steps),
         "a history that was also tried without grow(). Lowering a number may make a step unnecessary, so \
-         `shrink` must try the steps again afterwards. (1.6)",
+         `shrink` must then try again to leave out each step. (1.6)",
     );
 }
 
@@ -423,8 +423,8 @@ fn messages_may_differ_in_their_digits() {
         "`shrink` of add(7), add(3), add(3), remove(7), which fails with \"element 7 returns\"",
         (show(&small.steps), small.message.as_str()),
         ("[add(0), remove(0)]".to_owned(), "element 0 returns"),
-        "Messages that differ only in their digits count as the same failure. The result of `shrink` carries the \
-         message of its own steps. (1.6)",
+        "Messages that differ only in their digits count as the same failure. `shrink` must return the message \
+         with which the shrunk history fails, and not the original message. (1.6)",
     );
 }
 
