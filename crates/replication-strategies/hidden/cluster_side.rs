@@ -133,9 +133,9 @@ impl Cluster {
                 self.written_now.insert(value.clone());
                 let result = block_on(self.cluster.write(key.to_owned(), value.clone()));
                 self.is_acknowledged = result.is_ok();
-                let rule = "`write` fails with `ConflictDetected` if the home nodes that answer have siblings. \
-                     Otherwise it acts like `put`, and returns `Ok` only if a write quorum has the write. (1.6, \
-                     1.7)";
+                let rule = "`write` fails with `ConflictDetected` if it finds siblings at the home nodes that \
+                            answer. Otherwise it stores the value as `put` does, and returns `Ok` only if W \
+                            nodes have the write. (1.6, 1.7)";
                 view.equal("its result", result, rule);
             }
             Call::Read(key) => {
@@ -155,8 +155,9 @@ impl Cluster {
             Call::DeliverHints => block_on(self.cluster.deliver_hints()),
             Call::AntiEntropy => block_on(self.cluster.anti_entropy()),
             Call::Purge => {
-                let rule = "`purge` returns how many deleted keys it forgot. It forgets a key when all nodes answer, \
-                     the home nodes have equal records of it, and no node has a hint for it. (1.9)";
+                let rule = "`purge` returns how many deleted keys it forgot. It forgets a deleted key exactly \
+                            when all three of these hold: all nodes answer, the home nodes have equal records of \
+                            the key, and no node has a hint for the key. (1.9)";
                 view.equal("its result", block_on(self.cluster.purge()), rule);
             }
         }
@@ -190,7 +191,7 @@ impl Cluster {
 fn rule_of_values(call: &Call) -> &'static str {
     match call {
         Call::New(_) | Call::SetAvailable(..) | Call::OnlyThisAnswers(_) | Call::AllAnswer => {
-            "A node starts empty, and keeps what it has stored whether it answers or not. (1.2)"
+            "A node starts empty. It keeps what it has stored, even while it does not answer. (1.2)"
         }
         Call::AddFirstNodeAgain => {
             "Adding a node with an id that the cluster already has must change nothing. (1.11)"
@@ -204,20 +205,21 @@ fn rule_of_values(call: &Call) -> &'static str {
              and the other values stay as siblings. (1.3, 1.6)"
         }
         Call::Write(..) => {
-            "`write` must replace everything that the answering home nodes have seen, at each of those nodes. If \
-             it finds siblings, it must change nothing. (1.6)"
+            "`write` must reach every home node that answers, and replace all the values that those nodes have \
+             seen. If `write` finds siblings, it must change nothing. (1.6)"
         }
         Call::DeliverHints => {
-            "`deliver_hints` must send each hint from a stand-in that answers to its target, if the target \
-             answers too. The target merges the hint into its record. (1.7)"
+            "`deliver_hints` must deliver a hint whenever both the stand-in that holds it and its target answer. \
+             The target merges the hint into its own record. (1.7)"
         }
         Call::AntiEntropy => {
-            "After `anti_entropy`, every home node that answers must have the merged records of all the home \
-             nodes that answer. (1.3, 1.8)"
+            "`anti_entropy` must merge the records of all the home nodes that answer. Afterwards, each of those \
+             nodes must have the merged records. (1.3, 1.8)"
         }
         Call::Purge => {
-            "`purge` must forget a deleted key when all nodes answer, the home nodes agree on it and no hint for \
-             it is left. It must change nothing else. (1.9)"
+            "`purge` must forget a deleted key when all three of these hold: all nodes answer, the home nodes \
+             have equal records of the key, and no node has a hint for the key. `purge` must change nothing \
+             else. (1.9)"
         }
     }
 }
@@ -278,8 +280,9 @@ impl Side<Call> for Cluster {
                     rule_of_values(call),
                 );
             }
-            let rule = "The first stand-in that answers keeps a hint for the first home node that missed the write, the \
-                 second for the second, and so on. A hint stays until it is delivered. (1.7)";
+            let rule = "The first stand-in that answers keeps a hint for the first home node that missed the \
+                        write. The second stand-in that answers keeps a hint for the second such node, and so \
+                        on. A hint stays until it is delivered. (1.7)";
             let hints = self.cluster.inspect(node, hints_text);
             view.text(
                 format!("the list of hints at node {node}"),

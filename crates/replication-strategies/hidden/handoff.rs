@@ -211,8 +211,8 @@ fn a_read_can_miss_a_sloppy_write_until_its_hint_arrives() {
     cluster.set_available("a", false);
     cluster.set_available("b", true);
     cluster.set_available("c", true);
-    let rule = "A read asks only home nodes, so it misses a write that they have not received yet, even if a stand-in \
-         has a hint for it. (1.7)";
+    let rule = "A read asks only home nodes. It misses a write that the answering home nodes have not received \
+                yet, even if a stand-in has a hint for that write. (1.7)";
     check_eq(
         "a sloppy `write` that misses b and c, then `read` from b and c",
         block_on(cluster.read("tea")),

@@ -103,7 +103,8 @@ fn a_sloppy_write_needs_w_nodes() {
                 "a sloppy quorum with n = 3, w = {w} and the nodes {NODES:?}: `put` while only [{}] answer",
                 names(answering)
             );
-            let rule = "an error, because a write succeeds only if W nodes have it or a hint for it (1.6, 1.7)";
+            let rule = "an error, because a write succeeds only if W nodes have stored either the write itself \
+                        or a hint for it (1.6, 1.7)";
             check(written.is_err(), &done, &written, rule);
         }
     }
@@ -129,7 +130,7 @@ fn a_large_cluster_repairs_what_it_reads() {
         done,
         read(0..36),
         first,
-        "After a read that W home nodes have answered, no later read may return an older value. (1.6)",
+        "Once W home nodes have answered a read, no later read may return an older value than that read did. (1.6)",
     );
     if block_on(cluster.write("tea".to_owned(), long)).is_ok() {
         let done = "n = 71, r = w = 36: `write` at nodes 0 to 35, `read` from 35 to 70: the value's length";
@@ -137,7 +138,7 @@ fn a_large_cluster_repairs_what_it_reads() {
             done,
             read(35..71),
             Some(80_000),
-            "A read must find every acknowledged write, or one that replaced it. (1.6)",
+            "A read must find every acknowledged write, unless it finds a later write that replaced it. (1.6)",
         );
     }
 }
@@ -203,7 +204,8 @@ fn quorums_that_do_not_overlap_are_refused() {
             &action,
             made,
             false,
-            "`new` must panic unless R + W > N, and both R and W are between 1 and N. (1.6)",
+            "`new` must accept a configuration only if all three of these hold: R + W > N, R is between 1 and N, \
+             and W is between 1 and N. Otherwise it must panic. (1.6)",
         );
     }
     let cluster = LeaderlessCluster::new(3, 2, 2);

@@ -57,8 +57,9 @@ impl Cluster {
                 .write(key.to_owned(), format!("v{}", self.writes)),
         );
         set_available(true);
-        let rule = "A write fails with `NoLeader` unless there is a leader that answers. It returns `Ok` if as many \
-             followers as the mode requires have stored it, and `QuorumNotReached` otherwise. (1.4, 1.10)";
+        let rule = "A write fails with `NoLeader` if there is no leader that answers. It fails with \
+                    `QuorumNotReached` if fewer followers store it than the replication mode requires. Otherwise \
+                    it returns `Ok`. (1.4, 1.10)";
         view.equal("its result", result, rule);
     }
 }
@@ -88,8 +89,8 @@ impl Side<Call> for Cluster {
         }
         for key in ["tea", "milk"] {
             let value = block_on(self.cluster.read_from_leader(key));
-            let rule = "`read_from_leader` returns the leader's newest value for the key, or `None` if there is no such \
-                 value or no leader that answers. (1.4)";
+            let rule = "`read_from_leader` returns the leader's newest value for the key. It returns `None` if \
+                        the leader has no value for the key, or if there is no leader that answers. (1.4)";
             view.equal(format!("read_from_leader({key:?})"), value, rule);
         }
         let later = Utc::now() + Duration::days(100);
@@ -108,8 +109,9 @@ impl Side<Call> for Cluster {
                 .into_iter()
                 .map(|(key, value)| (key, value.value, value.version));
             let data: Vec<_> = data.collect();
-            let rule = "A write reaches as many followers as the mode requires, and `replicate` reaches all that \
-                 answer. A follower that is reached then has exactly the leader's data. (1.4)";
+            let rule = "A write reaches as many followers as the replication mode requires. `replicate` reaches \
+                        all the followers that answer. Afterwards, each follower that was reached has exactly \
+                        the leader's data. (1.4)";
             view.equal(
                 format!("the data of node {} as (key, value, version)", node.id),
                 data,

@@ -120,8 +120,8 @@ fn hashes_follow_the_records_and_not_their_history() {
             &done,
             compare(&one, &other).0,
             vec!["tea".to_owned()],
-            "Two records differ if their `seen` differs, even if neither has values, and the hash tree must \
-             reveal that difference. (1.8)",
+            "Two records with different `seen` fields are different records, even if neither has any values. The \
+             hash tree must reveal that difference. (1.8)",
         );
     }
 

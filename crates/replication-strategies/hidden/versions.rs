@@ -62,7 +62,7 @@ fn siblings(origins: usize) -> Record {
 
 #[test]
 fn no_value_is_lost_that_no_writer_had_seen() {
-    let rule = "A value must stay until it is replaced by a write whose client had seen it. (1.3)";
+    let rule = "A value must stay until a write replaces it. A write replaces only the values that its client had seen. (1.3)";
     explore(rule, |found, expected| expected & !found);
     check_histories(Rule::NothingIsLost);
     for origins in [1, SIBLINGS] {
@@ -112,8 +112,8 @@ fn a_node_that_lost_its_disk_uses_no_number_again() {
         let values: Vec<_> = values.map(|value| value.value).collect();
         let done = "a node writes tea \"1\", then writes or deletes milk. It loses its disk, and gets milk back, but not tea, which was deleted \
                 and purged. It writes tea \"2\", then tea \"3\" for a client that has seen only \"1\": the values of tea";
-        let rule = "values that include \"2\", because a node must give each write a greater number than any that it \
-             has found under its own name, for any key (1.3)";
+        let rule = "values that include \"2\". A node may find its own earlier write numbers in a record or a \
+                    context, for any key. It must give each new write a greater number than all of those. (1.3)";
         check(values.iter().any(|value| value == "2"), done, &values, rule);
     }
 }
