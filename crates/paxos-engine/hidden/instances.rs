@@ -170,8 +170,8 @@ async fn whoever_comes_late_is_told_the_greater_number() {
             &done,
             &told,
             &format!(
-                "`Conflict` with a number of proposer {early}, or Chosen(x) if the new proposal has the greater \
-                 number. All acceptors answer, and x is already chosen. (1.7)"
+                "either `Conflict` with a number of proposer {early}, or Chosen(x) if the new proposal has the \
+                 greater number. All acceptors answer, and x is already chosen. (1.7)"
             ),
         );
         let result = instance.propose(value("y")).await;

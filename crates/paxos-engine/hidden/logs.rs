@@ -110,8 +110,8 @@ fn the_next_leader_finishes_what_was_begun_and_fills_the_gaps() {
     let done = "Of 5 acceptors, \"first\" reaches all, \"lonely\" reaches only acceptor 0, and \"third\" reaches \
                 all but acceptor 0. The next leader is elected without acceptor 0. The results of chosen(0) to \
                 chosen(3)";
-    let rule = "\"first\", an empty value, \"third\" and None. A new leader fills a gap with an empty value if \
-                no acceptor that it hears from has a value there. (1.8)";
+    let rule = "\"first\", an empty value, \"third\" and None. If no acceptor reports a value for a gap in the \
+                log, the new leader fills that gap with an empty value. (1.8)";
     check(right, done, &found, rule);
     log.recover_acceptor(0);
     (3..5).for_each(|id| log.fail_acceptor(id));
@@ -495,8 +495,8 @@ fn a_long_log_is_whole_after_a_change_of_leader() {
             &done,
             &found,
             &expected,
-            "A new leader must keep every chosen value, and propose again every value that an acceptor reports \
-             to it, however long the log is. (1.8)",
+            "A new leader must keep every chosen value, however long the log is. It must also finish every slot \
+             for which an acceptor reports a value. (1.8)",
         );
     }
 }

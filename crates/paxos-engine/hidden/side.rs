@@ -52,8 +52,8 @@ impl Default for OneAcceptor {
 
 impl OneAcceptor {
     fn show(&mut self, proposal: Number, is_granted: bool, view: &mut View) {
-        let rule = "An acceptor must refuse every request whose number is smaller than the greatest that it has \
-                    promised or accepted, even after a restart. (1.3)";
+        let rule = "An acceptor must refuse a request if it has already promised or accepted a greater number \
+                    than the request's. This holds even after a restart. (1.3)";
         if self.granted.is_none() {
             let name = no_progress("a new acceptor grants the first request");
             view.holds(name, is_granted, "A new acceptor has promised nothing, so it must grant the first request that it receives. (1.3)");
@@ -91,8 +91,9 @@ impl Side<AcceptorCall> for OneAcceptor {
                 };
                 self.show(proposal, is_granted, view);
                 let rule = "An acceptor answers a `Prepare` with a `Promise` that reports its last accepted \
-                            value. If it has promised or accepted a greater number, it sends a `Nack` with the \
-                            greatest such number instead. (1.3)";
+                            value. If the acceptor has already promised or accepted a greater number, it answers \
+                            with a `Nack` instead. The `Nack` carries the greatest number that the acceptor has \
+                            promised or accepted. (1.3)";
                 view.text("the answer", answer, rule);
             }
             AcceptorCall::Accept(proposal) => {
@@ -189,8 +190,8 @@ impl OneProposer {
                     return;
                 };
                 let last = self.sent.last().map(|(last, _)| *last);
-                let rule = "Each `prepare()` must use a greater number than every earlier one of this proposer, \
-                            even after a restart. (1.4)";
+                let rule = "Each `prepare()` must use a greater number than any that this proposer has used \
+                            before, even after a restart. (1.4)";
                 view.holds(
                     "the new proposal's number is greater than the previous one",
                     self.checks_values || Some(proposal) > last,
@@ -263,8 +264,9 @@ impl Side<ProposerCall> for OneProposer {
             view.equal(name, self.proposer.has_promise_quorum(total), rule);
             let message = self.proposer.accept(value("its own value"), total);
             let name = format!("the value of accept(.., {total})");
-            let rule = "`accept` returns `None` without a quorum of promises. With one, it sends the reported \
-                        value that has the greatest number, or its own value if none was reported. (1.4)";
+            let rule = "`accept` returns `None` until a majority has promised. After that, it sends the value \
+                        that the promises report under the greatest proposal number. If no promise reports a \
+                        value, it sends the proposer's own value. (1.4)";
             let (sent, shown) = match message {
                 Some(Phase2Message::Accept { proposal, value }) => (Some(proposal), text(&value)),
                 _ => (None, "None".to_owned()),
@@ -281,15 +283,16 @@ impl Side<ProposerCall> for OneProposer {
                 view.holds(
                     name,
                     sent.is_none() || (2 * promised > total && has_value),
-                    "A proposer may send a value only with a quorum of promises. It must pick the reported value \
-                     with the greatest number, because that value may already be chosen. (1.4, 1.6)",
+                    "A proposer may send a value only after a majority has promised. If the promises report \
+                     accepted values, it must send the one with the greatest proposal number, because that value \
+                     may already be chosen. (1.4, 1.6)",
                 );
                 continue;
             }
             view.text(name, shown, rule);
             let name = format!("accept(.., {total}) has the number of the last prepare(), if any");
             let rule = "An `Accept` must carry the number of the latest `prepare()`. After a restart, the \
-                        proposer must prepare a new number before it sends one. (1.4)";
+                        proposer must prepare a new number before it sends an `Accept`. (1.4)";
             view.holds(name, sent.is_none() || sent == last, rule);
         }
     }
@@ -364,7 +367,7 @@ impl Side<Accepted> for Learners {
                 view.open(name);
             } else {
                 let rule = "`learned_value` returns the value that more than half of the acceptors have accepted \
-                            under one number, or `None` if there is no such value. (1.5)";
+                            under the same proposal number. If there is no such value, it returns `None`. (1.5)";
                 view.equal(name, learned, rule);
             }
         }
@@ -479,17 +482,17 @@ impl Side<InstanceCall> for Instance {
                 };
                 let rule = match (has_majority, is_open) {
                     (false, _) => {
-                        "A proposal returns `NoQuorum` if half of the acceptors or more do not answer. (1.7)"
+                        "A proposal returns `NoQuorum` unless more than half of the acceptors answer. (1.7)"
                     }
                     (true, true) => {
-                        "When a majority answers, each retry after a `Conflict` must use a greater number, until \
-                         the result is `Chosen`. A value that was accepted earlier takes priority over the \
-                         proposer's own. (1.4, 1.7)"
+                        "After a `Conflict`, the next attempt must use a greater number. If a majority answers, \
+                         retrying must therefore end in `Chosen`. A value that was accepted earlier takes \
+                         priority over the proposer's own value. (1.4, 1.7)"
                     }
                     (true, false) => {
-                        "If a majority answers and has promised no greater number, the result is `Chosen`, even \
-                         if other acceptors refuse. A value that was accepted earlier takes priority over the \
-                         proposer's own. (1.4, 1.7)"
+                        "The result is `Chosen` if a majority of the acceptors answers and none of that majority \
+                         has promised a greater number. Refusals from other acceptors do not matter. A value \
+                         that was accepted earlier takes priority over the proposer's own value. (1.4, 1.7)"
                     }
                 };
                 view.text(name, result, rule);
@@ -567,8 +570,9 @@ impl Log {
             view.equal(
                 name,
                 self.log.round_trips() >= before + least,
-                "`round_trips()` counts every request that a leader waits for. That includes phase 1 of `lead`, \
-                 and the request that finishes an open slot. (1.8)",
+                "`round_trips()` counts every request that a leader waits for. Phase 1 of `lead` is one such \
+                 request. If `lead` must finish a slot that an earlier leader began, that takes another request. \
+                 (1.8)",
             );
             self.begun.clear();
         }
@@ -583,8 +587,8 @@ impl Log {
         };
         self.appended += 1;
         let slot = self.log.append(value);
-        let rule = "`append` returns the next free slot, or `None` if there is no leader or no majority. An \
-                    append that finds no majority still uses up its slot. (1.8)";
+        let rule = "`append` returns the next free slot. It returns `None` if there is no leader, or if no \
+                    majority answers. An append that finds no majority still uses up its slot. (1.8)";
         view.equal("append()", slot, rule);
         if self.leads.is_none() {
             return;
@@ -630,8 +634,9 @@ impl Side<LogCall> for Log {
                 continue;
             }
             let chosen = self.log.chosen(slot);
-            let rule = "`chosen` returns the value that a majority has accepted in that slot, or `None` if there is \
-                 none. A new leader must first finish every slot that was begun. (1.8)";
+            let rule = "`chosen` returns the value that a majority has accepted in that slot, or `None` if there \
+                        is no such value. A new leader must first get a value chosen in every slot that an \
+                        earlier leader began. (1.8)";
             view.equal(name, chosen.as_ref().map(text), rule);
         }
     }
