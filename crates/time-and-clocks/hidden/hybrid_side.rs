@@ -118,9 +118,10 @@ impl Side<Call> for Node {
             Ok(time) => format!("{time:?}"),
             Err(time) => format!("TooFarAhead{time:?}"),
         };
-        let rule = "An event gets the wall time with counter 0 if that exceeds all known times, and otherwise the \
-             greatest known time with its counter increased by 1. A message more than `max_ahead` ahead of the \
-             wall clock is refused and changes nothing. (1.6)";
+        let rule = "If the wall time is greater than every timestamp that the clock has issued or accepted, an \
+                    event gets the wall time with counter 0. Otherwise it gets the greatest of those timestamps, \
+                    with the counter increased by 1. A message that is more than `max_ahead` ahead of the wall \
+                    clock is refused, and changes nothing. (1.6)";
         view.text(name, shown, rule);
     }
 }

@@ -24,8 +24,8 @@ impl Default for Clocks {
 
 impl Side<Call> for Clocks {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        let counts = "Every tick, send and receive adds 1 to the node's own count. A receive first takes the maximum of \
-             each count. (1.7)";
+        let counts = "Every tick, send and receive adds 1 to the node's own count. Before that, a receive raises \
+                      each count to the message's count, if that is greater. (1.7)";
         match call {
             Call::LamportTick => view.equal("tick()", self.lamport.tick(), "`tick` adds 1 to a Lamport clock, and returns the new time. (1.7)"),
             Call::LamportSend => {
@@ -36,7 +36,8 @@ impl Side<Call> for Clocks {
                     time: *time,
                     node_id: u32::MAX - (*time % 2) as u32,
                 };
-                let rule = "`receive` sets a Lamport clock to the greater of its own time and the message's time, plus 1. (1.7)";
+                let rule = "`receive` first takes the greater of the Lamport clock's time and the message's \
+                            time, and then adds 1. (1.7)";
                 view.equal("receive()", self.lamport.receive(&received), rule);
             }
             Call::VectorTick(node) => self.vectors[*node].tick(),
@@ -55,8 +56,9 @@ impl Side<Call> for Clocks {
         for (one, other) in [(0, 1), (1, 0), (1, 2), (2, 0), (2, 2)] {
             let name = format!("vector{one}.compare(vector{other})");
             let order = self.vectors[one].compare(&self.vectors[other]);
-            view.equal(name, order, "A clock happened before another if none of its counts is greater and one is smaller; a missing \
-                 count is 0. A receive takes the maximum of each count, and then ticks. (1.7)");
+            view.equal(name, order, "A clock happened before another if none of its counts is greater and at least one is smaller. A \
+                 missing count is 0. A receive keeps the greater of the two counts for each node, and then \
+                 ticks. (1.7)");
         }
     }
 }

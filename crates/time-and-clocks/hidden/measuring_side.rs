@@ -34,7 +34,7 @@ impl Side<Call> for Samples {
                 view.near("offset()", sample.offset(), ROUNDING, rule);
                 view.near("delay()", sample.delay(), ROUNDING, rule);
                 let bounds = sample.bounds();
-                let rule = "A sample's bounds are its offset minus half the delay and its offset plus half the delay. (1.3)";
+                let rule = "A sample's lower bound is offset - delay / 2, and its upper bound is offset + delay / 2. (1.3)";
                 view.near("bounds().0", bounds.0, ROUNDING, rule);
                 view.near("bounds().1", bounds.1, ROUNDING, rule);
                 if *back >= 0.0 {
@@ -59,7 +59,8 @@ impl Side<Call> for Samples {
             Call::TimestampOf(seconds) => {
                 let time = SystemTime::UNIX_EPOCH + Duration::from_secs_f64(*seconds);
                 let shown = NtpTimestamp::of(time).0 as f64 / (1_u64 << 32) as f64;
-                let rule = "An NTP timestamp is the number of seconds since 1900 times 2^32. It wraps around to 0 in 2036. (1.2)";
+                let rule = "An NTP timestamp is the number of seconds since 1900, multiplied by 2^32. It wraps \
+                            around to 0 in 2036. (1.2)";
                 view.near("the seconds of the timestamp", shown, ROUNDING, rule);
             }
             Call::Since { later, earlier } => {

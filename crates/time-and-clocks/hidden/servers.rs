@@ -189,7 +189,8 @@ fn check_that_the_future_has_not_passed() {
             !has_passed,
             &format!("has_passed() of the true time plus 1 ms, {situation}"),
             &has_passed,
-            "false, because a time has passed only once the earliest possible time is later (1.3, 1.4)",
+            "false, because `has_passed(time)` is true only once the earliest possible time, `bounds().0`, is \
+             later than `time` (1.3, 1.4)",
         );
     };
     check_after(&client, "before the first sync, with a clock 7 s ahead");

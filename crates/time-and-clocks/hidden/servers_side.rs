@@ -40,8 +40,8 @@ impl Machine {
 
     fn look(&self, view: &mut View) {
         let error = self.world.error_of(self.client.synchronized_time());
-        let rule = "`synchronized_time` is the machine's wall time plus the offset from the last successful `sync`, if \
-             there was one. (1.4)";
+        let rule = "`synchronized_time` is the machine's wall time plus the offset from the last successful \
+                    `sync`. Until a `sync` succeeds, it is just the wall time. (1.4)";
         view.near(
             "synchronized_time() minus the true time, in seconds,",
             error,
@@ -59,8 +59,9 @@ impl Machine {
             return;
         };
         let errors = (self.world.error_of(earliest), self.world.error_of(latest));
-        let rule = "The bounds cover the offsets that a majority allowed at the last successful `sync`, and grow on \
-             both sides by 15 ppm of the time since then. (1.3, 1.4)";
+        let rule = "The bounds come from the range of offsets that a majority of the servers agreed on at the \
+                    last successful `sync`. That range widens on each side by 15 ppm of the time since that \
+                    `sync`. (1.3, 1.4)";
         view.near(
             "bounds().0 minus the true time, in seconds,",
             errors.0,
@@ -122,9 +123,10 @@ impl Side<Call> for Machine {
                 let (result, requests) = self.sync();
                 let rule = "`sync` must ask each server exactly once. (1.4)";
                 view.equal("the servers that sync() asked", requests, rule);
-                let rule = "`sync` widens each server's best sample by 15 ppm of its age, and returns the middle of the \
-                     offsets that a majority allows. It fails with `NoReply` if this request got no valid reply, \
-                     and with `NoMajority` if no majority agrees. (1.3, 1.4)";
+                let rule = "`sync` takes the bounds of each server's best sample, and widens them by 15 ppm of \
+                            the sample's age. It passes these intervals to `intersect`, and returns the midpoint \
+                            of the result. If `intersect` finds no majority, `sync` fails with `NoMajority`. But \
+                            if no server sent a valid reply to this `sync`, the error is `NoReply`. (1.3, 1.4)";
                 match result {
                     Ok(offset) => view.near("sync()", offset, GROWTH, rule),
                     Err(error) => view.equal("sync()", error, rule),
@@ -134,8 +136,9 @@ impl Side<Call> for Machine {
                 let found = intersect(intervals);
                 // Not -0.
                 let shown = found.map(|(least, greatest)| (least + 0.0, greatest + 0.0));
-                let rule = "`intersect` returns the least and the greatest offset that more than half of the intervals \
-                     contain, or `None` if there is none. An interval includes its ends. (1.4)";
+                let rule = "`intersect` looks for the offsets that lie in more than half of the intervals. It \
+                            returns the least and the greatest of these offsets, or `None` if there are none. An \
+                            interval includes its ends. (1.4)";
                 view.equal("intersect()", shown, rule);
                 // No interval ends there: whether those that only touch have it in common is another rule.
                 let truth = 0.5;

@@ -34,8 +34,9 @@ impl Machine {
 
 impl Side<Call> for Machine {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        let mut rule = "The clock advances by the source's monotonic time, compensated for the drift rate. It applies the \
-             most recent small correction gradually, at 500 ppm. (1.5)";
+        let mut rule = "The clock advances by the source's monotonic time, corrected for the drift rate. An adjustment of \
+             up to 0.128 s is applied gradually, at 500 ppm. A new adjustment replaces what is left of the \
+             previous one. (1.5)";
         let mut may_go_back = false;
         match call {
             Call::NewClock { ahead } => {
@@ -88,8 +89,7 @@ impl Side<Call> for Machine {
         }
         for seconds in [0.5, 3600.0, 1e7] {
             let drift = self.clock.estimate_drift(Duration::from_secs_f64(seconds));
-            let rule = "`estimate_drift` returns the duration multiplied by the absolute value of the current drift \
-                 rate, which is in millionths. (1.5)";
+            let rule = "`estimate_drift` returns `elapsed` * |ppm| / 1,000,000, where ppm is the current drift rate. (1.5)";
             view.near(
                 format!("estimate_drift() of {seconds} s"),
                 drift.as_secs_f64(),
