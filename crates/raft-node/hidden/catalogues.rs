@@ -455,9 +455,9 @@ impl<N> Side<Call> for Catalogue<N> {
                 "A request that is repeated with the same `Idempotency-Key` must get the same answer as the first time. (1.7)"
             }
             _ => {
-                "A node answers a creation with 201, a read or an update with 200, an invalid body with 400, \
-                  and an unknown product with 404. A success returns the current product, or the list with the \
-                  oldest first. (1.4, 1.8)"
+                "A creation gets 201. A read or an update gets 200. An invalid body gets 400, and an unknown \
+                 product gets 404. A successful answer contains the current state of the product. A list has the \
+                 oldest product first. (1.4, 1.8)"
             }
         };
         view.equal("the status", answer.0, rule);

@@ -33,7 +33,7 @@ async fn all_nodes_list_the_same_products_in_the_same_order() {
         took <= LIMIT,
         "the time until all lists are equal",
         &took,
-        "at most 2 s (1.4)",
+        "at most 2 s, since every node must catch up with the leader within that time (1.4)",
     );
 }
 
@@ -73,7 +73,7 @@ async fn of_a_cluster_in_two_parts_only_the_majority_creates() {
             took <= LIMIT,
             "the time until the majority creates a product",
             &took,
-            "at most 2 s (1.4)",
+            "at most 2 s, since every node must catch up with the leader within that time (1.4)",
         );
         cluster.machines.network().heal();
         let (took, names) = cluster.agreement().await;
@@ -81,7 +81,7 @@ async fn of_a_cluster_in_two_parts_only_the_majority_creates() {
             took <= LIMIT,
             "the time until all five lists are equal after the partition heals",
             &took,
-            "at most 2 s (1.4)",
+            "at most 2 s, since every node must catch up with the leader within that time (1.4)",
         );
         let wanted = names.iter().filter(|found| **found == name()).count();
         check(
@@ -184,7 +184,7 @@ async fn without_a_majority_each_client_has_an_answer_and_service_returns_with_i
             took <= LIMIT + Duration::from_millis(50),
             "the time until a POST with 3 of 5 nodes down is answered",
             &took,
-            "at most `request_timeout_ms`, 2 s (1.8)",
+            "at most 2 s, since a node must answer every request within `request_timeout_ms` (1.8)",
         );
         if answer.0 == 503 {
             refused.push(name);
@@ -201,7 +201,7 @@ async fn without_a_majority_each_client_has_an_answer_and_service_returns_with_i
         took <= LIMIT,
         "the time until the next creation after the majority is back",
         &took,
-        "at most 2 s (1.4)",
+        "at most 2 s, since every node must catch up with the leader within that time (1.4)",
     );
     let (_, names) = cluster.agreement().await;
     let wrong: Vec<_> = refused.iter().filter(|name| names.contains(name)).collect();
@@ -315,7 +315,12 @@ async fn a_long_log_reaches_a_follower_soon_and_survives_a_restart() {
             "the time until a follower has the {} events that it missed in a partition, with `max_payload_entries` 22",
             numbers.len()
         );
-        check(took <= LIMIT, &done, &took, "at most 2 s (1.4)");
+        check(
+            took <= LIMIT,
+            &done,
+            &took,
+            "at most 2 s, since every node must catch up with the leader within that time (1.4)",
+        );
     }
     cluster.machines.kill(2, 1);
     (0..2).for_each(|node| cluster.restart(node));
@@ -343,7 +348,7 @@ async fn an_old_leader_applies_nothing_that_was_overwritten() {
             names.is_empty(),
             done,
             &names,
-            "no product, since only a majority commits (1.4)",
+            "no product, since an event is committed only when a majority has stored it (1.4)",
         );
         cluster.create_many((old + 1) % 3, 0..later).await;
         cluster.machines.network().heal();

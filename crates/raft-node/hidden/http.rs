@@ -179,7 +179,12 @@ async fn a_leader_that_hears_no_answer_is_replaced() {
         cluster.machines.network().heal();
         let (took, _) = cluster.agreement().await;
         let done = "the time until all lists are equal after the leader can be reached again";
-        check(took <= LIMIT, done, &took, "at most 2 s (1.4)");
+        check(
+            took <= LIMIT,
+            done,
+            &took,
+            "at most 2 s, since every node must catch up within that time after a partition heals (1.4)",
+        );
     }
 }
 
@@ -229,8 +234,8 @@ async fn a_node_without_a_majority_answers_within_the_configured_time() {
                 is_right,
                 done,
                 answers,
-                "503 or 504 for the PUT and the strong read, which need a majority, and 200 for the eventual \
-                 read, which shows what the node has applied (1.5, 1.8)",
+                "503 or 504 for the PUT and the strong read, and 200 for the eventual read. A write and a strong \
+                 read need a majority. An eventual read returns what the node has already applied. (1.5, 1.8)",
             );
         }
         sleep(Duration::from_millis(900)).await;
@@ -262,8 +267,8 @@ async fn a_strong_read_does_not_wait_at_a_deposed_leader() {
             took <= LIMIT * 2,
             done,
             &took,
-            "at most 4 s. A strong read must stop waiting as soon as its node no longer leads, and not wait for \
-             the request timeout of 8 s. (1.10)",
+            "at most 4 s. A strong read must stop waiting as soon as its node is no longer the leader. It must \
+             not wait for the request timeout of 8 s. (1.10)",
         );
     }
 }

@@ -205,7 +205,8 @@ async fn a_forwarded_request_that_may_still_commit_gets_no_503() {
         answer.0 != 503 || names.is_empty(),
         "POST /api/products, forwarded to a leader that appended the event and then stepped down without a majority",
         &answer,
-        "504, since the product is created later. The refusal of a later attempt does not undo the first attempt. (1.8)",
+        "504, since the product is created later. Even if a later attempt to forward the request is refused, the \
+         first attempt can still take effect. (1.8)",
     );
 }
 
@@ -257,8 +258,8 @@ async fn a_key_is_known_after_thousands_of_later_ones() {
         &done,
         again,
         first,
-        "The cluster must remember at least the last 100,000 idempotency keys, and give a repeated request its \
-         first answer. (1.7)",
+        "The cluster must remember at least the last 100,000 idempotency keys. A request that repeats one of \
+         those keys must get the same answer as the first time. (1.7)",
     );
 }
 

@@ -144,7 +144,12 @@ async fn a_node_that_is_far_behind_gets_the_snapshot() {
     );
     let took = took.await;
     let done = "the time until a node that was down has all events";
-    check(took <= LIMIT, done, &took, "at most 2 s (1.4)");
+    check(
+        took <= LIMIT,
+        done,
+        &took,
+        "at most 2 s, since a node that comes back must catch up within that time (1.4)",
+    );
     cluster.restart(away);
     let lists = async |cluster: &TestCluster| cluster.get(away, "/api/products").await.0 == 200;
     cluster

@@ -29,7 +29,12 @@ async fn a_hundred_writes_share_a_few_commits_and_a_hundred_reads_are_answered()
     }
     let commits = store.commits() - before;
     let done = "commits to the leader's store for 100 concurrent creations";
-    check(commits <= 4, done, &commits, "at most 4 (1.9)");
+    check(
+        commits <= 4,
+        done,
+        &commits,
+        "at most 4, since the leader must store concurrent requests together in a few calls of `Store::commit` (1.9)",
+    );
     let path = format!(
         "/api/products/{}?consistency=strong",
         id_of(&cluster.create(leader, "tea").await)
@@ -37,8 +42,8 @@ async fn a_hundred_writes_share_a_few_commits_and_a_hundred_reads_are_answered()
     let reads = concurrently((0..100).map(|_| cluster.get(leader, &path)).collect()).await;
     let refused = reads.iter().find(|read| read.0 != 200);
     let done = "the first of 100 concurrent strong reads that is refused";
-    let expected = "none, since a strong read only has to wait until a majority has answered a message that was sent after \
-         it began (1.5, 1.10)";
+    let expected = "none. A strong read only has to wait until a majority has answered a message that the leader sent after \
+         the read began. (1.5, 1.10)";
     check(refused.is_none(), done, &refused, expected);
 }
 
@@ -106,8 +111,8 @@ async fn the_metrics_say_how_the_cluster_is_doing() {
             && (1..=metrics.current_term).contains(&metrics.election_count);
         let done = format!("the leader's metrics with {healthy} of 3 nodes running");
         let expected = format!(
-            "current_leader {}, cluster_size 3, healthy_nodes {healthy}, log_size_entries from 5 to commit_index, \
-             last_applied_index of at most commit_index, election_count from 1 to current_term (1.2, 1.9)",
+            "current_leader = {}; cluster_size = 3; healthy_nodes = {healthy}; 5 <= log_size_entries <= \
+             commit_index; last_applied_index <= commit_index; 1 <= election_count <= current_term (1.2, 1.9)",
             leader + 1
         );
         check(right, &done, &metrics, &expected);
@@ -118,8 +123,8 @@ async fn the_metrics_say_how_the_cluster_is_doing() {
             && follower.election_count == 0
             && follower.current_leader == metrics.current_leader
             && follower.cluster_size == 3;
-        let expected = "the leader's id as current_leader, healthy_nodes that counts at least the node itself and its \
-             leader, cluster_size 3, and election_count 0 (1.2, 1.9)";
+        let expected = "current_leader = the leader's id; cluster_size = 3; election_count = 0; healthy_nodes from 2 (this \
+             node and its leader) to the number of running nodes (1.2, 1.9)";
         check(
             right,
             "the metrics of a node that has always followed",
@@ -134,7 +139,8 @@ async fn the_metrics_say_how_the_cluster_is_doing() {
             cluster.metrics(leader).unwrap_or_default().healthy_nodes,
             healthy,
             "`healthy_nodes` counts the node itself and every node that it has heard from within \
-             `node_reconnect_timeout_ms`, even one that has just crashed. (1.9)",
+             `node_reconnect_timeout_ms`. A node that has just crashed still counts until that time has passed. \
+             (1.9)",
         );
         sleep(Duration::from_millis(700)).await;
     }
@@ -147,7 +153,7 @@ async fn the_metrics_say_how_the_cluster_is_doing() {
     sleep(Duration::from_secs(3)).await;
     let old = cluster.metrics(leader).unwrap_or_default();
     let right = old.healthy_nodes == 1 && old.last_applied_index <= old.commit_index;
-    let expected = "healthy_nodes 1, and last_applied_index of at most commit_index (1.9)";
+    let expected = "healthy_nodes = 1, and last_applied_index <= commit_index (1.9)";
     check(
         right,
         "the metrics of a leader that was cut off 3 s ago",
@@ -159,7 +165,8 @@ async fn the_metrics_say_how_the_cluster_is_doing() {
     let right = (1..10).contains(&new.election_count)
         && (20..3_000).contains(&new.last_election_duration_ms)
         && new.last_election_duration_ms != earlier[successor].last_election_duration_ms;
-    let expected = "an election_count from 1 to 9, and a last_election_duration_ms that measures the election that it has just won (1.2)";
+    let expected = "an election_count from 1 to 9, and a last_election_duration_ms that is the duration of the election \
+         that this node has just won (1.2)";
     check(
         right,
         "the metrics of the new leader after the old one was cut off, with messages that take 31 ms",
@@ -220,7 +227,7 @@ async fn the_prometheus_route_has_the_same_metrics_as_the_json_route() {
         missing.is_empty(),
         "metrics missing from GET /metrics",
         &missing,
-        "none, each with `raft_` before its name (1.9)",
+        "none. `GET /metrics` must list each of these metrics with the prefix `raft_`. (1.9)",
     );
     let json = cluster.get(leader, "/raft/metrics").await.1;
     for name in names

@@ -80,7 +80,7 @@ async fn a_leader_that_was_cut_off_shows_no_old_price() {
                 !matches!(read.0, 200 | 404),
                 &done,
                 read,
-                "a refusal, since the nodes on this side cannot know about these changes (1.5)",
+                "a refusal, since the nodes on the old leader's side of the partition cannot know about these changes (1.5)",
             );
         }
     }
@@ -158,7 +158,8 @@ async fn a_follower_that_lacks_a_price_does_not_show_the_old_one() {
             &done,
             &read,
             &format!(
-                "{price} or a refusal, since a strong read must show everything that was acknowledged before it began (1.5)"
+                "either {price} or a refusal, since a strong read must include every change that was \
+                 acknowledged before the read began (1.5)"
             ),
         );
         sleep(far * 5).await;
@@ -261,7 +262,7 @@ async fn look(cluster: &TestCluster, node: usize, most: &mut usize) -> Option<us
     let length = list.as_array().filter(|_| status == 200)?.len();
     let done = format!("the number of products in the list at node {}", node + 1);
     let expected = format!(
-        "at least {most}, since a node must never show less than it has shown before, even after a restart (1.5)"
+        "at least {most}, since a node must never return an older state than it has returned before, even after a restart (1.5)"
     );
     check(length >= *most, &done, &length, &expected);
     *most = length;
@@ -313,7 +314,7 @@ async fn an_eventual_read_never_goes_back_on_one_node() {
                 read.0 != 404,
                 done,
                 &read,
-                "the product or a refusal, since a node must never show less than it has shown before (1.5)",
+                "either the product or a refusal, since a node must never return an older state than it has returned before (1.5)",
             );
             sleep(Duration::from_millis(pause)).await;
         }
