@@ -42,8 +42,8 @@ fn who_asks_for_a_held_lock_is_told_the_holder_and_changes_nothing() {
             &format!("{client} asks for the door, which alice holds until 30,000 ms"),
             desk.refusal("door", client, 90_000),
             "AlreadyHeld by alice until 30000 ms",
-            "A request for a held lock gets `AlreadyHeld`, with the holder and the end of its lease. It does not \
-             renew the lease, even if the holder asks. (1.6)",
+            "A request for a held lock gets `AlreadyHeld`, which names the holder and the end of the lease. The \
+             request must not renew the lease, even if it comes from the holder. (1.6)",
         );
     }
     check(

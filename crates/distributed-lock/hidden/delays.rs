@@ -211,8 +211,8 @@ fn a_guard_waits_for_a_busy_service() {
             &format!("is_valid after {what} during a tick on another thread"),
             valid(&service, token),
             !is_dropped,
-            "Dropping a guard must release its lock, and an alarm must renew it, even while another thread is \
-             using the service. (1.3, 1.5)",
+            "Even while another thread is using the service, dropping a guard must release its lock, and a \
+             guard's alarm must renew its lease. (1.3, 1.5)",
         );
     }
 }

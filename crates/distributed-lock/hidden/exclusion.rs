@@ -209,8 +209,8 @@ fn who_renews_in_time_keeps_the_lock() {
     let mut desk = Desk::open();
     let leases = [("door", "alice"), ("gate", "bob")];
     let tokens = leases.map(|(lock, client)| desk.acquire(lock, client, 10_000));
-    let rule = "A renewal that arrives in time extends the lease under the same token, and no clean-up may end the \
-         lease before its new end. (1.3)";
+    let rule = "A renewal that arrives in time extends the lease, and the token stays the same. A clean-up must \
+                not end the lease before its new `expires_at`. (1.3)";
     for round in 1..=5 {
         desk.pass(9_000);
         for ((lock, client), token) in leases.into_iter().zip(tokens) {
@@ -259,8 +259,8 @@ fn a_guard_does_not_bring_back_a_lease_that_expired_while_the_process_stood_stil
 
 #[test]
 fn a_guard_that_lost_its_lock_leaves_the_next_holder_alone() {
-    let rule = "A guard acts only on its own grant. Once it has lost the lock, it has no time left and no handle, and \
-         must not renew or release the next lease, even of the same client. (1.5)";
+    let rule = "Once a guard has lost its lock, `time_remaining` is 0 and `handle` is `None`. The guard must not \
+                renew or release a later lease of that lock, even if the same client holds it. (1.5)";
     for next in ["bob", "alice"] {
         let mut desk = Desk::open();
         let guard = desk.guard("door", "alice", 10_000);

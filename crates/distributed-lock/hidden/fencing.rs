@@ -179,8 +179,8 @@ fn only_the_token_of_the_last_grant_is_taken() {
     desk.release("door", "alice", old);
     let door = desk.acquire("door", "alice", 10_000);
     let gate = desk.acquire("gate", "alice", 10_000);
-    let rule = "`is_valid`, `renew` and `release` accept only the exact token of the lock's last grant, and neither a \
-         smaller nor a greater one. (1.4)";
+    let rule = "`is_valid`, `renew` and `release` accept only the token of the lock's most recent grant. They \
+                must refuse both smaller and greater tokens. (1.4)";
     for (token, whose) in [
         (old, "alice's previous grant of door"),
         (gate, "alice's grant of gate"),

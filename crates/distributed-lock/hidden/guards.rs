@@ -172,7 +172,8 @@ fn when_the_last_guard_is_gone_no_alarm_sets_another() {
         "the number of alarms set in an hour without guards",
         desk.clock.set() - set,
         0,
-        "When no guard is left, pending alarms may still run but must not set new ones, or timers would accumulate. (1.5)",
+        "Once all guards have been dropped, pending alarms may still run. They must not set new alarms, or \
+         timers would accumulate. (1.5)",
     );
     let guard = desk.guard("door", "alice", 10_000);
     desk.pass(60_000);
@@ -202,8 +203,8 @@ fn a_guard_is_renewed_when_its_margin_is_left() {
             let done = format!(
                 "time_remaining of a guard for 10,000 ms after {at} ms, with a margin of {margin}"
             );
-            let rule = "A guard renews its lease by `lease_duration` at the moment when only the fraction \
-                 `renewal_margin` of it is left. (1.5)";
+            let rule = "A guard renews its lease as soon as the fraction of the lease that is left falls to \
+                        `renewal_margin`. The lease then ends at now + `lease_duration`. (1.5)";
             // The result may be slightly off because of rounding.
             let found = found.as_secs_f64().mul_add(1_000.0, 0.5) as u64;
             check(&done, found, left, rule);

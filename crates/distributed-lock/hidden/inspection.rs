@@ -13,8 +13,8 @@ fn the_information_is_that_of_the_present_grant() {
         "get_lock_info of alice's door",
         desk.info("door"),
         "door: alice from 250 ms until 1000 ms host=n7 job=backup é=",
-        "`get_lock_info` shows the holder of the current grant, when it was granted, when it ends, and the \
-         metadata that was given with it. (1.8)",
+        "`get_lock_info` describes the current grant: its holder, the time of the grant, the end of the lease, \
+         and the metadata that the holder passed in. (1.8)",
     );
     desk.pass(750);
     check(
@@ -45,8 +45,8 @@ fn the_lists_show_what_is_held_now() {
     desk.pass(1_000);
     desk.acquire("a", "bob", 3_000);
     desk.pass(1_000);
-    let rule = "The lists show only locks that are held now. An expired or released lock is not held, whether or not a \
-         clean-up has run. (1.8)";
+    let rule = "`list_locks` and `list_client_locks` show only locks that are held now. An expired or released \
+                lock is not held, whether or not a clean-up has run. (1.8)";
     check(
         "list_locks",
         desk.held(),

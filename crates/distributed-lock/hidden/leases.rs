@@ -7,8 +7,8 @@ use crate::{LockService, LockServiceConfig};
 fn no_lease_or_renewal_is_longer_than_the_maximum() {
     let mut desk = Desk::open();
     let token = desk.acquire("door", "alice", 300_000);
-    let rule = "A lease, renewal or guard that is longer than `max_lease_duration` (here 300,000 ms) must be refused \
-         with `LeaseTooLong`. (1.6)";
+    let rule = "A request to acquire or renew a lock for longer than `max_lease_duration` (here 300,000 ms) must \
+                be refused with `LeaseTooLong`. This also applies to `acquire_with_auto_renew`. (1.6)";
     let asked = desk.refusal("gate", "bob", 300_001);
     check(
         "bob asks for gate for 300,001 ms",

@@ -117,9 +117,10 @@ impl Side<Call> for Desk {
                 let end = end.map_or("an error".to_owned(), |end| {
                     format!("Ok({} ms)", self.ms(end))
                 });
-                let rule = "Only the holder of a valid lease can renew it, with that grant's token and by at most \
-                     `max_lease_duration`. The lease then ends at now + `extension`, but never earlier than \
-                     before. (1.6, 1.7)";
+                let rule = "`renew` succeeds only if all of these hold: the lease is still valid, the client is \
+                            its holder, the token belongs to that lease, and `extension` is at most \
+                            `max_lease_duration`. The lease then ends at now + `extension`, unless its old end \
+                            is later. (1.6, 1.7)";
                 view.text("the result", end, rule);
             }
             Call::EndSession(client) => {
@@ -137,7 +138,7 @@ impl Side<Call> for Desk {
                 view.equal(
                     "the result",
                     released,
-                    "`end_session` releases and returns all locks that the client holds now. (1.9)",
+                    "`end_session` releases all locks that the client holds now, and returns their ids. (1.9)",
                 );
             }
             Call::CleanUp => {
@@ -171,8 +172,9 @@ impl Side<Call> for Desk {
                 });
                 let events = list(events.collect());
                 self.note_clean_up();
-                let rule = "`tick` reports each expiry exactly once. It warns about a lease once between two renewals, \
-                     when half of the lease or less is left. (1.10)";
+                let rule = "`tick` reports each expiry exactly once. It warns about a lease when half of the \
+                            lease or less is left. It does not warn again until the lease has been renewed. \
+                            (1.10)";
                 view.text("the result", events, rule);
             }
             Call::Pass { ms } => self.clock.pass(Duration::from_millis(*ms)),
@@ -237,8 +239,8 @@ impl Desk {
         view.text(
             "the result",
             shown,
-            "`try_acquire` grants a lock if it is not held and the lease is at most `max_lease_duration`. For a \
-             held lock it returns `AlreadyHeld`, and changes nothing. (1.3, 1.6)",
+            "`try_acquire` grants a lock if no client holds it. If the lock is held, it returns `AlreadyHeld` \
+             and changes nothing. A lease longer than `max_lease_duration` is refused. (1.3, 1.6)",
         );
     }
 
@@ -277,8 +279,8 @@ impl Desk {
         view.equal(
             "whether the result is a guard",
             guard.is_ok(),
-            "`acquire_with_auto_renew` returns a guard if, and only if, the lock is not held and the lease is at \
-             most `max_lease_duration`. (1.5, 1.6)",
+            "`acquire_with_auto_renew` must fail if the lock is held, or if the requested lease is longer than \
+             `max_lease_duration`. Otherwise it must return a guard. (1.5, 1.6)",
         );
         if let Ok(guard) = guard {
             view.holds(
@@ -308,8 +310,9 @@ impl Desk {
         view.equal(
             "whether the result is Ok",
             is_ok,
-            "`release` succeeds only for the holder of a valid lease with that grant's token, or if it repeats \
-             the last release of the lock. (1.7)",
+            "`release` succeeds in only two cases. Either the client holds the lock and passes the token of its \
+             current lease, or the call repeats the lock's most recent release with the same client and token. \
+             (1.7)",
         );
         if is_ok && let Some(held) = self.grant(lock, grant) {
             held.is_released = true;
@@ -363,8 +366,8 @@ impl Desk {
         }
         for guard in &self.guards {
             let name = format!("the guard of {}", guard.lock_id());
-            let rule = "A guard renews its lease when half of it is left. Once it has lost the lock, `time_remaining` \
-                 is 0 and `handle` is `None`. (1.5)";
+            let rule = "A guard renews its lease when half of the lease is left. Once the guard has lost its \
+                        lock, `time_remaining` is 0 and `handle` is `None`. (1.5)";
             view.equal(
                 format!("time_remaining() of {name}"),
                 guard.time_remaining(),

@@ -37,8 +37,9 @@ fn a_released_lock_is_free_at_once() {
 fn the_last_release_may_be_repeated() {
     let mut desk = Desk::open();
     let token = desk.acquire("door", "alice", 10_000);
-    let rule = "A release by the holder succeeds, and so does a repeat of the lock's last release, even if another \
-         client holds the lock by then. The first response may have been lost. (1.7)";
+    let rule = "A release by the holder must succeed. Repeating the lock's most recent release must succeed too, \
+                even if another client holds the lock by then, because the first response may have been lost. \
+                (1.7)";
     check(
         "alice releases",
         desk.release("door", "alice", token),
@@ -105,8 +106,9 @@ fn a_refusal_says_why() {
     let mut desk = Desk::open();
     let token = desk.acquire("door", "alice", 10_000);
     let other = desk.acquire("gate", "alice", 10_000);
-    let rule = "`release` and `renew` fail with `NotFound` for a lock that was never granted, `NotHolder` for another \
-         client's lock, `InvalidFencingToken` for a wrong token, and `Expired` for an expired lease. (1.7)";
+    let rule = "`release` and `renew` fail with `NotFound` if the lock was never granted, and with `NotHolder` \
+                if another client holds it. They fail with `InvalidFencingToken` if the holder passes a wrong \
+                token, and with `Expired` if the client's lease has expired. (1.7)";
     let releases = |desk: &mut Desk, done: &str, (lock, client, token), want: &str| {
         check(done, desk.release(lock, client, token), want, rule);
     };

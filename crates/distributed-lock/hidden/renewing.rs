@@ -39,8 +39,9 @@ fn a_renewal_never_shortens_a_lease() {
 fn a_renewal_is_refused_like_a_release() {
     let mut desk = Desk::open();
     let token = desk.acquire("door", "alice", 10_000);
-    let rule = "`release` and `renew` fail with `NotFound` for a lock that was never granted, `NotHolder` for another \
-         client's lock, `InvalidFencingToken` for a wrong token, and `Expired` for an expired lease. (1.7)";
+    let rule = "`release` and `renew` fail with `NotFound` if the lock was never granted, and with `NotHolder` \
+                if another client holds it. They fail with `InvalidFencingToken` if the holder passes a wrong \
+                token, and with `Expired` if the client's lease has expired. (1.7)";
     check(
         "bob renews alice's door",
         desk.renew("door", "bob", token, None),

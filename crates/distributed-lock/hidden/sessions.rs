@@ -49,7 +49,7 @@ fn the_end_of_a_session_releases_all_that_the_client_holds() {
             ),
             count,
             expected,
-            "The lists and `end_session` must include every lock that they apply to, however many are held. (1.8, 1.9)",
+            "However many locks are held, `list_locks`, `list_client_locks` and `end_session` must not leave any out. (1.8, 1.9)",
         );
     }
 }
@@ -62,8 +62,8 @@ fn the_end_of_a_session_does_not_hide_what_the_client_lost() {
     desk.acquire("kept", "alice", 10_000);
     desk.pass(1_000);
     desk.acquire("taken", "bob", 60_000);
-    let rule = "`end_session` releases only the locks that the client still holds. Its expired leases are not returned, \
-         and `tick` must still report them. (1.9)";
+    let rule = "`end_session` releases and returns only the locks that the client still holds. If one of the \
+                client's leases has already expired, `tick` must still report that expiry. (1.9)";
     check(
         "end_session of alice, who lost two of three locks",
         desk.end_session("alice"),
