@@ -151,8 +151,8 @@ fn data_that_was_handed_over_is_deleted_whatever_step_fails() {
         plan.ask(0, 1, large_write(6 * row, 1_000));
     }
     plan.move_shards(0, 1, &[(0, 2)]);
-    let rule = "Within five seconds after the last answer and the last fault, every group except a shard's owner must \
-         have deleted that shard's data. (1.8)";
+    let rule = "A group that no longer owns a shard must delete that shard's data. The deadline is five seconds \
+                after the last answer to a client or the last fault, whichever is later. (1.8)";
     let mut plans = sweep(&plan, ms(120));
     // Without the answer to the move, the test would not know the owner.
     plans.retain(|plan| {
