@@ -58,8 +58,8 @@ pub(super) fn check_execute(
         (Some(TwoPCPhase::Commit), true) => (
             Err(TwoPCError::InDoubt),
             None,
-            "If all participants vote yes but the log fails at `Commit`, the record may or may not be on disk, \
-             so `execute` must return `InDoubt`. (1.4)",
+            "If all participants vote yes but writing the `Commit` record fails, `execute` must return \
+             `InDoubt`. The record may or may not be on disk. (1.4)",
         ),
         (_, true) => (
             Ok(()),
@@ -112,8 +112,8 @@ pub(super) fn check_execute(
         .filter(|told| is_due(told))
         .cloned()
         .collect();
-    let rule = "The coordinator must tell every participant the decision. The exception is when the log fails at \
-                `Commit`: then it must tell none of them. (1.4)";
+    let rule = "The coordinator must tell every participant the decision. But if writing the `Commit` record to \
+                the log fails, the coordinator must not tell any participant. (1.4)";
     check_told(
         &state,
         &due,
@@ -179,8 +179,8 @@ impl Resume {
             }),
             self.result
                 .map_or("a result".to_owned(), |result| result.to_string()),
-            "`resume` must return whether all participants have confirmed all decisions within the timeout. The \
-             reply `None` confirms nothing. (1.4)",
+            "`resume` must return `true` if every participant has confirmed every decision within the timeout, \
+             and `false` otherwise. A reply of `None` is not a confirmation. (1.4)",
         )
     }
 }
@@ -204,8 +204,8 @@ fn check_told(
         "the list of records that were not in the log when their request was sent",
         format!("{:?}", Vec::from_iter(&state.unlogged)),
         "none".to_owned(),
-        "The coordinator must log `Prepare` and `Commit` before it sends them. In `resume`, it must also log \
-         `Abort` before sending it. (1.4)",
+        "The coordinator must log `Prepare` before it asks for votes, and log `Commit` before it tells any \
+         participant to commit. `resume` must also log `Abort` before it tells any participant to abort. (1.4)",
     )
 }
 

@@ -24,8 +24,9 @@ fn the_log_says_what_begins_and_what_has_ended() {
                 return Step::Open;
             }
             let name = "the log, with [actions] between the events,";
-            let rule = "A saga logs a `Started` event right before each action or compensation, and its outcome \
-                        right after it. An action that times out gets no outcome. (1.7)";
+            let rule = "A saga logs `StepStarted` or `CompensationStarted` right before it runs an action or a \
+                        compensation. It logs the outcome right afterwards. If an action returns `Timeout`, no \
+                        outcome is logged for it. (1.7)";
             right.equal(name, format_args!("{}", text(&expected.diary)), rule);
             found.equal(name, format_args!("{}", text(&shown.diary)), rule);
             Step::Compare

@@ -13,15 +13,17 @@ use crate::{SagaError, SagaEventStore, SagaOrchestrator};
 testbed::sides!(pub(super) "sagas_side.rs");
 
 fn show(ran: Ran, view: &mut View) {
-    let rule = "A saga returns `Ok` if all steps succeed, or else the failed step's error. It returns `Log` if \
-                the log fails, and `Timeout` if `resume` has to compensate. (1.6)";
+    let rule = "If writing to the log fails, a saga stops at once and returns `Log`, even if a step has failed \
+                too. Otherwise, it returns `Ok` if all steps succeed, and the step's error if one fails. If \
+                `resume` finds in the log that the saga had already failed or is in doubt, it compensates and \
+                returns `Timeout`. (1.6)";
     match &ran.result {
         Some(result) => view.equal(ran.made, result, rule),
         None => view.equal(ran.made, format_args!("a call that never returns"), rule),
     }
     let actions = text(&ran.actions());
-    let rule = "A saga runs its steps in order. After a failure, it compensates every step that took effect or \
-                may have, in reverse order. (1.6)";
+    let rule = "A saga runs its steps in order. After a failure, it compensates them in reverse order. It must \
+                compensate every step that took effect, and every step that may have taken effect. (1.6)";
     view.equal("the list of actions", format_args!("{actions}"), rule);
     let rule = "The orchestrator must pause before each retry of a compensation. (1.6)";
     let retries = ran.retries_without_pause;

@@ -121,8 +121,8 @@ impl Transaction {
         let ends = &ends[..if dead < 3 { 2 } else { 3 }];
         Err(format!(
             "{} when the participants are {:?}, and the survivors end as {ends:?}{restarted}. All participants \
-             must reach the same outcome, and if one had already committed or aborted, it must be that outcome. \
-             (1.5)",
+             must reach the same outcome. If one of them had already committed or aborted, the others must do \
+             the same. (1.5)",
             crash_text(dead),
             self.states
         ))
@@ -213,8 +213,8 @@ fn one_late_message_splits_them() {
         states == right,
         done,
         &states,
-        "[Committed, Committed, Aborted]. A participant that reaches no other decides from its own state: it \
-         commits only if it has received `pre_commit`. (1.5)",
+        "[Committed, Committed, Aborted]. A participant that cannot reach any other participant decides from its \
+         own state. It commits only if it has received `pre_commit`. (1.5)",
     );
 }
 

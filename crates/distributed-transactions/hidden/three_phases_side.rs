@@ -83,8 +83,11 @@ impl Side<Call> for Member {
             }
             Call::Restart => self.participant = ThreePhaseParticipant::restore(before),
         }
-        let rule = "Each phase requires the one before. On a timeout, a participant adopts any known outcome; \
-                    otherwise it commits only if it or one it reaches is `PreCommitted`. (1.5)";
+        let rule = "A participant accepts `pre_commit` only after it said yes to `can_commit`, and `do_commit` \
+                    only after `pre_commit`. It obeys `abort` unless it has committed. `on_timeout` looks at \
+                    this participant and at `others`. If any of them has committed or aborted, the participant \
+                    does the same. Otherwise it commits if any of them is `PreCommitted`, and aborts if none is. \
+                    (1.5)";
         view.equal("state()", self.participant.state(), rule);
     }
 }
