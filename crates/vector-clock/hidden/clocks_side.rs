@@ -62,8 +62,9 @@ impl Side<Call> for Clocks {
                     Err(ClockError::DeserializationError(_)) => "DeserializationError",
                     Err(ClockError::SerializationError(_)) => "SerializationError",
                 };
-                let rule = "`from_bytes` must accept exactly the inputs that are one whole JSON object in which each \
-                     node appears once, with a count that fits a `u64`. (1.7, 1.9)";
+                let rule = "`from_bytes` must accept an input if all of these hold, and refuse it otherwise: the \
+                            input is one whole JSON object, no node appears twice, and every count fits in a \
+                            `u64`. (1.7, 1.9)";
                 view.equal("from_bytes()", format_args!("{result}"), rule);
                 // The handout says of `from_bytes` alone what it refuses.
                 if result == "Ok" {

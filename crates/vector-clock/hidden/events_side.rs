@@ -77,8 +77,8 @@ impl Side<Call> for Nodes {
                 "whether event {number} caused event {}, and the other way round",
                 self.events.len() - 1
             );
-            let rule = "An event caused every event that has heard of it, directly or through other nodes. It caused \
-                 neither itself nor a concurrent event. (1.6)";
+            let rule = "`a.caused(&b)` is true if the clock of `a` happened before the clock of `b`. It is false \
+                        otherwise, so an event causes neither itself nor a concurrent event. (1.6)";
             view.equal(name, caused, rule);
         }
     }

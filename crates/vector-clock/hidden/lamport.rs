@@ -74,8 +74,8 @@ fn a_receive_is_later_than_its_send_and_than_the_local_past() {
             &format!("the node in the timestamp that b returns when it receives {sent:?}"),
             received.node.as_str(),
             "b",
-            "A timestamp carries the name of the clock's own node. With another node's name, it could tie with \
-             one of that node's timestamps. (1.10)",
+            "A timestamp must carry the name of the clock's own node. If it carried another node's name, it \
+             could be equal to one of that node's timestamps. (1.10)",
         );
         let stamps = [
             at(now, "b"),

@@ -43,8 +43,9 @@ impl Side<Call> for Node {
                 );
             }
         };
-        let rule = "An event adds 1 to the time, which stops at u64::MAX. A receive first takes the greater of its own \
-             time and the message's. The timestamp names the clock's own node. (1.10)";
+        let rule = "Every event adds 1 to the clock's time. A receive first raises the time to the message's \
+                    time, if that is greater. The time never goes past u64::MAX. The timestamp carries the name \
+                    of the clock's own node. (1.10)";
         view.equal("the timestamp", (stamp.time, &stamp.node), rule);
         view.equal(
             "now()",

@@ -66,7 +66,7 @@ fn a_full_count_stays_full() {
             &format!("compare of {{a: {smaller}}} with {{a: {greater}}}, and the other way round"),
             [order(smaller, greater), order(greater, smaller)],
             [order(1, 2), order(2, 1)],
-            "Very large counts must be compared in the same way as small ones. (1.5)",
+            "Clocks must be compared by their exact counts, even if the counts are very large. (1.5)",
         );
     }
     let sent = |count| {
