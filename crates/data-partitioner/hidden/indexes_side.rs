@@ -56,8 +56,8 @@ pub fn apply_global(index: &mut GlobalSecondaryIndex<char, u32>, call: &Call) ->
     apply!(index, call)
 }
 
-const REMOVED: &str =
-    "`remove` must return whether the index had that entry (partition, key and row). (1.7)";
+const REMOVED: &str = "`remove` must return `true` if the index had an entry with that partition, key and row. Otherwise it must \
+     return `false`. (1.7)";
 
 impl Side<Call> for Local {
     fn apply(&mut self, call: &Call, view: &mut View) {
@@ -77,7 +77,8 @@ impl Side<Call> for Local {
                 view.equal(
                     name,
                     rows,
-                    "`query_partition` must return each row that has an entry with this key in this partition, once. (1.7)",
+                    "`query_partition` must return the row of every entry with this key in this partition. Each \
+                     row appears once. (1.7)",
                 );
             }
         }
@@ -104,8 +105,8 @@ impl Side<Call> for Global {
                 rows.sort_unstable();
                 rows
             });
-            let rule = "A global `query` must return the partition and row of each entry with this key, once, or `None` \
-                 if there is no such entry. (1.7)";
+            let rule = "A global `query` must return the partition and row of each entry with this key. Each \
+                        entry appears once. If there is no such entry, the result is `None`. (1.7)";
             view.equal(format!("query({key:?}), sorted,"), rows, rule);
         }
     }

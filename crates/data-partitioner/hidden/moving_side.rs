@@ -73,9 +73,10 @@ impl Side<Call> for Servers {
                 if self.has_taken_back(server, number) {
                     handover.take_if(|handover| self.sent.get(&number) == Some(handover));
                 }
-                let rule = "`hand_over` returns the partition's rows if the server has all its keys from smaller \
-                     epochs, or is asked again for the same epoch. Otherwise it returns `None`. Server a starts \
-                     with all keys at epoch 0. (1.6)";
+                let rule = "`hand_over` returns a partition's rows if the server has all of the partition's \
+                            keys, and got them at smaller epochs. A repeated call for the same epoch returns the \
+                            same rows. Any other call returns `None`. Server a starts with all keys at epoch 0. \
+                            (1.6)";
                 let rows = handover
                     .as_ref()
                     .map(|handover| format!("a Handover with the rows {:?}", handover.rows));
@@ -90,8 +91,9 @@ impl Side<Call> for Servers {
             Call::TakeOver { server, number } => {
                 let handover = self.sent.get(&number).expect("`hand_over` has returned it");
                 let is_taken = self.servers[server].take_over(handover.clone());
-                let rule = "`take_over` accepts a partition only if it is for this server's node, and its epoch is \
-                     greater than that of every move in which the server sent or received any of its keys. (1.6)";
+                let rule = "`take_over` accepts a partition only if two conditions hold. The partition's node \
+                            must be this server. Its epoch must be greater than that of every move in which this \
+                            server sent or received any of its keys. (1.6)";
                 view.equal("take_over()", is_taken, rule);
                 self.taken.extend(is_taken.then_some((server, number)));
             }
@@ -151,15 +153,17 @@ impl Side<Order> for Server {
                 (keys.0..=keys.1).contains(key) && matches!(self.0.get(**key), Ok(Some(_)))
             };
             partition.size = border_keys().iter().filter(has_row).count();
-            let rule = "`hand_over` returns the partition with its rows if the server has all its keys, from moves with \
-                 smaller epochs. Otherwise it returns `None`, unless the call repeats an earlier one. (1.6)";
+            let rule = "`hand_over` returns a partition with its rows if the server has all of the partition's \
+                        keys, and got them at smaller epochs. A repeated call for the same epoch returns the \
+                        same result. Any other call returns `None`. (1.6)";
             view.equal("hand_over()", self.0.hand_over(&partition), rule);
         }
         for key in border_keys() {
             let action = format!("get({})", key_text(key));
-            let rule = "For a key that the server has, `get` answers from the rows of the last accepted `take_over`. \
-                 Otherwise it returns `Moved` with the partition that `hand_over` got, or `Unknown` if it never \
-                 had the key. (1.6)";
+            let rule = "If the server has the key, `get` answers from the rows of the last `take_over` that gave \
+                        it the key. If the server has handed the key over, `get` returns `Moved` with the \
+                        partition that was passed to `hand_over`. If the server never had the key, `get` returns \
+                        `Unknown`. (1.6)";
             view.text(action, show(self.0.get(key)), rule);
         }
     }

@@ -84,8 +84,8 @@ impl Side<Call> for Tables {
                         rows.collect::<Vec<i64>>()
                     )
                 };
-                let rule = "`split_rows` must return only the partitions that have rows, in ascending order of id, each \
-                     with its rows in their original order. (1.3)";
+                let rule = "`split_rows` must return only the partitions that have rows, in ascending order of \
+                            id. The rows of each partition keep their original order. (1.3)";
                 let shown: Vec<_> = partitions.iter().map(show).collect();
                 view.text("split_rows()", shown.join(", "), rule);
             }
@@ -105,8 +105,8 @@ impl Side<Call> for Tables {
                 };
                 let partitions: Vec<_> = has_row.iter().enumerate().map(partition).collect();
                 let row = VerticalPartition::join_row(&partitions, "row");
-                let rule = "`join_row` must return the row's values from every partition that has it, by column name, \
-                     or `None` if no partition has it. (1.3)";
+                let rule = "`join_row` must collect the row's values from all partitions, and return them by \
+                            column name. If no partition has the row, the result is `None`. (1.3)";
                 view.equal("join_row()", row.map(BTreeMap::from_iter), rule);
             }
             Call::Watch(partition) => {
@@ -122,8 +122,9 @@ impl Side<Call> for Tables {
         if self.depends_on_rounding() {
             view.open(name);
         } else {
-            let rule = "`detect_hot_spots` lists, in ascending order, the partitions with more than `threshold_ratio` \
-                 times the average accesses. The average covers all watched or accessed partitions. (1.3)";
+            let rule = "A partition is hot if it has more than `threshold_ratio` times the average number of \
+                        accesses. The average covers every partition that was watched or accessed. \
+                        `detect_hot_spots` lists the hot partitions in ascending order. (1.3)";
             view.equal(name, self.accesses.detect_hot_spots(), rule);
         }
     }

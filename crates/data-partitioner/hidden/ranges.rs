@@ -138,8 +138,7 @@ fn the_map_agrees_with_the_reference_and_splits_and_merges_hundreds_of_times() {
         ),
         (merges, scheme.partition_of(0).epoch),
         (511, 1_022),
-        "An empty partition must merge with an empty neighbour on the same node, and every split or merge gets \
-         the next epoch. (1.4)",
+        "An empty partition must merge with an empty neighbour on the same node. Every split or merge gets the next epoch. (1.4)",
     );
 }
 

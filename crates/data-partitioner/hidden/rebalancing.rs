@@ -267,8 +267,8 @@ fn a_random_plan_depends_on_the_seed_and_spreads_partitions() {
                 plan == drawn(seed, &few),
             ),
             (4, true),
-            "With `Random`, every node must be equally likely, and the same input must give the same plan, \
-             whatever the seed is. (1.9)",
+            "With `Random`, every node must be equally likely, whatever the seed is. The same input must always \
+             give the same plan. (1.9)",
         );
     }
     let unseeded = || {

@@ -69,8 +69,8 @@ fn fixed_partitions_are_found_at_their_nodes() {
          and the length of `all_nodes`",
         [right.count(), router.all_nodes().len()],
         [ids().count(); 2],
-        "`get_node` must return the node that was last assigned to the partition, and `all_nodes` must list \
-         every recorded node once. (1.5)",
+        "`get_node` must return the node that was last assigned to the partition. `all_nodes` must list every \
+         recorded node once. (1.5)",
     );
 }
 

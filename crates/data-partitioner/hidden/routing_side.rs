@@ -46,8 +46,8 @@ impl Side<Call> for Fixed {
             Call::Learn(..) => {}
         }
         for partition in 0..6 {
-            let rule = "`get_node` must return the node that was last assigned to the partition. A scheme of 4 has only \
-                 the partitions 0 to 3, and ignores assignments of any others. (1.5)";
+            let rule = "`get_node` must return the node that was last assigned to the partition. A scheme with 4 \
+                        partitions has only the ids 0 to 3, and ignores an assignment to any other id. (1.5)";
             view.equal(
                 format!("get_node({partition})"),
                 self.scheme.get_node(partition),
@@ -66,7 +66,7 @@ impl Side<Call> for Fixed {
         view.equal(
             "all_nodes()",
             self.router.all_nodes(),
-            "`all_nodes` must list each node that has a partition once, in ascending order. (1.5)",
+            "`all_nodes` must list the nodes that have a partition, in ascending order and without duplicates. (1.5)",
         );
     }
 }
@@ -96,8 +96,8 @@ impl Side<Call> for Ranges {
             view.equal(
                 "learn()",
                 self.0.learn(&partition),
-                "`learn` must return `true` if, for at least one of its keys, the partition has a greater epoch \
-                 than any that the map knew. (1.5)",
+                "`learn` must return `true` if the partition is newer for at least one of its keys. It is newer \
+                 for a key if its epoch is greater than every epoch that the map knew for that key. (1.5)",
             );
         }
         for key in border_keys() {

@@ -110,6 +110,7 @@ async fn check_calls_add_up() {
          cancels a call that asks 1 and 3: `missing` and `gather`",
         (query.missing(), query.gather()),
         (vec![3], vec![1, 2]),
-        "The results of several calls add up. A partition's last answer is kept, even if it does not answer a later call. (1.8)",
+        "A later call must not discard the answers of earlier calls. If a partition does not answer the later \
+         call, its last answer is kept. (1.8)",
     );
 }

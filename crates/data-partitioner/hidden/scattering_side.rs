@@ -70,8 +70,8 @@ impl Side<Call> for Query {
             asked,
             "Each call must ask every listed partition exactly once, even if it is listed twice. (1.8)",
         );
-        let rule = "All partitions are asked at the same time, so a call takes as long as the slowest answer, or until \
-             the deadline if that comes first. (1.8)";
+        let rule = "All partitions are asked at the same time. A call returns as soon as either the slowest \
+                    partition has answered or the deadline has passed. (1.8)";
         view.equal("its duration in milliseconds", took, rule);
         let rule = "`missing` must list the partitions that were asked and have never answered, in ascending order. (1.8)";
         view.equal("missing()", self.query.missing(), rule);
