@@ -92,8 +92,9 @@ impl Side<Call> for Node {
             }
             Message::Store { .. } => "A node must answer a `Store` with a `StoreAck`. (1.5)",
             Message::FindValue { .. } => {
-                "A node answers `FindValue` with the value that was last stored under the key. If it has none, \
-                 it names the k nearest nodes in its table, not counting the node that asks. (1.5)"
+                "A node answers `FindValue` with the value that was last stored under the key. If it has no such \
+                 value, it answers with the k nodes in its table that are nearest to the key. The node that asks \
+                 is never among them. (1.5)"
             }
             Message::StrayAnswer(_) => {
                 "`handle_message` must return `None` for a message that is itself an answer. (1.5)"
@@ -107,8 +108,8 @@ impl Side<Call> for Node {
         view.text(
             "all_nodes() of its table",
             nodes_text(&self.0.routing_table().all_nodes()),
-            "The sender of every message must be added to the table, with the addresses from that message. Nodes \
-             that a message only names must not be added. (1.5)",
+            "The sender of every message must be added to the table, with the addresses from that message. A \
+             node that is only mentioned in a message must not be added. (1.5)",
         );
     }
 }

@@ -51,8 +51,8 @@ fn buckets_agree_with_the_reference_and_k_newcomers_wait() {
         "`nodes` with k = 70, after `add` of nodes 0 to 199 and 75 calls of `replace_oldest`",
         &Vec::from_iter(bucket.nodes().iter().map(|node| node.id.0[31])),
         &Vec::from_iter((130..200).rev()),
-        "A full bucket remembers only the k newest newcomers, and `replace_oldest` gives the oldest node's place \
-         to the newest of them. (1.4)",
+        "A full bucket remembers only the k newest newcomers. `replace_oldest` replaces the bucket's oldest node \
+         with the newest newcomer. (1.4)",
     );
 }
 

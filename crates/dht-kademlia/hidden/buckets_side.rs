@@ -46,8 +46,9 @@ impl Side<Call> for Bucket {
         view.text(
             format!("nodes() with k = {}", self.1),
             format!("[{}]", nodes.join(", ")),
-            "A bucket lists at most k nodes, ordered by their last message with the oldest first. \
-             `replace_oldest` replaces the oldest with the newest of up to k waiting newcomers. (1.4)",
+            "A bucket lists at most k nodes, starting with the node that was heard from longest ago. At most k \
+             newcomers wait for a place. `replace_oldest` replaces the bucket's oldest node with the newest \
+             newcomer. (1.4)",
         );
         view.equal(
             format!("is_full() with k = {}", self.1),

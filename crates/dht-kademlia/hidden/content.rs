@@ -107,8 +107,8 @@ fn wrong_data_is_not_stored_and_does_not_end_a_fetch() {
         action,
         run(dht.fetch(&key)),
         Ok(Vec::new()),
-        "`fetch` must treat data that does not hash to the key as no answer, even the node's own copy, and \
-         continue the search. (1.9)",
+        "`fetch` must ignore data that does not hash to the key, and continue the search. This also applies to \
+         the node's own copy. (1.9)",
     );
     let requests = world.requests();
     let mut copies = requests[30..].iter().map(|copy| {
@@ -346,7 +346,7 @@ fn a_node_alone_keeps_its_data() {
         "`bucket_index` of the id of `local_addr()`",
         dht.node().routing_table().bucket_index(&id),
         256,
-        "The routing table must be built around the id in `local_addr()`, and the `bucket_index` of the local id is 256. (1.3)",
+        "The routing table must use the id in `local_addr()` as its local id. The `bucket_index` of the local id is 256. (1.3)",
     );
     for data in [Vec::new(), vec![7; 70_000]] {
         let fetched = run(dht.store(&data)).and_then(|key| run(dht.fetch(&key)));

@@ -111,8 +111,9 @@ fn nodes_that_join_one_by_one_find_each_other() {
                     ),
                     &format_args!("[{}]", ids_text(&known)),
                     &format!(
-                        "a node in bucket {shared}, such as {}, because `bootstrap` must look up its own id and \
-                         one id in each farther bucket, and add the nodes that answer (1.7)",
+                        "a node in bucket {shared}, such as {}. `bootstrap` must look up the node's own id, and \
+                         then one id in each bucket that is farther away than the nearest node that answered. \
+                         Every node that answers must be added to the table. (1.7)",
                         ids_text(&[other])
                     ),
                 );
@@ -192,7 +193,8 @@ fn check_join_among_near_nodes() {
         &format!("{action}; the nodes in the table, each shown as the positions of its 1 bits"),
         BTreeSet::from_iter(known.iter().map(|node| bits(&node.id.0))),
         answered,
-        "`bootstrap` must add every node that answers to the table, but no node that was only named in an answer. (1.5, 1.7)",
+        "`bootstrap` must add every node that answers to the table. It must not add a node that was only \
+         mentioned in an answer. (1.5, 1.7)",
     );
 }
 
@@ -220,15 +222,16 @@ fn a_node_cannot_join_without_an_answer() {
                 &action,
                 run(node.bootstrap(addr(NodeId([contact; 32])))),
                 Err(DhtError::BootstrapFailed),
-                "`bootstrap` must fail with `BootstrapFailed` if the given node is the local node itself, or \
-                 does not give a proper answer. (1.7)",
+                "`bootstrap` must fail with `BootstrapFailed` if the given node does not send a valid answer. It \
+                 must also fail that way if the given node is the local node itself. (1.7)",
             );
             if contact != 3 {
                 check_eq(
                     &format!("the number of known nodes after {action}"),
                     node.routing_table().all_nodes().len(),
                     others,
-                    "`bootstrap` must add only other nodes that answered to the table. (1.7)",
+                    "`bootstrap` may add a node to the table only if that node has answered. It must never add \
+                     the local node. (1.7)",
                 );
             }
         }

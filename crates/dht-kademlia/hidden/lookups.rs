@@ -398,8 +398,8 @@ fn a_thousand_nodes_are_searched_in_few_steps() {
                 "the addresses of a node that `find_node` asks or returns",
                 addresses,
                 addr(id(0)).addresses,
-                "A lookup must keep each node's addresses together with its id, and use them in its requests and \
-                 in its result. (1.2)",
+                "A lookup must remember the addresses of each node, and not just its id. Both the requests and \
+                 the result must use those addresses. (1.2)",
             );
         }
         let found: Vec<u64> = found.into_iter().map(|node| narrow(node.id)).collect();

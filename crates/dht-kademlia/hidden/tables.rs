@@ -70,8 +70,8 @@ fn tables_agree_with_the_reference_and_keep_k_nodes_in_each_bucket() {
         let action = format!(
             "a table with k = {k} gets its own id, 1,101 nodes for bucket 0, and one for each other bucket"
         );
-        let rule = "A table keeps up to k nodes in each bucket, where a k of 0 counts as 1. It never lists the local \
-             node or newcomers that are waiting. (1.3, 1.4, 1.12)";
+        let rule = "A table keeps up to k nodes in each bucket. A k of 0 counts as 1. The table lists neither \
+                    the local node nor newcomers that are still waiting. (1.3, 1.4, 1.12)";
         testbed::check_items(
             &format!("{action}; `closest` to the greatest id, at most 2,000"),
             &Vec::from_iter(found.iter().map(|node| node.id)),

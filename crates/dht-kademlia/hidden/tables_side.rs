@@ -66,8 +66,8 @@ impl Side<Call> for Table {
                         id_text(&LOCAL)
                     ),
                     index,
-                    "The bucket index of an id is the number of leading bits that it shares with the local id, \
-                     which is 256 for the local id itself. (1.3)",
+                    "The bucket index of an id is the number of leading bits that it shares with the local id. \
+                     The index of the local id itself is 256. (1.3)",
                 );
                 self.0.add(NodeAddr {
                     id,
@@ -94,8 +94,9 @@ impl Side<Call> for Table {
                 view.text(
                     format!("closest() in the table of {} ({NOTATION})", id_text(&LOCAL)),
                     ids_text(closest.iter().map(|node| bits(&node.id.0))),
-                    "`closest` must return up to `count` nodes from all buckets that are nearest to the target \
-                     by XOR distance, nearest first. (1.3)",
+                    "`closest` must return the `count` nodes that are nearest to the target by XOR distance, \
+                     nearest first. They may come from any bucket. If the table has fewer nodes, it returns them \
+                     all. (1.3)",
                 );
             }
         }

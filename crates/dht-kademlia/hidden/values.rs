@@ -233,8 +233,8 @@ impl Network {
         if found != expected && (must_be_found || found != Ok(None)) {
             return Err(format!(
                 "`get` returned {found:?}, expected {expected:?}, since the value is at the nodes {before:?}. \
-                 `get` must return the value if the node itself or one of the k nearest nodes has it, and `None` \
-                 if no node has it. (1.8)"
+                 `get` must return the value if either the node itself or one of the k nearest nodes has it. If \
+                 no node has the value, `get` must return `None`. (1.8)"
             ));
         }
         let mut has_value = before.contains(&LOCAL);
@@ -266,8 +266,8 @@ impl Network {
         if copies != expected {
             return Err(format!(
                 "`get` returned {found:?} and stored a copy at the nodes {copies:?}, expected {expected:?}. If \
-                 `get` finds a value, it must send a copy to the nearest node that answered `ValueNotFound`, and \
-                 these nodes did: {lacked_it:?}. (1.8)"
+                 `get` finds a value, it must send a copy to the nearest node that answered `ValueNotFound`. The \
+                 nodes that gave that answer are {lacked_it:?}. (1.8)"
             ));
         }
         Ok(())
@@ -275,8 +275,7 @@ impl Network {
 
     fn check_republish(&mut self) -> Result<(), String> {
         let before = KEYS.map(|key| (key, self.stored(key)));
-        let rule =
-            "`republish` must store each of the node's values again, just as `put` would. (1.8)";
+        let rule = "`republish` must store each of the node's values again at the k nodes that are nearest to its key. (1.8)";
         if let Err(error) = run(self.node.republish()) {
             return Err(format!(
                 "`republish` returned {error:?}, expected `Ok`. {rule}"
@@ -291,8 +290,8 @@ impl Network {
             Call::Put(key) => {
                 let before = self.stored(*key);
                 self.put(*key);
-                let rule = "`put` must store the value at the k nodes nearest to the key, chosen from the nodes that \
-                     answer and the local node itself. (1.8)";
+                let rule = "`put` must store the value at the k nodes nearest to the key. Only nodes that answer \
+                            count, and the local node may be one of the k. (1.8)";
                 return self.check_owners(*key, &before, rule);
             }
             Call::Get(key) => return self.check_get(*key),
@@ -396,7 +395,7 @@ fn republish_stores_each_of_many_values_again() {
         "the number of keys that the only other node receives when `republish` is called with 1,100 values",
         BTreeSet::from_iter(stored).len(),
         1_100,
-        "`republish` must store each of the node's values again, just as `put` would. (1.8)",
+        "`republish` must store each of the node's values again at the k nodes that are nearest to its key. (1.8)",
     );
 }
 
@@ -646,7 +645,7 @@ fn a_node_without_a_connection_reports_it() {
         result.is_err(),
         "`republish` of a value while no node answers",
         &result,
-        "a `Network` error, as `put` would return (1.8)",
+        "a `Network` error, because `republish` must fail as `put` does when no other node answers (1.8)",
     );
     check_eq(
         "`get` of a value that the node has, while no other answers",
