@@ -52,8 +52,8 @@ fn averages_agree_with_the_reference_and_allow_tiny_weights() {
         "`cluster_average` after an exchange of the values 1 and 5 with the weights 2 and 0, all times 2^-100",
         now(b.cluster_average()),
         3.0,
-        "An exchange gives both nodes the mean estimate and the mean weight. `cluster_average` is the estimate \
-         divided by the weight, however small the weight is. (1.6)",
+        "An exchange gives both nodes the mean of their estimates and the mean of their weights. \
+         `cluster_average` is the estimate divided by the weight, however small the weight is. (1.6)",
     );
 }
 
@@ -77,7 +77,7 @@ fn the_mean_of_the_largest_numbers_is_finite() {
                 ),
                 &found,
                 &format!(
-                    "{means:?}, because both nodes get the means, which are finite even if the sums are not (1.6)"
+                    "{means:?}, because the mean of two finite numbers is finite, even if their sum overflows (1.6)"
                 ),
             );
         }
@@ -181,8 +181,8 @@ fn exchanges_that_cross_end() {
             &testbed::no_progress(action),
             ended,
             true,
-            "Every call must return, even if calls overlap, two nodes call each other at the same time, or a \
-             node is its own peer. (1.5)",
+            "Every call must return, even if it overlaps with other calls. This includes two nodes that call \
+             each other at the same time, and a node that calls itself. (1.5)",
         );
         let ended = try_to_finish(&mut pin!(one.exchange(one))).is_some();
         let action = "whether an exchange of a node with itself returns";
@@ -190,8 +190,8 @@ fn exchanges_that_cross_end() {
             &testbed::no_progress(action),
             ended,
             true,
-            "Every call must return, even if calls overlap, two nodes call each other at the same time, or a \
-             node is its own peer. (1.5)",
+            "Every call must return, even if it overlaps with other calls. This includes two nodes that call \
+             each other at the same time, and a node that calls itself. (1.5)",
         );
     });
 }

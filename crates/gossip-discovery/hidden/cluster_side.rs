@@ -47,14 +47,14 @@ impl Side<Call> for Nodes {
                 "`delete` removes the key and raises the version by 1. If the key is not there, nothing changes. (1.4)"
             }
             Call::Purge { .. } => {
-                "If the node has a tombstone of its own from before that time, `purge` sets `purged` to the \
-                 version of the latest such tombstone and raises the version by 1. Otherwise nothing changes. \
-                 (1.4)"
+                "`purge` looks for the latest tombstone that this node itself made before the given time. If \
+                 there is none, nothing changes. Otherwise `purged` becomes the version of that tombstone, and \
+                 the node's version rises by 1. (1.4)"
             }
             _ => {
-                "A node applies the changes that are newer than its copy. It ignores a `NodeDelta` that is about \
-                 itself, is outdated or would leave a gap, and it resets a copy that has missed purged \
-                 tombstones. (1.3, 1.4)"
+                "A node applies the changes that are newer than its copy. It ignores a `NodeDelta` about itself. \
+                 It also ignores a `NodeDelta` that is outdated or would leave a gap. If its copy has missed \
+                 tombstones that were purged since, the node drops that copy and starts again. (1.3, 1.4)"
             }
         };
         for id in NAMES {
@@ -66,8 +66,9 @@ impl Side<Call> for Nodes {
             );
             let purged = digest.get(id).map(|known| known.purged.to_string());
             let name = format!("`purged` of {id} in {}.digest()", node.node_id);
-            let rule = "A digest lists every node that is known, including the node itself. Its `purged` is the version \
-                 up to which that node's tombstones have been forgotten. (1.3, 1.4)";
+            let rule = "A digest lists every node that its sender knows, including the sender. In each entry, \
+                        `purged` is the version up to which the tombstones of that entry's node have been \
+                        forgotten. (1.3, 1.4)";
             view.text(name, purged.unwrap_or("missing".to_owned()), rule);
         }
     }
@@ -159,8 +160,10 @@ impl Nodes {
                 digest.extend(known);
                 let delta = now(self.nodes[from].delta(&digest, most));
                 let shown: Vec<String> = delta.iter().map(show_delta).collect();
-                let rule = "A delta has the latest change of each key that the digest lacks, in order of version and up \
-                     to the limit. It starts from version 0 if the receiver's copy must be reset. (1.3, 1.4)";
+                let rule = "A delta contains the latest change of each key, if that change is newer than the \
+                            digest. The changes are in order of version, and there are at most `max_changes` of \
+                            them. If the receiver's copy must be reset, the delta starts from version 0. (1.3, \
+                            1.4)";
                 view.text("the delta", format!("[{}]", shown.join(", ")), rule);
                 self.sent.push((to, delta));
                 self.deliver(self.sent.len() - 1)

@@ -111,7 +111,7 @@ fn nothing_is_kept_of_keys_that_were_deleted_long_ago() {
             names < 300,
             &action,
             &names,
-            "the names to be forgotten, because tombstones must not pile up (1.4)",
+            "the names of the deleted keys to be forgotten, because tombstones must not pile up (1.4)",
         );
     }
 }

@@ -131,7 +131,7 @@ fn nodes_that_know_the_same_send_digests_only() {
         "the number of changes in a delta for a node that knows none of 1,000 keys",
         changes,
         1_000,
-        "A delta must contain all changes that the digest lacks, as long as they fit within `max_changes`. (1.3)",
+        "A delta must contain all changes that are newer than the digest, as long as they fit within `max_changes`. (1.3)",
     );
     now(one.apply(lacking));
     now(other.apply(now(one.delta(&now(other.digest()), usize::MAX))));
@@ -141,8 +141,8 @@ fn nodes_that_know_the_same_send_digests_only() {
             "the ids of the `NodeDelta`s in a delta between two nodes that have the same information",
             delta.iter().map(|delta| delta.id.as_str()).collect(),
             Vec::new(),
-            "A digest lists every known node, including its sender. If the digest lacks nothing, the delta must \
-             be empty. (1.3)",
+            "A digest lists every node that its sender knows, including the sender. If the digest is up to date, \
+             the delta must be empty. (1.3)",
         );
     }
 }

@@ -40,16 +40,18 @@ impl Nodes {
     fn show_node(&self, node: usize, view: &mut View) {
         let members = now(self.nodes[node].members());
         let name = format!("{}.members()", NAMES[node]);
-        let rule = "A node keeps the newest record of each other member, by generation and then by heartbeat. \
-             `announce` and each round raise its own heartbeat by 1. (1.5, 1.7)";
+        let rule = "A node keeps the newest record of each other member. The record with the greater generation \
+                    is newer, and the heartbeat breaks a tie. A node's own heartbeat rises by 1 with each \
+                    `announce` and with each round. (1.5, 1.7)";
         view.text(name, show(&members), rule);
         if self.shows_states {
             let states: BTreeMap<_, _> = members
                 .iter()
                 .map(|member| (&member.id, &member.state))
                 .collect();
-            let rule = "A newer record makes a member `Alive`, whatever state the sender gave it. Without another, the \
-                 member becomes `Suspect` after 10 rounds and `Dead` after 30. (1.7)";
+            let rule = "A newer record makes a member `Alive`, whatever state the sender gave it. After 10 \
+                        rounds without a newer record, the member becomes `Suspect`. After 30 such rounds, it \
+                        becomes `Dead`. (1.7)";
             view.equal(
                 format!("the `state` of each of {}.members()", NAMES[node]),
                 states,
@@ -131,8 +133,8 @@ impl Side<Call> for Nodes {
             Call::Rounds { node, count } => {
                 for _ in 0..count {
                     let sent = now(self.nodes[node].gossip_round()).len();
-                    let rule = "A round sends a message to up to `fanout` other members that are alive, and to one \
-                         member that is not alive, if there is one. (1.7)";
+                    let rule = "A round sends a message to up to `fanout` other members that are alive. If any \
+                                members are suspect or dead, the round also sends a message to one of them. (1.7)";
                     view.equal("the number of messages of a round", sent, rule);
                 }
                 self.show_node(node, view);

@@ -85,8 +85,8 @@ fn both_sides_of_a_partition_find_each_other_again() {
         "how many members each of four nodes considers alive, 40 rounds after they were partitioned into two pairs",
         alive(&nodes),
         vec![2; 4],
-        "A member of which no newer record has arrived for 30 rounds is `Dead`, so each node should consider \
-         only its own pair alive. (1.7)",
+        "A member is `Dead` after 30 rounds without a newer record. So each node should consider only the two \
+         nodes on its side of the partition alive. (1.7)",
     );
     (0..30).for_each(|_| round(false));
     check(

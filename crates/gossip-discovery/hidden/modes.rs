@@ -32,8 +32,8 @@ fn all_modes_agree_with_the_reference_and_handle_1100_members() {
         action,
         now(copy.members()).len(),
         1_100,
-        "A `Pull` must be answered with all records that are missing, however many there are. A node ignores \
-         records about itself. (1.5)",
+        "The answer to a `Pull` must contain every record that the asking node lacks, however many there are. A \
+         node ignores records about itself. (1.5)",
     );
     for fanout in [0, 300, 5_000] {
         copy.fanout = fanout;
@@ -248,7 +248,7 @@ fn comparisons_that_cross_end() {
         ),
         try_to_finish(&mut calls).is_some(),
         true,
-        "Every call must return, even if calls overlap, two nodes call each other at the same time, or a node is \
-         its own peer. (1.5)",
+        "Every call must return, even if it overlaps with other calls. This includes two nodes that call each \
+         other at the same time, and a node that calls itself. (1.5)",
     );
 }

@@ -20,8 +20,8 @@ impl Demand {
                 &testbed::no_progress(format!("whether {calls} all return")),
                 *have_ended,
                 true,
-                "Every call must return, even if calls overlap, two nodes call each other at the same time, or a \
-                 node is its own peer. (1.5)",
+                "Every call must return, even if it overlaps with other calls. This includes two nodes that call \
+                 each other at the same time, and a node that calls itself. (1.5)",
             );
         }
         self == Self::Result && *have_ended
@@ -165,8 +165,8 @@ pub(super) fn of_members(demand: Demand) {
                 ),
                 found,
                 expected,
-                "Even if calls overlap, every `announce` and every round must raise the heartbeat by 1, and the \
-                 newest record of a member must be kept. (1.5, 1.7)",
+                "Every `announce` and every round must raise the heartbeat by 1. A node must keep the newest \
+                 record of each member. Both rules hold even if calls overlap. (1.5, 1.7)",
             );
         }
     }
