@@ -24,8 +24,8 @@ fn a_death_in_a_list_is_only_a_suspicion() {
          already a suspect)",
         [3, 4, 5].map(|n| belief(&node, n)),
         ["Suspect@0", "Suspect@0", "Suspect@1"].map(String::from),
-        "A `Dead` in a list counts only as `Suspect`, because the sender may have been cut off and the accused \
-         members need time to refute it. (1.11)",
+        "A `Dead` in a received member list counts only as `Suspect`. The list's sender may have been cut off, \
+         so the accused members must get time to refute the claim. (1.11)",
     );
     let mut node = member(5);
     hears(&mut node, 3, Dead, 0);
@@ -35,7 +35,8 @@ fn a_death_in_a_list_is_only_a_suspicion() {
         "Whether m1, which lists m3 as Dead@0, sends `m3 Dead@0` in reply to a list from m2 in which m3 is Alive@0",
         told(&actions).contains(&"m3 Dead@0".to_string()),
         false,
-        "When a member tells the sender of a list what that list lacks, it must send a `Dead` as `Suspect`. (1.11)",
+        "A member answers a `Sync` with the claims that the received list lacks. In that answer, it must send a \
+         `Dead` as `Suspect`. (1.11)",
     );
 }
 
@@ -104,7 +105,7 @@ fn only_bad_news_of_a_list_are_passed_on() {
          and m12 are Alive",
         ["m3 Suspect@0", "m11 Alive@0", "m12 Alive@0"].map(|news| said.contains(&news.to_string())),
         [true, false, false],
-        "Of the claims in a list, a member passes on only those that are not `Alive`. Otherwise every newcomer \
-         would repeat the whole list to everyone. (1.11)",
+        "When a member receives a member list, it passes on only the claims that are not `Alive`. Otherwise \
+         every newcomer would repeat the whole list to everyone. (1.11)",
     );
 }

@@ -172,7 +172,8 @@ fn a_tick_contacts_a_few_random_members() {
         ),
         receivers.len() >= 15,
         true,
-        "Each tick sends news to the member that it pings and to other live members, which must be chosen at random. (1.9)",
+        "Each tick sends news to the member that it pings. It also sends news to other live members, which it \
+         must choose at random. (1.9)",
     );
 }
 
@@ -394,8 +395,8 @@ fn a_suspect_hears_of_its_suspicion() {
             ),
             told.any(|update| is_news(update, &news)),
             true,
-            "A member that is not `Alive` in your list must be told so with every `Ping` and `Ack` that you send \
-             it, because it can only refute a claim that it has heard. (1.9)",
+            "If a member is not `Alive` in your list, you must send it that claim along with every `Ping` and \
+             every `Ack`. A member can refute only a claim that it has heard. (1.9)",
         );
     }
     let config = GossipConfig {

@@ -138,8 +138,8 @@ impl Step<'_> {
                 "An Ack ends a probe only if it has the seq of the Ping and is from the member that was pinged. (1.4)"
             }
             (Topic::IndirectProbes, _) => {
-                "A member becomes Suspect when indirect_timeout_<id> fires while its probe is open, or already \
-                 at probe_timeout_<id> if there is no helper to ask. (1.5)"
+                "A member becomes Suspect if its probe is still open when indirect_timeout_<id> fires. If there \
+                 is no helper to ask, it already becomes Suspect when probe_timeout_<id> fires. (1.5)"
             }
             (Topic::Suspicion, Input::Timer(name)) if name.starts_with("reap_") => {
                 "When reap_<id> fires, the member is removed if, and only if, it is still Dead or Left. (1.6)"
@@ -148,20 +148,21 @@ impl Step<'_> {
                 "When suspicion_<id> fires, the member becomes Dead if, and only if, it is still Suspect. (1.6)"
             }
             (Topic::Suspicion, Input::Timer(_)) => {
-                "A failed probe makes only the incarnation that was pinged a suspect. If the member has \
-                 announced a newer one since, nothing happens. (1.6)"
+                "A failed probe makes its target Suspect, at the incarnation that was pinged. If the target has \
+                 announced a newer incarnation since the Ping, nothing happens. (1.6)"
             }
             (Topic::Suspicion | Topic::News, _) => {
                 "Only claims and timers change a record. An Ack ends a probe, but never a suspicion. (1.6)"
             }
             (Topic::Precedence, _) => {
-                "The claim with the greater incarnation wins, and at equal incarnations Alive < Suspect < Dead < \
-                 Left. The winning claim replaces the address and metadata if it has them. (1.7)"
+                "The claim with the greater incarnation wins. At equal incarnations, the later state in the \
+                 order Alive < Suspect < Dead < Left wins. If the winning claim has an address or metadata, they \
+                 replace the old ones. (1.7)"
             }
             (Topic::Refutation, _) => {
-                "If m1 hears a claim about itself that it did not make, with its own incarnation or a greater \
-                 one, it must take the claim's incarnation + 1. A claim with a smaller incarnation changes \
-                 nothing. (1.8)"
+                "m1 must refute a claim about itself that it did not make, by setting its own incarnation to the \
+                 claim's incarnation + 1. The exception is a claim whose incarnation is smaller than m1's, which \
+                 changes nothing. (1.8)"
             }
             (Topic::Leaving, Input::Leave) => {
                 "`leave` must make m1 Left in its own list, and report that change. (1.10)"
@@ -169,7 +170,9 @@ impl Step<'_> {
             (Topic::Leaving, _) => {
                 "`update_metadata` must store the entry and raise m1's own incarnation by one. (1.10)"
             }
-            (Topic::AntiEntropy, _) => "A Dead in a list counts only as Suspect. (1.11)",
+            (Topic::AntiEntropy, _) => {
+                "A Dead in a received member list counts only as Suspect. (1.11)"
+            }
         }
     }
 
@@ -282,7 +285,7 @@ impl Step<'_> {
                 );
                 ensure!(
                     *has_new_seq,
-                    "m1's Ping has the same seq as an earlier one, but every Ping must have a seq of its own (1.4, 1.5)"
+                    "m1's Ping has the same seq as an earlier Ping, but every Ping must have a new seq (1.4, 1.5)"
                 );
             }
         }
@@ -327,8 +330,9 @@ impl Step<'_> {
                 self.fields_of_pings()
             }
             Input::Ack { .. } => self.acks(
-                "When the target answers a helper's Ping, and only then, the helper sends an Ack with the seq of \
-                 the PingReq and the target as `from`. It must remember a request for at least one tick. (1.5)",
+                "A helper sends an Ack only when the target answers the helper's Ping. That Ack has the seq of \
+                 the PingReq, and its `from` is the target. The helper must remember each PingReq for at least \
+                 one tick. (1.5)",
             ),
             _ => Ok(false),
         }
@@ -437,8 +441,8 @@ impl Step<'_> {
         let tells_only_sender = self.outputs.gossips().all(|(to, _)| to == *from);
         ensure!(
             !is_settled || told.is_empty() || claim.state != Word::Alive && tells_only_sender,
-            "m1 spreads {told:?} again, although it made this claim itself or has already refuted it. It may \
-             answer an outdated accusation, but only to the sender. (1.8)"
+            "m1 spreads {told:?} again, although it made this claim itself or has already refuted it. m1 may \
+             answer an outdated accusation, but it must send that answer only to the accusation's sender. (1.8)"
         );
         Ok(false)
     }
@@ -476,8 +480,8 @@ impl Step<'_> {
         if let Some(record) = self.state.get(&id).filter(|it| it.state != Word::Alive) {
             ensure!(
                 told.iter().any(|claim| claim.id == id),
-                "along with its {message} to {id}, m1 sends {told:?}, expected `{record:?}` too. A member that \
-                 is not Alive in m1's list must be told so with every Ping and Ack. (1.9)"
+                "along with its {message} to {id}, m1 sends {told:?}, expected `{record:?}` too. If a member is \
+                 not Alive in m1's list, m1 must send it that claim along with every Ping and every Ack. (1.9)"
             );
         }
         // A member that is alone may keep its news.
@@ -575,8 +579,8 @@ impl Step<'_> {
         for claim in self.outputs.gossips().flat_map(|(_, claims)| claims) {
             ensure!(
                 claim.id != "m1" || claim.state != Word::Alive,
-                "m1 sends `{claim:?}` after it has left. Its Left must replace its older updates, and it must \
-                 not refute anything. (1.9, 1.10)"
+                "m1 sends `{claim:?}` after it has left. Once m1 has left, its Left update replaces all older \
+                 updates about m1. A member that has left must not refute any claim. (1.9, 1.10)"
             );
         }
         match self.input {
@@ -631,8 +635,9 @@ impl Step<'_> {
             };
             ensure!(
                 !is_lacking || told.iter().any(is_it),
-                "m1 answers the list with {told:?}, expected `{id} {state:?}@{incarnation}` too. The sender of a \
-                 Sync must be told what its list lacks, with a Dead sent as Suspect. (1.11)"
+                "m1 answers the list with {told:?}, expected `{id} {state:?}@{incarnation}` too. m1 must answer \
+                 a Sync with the claims that the received list lacks. In that answer, a Dead must be sent as \
+                 Suspect. (1.11)"
             );
         }
         // A refutation may be sent with other news.
@@ -651,8 +656,8 @@ impl Step<'_> {
             self.outputs.asked_for_list(),
             self.past.ticks_since_sync + 1,
         );
-        let rule = "Every 30th tick must send a SyncRequest to the member that it pings, and to one Dead member if \
-             there is one. (1.11)";
+        let rule = "Every 30th tick must send a SyncRequest to the member that it pings. If any members are \
+                    Dead, that tick must also send a SyncRequest to one of them. (1.11)";
         if asked.is_empty() {
             ensure!(
                 gap < SYNC_TICKS,

@@ -46,8 +46,8 @@ fn an_answer_by_any_way_ends_the_probe() {
             ),
             belief(&node, 7),
             "Alive@0".to_string(),
-            "A member that answers before `indirect_timeout_<id>` fires, directly or through a helper, must not \
-             be suspected. (1.5)",
+            "A member must not be suspected if it answers before `indirect_timeout_<id>` fires. The answer may \
+             come either directly or through a helper. (1.5)",
         );
     }
 
@@ -205,8 +205,8 @@ fn a_helper_never_answers_for_a_silent_member() {
         "The Acks that m1 sends in the tick after m4 asked about m5 and m3, which do not answer",
         acks(&ticks_answered(&mut node, 1)),
         vec![],
-        "A helper may send an `Ack` only when the target has answered this request, and not because its own list \
-         says `Alive`. (1.5)",
+        "A helper may send an `Ack` only after the target has answered the `Ping` for this request. It is not \
+         enough that the target is `Alive` in the helper's list. (1.5)",
     );
 }
 

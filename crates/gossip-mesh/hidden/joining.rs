@@ -91,8 +91,8 @@ fn a_newcomer_and_its_seed_learn_of_each_other() {
         "cluster_size of the newcomer m9 and of its seed m1, which knew m2 to m4",
         (newcomer.cluster_size(), seed.cluster_size()),
         (5, 5),
-        "A newcomer must adopt the list that its seed sends. Since it is not in that list, it must then tell the \
-         seed about itself. (1.3, 1.11)",
+        "A newcomer must adopt the member list that its seed sends. The newcomer is not in that list, so it must \
+         then send the seed an `Alive` about itself. (1.3, 1.11)",
     );
 }
 

@@ -46,8 +46,8 @@ fn every_live_member_is_pinged_within_two_passes() {
             ),
             (waits.len(), late),
             (others, vec![]),
-            "With n other live members, including suspects and newcomers, a member must ping each of them at \
-             least once every 2n ticks. (1.4)",
+            "With n other live members, a member must ping each of them at least once every 2n ticks. Suspects \
+             and newcomers count as live members. (1.4)",
         );
     }
     for others in 5..=16 {
@@ -115,8 +115,8 @@ fn members_ping_in_different_orders() {
         &format!("Whether m30 and m31 ping 20 members in the same order ({one:?})"),
         one == other,
         false,
-        "Each member must ping the others in an order of its own. Otherwise all members would ping the same one \
-         at once. (1.4)",
+        "Different members must ping their peers in different orders. Otherwise all members would ping the same \
+         peer at once. (1.4)",
     );
 }
 

@@ -156,8 +156,8 @@ fn a_refutation_goes_on_spreading() {
         ),
         heard.len() >= 3,
         true,
-        "A refutation must be spread like any other news, because every member that heard the suspicion needs to \
-         hear it. (1.8, 1.9)",
+        "A refutation is news, so it must be spread by gossip. Every member that heard the suspicion needs to \
+         hear the refutation too. (1.8, 1.9)",
     );
 }
 

@@ -21,8 +21,8 @@ fn a_suspicion_that_runs_out_is_death() {
             ),
             belief(&node, n),
             "Suspect@0".to_string(),
-            "A failed probe or a `Suspect` claim makes a member `Suspect`, and it stays so until its suspicion \
-             timer fires. (1.6)",
+            "A member becomes `Suspect` after either a failed probe or a `Suspect` claim. It must not be \
+             declared `Dead` before its suspicion timer fires. (1.6)",
         );
         let actions = node.handle_timer(&format!("suspicion_m{n}"));
         check_eq(
@@ -60,8 +60,8 @@ fn a_suspicion_that_runs_out_is_death() {
         "The first of 299 suspects (from a Gossip and a list) that is still Suspect after all timers have fired",
         left,
         None,
-        "Every suspicion must set `suspicion_<id>`, and a suspect that has not refuted it becomes `Dead` when \
-         that timer fires. (1.6)",
+        "Every suspicion must set `suspicion_<id>`. When that timer fires, a suspect that has not refuted the \
+         suspicion becomes `Dead`. (1.6)",
     );
 }
 
@@ -99,8 +99,8 @@ fn a_member_that_comes_back_can_be_suspected_again() {
             ),
             belief(&node, 3),
             format!("Dead@{incarnation}"),
-            "A member that has come back after being declared dead must be probed, suspected and declared dead \
-             like any other. (1.6)",
+            "A member that comes back after being declared dead must be probed again. If it stops answering, it \
+             must become `Suspect` and then `Dead` again. (1.6)",
         );
         hears(&mut node, 3, MemberState::Alive, incarnation + 1);
     }
@@ -128,8 +128,8 @@ fn every_suspect_has_its_whole_time() {
         "The states that timers gave to m2 and m3 in 2,000 s of random claims and lost answers",
         history.verdicts(),
         vec!["Dead", "Suspect", "not in the list"],
-        "Over a long run, timers must make members `Suspect` after failed probes, make suspects `Dead`, and \
-         remove dead members. (1.5, 1.6)",
+        "Timers must keep working throughout a long run. A failed probe makes its target `Suspect`. A suspect \
+         becomes `Dead` when its suspicion times out. A dead member is removed after `dead_retention`. (1.5, 1.6)",
     );
 }
 
@@ -144,8 +144,8 @@ fn suspicions_agree_with_the_reference_and_last_longer_in_larger_clusters() {
             &format!("The timers for a suspect among {size} members"),
             set,
             vec![format!("suspicion_m3 after {} ms", 5_000 * digits)],
-            "A suspicion lasts `suspicion_multiplier` x `probe_interval` (5 s by default) for each decimal digit \
-             of `cluster_size()`. (1.6)",
+            "A suspicion lasts `suspicion_multiplier` x `probe_interval` x d, where d is the number of decimal \
+             digits in `cluster_size()`. With the defaults, that is 5 s per digit. (1.6)",
         );
     }
 }
