@@ -406,35 +406,38 @@ impl<const ONLY_GREATER: bool> Pair<ONLY_GREATER> {
         match input {
             Input::Peers(_) => "`with_peers` only tells a node which other nodes exist. (1.2)",
             Input::Start if self.is_ring => {
-                "A node starts a ring election by sending a token to the next greater node. The greatest node \
-                 sends it to the smallest. (1.4)"
+                "A node starts a ring election by sending a token to the node with the next greater id. The node \
+                 with the greatest id sends its token to the node with the smallest id. (1.4)"
             }
             Input::Start => {
-                "A node starts an election by sending `Election` to all greater nodes. If there are none, it \
-                 becomes the leader and sends `Coordinator` to all nodes, including itself. (1.4)"
+                "A node starts an election by sending `Election` to all nodes with a greater id. If there are \
+                 none, it becomes the leader. A new leader sends `Coordinator` to all nodes, including itself. \
+                 (1.4)"
             }
             Input::Timeout => {
-                "At a timeout, a node whose `Election` got no answer becomes the leader, and a node that got an \
-                 `Ok` starts again. If no election is in progress, the node does nothing. (1.4)"
+                "At a timeout, a node becomes the leader if its `Election` got no answer. If it got an `Ok`, it \
+                 starts a new election instead. If no election is in progress, the node does nothing. (1.4)"
             }
             Input::Message { message, .. } => match message {
                 Message::Election { .. } => {
-                    "A node that gets `Election` from a smaller node answers `Ok`, and starts an election of its \
-                     own unless one is already in progress. (1.4)"
+                    "A node that gets `Election` from a node with a smaller id answers `Ok`. It also starts an \
+                     election of its own, unless it has one in progress. (1.4)"
                 }
                 Message::Ok { .. } => {
                     "A node that gets `Ok` sends nothing, and waits for the greater node to announce a leader. (1.4)"
                 }
                 Message::Coordinator { leader } if *leader == self.id => {
-                    "A node that gets its own `Coordinator` follows itself, unless it follows a greater node by now. (1.4)"
+                    "A node that gets its own `Coordinator` message takes itself as the leader, unless it \
+                     already follows a node with a greater id. (1.4)"
                 }
                 Message::Coordinator { .. } => {
-                    "A node follows the `Coordinator` of a greater node, and answers the `Coordinator` of a \
-                     smaller node by starting an election. (1.4)"
+                    "If a `Coordinator` comes from a node with a greater id, the receiver follows that node. If \
+                     it comes from a node with a smaller id, the receiver starts an election. (1.4)"
                 }
                 Message::Token { .. } => {
-                    "A node adds its id to a token, forgets its leader and passes the token on. If the token \
-                     already has its id, it sends `Elected` with the greatest id instead. (1.4)"
+                    "A node that gets a token adds its own id, forgets its leader and passes the token on. If \
+                     the token already contains the node's id, the node instead sends `Elected` with the \
+                     greatest id in the token. (1.4)"
                 }
                 Message::Elected { .. } => {
                     "A node that gets `Elected` follows that leader and passes the message on, unless it was \

@@ -142,7 +142,8 @@ fn members_agree_with_the_reference_and_defaults_suspicions_and_large_clusters_a
             config.num_shards,
         ),
         (Duration::from_secs(1), 8.0, 64),
-        "By default, heartbeats are sent every second, a node is suspected at φ = 8, and there are 64 shards. (1.2)",
+        "By default, the heartbeat interval is 1 s. The default threshold for φ is 8, and the default number of \
+         shards is 64. (1.2)",
     );
     check_learning(start);
 
@@ -195,8 +196,8 @@ fn check_learning(start: Instant) {
             &format!("{action}; `serving` after one more `check_members`, at {now} ms"),
             manager.serving(),
             healthy,
-            "The manager must compute φ from each node's own heartbeat intervals. A suspicion ends only with a \
-             heartbeat, `leave` or `join`. (1.3, 1.7)",
+            "The manager must compute a node's φ from that node's heartbeat intervals alone. A node stays \
+             `Suspected` until it sends a heartbeat, leaves or joins again. (1.3, 1.7)",
         );
     }
 }

@@ -134,15 +134,16 @@ impl Members {
             let (id, addr, state) = (member.id.0, member.addr, member.state);
             format!("{id} at {addr}: {state:?}, liveness {liveness}, readiness {readiness}")
         });
-        let rule = "`join` replaces all that is known about a node. A healthy node becomes `Suspected` when φ reaches \
-             the threshold, and a heartbeat undoes that. A node stays `Left` until it joins again. (1.3, 1.6)";
+        let rule = "`join` replaces all that is known about a node. A healthy node becomes `Suspected` when φ \
+                    reaches the threshold. A heartbeat makes a suspected node `Healthy` again. A node that has \
+                    left stays `Left` until it joins again. (1.3, 1.6)";
         view.equal(
             format!("members(){when}"),
             members.collect::<Vec<_>>(),
             rule,
         );
-        let rule = "When the healthy members change, the call must return the fewest moves that balance the shards. A \
-             call about a node that has never joined fails with `NodeNotFound`. (1.6, 1.7)";
+        let rule = "A call that changes the set of healthy members must return the fewest moves that balance the \
+                    shards. A call about a node that has never joined fails with `NodeNotFound`. (1.6, 1.7)";
         view.text(format!("the result{when}"), moves, rule);
         let rule = "`serving` must list exactly the healthy members whose latest probes say that they are alive and ready. (1.6)";
         view.equal(format!("serving(){when}"), self.manager.serving(), rule);

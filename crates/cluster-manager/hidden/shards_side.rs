@@ -73,8 +73,8 @@ impl Side<Call> for Shards {
         let after = &self.owners;
 
         if nodes.is_empty() {
-            let rule = "Shards have no owner at first, and `assign` or `rebalance` with an empty list of nodes must \
-                 change nothing. (1.2)";
+            let rule = "Shards have no owner at first. If the list of nodes is empty, `assign` and `rebalance` \
+                        must change nothing. (1.2)";
             view.holds(
                 "all shards have the same owner as before",
                 before == *after,
@@ -103,8 +103,8 @@ impl Side<Call> for Shards {
             });
             let changes: Vec<ShardMove> = changes.collect();
             let unnecessary = changes.len().saturating_sub(fewest_moves(&before, &nodes));
-            let rule = "`rebalance` must move as few shards as possible. If the shards do not divide evenly, the nodes \
-                 that already have the most keep one more. (1.5)";
+            let rule = "`rebalance` must move as few shards as possible. If the shards do not divide evenly, the \
+                        extra shards stay with the nodes that already have the most. (1.5)";
             view.at_most(
                 "number of shards that move unnecessarily",
                 unnecessary as f64,
