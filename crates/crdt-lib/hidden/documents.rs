@@ -30,6 +30,6 @@ fn a_put_stays_until_another_has_seen_it() {
          that have both values",
         keys().filter(|key| here.get_all(key).len() == 2).count(),
         1_100,
-        "`new` must give each document an actor with its own random name, and a merge must keep concurrent puts. (1.10)",
+        "`new` must give each document an actor with a new random name. A merge must keep concurrent puts. (1.10)",
     );
 }

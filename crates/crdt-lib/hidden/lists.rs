@@ -55,7 +55,7 @@ fn all_replicas_keep_one_order() {
                 "one actor types 300 items in a row, another one edits them at five places, and they merge",
                 &Vec::from_iter(list.iter().copied()),
                 &expected,
-                "No item of a list may be lost, come back after it was deleted, or change places with another item. (1.8)",
+                "A list must never lose an item. A deleted item must not come back. Two items must never swap places. (1.8)",
             );
         }
     }

@@ -69,8 +69,8 @@ fn changes_of_an_emptied_value_keep_their_numbers() {
          added to the wishes: whether tea is there",
         wishes.is_some_and(|wishes| wishes.contains(&"tea")),
         true,
-        "No two changes in a map may have the same dot, whatever their keys. The map must remember the dots that \
-         a value used, even if that value is now empty. (1.7)",
+        "No two changes in a map may have the same dot (actor and number), even under different keys. The map \
+         must remember the dots that a value used, even if that value is now empty. (1.7)",
     );
 }
 
@@ -102,8 +102,8 @@ fn check_insert_of_an_empty_value<S: Subject + found::Elements>() {
         ),
         [before_the_merge, here.elements(), there.elements()],
         Default::default(),
-        "`insert` replaces the value of a key, even with an empty value, so it removes every part of the old \
-         value that the map has seen. (1.7)",
+        "`insert` replaces the value of a key, so it removes every part of the old value that the map has seen. \
+         This holds even if the new value is empty. (1.7)",
     );
 }
 
@@ -167,8 +167,8 @@ fn check_renumbering<V: Subject + Causal>() {
     let (before, expected) = (value.show(), counts(&value).map(|count| count + 10));
     value.renumber(&earlier);
     let action = "a value with changes of two actors is renumbered to follow 10 changes each of three actors";
-    let rule = "After `renumber(changes)`, those changes count as seen, and the value's own changes get the numbers \
-         that follow them. (1.2)";
+    let rule = "After `renumber(changes)`, the value must have seen all of `changes`. The changes that the value \
+                already held get new numbers, which come after those in `changes`. (1.2)";
     check_eq(&format!("{action}; `seen`"), counts(&value), expected, rule);
     let mut removal = V::default();
     removal.see(&earlier);
@@ -189,7 +189,8 @@ fn check_renumbering<V: Subject + Causal>() {
         "a value merges another value that was told, through `see`, about all of the first value's changes",
         value.show(),
         removal.show(),
-        "A merge must drop a change that the other side has seen but does not have, because it was removed there. (1.3)",
+        "If the other replica has seen a change but no longer has it, that change was removed there. A merge \
+         must then drop the change. (1.3)",
     );
 }
 

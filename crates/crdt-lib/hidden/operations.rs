@@ -150,7 +150,7 @@ impl Replicas {
             return Err(format!(
                 "replica {at}, after all operations have arrived: got {found:?}, expected the items {:?} in some \
                  order (each item is the number of the call that inserted it). Each operation must take effect \
-                 once, however and in whatever order it arrives. (1.9)",
+                 exactly once, even if operations arrive twice, out of order or through a merge. (1.9)",
                 self.left
             ));
         }
@@ -240,8 +240,8 @@ fn a_merge_takes_over_operations_that_arrived_early() {
         "an actor inserts a, then b; a replica merges another one that has only the insertion of b, then gets that of a",
         text(&reader),
         "ab".to_owned(),
-        "A merge must also take over the operations that the other replica received early, before the operations \
-         that they follow. (1.9)",
+        "The other replica may hold operations that arrived early and are still waiting for earlier ones. A \
+         merge must copy those waiting operations too. (1.9)",
     );
     let mut reader = merged(&CrdtList::new(), &early(deletion));
     reader.apply(first);
@@ -250,8 +250,8 @@ fn a_merge_takes_over_operations_that_arrived_early() {
         "b is deleted; a replica merges another one that has only the deletion, then gets the insertions of a and b",
         text(&reader),
         "a".to_owned(),
-        "A merge must also take over the operations that the other replica received early, before the operations \
-         that they follow. (1.9)",
+        "The other replica may hold operations that arrived early and are still waiting for earlier ones. A \
+         merge must copy those waiting operations too. (1.9)",
     );
     check_eq(
         "b is deleted; a replica that has only the insertion of b merges the state of the one that deleted it",
@@ -305,7 +305,7 @@ fn a_long_text_is_in_order() {
             &action,
             &items,
             &expected,
-            "No item of a list may be lost, come back after it was deleted, or change places with another item. (1.8)",
+            "A list must never lose an item. A deleted item must not come back. Two items must never swap places. (1.8)",
         );
     }
 }

@@ -25,9 +25,8 @@ fn nothing() -> String {
 }
 
 impl Subject for GCounter {
-    const RULE: &'static str = "A counter must count every increment that it has seen exactly once, unless a \
-        removal from a map has \
-         seen that increment. (1.4, 1.7)";
+    const RULE: &'static str = "A counter must count each increment that it has seen exactly once. In a map, removing the counter's key \
+         takes away the increments that the removal has seen. (1.4, 1.7)";
     const CHANGES: &'static [fn(u8) -> Change] = &[Change::Add];
 
     fn describe(change: Change) -> String {
@@ -57,8 +56,8 @@ impl Subject for GCounter {
 }
 
 impl Subject for GSet<u8> {
-    const RULE: &'static str = "A `GSet` must contain every element that it added itself or got through a \
-        merge, once each. (1.4)";
+    const RULE: &'static str = "A `GSet` must contain every element that was added to it, either directly or through a merge. Each \
+         element appears once. (1.4)";
     const CHANGES: &'static [fn(u8) -> Change] = &[Change::Add];
 
     fn describe(change: Change) -> String {
@@ -121,8 +120,8 @@ impl Subject for MVReg<u8> {
 }
 
 impl Subject for Orswot<u8> {
-    const RULE: &'static str = "A set contains an element as long as it has an addition of that element that no \
-        removal has seen. (1.6)";
+    const RULE: &'static str = "An element is in the set if at least one of its additions has not been removed. A removal takes away \
+         only the additions that it has seen. (1.6)";
     const CHANGES: &'static [fn(u8) -> Change] = &[Change::Add, Change::Add, Change::Remove];
 
     fn describe(change: Change) -> String {
@@ -164,9 +163,8 @@ fn history(number: u8) -> [Change; 4] {
 }
 
 impl<V: Causal + Subject> Subject for CrdtMap<u8, V> {
-    const RULE: &'static str = "A change to a value stays in the map until a `remove` or `insert` of that key \
-        has seen it. `get` and \
-         `keys` skip keys whose value is empty. (1.7)";
+    const RULE: &'static str = "A `remove` or `insert` of a key takes away only the changes to that key's value that it has seen. All \
+         other changes stay in the map. `get` and `keys` skip keys whose value is empty. (1.7)";
     const CHANGES: &'static [fn(u8) -> Change] = &[
         Change::Add,
         Change::Add,
@@ -307,8 +305,7 @@ impl<V: Causal + Elements> Elements for CrdtMap<u8, V> {
 pub struct Content<M>(M);
 
 impl<M: Subject + Elements> Subject for Content<M> {
-    const RULE: &'static str = "Each part of a value stays in the map until a removal or an `insert` that has \
-        seen it takes it away. (1.7)";
+    const RULE: &'static str = "A removal or an `insert` takes away only the parts of a value that it has seen. All other parts stay in the map. (1.7)";
     const CHANGES: &'static [fn(u8) -> Change] = &[
         Change::Add,
         Change::Add,
@@ -357,9 +354,9 @@ fn document_value(number: u8) -> Value {
 }
 
 impl Subject for AutoCommit {
-    const RULE: &'static str = "A key keeps every put that no other put has seen. The greatest counter comes \
-        first, then the greatest \
-         actor name. Replicas 0, 1 and 2 are the actors \"a10\", \"a9\" and \"B\". (1.10)";
+    const RULE: &'static str = "A key keeps every put that no other put to that key has seen. The put with the greatest counter comes \
+         first. At equal counters, the put with the greatest actor name comes first. Replicas 0, 1 and 2 are the \
+         actors \"a10\", \"a9\" and \"B\". (1.10)";
     const CHANGES: &'static [fn(u8) -> Change] = &[Change::Add];
 
     fn describe(change: Change) -> String {
