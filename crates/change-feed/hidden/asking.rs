@@ -280,8 +280,8 @@ async fn the_configured_times_hold_through_a_long_outage() {
         done,
         &waits,
         &right,
-        "A follower must use its configured timing. Here it polls every 0.3 s, times out after 1.5 s, and backs \
-         off from 0.7 s, doubling up to 9.5 s. (1.5)",
+        "A follower must use its configured timing. Here the poll interval is 0.3 s, and a request times out \
+         after 1.5 s. The wait after a failure starts at 0.7 s and doubles up to 9.5 s. (1.5)",
     );
     let errors = nodes.state(1).await.error_count;
     let is_right = errors > 301 && later.iter().all(|wait| *wait > 10.0);
@@ -328,8 +328,8 @@ async fn a_follower_backs_off_while_snapshots_or_its_disk_fail() {
             &done,
             &(requests, state),
             &format!(
-                "at most 26 requests because the follower backs off, `connected: true`, and a `last_error` of \
-                 the kind {kind} (1.5)"
+                "`connected: true`, a `last_error` of the kind {kind}, and at most 26 requests, because the \
+                 follower must back off (1.5)"
             ),
         );
         nodes.machines.kill(0, 0);

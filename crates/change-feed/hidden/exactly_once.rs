@@ -336,8 +336,8 @@ async fn one_failed_read_or_commit_loses_and_skips_nothing() {
                     }
                 }
                 let found = (leader.ids(6).await, follower.ids(6).await);
-                let rule = "A confirmed write must reach both the leader and the follower, and a write that failed must \
-                     have no effect on either. (1.3)";
+                let rule = "A confirmed write must reach both the leader and the follower. A write that failed \
+                            must have no effect on either node. (1.3)";
                 check_eq(
                     &format!("the orders of leader and follower in round {round}, {done}"),
                     found,
@@ -403,8 +403,8 @@ async fn a_cancelled_or_repeated_write_keeps_record_and_change_together() {
             &done,
             follower.ids(7).await,
             ids,
-            "The leader must store a record and its change in one commit, so that the follower ends up with the \
-             same records, even if a write is cancelled. (1.3)",
+            "The leader must store a record and its change in one commit, even if the write is cancelled. \
+             Otherwise the follower ends up with different records. (1.3)",
         );
     }
 }
@@ -466,8 +466,8 @@ fn writes_on_two_threads_and_during_snapshots_reach_the_follower() {
             "the follower's orders after two threads have put 12 each",
             found,
             (0..24).collect(),
-            "Every record must be committed together with its own change, even when several threads write at \
-             once, so that the follower receives them all. (1.3)",
+            "The leader must store each record and its change in one commit, even when several threads write at \
+             once. The follower must receive every record. (1.3)",
         );
     }
 }

@@ -553,8 +553,10 @@ impl<N: Replica> Side<Call> for Following<N> {
             }
             _ => return,
         }
-        let rule = "A follower asks for the changes after its position: at once if there are more, after the poll \
-             interval if there are none, and after a doubling wait if a request failed. (1.5)";
+        let rule = "A follower asks for the changes after its position. If the last answer said `more`, it asks \
+                    again at once. If nothing is missing, it waits for the poll interval. After a failed \
+                    request, it waits for `backoff_base`, and doubles the wait after each further failure, up to \
+                    `backoff_max`. (1.5)";
         view.text(
             "the list of its requests",
             format!("[{}]", self.requests().join("; ")),
@@ -598,12 +600,12 @@ fn show_progress(progress: &Progress, view: &mut View) {
     let rule = "`changes_applied` must count each applied change exactly once, including those before a restart. A \
          snapshot adds nothing to it. (1.3)";
     view.equal("changes_applied", progress.changes_applied, rule);
-    let rule = "`last_change_id` must be the id of the last change that the follower has, whether it came by itself or \
-         in a snapshot. (1.2)";
+    let rule = "`last_change_id` must be the id of the last change that the follower has. A change that was \
+                included in a snapshot counts too. (1.2)";
     view.equal("last_change_id", &progress.last_change_id, rule);
-    let rule = "`connected` must say whether the leader answered the last request, even if the answer was an error. (1.2)";
+    let rule = "`connected` must say whether the leader answered the last request. An error status counts as an answer. (1.2)";
     view.equal("connected", progress.connected, rule);
-    let rule = "A follower is healthy if its last request was answered and it applied the answer. (1.2, 1.6)";
+    let rule = "A follower is healthy only if it has received and applied the answer to its last request. (1.2, 1.6)";
     view.equal("healthy", progress.is_healthy, rule);
     view.equal(
         "error_count",
@@ -614,11 +616,13 @@ fn show_progress(progress: &Progress, view: &mut View) {
         let error = progress.last_error.as_deref().unwrap_or("None");
         let mut words = error.split(|letter: char| !letter.is_alphabetic() && letter != '_');
         let kind = words.next().unwrap_or_default().to_owned();
-        let rule = "`last_error` must begin with `connection_error` if no answer came, `sync_failed` if the answer was \
-             an error or unreadable, and `apply_failed` if it could not be applied. (1.5)";
+        let rule = "`last_error` must begin with the kind of the error. The kind is `connection_error` if no \
+                    answer came. It is `sync_failed` if the answer was an error or could not be parsed. It is \
+                    `apply_failed` if the follower could not apply the answer. (1.5)";
         view.text("the first word of last_error", kind, rule);
     }
-    let rule = "The health's `error` must hold the last error after a failure, and be `None` after a success. (1.2)";
+    let rule = "After a failure, the `error` field of `ReplicationHealth` must hold the last error. After a \
+                success, it must be `None`. (1.2)";
     view.equal(
         "whether health has an error",
         progress.error.is_some(),
@@ -642,8 +646,8 @@ impl<N: Replica> Following<N> {
             view.text(
                 format!("prkdb_replication_{name}"),
                 metrics.text(name),
-                "A follower's metrics must match its state and count its applied changes and failed requests. \
-                 `batch_size` records only answers that contain changes. (1.8)",
+                "A follower's metrics must match its current state. They must count the changes that it applied \
+                 and the requests that failed. `batch_size` records only answers that contain changes. (1.8)",
             );
         }
     }

@@ -374,7 +374,7 @@ fn events() -> BoxedStrategy<Vec<Call>> {
     })
 }
 
-const NO_GAP: &str = "A follower must never skip a change, and a complete snapshot must replace all of its data. (1.4)";
+const NO_GAP: &str = "A follower must never skip a change. A complete snapshot must replace all of the follower's data. (1.4)";
 
 #[test]
 fn a_follower_skips_no_change() {

@@ -96,8 +96,8 @@ async fn a_follower_refuses_writes_and_names_the_leader() {
             &format!("put and delete at a follower {when}"),
             found,
             right,
-            "A follower's database must refuse writes with `PrkDbError::Follower` from the moment \
-             `ReplicationManager::new` is called, whether or not it is running. (1.2)",
+            "A follower's database must refuse writes with `PrkDbError::Follower`. This applies as soon as \
+             `ReplicationManager::new` is called, even while replication is not running. (1.2)",
         );
     };
     check_refusal("before start()").await;
@@ -263,8 +263,8 @@ async fn a_new_leader_passes_on_what_it_has_from_the_old_one() {
     );
     nodes.machines.start(2);
     let right = nodes.orders(1, 0..31).await;
-    let rule = "A leader that had records before its first change must answer a request without `after` with 410, so \
-         that the follower fetches a snapshot. (1.7)";
+    let rule = "If the leader had records before its first change, it must answer 410 to a request that has no \
+                `after` parameter. The follower then fetches a snapshot. (1.7)";
     nodes.until_has(2, 0..31, &right, rule).await;
     check(
         right.len() == 31,
@@ -308,8 +308,8 @@ async fn who_leads_again_begins_another_history() {
     }
     nodes.machines.start(2);
     let right = nodes.orders(0, 0..300).await;
-    let rule = "A node must start a new feed each time it goes from follower to leader, so that it answers a position \
-         from its earlier feed with 410. (1.7)";
+    let rule = "A node must start a new feed each time it goes from follower to leader. It must then answer 410 \
+                to a request for a position in its earlier feed. (1.7)";
     nodes.until_has(2, 0..300, &right, rule).await;
 }
 
