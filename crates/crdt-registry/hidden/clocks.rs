@@ -131,8 +131,8 @@ fn a_write_to_a_map_is_later_than_what_it_has_merged_under_other_keys() {
         [&slow, &filled("c", 3_000, &[(8, 2)])],
         pairs,
         "{7:70, 8:1}",
-        "A write to a map must get a later time than everything the map has written or merged, under any key and \
-         not only under the same one. (1.8)",
+        "A write to a map must get a later time than every write that the map has made or merged. Writes to \
+         other keys count too. (1.8)",
     );
 }
 
@@ -150,8 +150,8 @@ fn who_lost_its_memory_wins_against_its_own_old_writes() {
     check_both_ways(what, [&old, &back], pairs, "{7:71}", SEEN);
 }
 
-const CLONES: &str = "Clones of a replica must share the last time that they wrote at, so that each write gets a later time than \
-     the one before it. (1.8)";
+const CLONES: &str = "Clones of a replica must share the time of their latest write. Each write must get a later time than the \
+     previous write of any of the clones. (1.8)";
 
 fn check_clones_at_random(kind: Kind) {
     holds("clocks::clones", 60, true, &|_, steps| {

@@ -22,8 +22,8 @@ fn converges(test: &str, kind: Kind, clones: bool) {
     });
 }
 
-const SEEN: &str = "A replica must show the result of all the changes that it has seen, whether it made them \
-    itself or merged them. (1.3)";
+const SEEN: &str = "A replica's value must include every change that the replica has seen. That means both the changes that it \
+     made itself and those that it received in a merge. (1.3)";
 
 /// Names that differ little, in ascending order.
 fn similar_names() -> Vec<String> {

@@ -70,7 +70,8 @@ impl Drop for Release<'_> {
 
 #[test]
 fn a_clone_may_write_while_another_asks_the_clock() {
-    let rule = "two clones must never write at the same time, even from two threads (1.8)";
+    let rule =
+        "two clones must never give their writes the same timestamp, even from two threads (1.8)";
     for _ in 0..ROUNDS {
         let clock = Arc::new(Handover::default());
         let mut left: LWWRegister<u32> = LWWRegister::with_clock(id("a"), clock.clone());
@@ -167,7 +168,8 @@ fn clones_of_a_register_in_two_threads_never_write_at_the_same_time() {
     check_never(
         "while two threads write to clones of one register, a write",
         wrong,
-        "Clones must share the last time that they wrote at, even across threads. (1.8)",
+        "Clones must share the time of their latest write, even across threads, so that no two writes get the \
+         same timestamp. (1.8)",
     );
 }
 
@@ -189,7 +191,6 @@ fn clones_of_a_set_in_two_threads_never_give_out_the_same_tag() {
     check_never(
         "while two threads insert into clones of one set, a tag",
         wrong,
-        "Clones must share one tag counter, even across threads, and each insertion must take the counter's next \
-         number. (1.11, 1.16)",
+        "Clones must share one tag counter, even across threads. Each insertion must take the counter's next number. (1.11, 1.16)",
     );
 }

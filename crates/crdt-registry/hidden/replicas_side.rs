@@ -96,8 +96,9 @@ impl Side<Call> for Registers {
                     timestamp.time, timestamp.replica
                 )
             });
-            let rule = "A register keeps the write with the greatest timestamp, and a write gets the time \
-                 `max(clock.now(), last + 1)`. The clocks of a, b and c start at 100, 105 and 90. (1.7, 1.8)";
+            let rule = "A register keeps the write with the greatest timestamp. A write gets the time \
+                        `max(clock.now(), last + 1)`, where `last` is the greatest time that the replica has \
+                        written or merged. The clocks of a, b and c start at 100, 105 and 90. (1.7, 1.8)";
             view.text(
                 format!("the content of {at}"),
                 written.unwrap_or("nothing".to_owned()),
@@ -134,8 +135,8 @@ impl Side<Call> for Sets {
         for (set, at) in self.0.iter().zip(NAMES) {
             let mut values: Vec<u32> = set.values().into_iter().collect();
             values.sort_unstable();
-            let rule = "A value is in the set as long as the set has seen an insertion of it and has not seen that \
-                 insertion removed. (1.9, 1.10)";
+            let rule = "A value is in the set as long as at least one of its insertions remains. An insertion \
+                        remains until the set removes it or learns of its removal in a merge. (1.9, 1.10)";
             view.equal(format!("{at}.values()"), &values, rule);
             let found: Vec<u32> = (0..KEYS).filter(|value| set.contains(value)).collect();
             view.equal(
@@ -159,7 +160,7 @@ impl Side<Call> for Sets {
             view.equal(
                 format!("the list of values in {at}.tagged()"),
                 tagged,
-                "`tagged` must list every value in the set with at least one tag, and no other values. (1.11)",
+                "`tagged` must list exactly the values that are in the set. Each value must have at least one tag. (1.11)",
             );
         }
     }

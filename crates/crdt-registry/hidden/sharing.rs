@@ -26,7 +26,7 @@ fn threads_work_on_the_one_state_behind_their_handles() {
         "the counter after 250 updates by each of four threads",
         shared.read(|counter| counter.value()),
         1_000,
-        "A clone of a `Shared` is another handle to the same state, and no update through any handle may be lost. (1.14)",
+        "A clone of a `Shared` is another handle to the same state. No update may be lost, whichever handle makes it. (1.14)",
     );
 }
 
@@ -138,7 +138,7 @@ fn merge_during_an_update(busy: usize) {
             ),
             handles[0].read(values),
             "{1, 2, 3}",
-            "`update` must hold the lock while its closure runs, and a merge must wait for that lock, so that no \
+            "`update` must hold the lock while its closure runs. A merge must wait for that lock, so that no \
              update is lost. (1.14)",
         );
     }

@@ -16,7 +16,8 @@ fn check_distinct(what: &str, mut tags: Vec<String>, want: usize) {
     let shown = braces(&tags);
     tags.sort();
     tags.dedup();
-    let rule = "Each insertion must get a tag of its own, even if a clone makes it, and a merge must keep that tag. (1.10, 1.11)";
+    let rule = "Each insertion must get a unique tag, even if a clone makes the insertion. A merge must keep \
+                that tag. (1.10, 1.11)";
     check(
         &format!("the number of different tags {what}, {shown}"),
         tags.len(),
@@ -69,8 +70,8 @@ fn what_a_clone_has_not_seen_of_another_is_not_taken_for_removed() {
     clone.insert(3);
     a.insert(4);
     clone.insert(5);
-    let rule = "A clone has not seen what another clone inserted, even if its own tags are later. A merge must keep \
-         those insertions. (1.10, 1.11)";
+    let rule = "A merge must keep the insertions that the other set has not seen. A clone has not seen another \
+                clone's insertions just because its own tags have higher numbers. (1.10, 1.11)";
     let what = "a with {1, 2, 4} and its clone with {1, 3, 5}";
     check_both_ways(what, [&a, &clone], values, "{1, 2, 3, 4, 5}", rule);
     let b = merged(&set("b", &[]), &clone);
@@ -104,8 +105,8 @@ fn a_removal_at_one_clone_leaves_what_the_other_inserted() {
         [&left, &right],
         values,
         "{2}",
-        "A removal takes away the insertions that it has seen, and merging a clone that still has them must not \
-         bring them back. (1.10)",
+        "A removal takes away the insertions that its replica has seen. Merging a clone that still has those \
+         insertions must not bring them back. (1.10)",
     );
 }
 
@@ -122,8 +123,9 @@ fn a_replica_that_comes_back_empty_goes_on_after_its_old_tags() {
         [&peer, &back],
         values,
         "{1, 2, 4, 5}",
-        "A replica that lost its state must continue after the old tags that it has merged. If it reuses a tag, \
-         a merge mistakes the new insertion for a removed one. (1.11)",
+        "A replica that lost its state may get its old tags back in a merge. Its new tags must have higher \
+         numbers than those old tags. If it reuses a tag, a merge mistakes the new insertion for a removed one. \
+         (1.11)",
     );
 
     let old = set("a", &[1]);
@@ -145,7 +147,7 @@ fn a_replica_that_comes_back_empty_goes_on_after_its_old_tags() {
         [&merged(&peer, &lost), &merged(&back, &clone)],
         values,
         "{2, 4, 5}",
-        "A merge must raise the tag counter, which clones share, to the greatest tag with this replica's name \
-         that the other state has seen. (1.11, 1.16)",
+        "The other state may have seen tags with this replica's name. A merge must raise this replica's tag \
+         counter to the greatest of those tags. Clones share that counter. (1.11, 1.16)",
     );
 }

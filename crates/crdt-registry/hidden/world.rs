@@ -244,8 +244,8 @@ impl World {
                 if left != right {
                     return Err(format!(
                         "{:?}: after \"{}\" two of the states show [{left}] when merged one way, and [{right}] \
-                         when merged the other way. They must be the same, so two clones must never write at the \
-                         same time. (1.8)",
+                         when merged the other way. The results must be the same, so two clones must never give \
+                         their writes the same timestamp. (1.8)",
                         self.kind,
                         self.told()
                     ));
@@ -371,8 +371,8 @@ impl World {
             return Ok(());
         }
         Err(format!(
-            "{:?}: after \"{}\" replica {} shows [{shown}], expected [{expected}]. A replica must show the \
-             result of all the changes that it has seen. (1.3)",
+            "{:?}: after \"{}\" replica {} shows [{shown}], expected [{expected}]. A replica's value must \
+             include every change that the replica has made or merged. (1.3)",
             self.kind,
             self.told(),
             label(&self.nodes, at),
