@@ -49,8 +49,8 @@ fn an_answer_counts_for_what_it_confirms_and_not_for_what_was_sent() {
         "commit_index after members 2 and 3 of 5 answered the first, empty heartbeat three times each",
         node.commit_index(),
         0,
-        "The leader may count only the entries that an answer confirms. These answers confirm none, and the \
-         message with entry 1 may have been lost. (1.9)",
+        "The leader may count only the entries that an answer confirms. These answers confirm no entries, and \
+         the message that carried entry 1 may have been lost. (1.9)",
     );
     for _ in 0..3 {
         node.handle_append_entries_response(4, matches_up_to(2, 1));
@@ -60,7 +60,7 @@ fn an_answer_counts_for_what_it_confirms_and_not_for_what_was_sent() {
         node.commit_index(),
         0,
         "A member counts once, however often its answer arrives. Only member 4 and the leader hold the entry, \
-         and 2 of 5 are no majority. (1.9)",
+         and 2 of 5 members are not a majority. (1.9)",
     );
     let mut refused = leader(1, 3, &[1, 1], 3);
     refused.propose(command(3, 3));
@@ -71,8 +71,8 @@ fn an_answer_counts_for_what_it_confirms_and_not_for_what_was_sent() {
         "commit_index of a leader with the log [1, 1, 3] after a refusal, and a success with match 2",
         refused.commit_index(),
         0,
-        "The leader may commit entry 3 only after a majority has confirmed it. Neither a refusal nor a success \
-         with match 2 confirms it. (1.9)",
+        "The leader may commit entry 3 only after a majority has confirmed it. A refusal confirms nothing, and a \
+         success with match index 2 confirms only the entries up to 2. (1.9)",
     );
     node.handle_append_entries_response(5, matches_up_to(1, 1));
     check_eq(

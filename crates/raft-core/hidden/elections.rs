@@ -46,7 +46,7 @@ fn a_vote_counts_once_and_only_in_its_term() {
         node.state(),
         RaftState::Candidate,
         "A vote counts once, however often it arrives. The candidate has only its own vote and that of member 2, \
-         and 2 of 5 are no majority. (1.4)",
+         and 2 of 5 votes are not a majority. (1.4)",
     );
     node.on_election_timeout();
     node.handle_request_vote_response(4, vote(1, true));

@@ -91,8 +91,8 @@ impl Step<'_> {
                      leader ignores the timeout. (1.4, 1.6)"
                 }
                 Input::AppendEntries(append) if append.term == before.term => {
-                    "A member that gets an AppendEntries of its own term follows the sender and keeps its term, \
-                     even if it was a candidate. (1.3)"
+                    "When a member gets an AppendEntries of its current term, it becomes a follower of the \
+                     sender, even if it was a candidate. Its term stays the same. (1.3)"
                 }
                 _ => {
                     "A member that sees a newer term adopts it and becomes a follower. A message of an older \
@@ -105,12 +105,13 @@ impl Step<'_> {
             ),
             Topic::Following if follows => {
                 let mut facts = log(
-                    "A follower adds entries only if its log has the entry that precedes them. It removes \
-                     entries only from the first conflict onward. (1.7)",
+                    "A follower adds a request's entries only if its log has an entry of term `prev_log_term` at \
+                     `prev_log_index`. It removes an entry only if that entry or an earlier one conflicts with \
+                     the request. (1.7)",
                 );
                 facts.extend(commit(
-                    "A follower that accepts a request raises its commit index to the smaller of `leader_commit` \
-                     and the index of the request's last entry. (1.7)",
+                    "When a follower accepts a request, it raises its commit index to min(`leader_commit`, index \
+                     of the request's last entry). (1.7)",
                 ));
                 facts
             }
@@ -119,8 +120,8 @@ impl Step<'_> {
                      only an AppendEntries changes a log. (1.8)",
             ),
             Topic::Commitment if !follows => commit(
-                "The leader commits up to the last entry of its own term that a majority has confirmed, in \
-                 whatever order the answers arrive. (1.8, 1.9)",
+                "The leader's commit index is the last entry of its own term that a majority has confirmed. The \
+                 order in which the answers arrive makes no difference. (1.8, 1.9)",
             ),
             _ => Vec::new(),
         }
@@ -139,14 +140,18 @@ impl Step<'_> {
             }
             Topic::Elections | Topic::ElectionSafety | Topic::LeaderCompleteness | Topic::StateMachineSafety => None,
             Topic::Voting => outputs.vote.as_ref().map(|vote| {
-                let rule = "A member votes for the first candidate of a term whose log is not behind its own, \
-                            and for no other. A repeated request gets the same answer. (1.5)";
+                let rule = "In each term, a member votes only for the first candidate whose log is at least as \
+                            up to date as the member's own log. A repeated request gets the same answer. (1.5)";
                 fact("vote_granted", vote.granted, rule, vote.granted)
             }),
             Topic::Timers => return self.timers(others),
             Topic::Following => outputs.appended.as_ref().map(|answer| {
-                let rule = "In `conflict_index`, a success gives the index of the request's last entry, and a \
-                            refusal says where the two logs diverge. (1.7)";
+                let rule = "A follower accepts a request of the current leader only if its log has an entry of \
+                            term `prev_log_term` at `prev_log_index`. A success sets `conflict_index` to the \
+                            index of the request's last entry. If the follower's log is too short, the refusal \
+                            gives its last index + 1. If the follower has another term at `prev_log_index`, the \
+                            refusal gives that term and the follower's first index of that term. A refusal of a \
+                            request from an older term gives neither an index nor a term. (1.7)";
                 fact("its response", answer, rule, answer.success)
             }),
             Topic::Leading => {
@@ -225,8 +230,9 @@ impl Step<'_> {
                     grants_more && is_behind,
                     "granted, although the candidate's log is behind its own",
                     "refused",
-                    "A member must refuse a candidate whose log is behind its own. It compares the last terms \
-                     first, and the lengths only if those are equal. (1.5)",
+                    "A member must refuse a candidate whose log is behind the member's own log. The log whose \
+                     last entry has the older term is behind. If those terms are equal, the shorter log is \
+                     behind. (1.5)",
                 ),
                 check(
                     "the last entry that its RequestVote names",
@@ -241,16 +247,17 @@ impl Step<'_> {
                     drops,
                     "it has lost an entry that did not conflict",
                     "it keeps every entry that does not conflict",
-                    "A follower may remove entries only from the first one that conflicts with the leader's. It \
-                     must keep all other entries. (1.7)",
+                    "A follower may remove an entry only if that entry or an earlier one conflicts with the \
+                     leader's entries. It must keep all other entries. (1.7)",
                 ),
                 check(
                     "its response",
                     confirms(self) > confirms(reference),
                     "it confirms entries that the two logs need not share",
                     "it confirms only entries that match the leader's",
-                    "A follower may confirm entries only if it has the entry that precedes them, and only up to \
-                     the last entry of the request. (1.7)",
+                    "A follower may confirm a request's entries only if its log has an entry of term \
+                     `prev_log_term` at `prev_log_index`. It must not confirm anything beyond the request's last \
+                     entry. (1.7)",
                 ),
             ],
             _ => vec![
@@ -295,8 +302,8 @@ impl Step<'_> {
             heartbeat.map_or("not armed".to_owned(), |after| {
                 format!("armed with {after:?}")
             }),
-            "A leader arms the heartbeat timer with `heartbeat_interval` when it is elected and at each \
-             heartbeat. No other call arms it. (1.15)",
+            "A leader arms the heartbeat timer with `heartbeat_interval` when it is elected, and again at each \
+             heartbeat. No other call arms that timer. (1.15)",
             heartbeat.is_some(),
         )];
         // A member that steps down and did not lead has a timer: a new one does no harm.
@@ -309,8 +316,9 @@ impl Step<'_> {
                 Some(after) => format!("armed with {after:?}"),
                 None => "not armed".to_owned(),
             };
-            let rule = "A member arms its election timer exactly when it starts an election, grants a vote, gets \
-                        any AppendEntries from the current leader, or steps down as leader. (1.6)";
+            let rule = "A member arms its election timer in exactly four cases: when it starts an election, when \
+                        it grants a vote, when it gets any AppendEntries from the current leader, and when it \
+                        steps down as leader. (1.6)";
             facts.push(fact("the election timer", shown, rule, is_right));
         }
         facts

@@ -20,8 +20,8 @@ fn entries_behind_an_entry_that_is_not_shared_are_refused() {
             ),
             (response.success, node.commit_index(), applied(&outputs)),
             (false, 0, vec![]),
-            "A follower must refuse a request, and commit nothing, unless its log has an entry of term \
-             `prev_log_term` at `prev_log_index`. (1.7)",
+            "If a follower's log has no entry of term `prev_log_term` at `prev_log_index`, the follower must \
+             refuse the request and commit nothing. (1.7)",
         );
         check_eq(
             &format!("Whether its log {:?} has no new entry", log_of(&node)),
@@ -63,8 +63,8 @@ fn an_entry_that_conflicts_is_replaced_with_all_behind_it() {
             ),
             log_of(&node),
             want,
-            "If a follower has an entry of another term at the index of a new entry, it replaces that entry and \
-             all later ones with the new entries. (1.7)",
+            "A follower's entry conflicts with a new entry if both have the same index but different terms. The \
+             follower must replace the conflicting entry and all later entries with the new ones. (1.7)",
         );
     }
     let mut node = follower(2, 3, &[1], 1);
@@ -101,8 +101,8 @@ fn a_late_message_removes_nothing() {
             ),
             log_of(&node),
             log.to_vec(),
-            "A follower must remove nothing if no entry conflicts, not even entries after the end of the \
-             message. The leader may already have counted them. (1.7)",
+            "If no entry conflicts, a follower must remove nothing. It must keep even the entries after the end \
+             of the message, because the leader may already have counted them towards a majority. (1.7)",
         );
     }
 }
@@ -170,8 +170,8 @@ fn a_follower_applies_each_committed_entry_once_and_in_order() {
         "commit_index of a follower after each of seven messages, three of them late or repeated",
         commits,
         vec![0, 2, 2, 2, 4, 4, 5],
-        "A follower raises its commit index to the smaller of `leader_commit` and the index of the request's \
-         last entry, and never lowers it. (1.7, 1.9)",
+        "A follower raises its commit index to min(`leader_commit`, index of the request's last entry). It never \
+         lowers its commit index. (1.7, 1.9)",
     );
 }
 
@@ -195,8 +195,9 @@ fn a_refusal_says_where_the_logs_part() {
             ),
             (response.conflict_index, response.conflict_term),
             (Some(conflict_index), conflict_term),
-            "A refusal gives the term that the follower has at `prev_log_index`, and its first index of that \
-             term. If its log is too short, it gives its last index + 1 and no term. (1.7)",
+            "If the follower has another term at `prev_log_index`, its refusal gives that term and the \
+             follower's first index of that term. If the follower's log is too short, the refusal gives its last \
+             index + 1 and no term. (1.7)",
         );
     }
     let mut node = follower(2, 3, &[vec![1], vec![2; testbed::MANY]].concat(), 2);

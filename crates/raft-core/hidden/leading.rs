@@ -48,7 +48,8 @@ fn every_follower_of_figure_7_comes_to_the_leaders_log() {
             ),
             log_of(&other),
             log_of(&node),
-            "After each refusal, the leader must send earlier entries at once, until the follower's log equals its own. (1.8)",
+            "After each refusal, the leader must at once send earlier entries. It repeats this until the \
+             follower's log equals the leader's. (1.8)",
         );
     }
     check_eq(
@@ -78,8 +79,8 @@ fn a_long_conflict_takes_a_round_trip_per_term_and_not_per_entry() {
         "Whether the follower's log equals the leader's at the end",
         log_of(&other) == log_of(&node),
         true,
-        "The leader must keep sending earlier entries until its own have replaced all conflicting entries of the \
-         follower. (1.7, 1.8)",
+        "The leader must keep sending earlier entries until the follower has replaced all its conflicting \
+         entries with the leader's. (1.7, 1.8)",
     );
     let many = testbed::MANY as u64;
     let mut node = leader(1, 3, &[], 1);
@@ -99,8 +100,8 @@ fn a_long_conflict_takes_a_round_trip_per_term_and_not_per_entry() {
         ),
         (last, end),
         (Some(many), Some(many)),
-        "The leader appends every proposal, even an equal one, and a heartbeat carries all entries from the \
-         follower's next index onward. (1.8)",
+        "The leader appends every proposed command, even if it equals an earlier command. A heartbeat carries \
+         all entries from the follower's next index onward. (1.8)",
     );
 }
 

@@ -92,7 +92,7 @@ fn a_request_of_an_older_term_is_refused_and_changes_nothing() {
 
 #[test]
 fn the_greatest_id_is_an_id_like_any_other() {
-    let rule = "Every `u64` is a valid member id, so `u64::MAX` must work like any other id. (1.3)";
+    let rule = "Every `u64` is a valid member id. Do not give `u64::MAX` a special meaning. (1.3)";
     let mut voter = first_of(&[7, u64::MAX, 3]);
     let votes =
         [u64::MAX, 3].map(|id| voter.handle_request_vote(ask(1, id, (0, 0))).0.vote_granted);

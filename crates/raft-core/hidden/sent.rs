@@ -73,8 +73,9 @@ fn check_appends(step: &Step<'_>, to: u64) -> Result<(), BrokenRule> {
                 "term {}, leader_id {}, a part of its log {terms:?} and a leader_commit of at most {}",
                 state.term, step.id, state.commit
             ),
-            "An AppendEntries carries the leader's term and id, consecutive entries of its log, the index and \
-             term of the entry before them, and at most its commit index. (1.8)",
+            "An AppendEntries carries the leader's term and id. Its entries must be consecutive entries of the \
+             leader's log. `prev_log_index` and `prev_log_term` must describe the entry just before them. \
+             `leader_commit` must not exceed the leader's commit index. (1.8)",
         );
     }
     let known = step.known.get(&to).copied().unwrap_or_default();

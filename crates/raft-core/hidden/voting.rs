@@ -26,7 +26,8 @@ fn a_member_votes_once_per_term() {
             ),
             answers,
             vec![true, false, true, false],
-            "In each term, a member votes for the first candidate that qualifies, and refuses every other candidate. (1.5)",
+            "In each term, a member votes for the first candidate whose log is at least as up to date as the \
+             member's own log. It refuses every other candidate. (1.5)",
         );
     }
 }
@@ -144,8 +145,8 @@ fn a_refusal_spends_no_vote_and_a_repeated_request_gets_the_same_answer() {
         "vote_granted in term 3 for member 2, whose log is behind, then for member 3 twice",
         answers,
         vec![false, true, true],
-        "A member that has refused one candidate can still vote for another. If that candidate's request arrives \
-         again, it gets the same answer. (1.5)",
+        "A member that has refused one candidate can still vote for another. If a candidate's request arrives \
+         again, that candidate gets the same answer as before. (1.5)",
     );
 }
 
