@@ -33,7 +33,8 @@ async fn all_nodes_list_the_same_products_in_the_same_order() {
         took <= LIMIT,
         "the time until all lists are equal",
         &took,
-        "at most 2 s, since every node must catch up with the leader within that time (1.4)",
+        "at most 2 s. A majority must accept writes within that time, and every reachable node must catch up \
+         within that time. (1.4)",
     );
 }
 
@@ -73,7 +74,8 @@ async fn of_a_cluster_in_two_parts_only_the_majority_creates() {
             took <= LIMIT,
             "the time until the majority creates a product",
             &took,
-            "at most 2 s, since every node must catch up with the leader within that time (1.4)",
+            "at most 2 s. A majority must accept writes within that time, and every reachable node must catch up \
+             within that time. (1.4)",
         );
         cluster.machines.network().heal();
         let (took, names) = cluster.agreement().await;
@@ -81,7 +83,8 @@ async fn of_a_cluster_in_two_parts_only_the_majority_creates() {
             took <= LIMIT,
             "the time until all five lists are equal after the partition heals",
             &took,
-            "at most 2 s, since every node must catch up with the leader within that time (1.4)",
+            "at most 2 s. A majority must accept writes within that time, and every reachable node must catch up \
+             within that time. (1.4)",
         );
         let wanted = names.iter().filter(|found| **found == name()).count();
         check(
@@ -201,7 +204,8 @@ async fn without_a_majority_each_client_has_an_answer_and_service_returns_with_i
         took <= LIMIT,
         "the time until the next creation after the majority is back",
         &took,
-        "at most 2 s, since every node must catch up with the leader within that time (1.4)",
+        "at most 2 s. A majority must accept writes within that time, and every reachable node must catch up \
+         within that time. (1.4)",
     );
     let (_, names) = cluster.agreement().await;
     let wrong: Vec<_> = refused.iter().filter(|name| names.contains(name)).collect();
@@ -319,7 +323,8 @@ async fn a_long_log_reaches_a_follower_soon_and_survives_a_restart() {
             took <= LIMIT,
             &done,
             &took,
-            "at most 2 s, since every node must catch up with the leader within that time (1.4)",
+            "at most 2 s. A majority must accept writes within that time, and every reachable node must catch up \
+             within that time. (1.4)",
         );
     }
     cluster.machines.kill(2, 1);
