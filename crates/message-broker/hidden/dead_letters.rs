@@ -88,8 +88,8 @@ fn a_message_that_fails_too_often_is_kept_as_a_dead_letter() {
         bench.expect(
             Poll("c", 10),
             expected,
-            "A message in a dead letter topic is treated like any other: it is redelivered until it has failed \
-             three times there, and is then skipped. (1.11)",
+            "Messages in a dead letter topic can fail too. The broker redelivers such a message until it has \
+             failed three times in that topic, and then skips it. (1.11)",
         );
     }
 }
@@ -150,8 +150,9 @@ fn a_limit_of_zero_gives_nothing_up() {
     }
 }
 
-const RULE: &str = "A message fails when it is nacked, or when it is first in flight and times out or its owner dies. After two \
-     failures in a group, it is copied to the dead letter topic and skipped. (1.11)";
+const RULE: &str = "A message fails when it is nacked. The first message in flight in a partition also fails if it times out or \
+     if its consumer dies. After two failures in a group, the broker copies the message to the dead letter topic \
+     and skips it. (1.11)";
 
 #[test]
 fn nacks_and_timeouts_make_the_dead_letters_of_the_reference() {
@@ -229,8 +230,9 @@ fn failures_and_dead_letters_are_remembered_however_many_there_are() {
                 stored.unwrap_or(0),
                 if failures == limit { count } else { 0 },
                 &format!(
-                    "A message is copied to the dead letter topic after `max_delivery_attempts` failures, here \
-                     {limit}, counted over all generations. The topic's suffix here is -failed. (1.11)"
+                    "The broker copies a message to the dead letter topic after `max_delivery_attempts` \
+                     failures, here {limit}. Failures in earlier generations count too. Here, the name of the \
+                     dead letter topic ends in `-failed`. (1.11)"
                 ),
             );
         }

@@ -123,8 +123,9 @@ fn a_new_topic_of_an_old_name_loses_nothing() {
         check_delivered(
             &mut bench,
             0..4,
-            "Deleting a topic removes its ids, offsets and dead letter marks, so a new topic of that name must \
-             store and deliver the same ids again. (1.3)",
+            "When a topic is deleted, the broker forgets its message ids, its offsets, and which messages were \
+             dead letters. A new topic with the same name must therefore store and deliver messages with those \
+             ids again. (1.3)",
         );
     }
 }
@@ -228,8 +229,8 @@ fn a_message_that_is_given_up_is_stored_whatever_its_size_and_id() {
             "whether the nacked message was redelivered or added to t.dlq",
             is_back || is_stored,
             true,
-            "The broker must store a dead letter even if it is too large, its id is taken, or the dead letter \
-             topic was deleted. (1.11)"
+            "The broker must always store a dead letter. The size limit and the check for duplicate ids do not \
+             apply to it. If the dead letter topic was deleted, the broker creates it again. (1.11)"
         );
         bench.attempt(Delete("t.dlq"));
     }

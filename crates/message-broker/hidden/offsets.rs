@@ -139,12 +139,14 @@ fn a_place_that_does_not_exist_is_named() {
 
 #[test]
 fn every_report_is_answered_and_committed_as_by_the_reference() {
-    let rule = "`acknowledge` names the last finished message, and `commit_offsets` names the next one to read. \
-                Both cover all earlier messages, and the committed offset never decreases. (1.8)";
+    let rule = "`acknowledge` takes the offset of the last finished message. `commit_offsets` takes the offset \
+                of the next message to read. Both calls also commit all earlier messages. The committed offset \
+                never decreases. (1.8)";
     let scene = Scene {
         answers: Some(
-            "A late or repeated acknowledgement or commit returns `Ok`. The broker refuses one for an \
-             undelivered message or for another consumer's partition. (1.7, 1.8)",
+            "An acknowledgement or commit that is late or repeated returns `Ok`. The broker must refuse the call \
+             if the message was not delivered. It must also refuse the call if the consumer does not own the \
+             partition. (1.7, 1.8)",
         ),
         committed: Some(rule),
         ..Scene::new(config(), rule)

@@ -70,8 +70,8 @@ fn at_most_once_repeats_nothing() {
             }
             match world.published().iter().find(|id| !seen.contains(*id)) {
                 Some(missing) => Err(format!(
-                    "{missing} was never delivered. At-most-once may lose a message only after delivering it to \
-                     a consumer that crashes. (1.14)"
+                    "{missing} was never delivered. With at-most-once, the broker must still deliver every \
+                     message. A message may be lost only if its consumer crashes after receiving it. (1.14)"
                 )),
                 None => Ok(()),
             }

@@ -238,8 +238,8 @@ impl World {
 
     /// In the topic for messages without keys, the first partition and the order of the turns are open.
     fn show(&mut self, topic: &str, (partition, offset): (PartitionId, Offset), view: &mut View) {
-        let rule = "Each partition numbers its messages 0, 1, 2 and so on. Publishing a known id again returns \
-                    the offset of the first copy. (1.4)";
+        let rule = "Each partition numbers its messages 0, 1, 2 and so on. If a message with the same id is \
+                    already stored, the publish returns the offset of that message. (1.4)";
         view.equal("`offset` of the result", offset, rule);
         if topic == IN_TURN {
             let is_new = self.in_turn.entry(offset).or_default().insert(partition);
@@ -252,7 +252,8 @@ impl World {
             );
         } else {
             let rule = "A message goes to the partition given by its key's FNV-1a hash, modulo the number of \
-                        partitions. A known id returns the partition of the first copy. (1.4)";
+                        partitions. If a message with the same id is already stored, the publish returns the \
+                        partition of that message. (1.4)";
             view.equal("`partition` of the result", partition, rule);
         }
     }
@@ -289,8 +290,9 @@ impl World {
 
 impl Side<Action> for World {
     fn apply(&mut self, action: &Action, view: &mut View) {
-        let limits = "A message is refused if its key, payload and headers together exceed the topic's size \
-                      limit (10 for small, 100 for large), or the broker's (40) if the topic has none. (1.4)";
+        let limits = "The broker must refuse a message that exceeds the size limit. Key, payload and headers all \
+                      count towards the size. The limit is 10 for the topic `small` and 100 for the topic \
+                      `large`. A topic without its own limit uses the broker's, here 40. (1.4)";
         match action {
             Action::Publish(topic, draft) => {
                 let message = self.message(draft);

@@ -167,8 +167,9 @@ impl World {
         let mut shares = Vec::new();
         for name in NAMES {
             let assigned = self.broker.assignment(consumer(name));
-            let rule = "A consumer is a member until it leaves or makes no call for `session_timeout_ms`, here \
-                        300. Every call renews its session, even a refused one. (1.6)";
+            let rule = "A consumer stops being a member when it leaves. It also stops being a member when it has \
+                        made no call for `session_timeout_ms`, here 300. Every call restarts that timer, even a \
+                        call that is refused. (1.6)";
             view.equal(
                 format!("whether assignment() knows {name} as a member"),
                 assigned.is_ok(),
@@ -229,7 +230,8 @@ impl World {
             view.equal(
                 "whether generation() has grown",
                 generation > self.generation,
-                "Every join, leave, death of a member and call of `rebalance_group` must increase the group's generation. (1.6)",
+                "The group's generation must increase whenever a member joins, leaves or dies. It must also \
+                 increase with every call of `rebalance_group`. (1.6)",
             );
         }
         self.generation = generation;

@@ -115,12 +115,13 @@ fn a_manual_clock_moves_only_when_it_is_told_to() {
 
 #[test]
 fn what_comes_back_is_what_the_reference_delivers_again() {
-    let rule = "After a nack or a timeout, that message and all later ones are redelivered. `ack_timeout_ms`, \
-                here 100, counts from the latest delivery of the oldest unacknowledged message. (1.9)";
+    let rule = "When a message is nacked or times out, the broker redelivers it and all later messages of its \
+                partition. The timeout is `ack_timeout_ms`, here 100. It counts from the latest delivery of the \
+                partition's oldest unacknowledged message. (1.9)";
     let scene = Scene {
         answers: Some(
-            "Only a message in flight can be nacked, and only a delivered message can be acknowledged or \
-             committed. A late acknowledgement returns `Ok`. (1.8, 1.9)",
+            "A consumer may nack a message only while it is in flight. It may acknowledge or commit a message \
+             only after the message was delivered. A late acknowledgement returns `Ok`. (1.8, 1.9)",
         ),
         ..Scene::new(settings(), rule)
     };

@@ -39,7 +39,7 @@ fn a_dead_letter_is_as_old_as_its_arrival_in_its_own_topic() {
     bench.expect(
         Cleanup,
         "1 dropped",
-        "`cleanup_expired` drops an old dead letter like any other message. (1.12)",
+        "`cleanup_expired` must drop dead letters too, once they are older than the retention time. (1.12)",
     );
 }
 
@@ -89,13 +89,14 @@ fn every_group_goes_on_at_the_first_message_that_is_kept() {
 fn what_is_dropped_and_what_comes_next_is_as_for_the_reference() {
     let scene = Scene {
         stored: Some(
-            "A cleanup drops messages older than the retention time (here 500 ms, or 1,900 ms for u). Their ids \
-             are forgotten, and their offsets are never reused. (1.12)",
+            "A cleanup drops the messages that are older than the retention time. Here, that time is 1,900 ms \
+             for topic u and 500 ms otherwise. The broker forgets the ids of dropped messages, but never reuses \
+             their offsets. (1.12)",
         ),
         ..Scene::new(
             keeping(500),
-            "After a cleanup, a group continues at the first message that is kept, or at its own position if \
-             that is further on. (1.12)",
+            "After a cleanup, a group whose next message was dropped continues at the first message that is \
+             kept. Any other group continues where it was. (1.12)",
         )
     };
     progress::compare(

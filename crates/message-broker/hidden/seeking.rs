@@ -28,7 +28,8 @@ fn a_seek_out_of_range_is_refused() {
         bench.expect(
             Seek("c", "t:0", to),
             "InvalidOffset",
-            "A seek may name only a message that is kept, here 3 to 6, or the end of the partition, here 7. (1.13)",
+            "A seek may go either to a message that is kept (here offsets 3 to 6) or to the end of the partition \
+             (here offset 7). The broker must refuse any other offset. (1.13)",
         );
     }
     let delivered = bench.drain("c", 100);
@@ -95,7 +96,8 @@ fn what_is_read_again_after_a_seek_back_is_acknowledged_like_anything_else() {
         "offsets delivered after ack_timeout_ms",
         delivered,
         "t:0 [5, 6]",
-        "Messages that are read again after a seek back are acknowledged as usual, so offsets 3 and 4 must not time out. (1.13)",
+        "After a seek back, the consumer can acknowledge the messages that it reads again. Offsets 3 and 4 were \
+         acknowledged, so they must not time out. (1.13)",
     );
 }
 
@@ -109,8 +111,9 @@ fn every_seek_ends_where_that_of_the_reference_ends() {
     };
     let scene = Scene {
         answers: Some(
-            "A seek may name any kept message or the end, and leaves nothing in flight in its partition. The \
-             owner may then commit that offset, and acknowledges reread messages as usual. (1.8, 1.13)",
+            "A seek may go either to a message that is kept or to the end of the partition. After the seek, no \
+             message of that partition is in flight. The owner may then commit the offset of the seek. It may \
+             also acknowledge messages that it reads again. (1.8, 1.13)",
         ),
         committed: Some(
             "A seek does not change the committed offset. Only a later commit or acknowledgement does. (1.13)",

@@ -200,8 +200,9 @@ impl Side<Change> for World {
             partitions,
             rule,
         );
-        let rule = "`stats` counts the existing topics and partitions, all kept messages (read or not), and \
-                    every group that has ever been joined. (1.3)";
+        let rule = "`stats` counts the topics and partitions that exist now. It counts every message that is \
+                    kept, whether or not it was read. It counts every group that a consumer has ever joined. \
+                    (1.3)";
         view.equal("stats()", broker.stats(), rule);
     }
 }
