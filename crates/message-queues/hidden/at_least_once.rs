@@ -51,7 +51,8 @@ async fn unacknowledged_messages_come_again(broker: Broker) {
     take_all_of(
         &mut successor,
         &["1", "2"],
-        "A worker took messages 0 to 3, acknowledged only 0 and 3, and was dropped. The others must be delivered again. (1.9)",
+        "A worker took messages 0 to 3, acknowledged only 0 and 3, and was dropped. The messages that it did not \
+         acknowledge must be delivered again. (1.9)",
     )
     .await;
 }
@@ -196,8 +197,8 @@ async fn an_entry_is_claimed_when_it_is_idle_for_long_enough_and_not_before() {
         "the payload and `redelivered` from a `next` that is already waiting when the entry has been pending for CLAIM_AFTER",
         claimed,
         Some(("1".into(), true)),
-        "While it waits, `next` must look at least once a second for entries to claim, and mark a claimed entry \
-         as `redelivered`. (1.9)",
+        "While `next` waits, it must check at least once a second for entries that it can claim. It must mark a \
+         claimed entry as `redelivered`. (1.9)",
     );
 }
 

@@ -342,8 +342,8 @@ async fn two_groups_forward_the_same_entry_at_once() {
     publish(&queue, &["new"]).await;
     broker.release();
     let second = soon("forward to return", call).await;
-    let rule = "The entry is pending in each group separately, so `forward` must succeed in each. Forwards of \
-                other groups or other entries must not interfere. (1.11)";
+    let rule = "Each group has its own pending entries, so `forward` must succeed once in each group. A \
+                `forward` for another group or another entry must not make this call fail. (1.11)";
     check_ok(
         "forward while another group forwards the same entry",
         first,
@@ -392,8 +392,8 @@ async fn a_failed_forward_does_not_affect_the_next_input() {
         "forward of a new input, after another worker has forwarded the one that failed",
         forwarded,
         true,
-        "The input is pending, so `forward` must return `true`, even if another worker has claimed it. A `WATCH` \
-         left by an earlier failed call must not interfere. (1.11)",
+        "The input is pending, so `forward` must return `true`, even if another worker has claimed the input. A \
+         `WATCH` left over from an earlier failed call must not make this call fail. (1.11)",
     );
 }
 
