@@ -15,8 +15,9 @@ impl Side<Change> for Map {
                 .0
                 .insert_bin(&format!("{key}-bin"), &vec![byte; byte.into()]),
         }
-        let rule = "`insert` and `insert_bin` replace a key's values, `append` adds a text after the others, and `get` \
-             returns the first text. Keys are case-insensitive. (1.5)";
+        let rule = "`insert` and `insert_bin` replace all values of a key. `append` adds a text value after the \
+                    key's existing values. `get` returns the key's first text value. Keys are case-insensitive. \
+                    (1.5)";
         for key in KEYS {
             view.equal(format!("`get({key:?})`"), self.0.get(key), rule);
             view.equal(format!("`get_all({key:?})`"), self.0.get_all(key), rule);

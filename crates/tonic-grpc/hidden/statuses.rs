@@ -36,7 +36,7 @@ fn a_status_has_the_code_that_its_constructor_names() {
             &format!("`Code::{code:?} as usize`"),
             code as usize,
             number,
-            "Each `Code` must have the number that the gRPC protocol gives it, as shown in the prototype. (1.4)",
+            "Each `Code` must have the number that the gRPC protocol gives it, from 0 for `Ok` to 16 for `Unauthenticated`. (1.4)",
         );
     }
     let statuses = [
@@ -53,8 +53,8 @@ fn a_status_has_the_code_that_its_constructor_names() {
             "the code and the message of a new status",
             got,
             (code, "why"),
-            "A `Status` must have the code that its constructor names or is given, and the message that was \
-             passed to it. (1.4)",
+            "A `Status` must keep the code and the message with which it was created. A constructor that is \
+             named after a code must set that code. (1.4)",
         );
     }
 }
