@@ -129,8 +129,9 @@ async fn requests_pass_in_order_and_responses_in_reverse() {
          c.intercept_response, b.intercept_response, a.intercept_response, \
          c.call_ended(Ok), b.call_ended(Ok), a.call_ended(Ok)"
             .to_string(),
-        "The server calls `intercept_request` in the order in which the interceptors were added, and then \
-         `intercept_response` and `call_ended`, each in reverse order. (1.4)",
+        "The server calls `intercept_request` on the interceptors in the order in which they were added. It then \
+         calls `intercept_response` on them in reverse order. Finally, it calls `call_ended` on them, also in \
+         reverse order. (1.4)",
     )
     .await;
 }
@@ -261,15 +262,16 @@ async fn only_successful_responses_pass_the_interceptors() {
         "the calls of `call_ended`, when b has replaced the response by DataLoss",
         ends,
         "a.call_ended(DataLoss), b.call_ended(DataLoss)".to_string(),
-        "Each interceptor that let the request pass must be told the call's final code exactly once. (1.4)",
+        "The server must call `call_ended` exactly once on each interceptor that let the request pass, with the \
+         call's final status code. (1.4)",
     )
     .await;
     check_eq(
         "whether a sees the response that b has refused",
         calls(&log).contains("a.intercept_response"),
         false,
-        "`intercept_response` is called only for successful responses, so not after another interceptor has \
-         replaced the response with an error. (1.4)",
+        "The server calls `intercept_response` only for a successful response. Once an interceptor has replaced \
+         the response with an error, the server must not call it on the remaining interceptors. (1.4)",
     );
     log.lock().unwrap().clear();
     let missing = GetTaskRequest {
@@ -287,8 +289,8 @@ async fn only_successful_responses_pass_the_interceptors() {
         || calls(&log),
         "a.intercept_request, b.intercept_request, b.call_ended(NotFound), a.call_ended(NotFound)"
             .to_string(),
-        "`intercept_response` is not called when the handler fails. `call_ended` still gets the final code, in \
-         reverse order. (1.4)",
+        "When the handler fails, the server must not call `intercept_response`. It must still call `call_ended` \
+         with the final code, starting with the interceptor that was added last. (1.4)",
     )
     .await;
 }

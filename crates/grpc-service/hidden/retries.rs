@@ -218,8 +218,8 @@ async fn pauses_grow_up_to_the_longest() {
         "the pauses in ms, with `max_retries` 6, `initial_backoff_ms` 100, a multiplier of 2 and `max_backoff_ms` 1,000",
         pauses,
         vec![100, 200, 400, 800, 1_000, 1_000],
-        "The client pauses before each retry. The first pause is `initial_backoff_ms`, and each later one is \
-         `backoff_multiplier` times the last, up to `max_backoff_ms`. (1.10)",
+        "The client pauses before each retry. The first pause lasts `initial_backoff_ms`. Each later pause is \
+         the previous pause times `backoff_multiplier`. No pause is longer than `max_backoff_ms`. (1.10)",
     );
     for (initial, multiplier, longest) in [(1_000, 1.5, 90_000), (0, 2.0, 1_000), (500, 1.0, 1_000)]
     {
@@ -246,7 +246,8 @@ async fn pauses_grow_up_to_the_longest() {
             &action,
             made.len(),
             301,
-            "While the code is retryable and time is left, the client must make the first attempt and `max_retries` more. (1.10)",
+            "After the first attempt, the client must retry up to `max_retries` times. It may stop sooner only \
+             if the code is not retryable or no time is left. (1.10)",
         );
         for (retry, pair) in (0..).zip(made.windows(2)) {
             let pause = (pair[1] - pair[0]).as_millis() as f64 - 200.0;
@@ -289,7 +290,8 @@ async fn the_result_says_how_the_call_ended() {
         "the number of attempts of a call that always fails with Unavailable, with `max_retries` 3",
         made.len(),
         4,
-        "While the code is retryable and time is left, the client must make the first attempt and `max_retries` more. (1.10)",
+        "After the first attempt, the client must retry up to `max_retries` times. It may stop sooner only if \
+         the code is not retryable or no time is left. (1.10)",
     );
     let refused = |_| async { Err(Status::not_found("no task 7")) };
     let (result, _, _) = attempts(policy(|_| ()), refused).await;

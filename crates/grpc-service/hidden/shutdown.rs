@@ -135,7 +135,8 @@ async fn a_server_stops_although_streams_are_endless() {
     check_ok(
         "`serve_with_incoming` after a shutdown with endless streams, one of them unread, silent connections, further calls, and `request_timeout_ms` 10,000",
         server.stopped,
-        "A server that is told to stop must stop even if streams are endless or clients do not read. (1.8, essential)",
+        "A server that is told to stop must stop, even if a stream never ends or a client does not read its \
+         stream. (1.8, essential)",
     )
     .await;
 }
@@ -176,7 +177,8 @@ async fn a_stream_lives_on_for_the_time_of_a_call() {
         got.0 < ms(12_500) && got.1 == 0,
         "the duration of a shutdown with an unread stream, and the number of handlers left running",
         &got,
-        "at most 11 s and no handlers. The server drains for `request_timeout_ms`, and then waits at most one more second. (1.8)",
+        "at most 11 s and no handlers. The server lets calls in flight continue for up to `request_timeout_ms`. \
+         After that, it must stop within one second. (1.8)",
     );
 }
 

@@ -137,8 +137,9 @@ async fn the_code_tells_an_unknown_caller_from_a_weak_one() {
             &format!("a call with the authorization {authorization:?}"),
             code(&call_with(&server, authorization).await),
             wanted,
-            "`InsufficientPermissions` becomes `PermissionDenied`. A missing or invalid token, expired claims \
-             and all other errors become `Unauthenticated`. (1.4)",
+            "If the validator returns `InsufficientPermissions`, the call must fail with `PermissionDenied`. \
+             Every other authentication failure must give `Unauthenticated`. That includes a missing token, an \
+             invalid token and expired claims. (1.4)",
         );
     }
 }
@@ -208,7 +209,7 @@ async fn an_interceptor_can_judge_by_path_and_claims() {
         "CreateTask and GetTask, where only CreateTask needs a role that the caller lacks",
         (code(&refused), code(&passed)),
         (Code::PermissionDenied, Code::Ok),
-        "An interceptor must find the `MethodPath`, and any `Claims` added by an earlier interceptor, in the \
-         request's extensions. (1.4)",
+        "An interceptor must find the `MethodPath` in the request's extensions. If an earlier interceptor has \
+         added `Claims`, they must be there too. (1.4)",
     );
 }
