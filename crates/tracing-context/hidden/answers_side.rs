@@ -21,14 +21,15 @@ impl Exporter {
 impl Side<Answer> for Exporter {
     fn apply(&mut self, _: &Answer, view: &mut View) {
         let outcome = self.0.export(vec![SpanBuilder::new("x").start().end()]);
-        let rule = "`export` must return `Ok` for a 2xx status, whatever the body is, and an error for any other status \
-             or no answer. (1.14)";
+        let rule = "`export` must return `Ok` for a 2xx status, whatever the body is. It must return an error \
+                    for any other status. It must also return an error if no answer arrives. (1.14)";
         view.equal(
             "whether export() is Ok after this answer",
             outcome.is_ok(),
             rule,
         );
-        let rule = "`rejected()` must be the sum of the `rejectedSpans` in all partial successes so far. (1.14)";
+        let rule = "`rejected()` must return the sum of the `rejectedSpans` fields in all of the receiver's \
+                    `partialSuccess` answers so far. (1.14)";
         view.equal("rejected()", self.0.rejected(), rule);
     }
 }

@@ -24,8 +24,8 @@ impl Side<Call> for Luggage {
         }
         let mut entries: Vec<_> = baggage.iter().collect();
         entries.sort_unstable();
-        let rule = "Baggage must keep its entries as they were set or received, until they are replaced or removed. \
-             Only malformed entries are skipped. (1.7)";
+        let rule = "Baggage must keep each entry as it was set or received, until the entry is replaced or \
+                    removed. `extract` skips a malformed entry and keeps all the others. (1.7)";
         view.equal("iter(), sorted,", &entries, rule);
         for key in ["a", "user", "p"] {
             let shown = (baggage.get(key), baggage.properties(key));

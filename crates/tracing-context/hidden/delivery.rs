@@ -55,8 +55,8 @@ fn all_spans_are_exported_and_none_twice() {
                 ),
                 backend.names().len(),
                 spans.saturating_sub(counted),
-                "A flush, a shutdown or dropping the tracer must export every span that has ended, provided that \
-                 the buffer had room and the backend is up. (1.12)",
+                "A flush must export every span that has ended, provided that the buffer had room and the \
+                 backend is up. The same holds when the tracer is shut down or dropped. (1.12)",
             );
         }
     }
@@ -129,8 +129,8 @@ fn a_span_that_is_lost_is_never_reported_as_exported() {
             &format!("whether export() of `JaegerExporter` is Ok, if the receiver {answer}"),
             result.is_ok(),
             is_stored && arrivals.try_recv().is_ok(),
-            "`export` must return `Ok` exactly when the receiver has answered 2xx. The tracer forgets the spans \
-             after `Ok`, and sends them again after `Err`. (1.14)",
+            "`export` must return `Ok` if the receiver has answered 2xx, and `Err` otherwise. The tracer forgets \
+             the spans after `Ok`, and sends them again after `Err`. (1.14)",
         );
     }
 }

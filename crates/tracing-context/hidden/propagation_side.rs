@@ -67,9 +67,10 @@ impl Side<Call> for Service {
                     (ids, read.flags.bits(), state)
                 });
                 let name = "extract(), as ((trace id, span id), flags, state),";
-                let rule = "Header names are case-insensitive. Two `traceparent` headers give no context. All \
-                            `tracestate` headers form one list; if a member is malformed, only the list is \
-                            dropped. (1.6)";
+                let rule = "Header names are case-insensitive. If there are two `traceparent` headers, `extract` \
+                            returns no context. Several `tracestate` headers are joined into one list. If a \
+                            member of that list is malformed, `extract` drops the whole list but still returns \
+                            the context. (1.6)";
                 view.equal(name, read, rule);
             }
             Call::Compose(parts) => {

@@ -40,8 +40,8 @@ fn a_child_is_sampled_exactly_if_its_parent_is() {
                 grandchild.context().flags.is_sampled(),
             ),
             (sampled, sampled),
-            "A child must be sampled exactly if its parent is, whatever its own tracer's sampler would say. \
-             Otherwise the trace would have gaps. (1.10)",
+            "A child span must take over its parent's sampling decision, whatever the sampler of the child's \
+             tracer would say. Otherwise the trace would have gaps. (1.10)",
         );
     }
 }

@@ -41,7 +41,7 @@ fn received(trace_id: u128, flags: u8) -> TraceContext {
 
 impl Service {
     fn show_decision(&self, context: &TraceContext, view: &mut View) {
-        let rule = "A child is sampled exactly if its parent is. For a root span, the tracer's sampler decides. (1.10)";
+        let rule = "A child span takes over its parent's sampling decision. For a root span, the tracer's sampler decides. (1.10)";
         view.equal("is_sampled()", context.flags.is_sampled(), rule);
         let asked = std::mem::take(&mut *self.sampler.asked.lock().unwrap());
         let asked = asked
@@ -111,8 +111,9 @@ impl Side<Decision> for Ratios {
         let sampler = RatioSampler::new(decision.ratio);
         let sampled = [(0, "a"), (1, "a"), (3, "b")]
             .map(|(flags, name)| sampler.should_sample(&received(decision.trace_id, flags), name));
-        let rule = "`RatioSampler` samples a trace exactly if the low 56 bits of its id, as a number, are at \
-                    least (1 - ratio) * 2^56. Flags and names play no part. (1.10)";
+        let rule = "`RatioSampler` reads the low 56 bits of the trace id as a number. It samples the trace if \
+                    and only if that number is at least (1 - ratio) * 2^56. Flags and span names make no \
+                    difference. (1.10)";
         view.equal(
             "should_sample() with three different flags and names",
             sampled,

@@ -240,8 +240,8 @@ impl Service {
         if !traced {
             return;
         }
-        let rule = "A span must read its times from the tracer's clock, at the moment when it starts, gets an \
-                    event or ends. (1.9)";
+        let rule = "A span must read the tracer's clock when it starts, when an event is added, and when it \
+                    ends. Each timestamp must be the time read at that moment. (1.9)";
         let seconds = |time: SystemTime| time.duration_since(at(0)).ok();
         let events: Vec<_> = span
             .events

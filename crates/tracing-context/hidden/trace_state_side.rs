@@ -13,15 +13,17 @@ impl Side<Call> for State {
         let changed = match call {
             Call::Read(header) => {
                 let read = TraceState::from_header(header);
-                let rule = "`from_header` must return `None` exactly if a member is malformed: it has no `=`, an \
-                            empty key or value, or a character that is not printable ASCII. (1.5)";
+                let rule = "`from_header` must return `None` if any member is malformed, and the list otherwise. \
+                            A member is malformed if it has no `=`, or if its key or value is empty. It is also \
+                            malformed if it has a character that is not printable ASCII. (1.5)";
                 view.equal("whether from_header() returns a list", read.is_some(), rule);
                 self.0 = read.unwrap_or_default();
                 ""
             }
             Call::Insert(key, value) => {
-                let rule = "`insert` returns `true` for a valid member, even in a full list. It refuses a key or \
-                            value that is empty, or has a comma, `=` or anything but printable ASCII. (1.5)";
+                let rule = "`insert` must return `true` for a valid key and value, even if the list is full. It \
+                            must return `false` otherwise. A valid key or value is not empty, is all printable \
+                            ASCII, and contains neither a comma nor `=`. (1.5)";
                 view.equal("insert()", self.0.insert(key, value), rule);
                 key
             }

@@ -65,8 +65,9 @@ fn read(header: &str, view: &mut View) {
         .as_ref()
         .map(|context| (trace_text(context.trace_id), span_text(context.span_id)));
     let name = "from_traceparent(), as (trace id, span id),";
-    let rule = "A version 00 header has exactly four hexadecimal fields, in 55 characters. Later versions may \
-                add a dash and more text. All-zero ids and version ff are invalid. (1.4)";
+    let rule = "A `traceparent` header of version 00 has exactly four hexadecimal fields and 55 characters. In a \
+                later version, a dash and more text may follow the four fields. An id that is all zeros is \
+                invalid. Version ff is invalid too. (1.4)";
     view.equal(name, read, rule);
     let Some(context) = context else { return };
     let rule = "A `traceparent` header carries only the sender's own span id, so the context that is read from \
