@@ -51,8 +51,8 @@ fn each_exporter_gets_a_span_after_its_end_with_all_its_data() {
                 .join(", ")
                 .as_str(),
             r#"shop/mailer/mail None true, shop/orders/order Some("ada") true"#,
-            "Each exporter must get each ended span once, with `service_name` and `tracer_name` set, in the \
-             order in which the spans ended. (1.6)",
+            "Each exporter must get each ended span exactly once, in the order in which the spans ended. Each \
+             span must have its `service_name` and `tracer_name` set. (1.6)",
         );
     }
 }
@@ -310,8 +310,8 @@ fn batches_fill_again_after_a_flush_even_if_it_failed() {
     fixture.end_spans(4..13);
     probe.expect_batches(
         &[3, 10],
-        "A flush exports only the spans that ended before it, here 3. Later spans must wait for a full batch \
-         again, even if the flush's batch failed. (1.6)",
+        "A flush exports only the spans that ended before it was called, here 3. Spans that end later must wait \
+         for a full batch, even if the export of the flushed spans failed. (1.6)",
     );
 }
 
@@ -374,8 +374,8 @@ fn the_spans_of_an_exporter_itself_are_not_exported() {
         "the exported spans and the counts, with an exporter that ends nested spans in each call, and panics in the first",
         (fixture.probes[0].names(), fixture.stats()),
         (names(0..2), vec![stats(0, 1, 1, 0)]),
-        "Spans that end on an exporter's thread must be neither exported nor counted, even inside an entered \
-         span or after a panic. (1.6)",
+        "A span that ends on an exporter's thread must be neither exported nor counted. This also holds while \
+         that thread has entered another span, and after an export has panicked. (1.6)",
     );
     check_eq(
         "the counts of another provider, whose span has ended inside that exporter",
@@ -415,8 +415,8 @@ fn each_of_several_flushes_returns_when_its_own_spans_are_no_longer_pending() {
     let fixture = Fixture::new(limits(8, 8), 1);
     let probe = &fixture.probes[0];
     let flush = || fixture.in_background(|provider| provider.force_flush(HOUR));
-    let rule = "`force_flush` must return `true` exactly when the spans that ended before its call are no longer \
-         pending, or `false` at its timeout. (1.6)";
+    let rule = "`force_flush` must return `true` as soon as none of the spans that ended before the call is \
+                pending. If its timeout expires first, it must return `false`. (1.6)";
     probe.hold_after(0);
     fixture.end_spans(0..2);
     let first = flush();

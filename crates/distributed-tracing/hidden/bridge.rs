@@ -114,7 +114,8 @@ fn the_parent_is_the_named_span_or_none_or_the_current_span() {
             "payment < order",
             "root",
         ],
-        "A span's parent is the one named by `parent:`, none for `parent: None`, and otherwise the current span. (1.5)",
+        "A span created with `parent: span` has that span as its parent. A span created with `parent: None` has \
+         no parent. Any other span is a child of the current span. (1.5)",
     );
 }
 
@@ -270,8 +271,9 @@ fn events_belong_to_their_span_and_errors_set_its_status() {
             .collect();
         format!("{:?}: {}", span.status, events.join(", "))
     };
-    let rule = "An event joins its own span. Its `message` field becomes its name, and its other fields become \
-                attributes. Only level `ERROR` sets the span's status. (1.5)";
+    let rule = "An event must be added to the span that `event_span` returns for it. The event's `message` field \
+                becomes its name, and its other fields become its attributes. Only an event of level `ERROR` \
+                sets the span's status. (1.5)";
     let expected = r#"Error("card 7 refused"): card 7 refused{"attempt": "1"}, giving up{}"#;
     check_text(
         "the status and events of `payment`",
@@ -442,8 +444,9 @@ impl<F: Fn()> fmt::Debug for Calls<F> {
 fn a_span_started_while_a_value_is_recorded_is_a_child_of_the_entered_span() {
     let recorder = Recorder::default();
     let dispatch = recorder.dispatch();
-    let rule = "A value's `Debug` may log or start spans, so `record` must format it outside any lock, with the \
-                entered span still current. (1.3, 1.5)";
+    let rule = "A value's `Debug` implementation may log or start spans, so `record` must not hold a lock while \
+                it formats the value. The entered span must remain the current span during the formatting. (1.3, \
+                1.5)";
     Background::start(move || {
         let _subscriber = set_default(&dispatch);
         let order = tracing::info_span!("order", user = tracing::field::Empty).entered();
@@ -568,8 +571,8 @@ fn the_first_init_and_the_latest_setup_count() {
             "shop/orders/order".to_owned(),
             "bank/orders/order".to_owned(),
         ],
-        "A layer without a provider uses the provider of the latest `setup_tracing` at the moment when the span \
-         closes. A layer with its own provider keeps it. (1.5)",
+        "A layer that was given a provider with `with_provider` always uses that provider. Any other layer looks \
+         up its provider each time a span closes, and uses the one from the latest `setup_tracing`. (1.5)",
     );
 }
 

@@ -240,9 +240,9 @@ fn parents_and_current_spans_agree_with_the_reference() {
         testbed::lockstep_with(calls, |_, expected, found| {
             let (right, shown) = lines.next().unwrap();
             for (view, (started, current)) in [(expected, right), (found, shown)] {
-                let rule = "A child has its parent's trace id, flags and state. `start` takes the current span \
-                            as the parent, or begins a new sampled trace; `start_with_context` takes the given \
-                            one. (1.3)";
+                let rule = "A child inherits its parent's trace id, flags and state. `start` uses the current \
+                            span as the parent. If there is no current span, `start` begins a new, sampled \
+                            trace. `start_with_context` uses the given context as the parent. (1.3)";
                 view.text("the new span", started, rule);
                 let rule = "The current span is the one that was entered last and has not been left. Guards may be \
                      dropped in any order. (1.3)";

@@ -193,7 +193,8 @@ impl Fixture {
         self.in_background(move |provider| provider.force_flush(timeout))
             .result(
                 &format!("`force_flush({timeout:?})`"),
-                "`force_flush` must return when the earlier spans are no longer pending, or at its timeout. (1.6)",
+                "`force_flush` must return as soon as either the earlier spans are no longer pending or its \
+                 timeout expires. (1.6)",
             )
     }
 
@@ -202,7 +203,7 @@ impl Fixture {
         self.in_background(move |provider| provider.shutdown(timeout))
             .result(
                 &format!("`shutdown({timeout:?})`"),
-                "`shutdown` must return when no span is pending, or at its timeout. (1.8)",
+                "`shutdown` must return as soon as either no span is pending or its timeout expires. (1.8)",
             )
     }
 

@@ -27,7 +27,7 @@ fn shutdown(provider: &Arc<MeterProvider>, timeout: Duration) -> Result<(), Stri
     let provider = Arc::clone(provider);
     Background::start(move || provider.shutdown(timeout).map_err(|error| error.0)).result(
         &format!("`shutdown({timeout:?})`"),
-        "`shutdown` must return when the collector answers, or at its timeout. (1.11)",
+        "`shutdown` must return as soon as either the collector answers or the timeout expires. (1.11)",
     )
 }
 
@@ -79,8 +79,9 @@ async fn shutdown_delivers_the_totals_of_each_meter() {
             "Calls of `meter` with equal names must return the same meter, even on different threads. (1.11)",
         );
     }
-    let rule = "`shutdown` must export each counter's total as a monotonic sum, under the names of its meter and \
-         service, and return `Ok` once that is confirmed. (1.11)";
+    let rule = "`shutdown` must export each counter's total as a monotonic sum. The export must carry the \
+                meter's name and the service's name. `shutdown` returns `Ok` once the collector has confirmed \
+                the export. (1.11)";
     check_eq("`shutdown`", shutdown(&provider, HOUR), Ok(()), rule);
     let totals = ["checkout", "stock"].map(|meter| total(&collector, meter, "calls"));
     check_eq(

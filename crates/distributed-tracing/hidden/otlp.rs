@@ -37,7 +37,7 @@ fn start_export(
 fn export(exporter: &Arc<OtlpExporter>, names: Vec<String>) -> Result<(), String> {
     start_export(exporter, names).result(
         "`export`",
-        "`export` must return when the collector gives a final answer, or at its timeout. (1.9)",
+        "`export` must return as soon as either the collector gives a final answer or the timeout expires. (1.9)",
     )
 }
 

@@ -166,8 +166,9 @@ fn each_exporter_has_each_span_in_exactly_one_count() {
             &format!("the sum of the counts of each of four exporters {when}, in {counts:?}"),
             counts.iter().map(sum).collect(),
             vec![ended; 4],
-            "Every sampled span that has ended must be in exactly one count. That includes failed and large \
-             spans, spans with extra flags, and `tracing` spans that are never entered or end in a panic. (1.7)",
+            "Every sampled span that has ended must be counted in exactly one of `pending`, `exported`, `failed` \
+             and `dropped`. This also holds for failed spans, large spans and spans with extra flags. A \
+             `tracing` span counts even if it was never entered or ended during a panic. (1.7)",
         );
     };
     fixture.end_spans(0..26);

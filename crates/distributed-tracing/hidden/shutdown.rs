@@ -380,8 +380,8 @@ fn dropping_the_provider_delivers_its_spans_and_ends_its_threads() {
     let subscriber = TracingSubscriber::new().with_layer(layer);
     end_spans(&provider, 0..3);
     probes[1].hold_after(0);
-    let rule = "Dropping the provider is a shutdown: it must export the waiting spans and wait up to \
-                `drop_timeout` for the answers, even while a layer still exists. (1.8)";
+    let rule = "Dropping the provider shuts it down, even while a layer still exists. The drop must export the \
+                waiting spans, and wait up to `drop_timeout` for the exporters to answer. (1.8)";
     let dropping = Background::start(move || drop(provider));
     probes
         .iter()
