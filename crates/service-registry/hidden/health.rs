@@ -147,9 +147,9 @@ async fn a_target_that_hangs_costs_its_timeout_and_delays_no_other() {
         tokio::time::sleep_until(start + time).await;
         for (id, (what, _, expected)) in cases.iter().enumerate() {
             let done = format!("the status of a service with {what}, after {time:?}");
-            let rule = "A request that outlasts its timeout fails, and checks must not wait for each other. A \
-                        service has the worst status of its checks: `Warning` after one failure, `Critical` \
-                        after two. (1.9)";
+            let rule = "A probe fails if it takes longer than its timeout. A slow check must not delay other \
+                        checks. A check is `Warning` after one failure and `Critical` after two in a row. A \
+                        service has the worst status among its checks. (1.9)";
             check_eq(
                 &done,
                 status(&registry, &id.to_string()).await,
@@ -165,8 +165,8 @@ async fn a_target_that_hangs_costs_its_timeout_and_delays_no_other() {
             &format!("the number of instances that `discover` finds after {time:?}"),
             found,
             [6, 6, 2][step],
-            "`discover` must return every instance that is not `Critical`, and may include critical ones only if \
-             all are critical. (1.9)",
+            "`discover` must return every instance that is not `Critical`. It may return `Critical` instances \
+             only if all instances are `Critical`. (1.9)",
         );
     }
 }

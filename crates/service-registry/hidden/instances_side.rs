@@ -206,15 +206,16 @@ impl Caller {
         let rule = match call {
             Call::Find { .. } => {
                 "`discover_with_filters` must return the instances with this name and namespace that have all \
-                 the given tags and the given status, if any. (1.8, 1.9)"
+                 the given tags. If a status is given, it returns only the instances with that status. (1.8, 1.9)"
             }
             Call::Heartbeat(_) => {
-                "A service's lease can be renewed until it expires, or the service is replaced or deregistered. \
-                 After that, the result is `LeaseExpired`. (1.7, 1.8)"
+                "A service's lease can be renewed until it ends. The lease ends when it expires, when the \
+                 service is replaced, or when the service is deregistered. Renewing it after that fails with \
+                 `LeaseExpired`. (1.7, 1.8)"
             }
             _ => {
-                "Registering, replacing or deregistering a service takes exactly one revision. Deregistering an \
-                  unknown service fails with `ServiceNotFound`. (1.8)"
+                "Each registration, replacement or deregistration of a service raises the revision by exactly \
+                 one. Deregistering an unknown service fails with `ServiceNotFound`. (1.8)"
             }
         };
         view.text("the result", result, rule);
@@ -226,8 +227,9 @@ impl Caller {
             view.text(
                 done,
                 found,
-                "`discover` must return the instances with this name and namespace, each with the worst status \
-                 of its checks. Critical instances are left out unless all are critical. (1.8, 1.9)",
+                "`discover` must return the instances with this name and namespace. An instance's status is the \
+                 worst status among its checks. `Critical` instances are left out, unless all instances are \
+                 `Critical`. (1.8, 1.9)",
             );
         }
         for (registration, lease) in self.leases.iter().enumerate() {
@@ -238,8 +240,10 @@ impl Caller {
             view.equal(
                 name,
                 lives,
-                "A service's lease ends when the service is replaced or deregistered, or when it expires. Its \
-                 TTL is three times the longest `Ttl` timeout, or else three check intervals of 14 s. (1.8)",
+                "A service's lease ends when it expires, when the service is replaced, or when the service is \
+                 deregistered. The lease's TTL is three times the longest timeout among the service's `Ttl` \
+                 checks. Without a `Ttl` check, the TTL is three times `health_check_interval_secs`, which is 14 \
+                 here. (1.8)",
             );
         }
         let options = GetOptions {

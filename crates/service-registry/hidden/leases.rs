@@ -105,8 +105,8 @@ fn keys_live_and_end_with_their_lease() {
 }
 
 async fn check_ends_in_time() {
-    let rule = "A key must exist until its lease ends, one TTL after the last keep-alive, and must be deleted at \
-                most one second later. (1.7)";
+    let rule = "A lease ends one TTL after its last keep-alive. Its keys must exist until then, and must be \
+                deleted at most one second later. (1.7)";
     for (ttl, renewals) in [(ms(5_900), 300), (testbed::LONG, 1)] {
         let registry = registry();
         let lease = super::prepared("lease_grant", registry.lease_grant(ttl).await);

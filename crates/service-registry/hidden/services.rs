@@ -182,8 +182,8 @@ async fn a_replacement_is_one_put_under_a_new_lease() {
             &done,
             ttl,
             Some(expected),
-            "A service's lease has a TTL of three times its longest `Ttl` timeout, but at least \
-             `min_lease_ttl_secs`, here 5 s. (1.7, 1.8)",
+            "A service's lease has a TTL of three times the longest timeout among its `Ttl` checks. The TTL is \
+             never less than `min_lease_ttl_secs`, here 5 s. (1.7, 1.8)",
         );
         let response = next(&mut watch).await;
         let is_put = matches!(

@@ -336,20 +336,24 @@ impl Caller {
         });
         let result_rule = match (self.topic, call) {
             (Topic::Keys, Call::Op(Op::Get { .. })) => {
-                "`get` must return the keys as they were last written, applying its options. An absent key is \
-                 `KeyNotFound`, but a prefix without keys gives an empty response. (1.2, 1.3)"
+                "`get` must return the matching keys as they were last written, and must respect its \
+                 `GetOptions`. A `get` of a single absent key fails with `KeyNotFound`. A `get` of a prefix that \
+                 matches no key returns an empty response. (1.2, 1.3)"
             }
             (Topic::Keys, _) => {
-                "Each write raises the revision by one, and the keys that it writes record that revision. A call \
-                 that changes nothing returns the current revision. (1.2, 1.3)"
+                "Each write raises the revision by one. Every key that is written gets the new revision as its \
+                 `mod_revision`. A call that changes nothing leaves the revision as it is, and returns it. (1.2, \
+                 1.3)"
             }
             (Topic::History, Call::Op(Op::Get { .. }) | Call::Compact(_)) => {
-                "`get` at a revision shows the state right after it. `get` and `compact` refuse a revision \
-                 before the last compaction (`RevisionCompacted`) or in the future (`Internal`). (1.4)"
+                "`get` at a revision returns the keys as they were right after that revision. `get` and \
+                 `compact` fail with `RevisionCompacted` for a revision before the last compaction. They fail \
+                 with `Internal` for a revision that does not exist yet. (1.4)"
             }
             (Topic::Transactions, Call::Txn { .. }) => {
-                "A transaction runs `success` if all comparisons hold, and `failure` otherwise. The operations \
-                 run in order, in one revision, or the whole transaction is refused. (1.5)"
+                "A transaction runs its `success` operations if all comparisons hold, and its `failure` \
+                 operations otherwise. The operations run in order, and all their writes share one revision. If \
+                 one operation is refused, the whole transaction is refused. (1.5)"
             }
             (Topic::Watches, Call::Watch { .. }) => {
                 "A watch may start at any revision from the last compaction on, even a future one. An earlier \
@@ -381,8 +385,9 @@ impl Caller {
                 for (grant, id) in self.leases.iter().enumerate() {
                     let lease = self.registry.lease_info(*id).await;
                     let name = format!("`lease_info` of grant {grant}");
-                    let rule = "A lease ends when it is revoked, or `granted_ttl` after it was granted or last \
-                                kept alive. `ttl` is the time that is left. (1.7)";
+                    let rule = "A lease ends when it is revoked or when it expires. It expires `granted_ttl` \
+                                after its grant or its last keep-alive. `ttl` is the time that is left until \
+                                then. (1.7)";
                     let found = if lease.is_ok() { "Ok" } else { "an error" };
                     view.text(&name, found.to_owned(), rule);
                     let Ok(mut lease) = lease else { continue };
@@ -399,8 +404,9 @@ impl Caller {
                 // Responses need not arrive at once.
                 sleep(Duration::from_millis(500)).await;
                 for (number, watch) in self.watches.iter_mut().enumerate() {
-                    let rule = "A watcher must get each change that it asked for exactly once, in order, from its start \
-                         revision on, with one response for each revision. (1.6)";
+                    let rule = "A watcher must get every matching change from its start revision on, exactly \
+                                once and in order. All matching changes of one revision must arrive in one \
+                                response. (1.6)";
                     let events = Self::events(watch, since).await;
                     view.text(format!("what watcher {number} gets"), events, rule);
                 }

@@ -239,8 +239,8 @@ async fn a_long_history_is_delivered_whole() {
         done,
         got,
         101,
-        "Responses from the history do not count towards `event_buffer_size`, so the watcher must get all of \
-         them and keep going. (1.6)",
+        "Responses for revisions that were written before the watch began do not count towards \
+         `event_buffer_size`. The watcher must get all of them, and must not end. (1.6)",
     );
     for number in 0..50 {
         put(&registry, &format!("key{number}"), "0").await;
@@ -260,7 +260,7 @@ async fn a_long_history_is_delivered_whole() {
         done,
         numbers(&mut watch, 1).await,
         vec![1],
-        "Only the responses for this watcher count towards `event_buffer_size`, and each revision is one \
+        "Only the responses for this watcher count towards `event_buffer_size`. Each revision counts as one \
          response, however many events it has. (1.6)",
     );
 
