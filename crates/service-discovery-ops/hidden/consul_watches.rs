@@ -26,8 +26,8 @@ impl Caller {
             &action,
             actual,
             expected,
-            "`next` must first return the passing instances, and then return whenever that list changes, and \
-             only then. During an outage it keeps waiting. (1.9)",
+            "The first `next` must return the list of passing instances. Each later `next` must wait until that \
+             list has changed, and return the new list. During an outage, `next` keeps waiting. (1.9)",
         );
     }
 }
@@ -63,7 +63,8 @@ async fn a_watch_never_reports_a_failing_instance() {
         "`next` after the check of `a` has failed",
         list.map(ids),
         Ok(vec!["b".into()]),
-        "A watch must report only the instances whose checks, and whose node's checks, are all `passing`. (1.8)",
+        "A watch must report an instance only if all of its checks are `passing`. All checks of the instance's \
+         node must be `passing` too. (1.8)",
     );
     for (status, expected) in [("warning", vec![]), ("passing", vec!["b".to_owned()])] {
         network.set_once("/v1/health/service/web", Mode::Down);
@@ -87,7 +88,8 @@ async fn a_watch_never_reports_a_failing_instance() {
             &action,
             list,
             expected,
-            "A watch must report only the instances whose checks, and whose node's checks, are all `passing`. (1.8)",
+            "A watch must report an instance only if all of its checks are `passing`. All checks of the \
+             instance's node must be `passing` too. (1.8)",
         );
     }
 }

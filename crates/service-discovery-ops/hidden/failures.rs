@@ -223,7 +223,8 @@ async fn each_failure_of_consul_is_its_error_in_each_call() {
         "`healthy_services` and `kv_put` when Consul answers 404",
         got,
         (Err(ConsulError::NotFound), Err(ConsulError::NotFound)),
-        "For these calls, Consul's 404 must become `NotFound`. A failure must never look like an empty list or a success. (1.5)",
+        "When Consul answers 404, `healthy_services` and `kv_put` must fail with `NotFound`. A failure must \
+         never look like an empty list or a success. (1.5)",
     );
 }
 
@@ -358,7 +359,8 @@ async fn a_refusal_is_final_and_each_endpoint_is_tried_once() {
             result.is_err(),
             &format!("`get` when the endpoint that last refused answers {status}"),
             &result,
-            "`Status`. A call begins at the endpoint that last answered or refused, and a refusal is final. (1.5)",
+            "`Status`. A call must begin at the endpoint that last responded, even if that response was a \
+             refusal. After a refusal, the call must not try another endpoint. (1.5)",
         );
     }
     network.set(A, Mode::Up);
@@ -396,6 +398,7 @@ async fn calls_begin_at_an_endpoint_that_has_refused() {
         "the numbers of requests that two calls make to an endpoint that hangs and to one that answers 403",
         [network.requests(A), network.requests(B)],
         [1, 2],
-        "A call must begin at the endpoint that last answered or refused, so the second call skips the one that hangs. (1.5)",
+        "A call must begin at the endpoint that last responded, even if that response was a refusal. The second \
+         call therefore skips the endpoint that hangs. (1.5)",
     );
 }

@@ -159,8 +159,8 @@ async fn each_call_with_an_expired_lease_says_so() {
     sleep(secs(6)).await;
     let (gone, rule) = (
         Err(EtcdError::LeaseNotFound),
-        "A call with an expired lease must fail with `LeaseNotFound`. etcd signals this with a 404, or for a \
-         keep-alive with an answer that has no `TTL`. (1.4)",
+        "A call with an expired lease must fail with `LeaseNotFound`. For a keep-alive, etcd signals an expired \
+         lease by leaving `TTL` out of its answer. For other calls, etcd answers 404. (1.4)",
     );
     check_eq("`keep_alive`", &client.keep_alive(lease).await, &gone, rule);
     check_eq(

@@ -208,8 +208,9 @@ async fn a_key_exists_while_it_is_wanted_whichever_request_fails() {
                     &action,
                     [etcd.has(KEY_ONE), etcd.has("/services/web/10.0.0.1:8080")],
                     [is_wanted, true],
-                    "An instance must be registered from a successful `register` until `deregister`, and at no \
-                     other time, whichever request fails. Other instances must not be affected. (1.6)",
+                    "An instance must be registered only between a successful `register` and its `deregister`, \
+                     and must stay registered for all of that time. This holds whichever request to etcd fails. \
+                     Other instances must not be affected. (1.6)",
                 );
             }
         }
@@ -254,8 +255,9 @@ async fn a_late_request_of_a_failed_call_spares_the_next_registration() {
                 }
             );
             sleep(secs(if leaves { 12 } else { 45 })).await;
-            let rule = "An instance must be registered from a successful `register` until `deregister`, and no \
-                        longer, even if a request of an earlier, failed call arrives late. (1.6)";
+            let rule = "An instance must stay registered from a successful `register` until `deregister`, and no \
+                        longer. This holds even if a request from an earlier, failed call reaches etcd late. \
+                        (1.6)";
             check_kept(&etcd, &situation, 1, deletions, rule);
             if leaves {
                 registry
@@ -311,8 +313,8 @@ async fn deregistration_is_immediate_and_spares_the_other_instance() {
         situation,
         2,
         2,
-        "An instance that is registered again must be renewed as usual. Deregistering its address from another \
-         service must not affect it. (1.6)",
+        "When an instance is registered again, the registry must keep renewing its lease. Deregistering the same \
+         address from another service must not affect this instance. (1.6)",
     );
 }
 
@@ -334,8 +336,8 @@ async fn short_outages_cost_no_registration() {
             sleep(secs(20)).await;
             let situation =
                 format!("when etcd {mode} from second {start} for {length} s, with a TTL of 30 s");
-            let rule = "The registry must renew each lease after a third of the TTL, and retry a failed renewal \
-                        within 1 s, so that a short outage loses no key. (1.6)";
+            let rule = "The registry must renew each lease after a third of the TTL. If a renewal fails, the \
+                        registry must retry it within 1 s, so that a short outage loses no key. (1.6)";
             check_kept(&etcd, &situation, 2, 0, rule);
         }
     }
@@ -648,7 +650,7 @@ async fn a_renewal_on_another_thread_leaves_no_key_behind() {
         "the keys without a lease, after `deregister` ran at the same time as a renewal on another thread",
         etcd.keys(""),
         vec![],
-        "An aborted task keeps running until its next wait, so even a renewal that races with `deregister` must \
-         never put the key without a lease. (1.6)",
+        "A renewal must never put the key without a lease, even if `deregister` runs at the same time. Note that \
+         an aborted task keeps running until it next waits at an `.await`. (1.6)",
     );
 }

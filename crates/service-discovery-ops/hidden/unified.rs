@@ -177,8 +177,8 @@ async fn a_report_tells_a_failure_from_a_service_without_instances() {
         "the error in `report` when Consul answers 404",
         refused,
         Some(ConsulError::NotFound),
-        "`report` must include each backend's error, and that includes Consul's `NotFound`. Only DNS's \
-         `NotFound` does not count as an error. (1.11)",
+        "`report` must include the error of every backend that fails. `NotFound` from Consul counts as an error, \
+         but `NotFound` from DNS does not. (1.11)",
     );
     let action = "`report` when all backends fail";
     let errors = (report.etcd_error, report.consul_error);
@@ -201,8 +201,8 @@ async fn a_report_tells_a_failure_from_a_service_without_instances() {
         backends(Mode::Up, Mode::Up, true).await,
         UnifiedDiscovery::new(),
     ] {
-        let rule = "An unknown service is not an error, and neither is a backend that is not configured. The \
-                    report is then empty. (1.11)";
+        let rule = "An unknown service is not an error. A backend that is not configured is not an error either. \
+                    In both cases, the report is empty. (1.11)";
         check_eq(
             "`report` of an unknown service",
             discovery.report("api").await,

@@ -55,8 +55,9 @@ async fn expect_events(watch: &mut WatchStream, situation: &str, expected: &[Wat
         let action = format!("event {} within 3 s, when {situation}", number + 1);
         let rule = match event {
             Some(WatchEvent::Snapshot(_)) => {
-                "A watch must begin with a `Snapshot`, and report a new one when the history that it needs was \
-                 compacted or etcd was restored. (1.7)"
+                "A watch must begin with a `Snapshot`. It must report a new `Snapshot` if etcd has compacted \
+                 changes that the watch still needs. It must also report a new one if etcd was restored from a \
+                 backup. (1.7)"
             }
             _ => {
                 "After its snapshot, a watch must report each change of its keys exactly once, in order, and nothing else. (1.7)"
@@ -321,8 +322,8 @@ async fn after_a_compaction_comes_a_snapshot_and_then_the_changes() {
         "the event after a compaction",
         first,
         Ok(snapshot(&[])),
-        "When the history that it needs was compacted, a watch must report a new `Snapshot`, even an empty one, \
-         retrying the read if it fails. (1.7)",
+        "If etcd has compacted changes that a watch still needs, the watch must report a new `Snapshot`, even an \
+         empty one. If reading that snapshot fails, the watch must try again. (1.7)",
     );
     etcd.put("/w/3", "c");
     expect_events(
@@ -375,7 +376,8 @@ async fn a_silent_connection_is_replaced() {
         "the event after 30 s of silence",
         event,
         Ok(put("/w/1", "a")),
-        "After 30 s without a line, a watch must reconnect, moving on to the next endpoint if the first does not answer. (1.7)",
+        "A watch must reconnect when it has received no line from etcd for 30 s. If the first endpoint does not \
+         answer, the watch must try the next one. (1.7)",
     );
     let idle = timeout(secs(200), watch.next()).await.ok();
     check_next(
@@ -532,8 +534,9 @@ async fn a_copy_of_the_keys_is_right_after_a_restore() {
             &action,
             copy.follow(&mut watch).await,
             etcd.pairs("/w/"),
-            "If etcd's revision is below that of the last event, etcd was restored. The watch must then report a \
-             new `Snapshot`, even if it can read one only much later. (1.7)",
+            "If etcd's revision is lower than the revision of the watch's last event, etcd was restored from a \
+             backup. The watch must then report a new `Snapshot`, even if reading that snapshot succeeds only \
+             much later. (1.7)",
         );
         etcd.put("/w/next", "new");
         check_eq(
