@@ -71,8 +71,9 @@ fn a_log_that_is_behind_gets_no_vote() {
         let action = format!(
             "vote_granted of a voter with 3 entries, the last one of term 4, for a candidate whose last index and term are {last:?}"
         );
-        let rule = "A member votes only for a candidate whose log is not behind its own. The later last term \
-                    wins, and if the terms are equal, the longer log wins. (1.4)";
+        let rule = "A member votes only for a candidate whose log is not behind the member's log. A log is \
+                    behind if its last entry has an older term. If the last terms are equal, the shorter log is \
+                    behind. (1.4)";
         // To refuse a vote breaks no guarantee.
         let action = testbed::no_progress_if(granted, action);
         check_eq(&action, response.vote_granted, granted, rule);
@@ -297,8 +298,8 @@ fn a_member_follows_a_newer_term_and_refuses_an_older_one() {
                 &action,
                 found,
                 (RaftState::Follower, term, 0),
-                "A member becomes a follower when it sees a newer term, or hears from the leader of its own \
-                 term. A follower accepts no commands. (1.3, 1.4)",
+                "A member becomes a follower when it sees a newer term. It also becomes a follower when it hears \
+                 from the leader of its current term. A follower accepts no commands. (1.3, 1.4)",
             );
         }
     }

@@ -32,7 +32,8 @@ impl Side<Vote> for RaftElection {
                 view.equal(
                     "term and candidate_id of the request",
                     sent,
-                    "`start_election` moves to the next term, and asks for votes with that term and the member's own id. (1.4)",
+                    "`start_election` moves to the next term. The request that it returns carries the new term \
+                     and the member's own id. (1.4)",
                 );
                 let last = (request.last_log_index, request.last_log_term);
                 let rule = "A candidate's request carries the index and term from the latest `set_last_log`, or \
@@ -56,8 +57,9 @@ impl Side<Vote> for RaftElection {
                     last_log_index: last.0,
                     last_log_term: last.1,
                 });
-                let rule = "A member votes at most once in a term. It refuses a candidate of an older term, and \
-                            one whose log is behind its own. (1.4)";
+                let rule = "A member votes at most once in a term. It refuses a candidate whose term is older \
+                            than the member's. It also refuses a candidate whose log is behind the member's. \
+                            (1.4)";
                 match is_repeated {
                     true => view.open("vote_granted"),
                     false => view.equal("vote_granted", response.vote_granted, rule),
@@ -86,8 +88,8 @@ impl Side<Vote> for RaftElection {
                 );
             }
         }
-        let rule = "A member becomes a candidate when it starts an election, a leader when a quorum has voted \
-                    for it, and a follower when it sees a newer term. (1.4)";
+        let rule = "A member becomes a candidate when it starts an election. It becomes the leader when a quorum \
+                    has voted for it. It becomes a follower when it sees a newer term. (1.4)";
         view.equal("state", self.state, rule);
         view.equal(
             "current_term",
@@ -157,9 +159,9 @@ impl Storage {
             .term_at(previous)
             .is_some_and(|held| held != request.prev_log_term);
         let response = self.log.handle_append_entries(&request, self.term);
-        let rule = "A follower accepts entries if the request is not from an older term, and its log has an \
-                    entry of `prev_log_term` at `prev_log_index`. An entry in its snapshot always matches. (1.5, \
-                    1.7)";
+        let rule = "A follower refuses a request from an older term. Otherwise it accepts the entries only if \
+                    its log has an entry with the term `prev_log_term` at `prev_log_index`. An entry that the \
+                    snapshot covers always matches. (1.5, 1.7)";
         view.equal("success", response.success, rule);
         view.equal(
             "the term of the answer",
@@ -167,8 +169,8 @@ impl Storage {
             "The response carries the `current_term` that was passed to `handle_append_entries`. (1.5)",
         );
         if response.success || term < self.term {
-            let rule = "In a success, `match_index` is the index of the request's last entry. If the request is \
-                        from an older term, it is `None`. (1.5)";
+            let rule = "When a follower accepts a request, `match_index` is the index of the request's last \
+                        entry. When the request is from an older term, `match_index` is `None`. (1.5)";
             view.equal("match_index", response.match_index, rule);
         } else {
             let next = response.match_index;
@@ -179,8 +181,9 @@ impl Storage {
                 last.min(previous.saturating_sub(1))
             );
             let shown = if fits { allowed } else { format!("{next:?}") };
-            let rule = "A refusal names the next `prev_log_index` to try. It must be smaller than the refused \
-                        one, not beyond the end of the log, and not below `commit_index`. (1.5)";
+            let rule = "In a refusal, `match_index` is the next `prev_log_index` for the leader to try. It must \
+                        be smaller than the refused `prev_log_index`. It must also lie between the follower's \
+                        `commit_index` and the end of its log, inclusive. (1.5)";
             view.text("match_index of the refusal", shown, rule);
             self.has_removed_conflict = fits && conflicts && self.log.last_index() + 1 == previous;
         }
@@ -239,12 +242,13 @@ impl Side<Store> for Storage {
         let entries = log.entries.iter().map(|entry| (entry.index, entry.term));
         let rule = match call {
             Store::Create => {
-                "`create_snapshot` removes all applied entries and no others, but only if there is at least one, \
-                 and at least `threshold` of them. (1.7)"
+                "`create_snapshot` replaces exactly the applied entries with a snapshot. It does nothing if the \
+                 log holds no applied entries, or fewer than `threshold`. (1.7)"
             }
             _ => {
-                "A log drops entries only from the first conflict onward, or for an installed snapshot. The \
-                  entries after a snapshot stay only if the log has the snapshot's last entry. (1.5, 1.7)"
+                "When a new entry conflicts with an entry in the log, the follower removes the old entry and all \
+                 later ones. Installing a snapshot removes the entries that it covers. The entries after the \
+                 snapshot stay only if the log has the snapshot's last entry. (1.5, 1.7)"
             }
         };
         view.equal(
@@ -253,9 +257,9 @@ impl Side<Store> for Storage {
             rule,
         );
         let known = (log.commit_index, log.last_applied);
-        let rule = "`commit_index` follows `leader_commit`, but not beyond the request's last entry. Installing \
-                    a snapshot moves it and `last_applied` to the snapshot's end. Neither ever decreases. (1.5, \
-                    1.7)";
+        let rule = "A follower raises `commit_index` to `leader_commit`, but not beyond the request's last \
+                    entry. Installing a snapshot sets both `commit_index` and `last_applied` to the snapshot's \
+                    last index. Neither field ever decreases. (1.5, 1.7)";
         view.equal("commit_index and last_applied", known, rule);
         let range = (log.first_index(), log.last_index());
         let rule = "`first_index()` is the index right after the snapshot, or 1 without one. `last_index()` is \
@@ -293,8 +297,8 @@ fn sorted(ids: &HashSet<u64>) -> BTreeSet<u64> {
 
 impl Side<Change> for MembershipManager {
     fn apply(&mut self, call: &Change, view: &mut View) {
-        let starts = "A change is accepted only if no other change is in progress, and the new set of members is \
-                      neither empty nor the same as the current one. (1.9)";
+        let starts = "A change is refused while another change is in progress. It is also refused if the new set \
+                      of members is empty or equals the current set. Any other change is accepted. (1.9)";
         match call {
             Change::Add(id) => {
                 let started = self.start_change(ConfigChange::AddServer(*id));
@@ -310,8 +314,9 @@ impl Side<Change> for MembershipManager {
             }
             Change::Commit => self.commit_change(),
             Change::Count { votes, matched } => {
-                let rule = "A quorum is a majority of `current_config` and, during a change, also a majority of \
-                            `pending_config`. `committed_index` is the last index that a quorum has. (1.9)";
+                let rule = "A quorum needs a majority of `current_config`. During a change, it also needs a \
+                            majority of `pending_config`. `committed_index` is the highest index that a quorum \
+                            has stored. (1.9)";
                 let votes = votes.iter().copied().collect();
                 let name = format!(
                     "has_quorum() of the members {:?}",

@@ -28,8 +28,8 @@ fn a_removed_member_does_not_unseat_the_leader() {
         Ok((before, now(&cluster)))
     }));
     let action = "role and term of a leader after a removed member has started elections for 2 s";
-    let rule = "A leader ignores requests for votes, and so does a follower that has just heard from it. This \
-                keeps a removed server from deposing the leader. (1.11)";
+    let rule = "A leader ignores requests for votes. A follower ignores them too if it has just heard from its \
+                leader. This keeps a removed server from deposing the leader. (1.11)";
     check_eq(action, after, before, rule);
 }
 
@@ -76,8 +76,9 @@ fn a_server_outside_the_cluster_starts_no_elections() {
     }));
     let action = "the term of a server that was never a member, after 12 minutes without messages, and whether a \
                   member has started an election after 2 s without messages";
-    let rule = "A server starts no elections if its last configuration is committed and does not contain it. A \
-                member that hears from no leader does start one. (1.3, 1.11)";
+    let rule = "A server that has been removed starts no elections once the configuration that removes it is \
+                committed. A server that is still a member must start an election when it hears from no leader. \
+                (1.3, 1.11)";
     check_eq(action, terms, (0, true), rule);
 }
 
@@ -113,8 +114,8 @@ fn a_follower_ignores_candidates_for_15_ticks_after_its_leader() {
                 &action,
                 found,
                 (expected, expected),
-                "A follower ignores requests for votes if it heard from its leader fewer than 15 ticks ago. \
-                 After that, it handles them, even from a server that it does not know. (1.11)",
+                "For 15 ticks after it has heard from its leader, a follower ignores requests for votes. After \
+                 that, it must handle such requests, even from a server that it does not know. (1.11)",
             );
         }
     }

@@ -74,8 +74,8 @@ fn a_restarted_member_has_its_vote_and_its_term() {
             }
         }
     };
-    let rule = "A member grants its vote to the first suitable candidate of a term. It writes that vote to disk, \
-                and refuses other candidates of that term even after a restart. (1.6)";
+    let rule = "A member grants its vote to the first candidate of a term whose log is not behind. It must write \
+                that vote to disk. It must refuse other candidates of that term, even after a restart. (1.6)";
     testbed::check_eq(
         &testbed::in_setup(
             "term and vote_granted when server 1 asks server 3 for a vote in term 7",

@@ -102,8 +102,8 @@ fn a_voter_without_entries_compares_the_end_of_its_snapshot() {
             "vote_granted of a voter whose log is a snapshot up to index 6, for a candidate with {last_log_index} entries \
              of the same last term"
         );
-        let rule = "A log with no entries after its snapshot ends at the snapshot's last index and term. Voters \
-                    and candidates must use these in an election. (1.7)";
+        let rule = "If a log has no entries after its snapshot, its last index and last term are those of the \
+                    snapshot. Both voters and candidates must use that index and term in an election. (1.7)";
         let action = testbed::no_progress_if(expected, action);
         check_eq(&action, granted(&effects), Some(expected), rule);
     }
@@ -121,8 +121,8 @@ fn a_candidate_without_entries_shows_the_end_of_its_snapshot() {
         _ => None,
     });
     let action = "last_log_index and last_log_term of a candidate whose log is a snapshot up to index 6, of term 2";
-    let rule = "A log with no entries after its snapshot ends at the snapshot's last index and term. Voters and \
-                candidates must use these in an election. (1.7)";
+    let rule = "If a log has no entries after its snapshot, its last index and last term are those of the \
+                snapshot. Both voters and candidates must use that index and term in an election. (1.7)";
     check_eq(action, ends.next(), Some((6, 2)), rule);
 }
 

@@ -129,8 +129,8 @@ fn a_member_confirms_a_snapshot_that_it_has_already() {
     let action = format!(
         "success and match_index of a member that has applied {end} entries, and gets a snapshot of them"
     );
-    let rule = "A member must confirm a snapshot with its last index, even if it already has those entries. \
-                Otherwise the leader keeps sending the snapshot. (1.8)";
+    let rule = "A member must answer `InstallSnapshot` with a success that names the snapshot's last index, even \
+                if it already has those entries. Otherwise the leader keeps sending the snapshot. (1.8)";
     check_eq(&action, answer, Some((true, Some(end))), rule);
 }
 
@@ -189,8 +189,8 @@ fn a_snapshot_holds_the_configuration_at_its_end() {
         Ok((snapshot, sent, cluster.node(1).member.members().clone()))
     });
     let (snapshot, sent, restarted) = story(played);
-    let rule = "A snapshot carries the configuration that was in effect at its last entry, and not a later one \
-                that may still be overwritten. (1.8)";
+    let rule = "A snapshot carries the configuration that was in effect at the snapshot's last entry. It must \
+                not carry a later configuration, which may still be overwritten. (1.8)";
     let expected = (HashSet::from([1, 2, 3]), false);
     for (members, place) in [(snapshot, "on disk"), (sent, "in its message")] {
         let action = format!(
@@ -237,8 +237,8 @@ fn an_installed_snapshot_brings_its_configuration() {
         members.iter().all(holds_founders),
         action,
         &members,
-        "a set that includes the servers 1, 2 and 3. If a snapshot names no members, the receiver keeps its own \
-         first configuration. (1.8)",
+        "a set that includes the servers 1, 2 and 3. If a snapshot names no members, the receiver keeps the \
+         configuration that it first started with. (1.8)",
     );
 }
 
@@ -296,8 +296,9 @@ fn a_configuration_after_an_installed_snapshot_counts() {
     });
     let action = "server 3 gets entries, the last one with the new members {1, 2}, and then a snapshot of those before it: \
                   pending_config after each message";
-    let rule = "A member uses the last configuration in its log. Entries that continue a snapshot stay in the log, so a \
-         configuration among them still counts. (1.7, 1.10)";
+    let rule = "A member uses the last configuration in its log. If the log has the last entry of an installed \
+                snapshot, the later entries stay. A configuration in those later entries still counts. (1.7, \
+                1.10)";
     check_eq(
         action,
         story(played),
