@@ -121,7 +121,7 @@ async fn a_node_takes_over_as_often_as_it_has_to() {
         let question = heartbeat_from(3, NodeRole::Replica, 0);
         let primary = node.on_heartbeat(question).await.primary;
         let done = "`primary` in node 2's answer to a heartbeat, after its demote()";
-        let rule = "None: the node is no longer elected, and has heard no other primary (1.4)";
+        let rule = "None, because the node is no longer the primary and has not heard from another primary (1.4)";
         check(primary.is_none(), done, &primary, rule);
         tokio::time::sleep(ELECTION).await;
     }
@@ -172,8 +172,8 @@ async fn a_low_priority_waits_longer_and_an_observer_never_takes_over() {
         elections == 0,
         "stats().elections of the last of five voters, after 800 ms without a primary",
         &elections,
-        "0. Before it starts a failover, a voter waits for the election timeout plus one heartbeat interval for \
-         each voter with a higher priority. (1.8)",
+        "0. A voter waits for the election timeout before it starts a failover. It waits one more heartbeat \
+         interval for each voter that has a higher priority. (1.8)",
     );
 }
 

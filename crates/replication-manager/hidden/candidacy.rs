@@ -149,7 +149,7 @@ async fn an_unelected_primary_yields_to_the_primary_of_its_own_epoch() {
     let log = texts(&node).await;
     let done = "log of a node that was promoted without a majority. For LSN 1 and then LSN 2, a client wrote \
                 \"own\" to it, and another primary of its epoch appended \"sent\"";
-    let rule = "[\"sent\", \"sent\"]. When another node leads, a primary that was never elected becomes a \
-                replica and drops its own records. (1.4)";
+    let rule = "[\"sent\", \"sent\"]. A primary that was never elected becomes a replica when another node \
+                leads. It then drops the records that it had accepted as primary. (1.4)";
     check(log == ["sent", "sent"], done, &log, rule);
 }

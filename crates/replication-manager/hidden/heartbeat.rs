@@ -35,7 +35,8 @@ async fn a_heartbeat_updates_both_ends() {
         let seen = state_of(&cluster.node(1), id).await;
         let came = (seen.role, seen.applied_lsn, seen.health);
         let done = format!("(role, applied_lsn, health) of node {id}, as node 1 knows it");
-        let rule = "(Replica, Lsn(1), Healthy): the answer to the heartbeat reported this";
+        let rule = "(Replica, Lsn(1), Healthy), because a node records the role and LSN from the answer to its \
+                    heartbeat, and marks the node that answered as `Healthy` (1.12)";
         let expected = (NodeRole::Replica, Lsn(1), NodeHealth::Healthy);
         check(came == expected, &done, &came, rule);
         let seen = state_of(&cluster.node(id), 1).await;
@@ -106,7 +107,7 @@ async fn the_mock_answers_as_it_was_told() {
         !matches!(&reply, Ok(reply) if reply.accepted),
         "the default append() if send_record() fails",
         &reply,
-        "no acknowledgement (1.12)",
+        "an error or a refusal, because the default `append` must not acknowledge a record that it could not send (1.12)",
     );
     let outcome = mock.send_record(NodeId(2), &record(8, "h")).await;
     let done = "send_record() after set_unreachable()";
@@ -155,7 +156,7 @@ async fn without_epochs_a_node_acknowledges_only_what_it_holds() {
             prev.1
         );
         let is_accepted = matches!(&reply, Ok(reply) if reply.accepted);
-        let rule = "no acceptance, unless the node really holds LSNs 1 to 3 (1.12)";
+        let rule = "an error or a refusal, unless the node really holds LSNs 1 to 3 (1.12)";
         check(
             !is_accepted || (1..=3).all(|lsn| taken.contains(&lsn)),
             &done,
@@ -223,7 +224,8 @@ async fn the_default_append_without_entries_asks_how_far_the_node_is() {
         came.push(reply.accepted);
     }
     let done = "`accepted` of the default append() without entries after LSN 3, 4 and 5, to a node at LSN 4";
-    let rule = "[true, true, false]: it accepts if `applied_lsn` reaches `prev_lsn` (1.12)";
+    let rule = "[true, true, false]. Without entries, the default `append` accepts only if the node's \
+                `applied_lsn` is at least `prev_lsn`. (1.12)";
     check(came == [true, true, false], done, &came, rule);
 }
 

@@ -12,8 +12,8 @@ fn lags_agree_with_the_reference_and_applied_lsn_moves_before_a_write_returns() 
         let states = primary.replica_states().await;
         let applied: Vec<u64> = states.iter().map(|state| state.applied_lsn.0).collect();
         let done = "applied_lsn of the two replicas when a SemiSync replicate(LSN 1) has returned Ok";
-        let rule = "1 for at least one replica. The primary must update a replica's `applied_lsn` before the \
-                    write that it acknowledged returns. (1.11)";
+        let rule = "1 for at least one replica. When a replica acknowledges a write, the primary must update \
+                    that replica's `applied_lsn` before the write returns. (1.11)";
         check(!is_written || applied.contains(&1), done, &applied, rule);
     });
 }

@@ -332,15 +332,15 @@ impl<N: Subject> Side<N> {
                 Topic::Lags | Topic::LagTimes => self.look_at_lags(false, view),
                 Topic::LagLimit if may_be_refused => view.open(name),
                 Topic::LagLimit => {
-                    let rule = "An asynchronous write returns `LagTooHigh` if even the best voting replica lags \
-                                by more than `max_lag_bytes`, which is 6 here. A node that has lost its majority \
-                                returns `NotPrimary`. (1.9, 1.11)";
+                    let rule = "An asynchronous write returns `LagTooHigh` if every voting replica lags by more \
+                                than `max_lag_bytes`, which is 6 here. A write returns `NotPrimary` if the node \
+                                has lost contact with a majority. (1.9, 1.11)";
                     view.text(name, outcome, rule);
                 }
                 Topic::Logs => {
-                    let rule = "A primary accepts only the next LSN, and returns a `Wal` error for any other. A \
-                                node that is not the primary, or has lost its majority, returns `NotPrimary`. \
-                                (1.6, 1.9)";
+                    let rule = "A primary accepts only the next LSN, and returns a `Wal` error for any other \
+                                LSN. A write returns `NotPrimary` if the node either is not the primary or has \
+                                lost contact with a majority. (1.6, 1.9)";
                     view.text(name, outcome, rule);
                     let rule = "An asynchronous write returns at once, without waiting for any replica. (1.6)";
                     view.holds(
@@ -419,8 +419,9 @@ impl<N: Subject> Side<N> {
         let is_ok = written.outcome.is_ok();
         // The handout does not say what `wait_for_sync` does on a replica, or for the empty log.
         let is_open = act == Act::WaitForSync && (!written.was_elected || written.was_empty);
-        let rule = "A call that waits may return `Ok` only when the record is on as many voting replicas as the \
-                    call and the mode require. (1.5)";
+        let rule = "A call that waits for replicas may return `Ok` only when enough voting replicas hold the \
+                    record. `wait_for_sync` and `Synchronous` writes need all voting replicas. Other writes that \
+                    wait need one. (1.5)";
         let is_held = is_open || !is_ok || written.holders >= needed;
         let statement =
             format!("if the call returns Ok, {needed} of the voting replicas hold the record");
@@ -443,9 +444,10 @@ impl<N: Subject> Side<N> {
         if is_open || is_race {
             view.open(name);
         } else {
-            let rule = "A call that waits returns `Ok` once enough replicas have acknowledged the record since \
-                        this primary's election. It returns `NotPrimary` if the node does not lead or loses its \
-                        majority, and otherwise `SyncTimeout`. (1.5, 1.9)";
+            let rule = "A call that waits for replicas returns `Ok` once enough of them have acknowledged the \
+                        record. Acknowledgements from before this primary's election do not count. The call \
+                        returns `NotPrimary` if the node is not the primary or loses its majority. Otherwise it \
+                        returns `SyncTimeout`. (1.5, 1.9)";
             view.text(name, outcome, rule);
         }
     }
@@ -517,8 +519,8 @@ impl<N: Subject> Side<N> {
                 let role = format!("({}, {})", shown.role, shown.is_elected);
                 view.text("(role(), is_confirmed())", role, rule);
                 if !had_majority && !self.has_majority() {
-                    let rule = "A node must not start a new epoch while no majority answers, because that epoch \
-                                would later depose a healthy primary. (1.7)";
+                    let rule = "A node must not start a new epoch unless a majority answers its heartbeats. \
+                                Otherwise the newer epoch would later depose a healthy primary. (1.7)";
                     view.equal("whether epoch() is unchanged", before == shown.epoch, rule);
                 }
             }

@@ -136,7 +136,7 @@ async fn a_long_log_arrives_whole_and_in_order() {
         lsn == 92,
         "current_lsn() of a node that had missed 19 MB",
         &lsn,
-        "92: it gets the whole log (1.6)",
+        "92, because a node that was unreachable must get all the records that it missed (1.6)",
     );
     let largest = cluster.board.largest_append();
     check(
@@ -208,8 +208,8 @@ async fn truncate_a_long_log() {
         let done = format!(
             "(accepted, current_lsn()) after LSN 1 to 4200 of epoch 1; the last append has LSN 1 to {count} of epoch {epoch}"
         );
-        let rule = "A replica truncates its log at the first entry whose epoch differs from that of the new \
-                    entry, and never otherwise, however long the log is. (1.4)";
+        let rule = "A replica truncates its log only where a stored entry and a new entry have the same LSN but \
+                    different epochs. It truncates at the first such LSN, however long the log is. (1.4)";
         testbed::check_eq(&done, came, (true, expected), rule);
     }
 }

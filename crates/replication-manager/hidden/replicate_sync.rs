@@ -225,7 +225,7 @@ async fn many_writes_wait_and_fail() {
                 ),
                 false => (
                     "after 70 earlier writes have failed or were cancelled",
-                    "Ok: all replicas answer again (1.5)",
+                    "Ok, because all replicas answer again (1.5)",
                 ),
             };
             check(

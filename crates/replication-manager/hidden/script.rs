@@ -73,20 +73,22 @@ impl Act {
     pub(super) fn rule(&self) -> &'static str {
         match self {
             Act::Append(..) | Act::Heartbeat(..) => {
-                "A node that sees a newer epoch adopts it and stops leading. It follows the primary of its own \
-                 epoch, and a message from an older epoch changes nothing. (1.4)"
+                "A node that sees a newer epoch adopts it and stops leading. A node follows the primary of its \
+                 current epoch. A message from an older epoch changes nothing. (1.4)"
             }
             Act::Ballot(_) | Act::Vote(..) => {
-                "A voter adopts the epoch of a ballot if it is newer than its own, unless the voter knows a \
-                 living primary. (1.4, 1.7)"
+                "A voter adopts a ballot's epoch if that epoch is newer than the voter's. A voter that knows a \
+                 living primary keeps its epoch. (1.4, 1.7)"
             }
             Act::StartElection | Act::AutoFailover => {
-                "A node adopts the highest epoch in the answers. It stands for election in the next epoch only \
-                 if a majority answers and no node knows a living primary. (1.4, 1.7)"
+                "A node adopts the highest epoch in the answers to its heartbeats. It stands for election in the \
+                 next epoch only if both of these hold: a majority answers, and no node knows a living primary. \
+                 (1.4, 1.7)"
             }
             Act::Promote => {
                 "`promote()` holds an election unless a living primary is known. If too few nodes answer, the \
-                 node becomes a primary that is not confirmed, and starts no new epoch. (1.4, 1.7)"
+                 node still becomes `Primary`. In that case `is_confirmed()` is false, and no new epoch starts. \
+                 (1.4, 1.7)"
             }
             Act::Demote => {
                 "`demote()` makes a primary a replica and sends heartbeats. If an answer carries a newer epoch, \

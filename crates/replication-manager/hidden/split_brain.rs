@@ -77,7 +77,8 @@ async fn a_primary_that_meets_another_one_steps_down() {
     let _ = node.send_heartbeat().await;
     let role = node.role().await;
     let done = "role of an elected primary after node 3 answered as Primary";
-    let rule = "Replica. This client carries no epochs, so the node cannot tell which primary is newer, and must step down. (1.4)";
+    let rule = "Replica. The node has met another primary through a `ReplicationClient` that sends no epochs. It \
+                cannot tell which primary is newer, so it must step down. (1.4)";
     check(role == NodeRole::Replica, done, &role, rule);
 }
 
@@ -207,8 +208,8 @@ async fn what_a_primary_wrote_before_its_election_wins_no_vote() {
     cluster.board.heal();
     let winner = cluster.confirmed(&[2, 3]).await;
     let done = "new primary after node 1 crashed";
-    let rule = "node 2, which has the acknowledged record. What node 3 wrote without being elected must not \
-                count when logs are compared. (1.4)";
+    let rule = "node 2, which has the acknowledged record. Node 3 wrote its records without being elected, so \
+                they must not count when logs are compared. (1.4)";
     check(winner == 2, done, &winner, rule);
     cluster.logs_read(&[2, 3], &["acknowledged"]).await;
 }
