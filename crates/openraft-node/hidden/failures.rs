@@ -67,7 +67,7 @@ async fn a_node_that_was_away_for_long_gets_the_contents() {
         deleted.is_ok(),
         "a deletion",
         &deleted,
-        "`Ok`: two of three nodes run (1.6)",
+        "`Ok`, because two of the three nodes are running, which is a majority (1.6)",
     );
     for n in 0..30 {
         let written = node.client_write(set(&format!("key {n}"), "value")).await;
@@ -127,8 +127,8 @@ async fn no_power_failure_takes_back_an_acknowledged_write() {
             &done,
             read,
             Some(value),
-            "Every acknowledged write must survive power failures, so the storage may report as stored only what \
-             is on its disk. (1.3)",
+            "Every acknowledged write must survive a power failure. The storage may report a change as stored \
+             only after the change is on its disk. (1.3)",
         );
     }
     for round in 0..8 {
@@ -137,8 +137,8 @@ async fn no_power_failure_takes_back_an_acknowledged_write() {
             "an older value after several power failures",
             read.as_deref(),
             Some("value"),
-            "Every acknowledged write must survive power failures, so the storage may report as stored only what \
-             is on its disk. (1.3)",
+            "Every acknowledged write must survive a power failure. The storage may report a change as stored \
+             only after the change is on its disk. (1.3)",
         );
     }
 }

@@ -67,7 +67,9 @@ async fn a_full_disk_stores_nothing_and_says_so() {
         shown >= kept,
         "read_committed of a clone",
         &shown,
-        &format!("{kept:?}, as on the disk: clones share everything (1.3)"),
+        &format!(
+            "{kept:?}, which is the value on the disk. All clones of a storage must share the same state. (1.3)"
+        ),
     );
     disk.fill();
     let rule = "`Err`, because the disk is full, and a failed write must be reported as a `StorageError` (1.3)";
@@ -148,7 +150,7 @@ async fn what_the_disk_has_refused_is_not_shown() {
         "whether the log has the entry, and what read_vote returns, after an append and a save_vote have failed on a full disk",
         found,
         (false, None),
-        "When a write to the disk fails, the storage must not show that change as stored. (1.3)",
+        "If writing a change to the disk fails, the storage must not report that change as stored. (1.3)",
     );
 }
 

@@ -36,7 +36,8 @@ async fn a_node_joins_with_the_whole_log() {
             done,
             log.last_log_index,
             all.last_log_index,
-            "`add_learner` may return only when the new node has the log up to the entry that added it. (1.8)",
+            "`add_learner` may return only after the new node has received the log, up to the entry that added \
+             this node to the cluster. (1.8)",
         );
         check_eq(
             "the voters",
@@ -50,7 +51,8 @@ async fn a_node_joins_with_the_whole_log() {
         "change_membership([1, 2, 3])",
         changed,
         Ok(()),
-        "`change_membership` must succeed if all the nodes that it names are running, and are voters or learners already. (1.8)",
+        "`change_membership` must succeed if every node that it names is running and is already either a voter \
+         or a learner. (1.8)",
     );
     settle().await;
     check_eq(
@@ -127,8 +129,7 @@ async fn an_invalid_change_is_refused() {
             is_refused,
             &done,
             &changed,
-            "`Refused`, because the new voters must not be an empty list, or include a node that is neither a \
-             voter nor a learner (1.8)",
+            "`Refused`. The list of new voters must not be empty. Every node in it must already be a voter or a learner. (1.8)",
         );
     }
     // By then the followers know the leader.
@@ -290,7 +291,7 @@ async fn a_node_that_is_removed_gets_no_more_entries() {
         done,
         &found,
         &format!(
-            "less than {all}, because a voter that is not named leaves the cluster, and gets no more entries (1.8)"
+            "less than {all}. A voter that `change_membership` does not name leaves the cluster and gets no more entries. (1.8)"
         ),
     );
 }

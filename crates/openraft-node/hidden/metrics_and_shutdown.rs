@@ -47,8 +47,9 @@ async fn the_metrics_show_role_leader_and_log() {
             rule,
         );
     }
-    let rule = "The metrics report the node's own role, term, leader and log. An empty node is a follower with \
-                zeros, and an entry without a majority is in the log but not applied. (1.2, 1.9)";
+    let rule = "The metrics report the node's own role, term, leader and log. A node with an empty storage is a \
+                follower, and its term and indexes are 0. An entry that no majority has stored counts in \
+                `last_log_index`, but not in `last_applied`. (1.2, 1.9)";
     cluster.start(4).await;
     settle().await;
     let new = cluster.node(4).metrics();
@@ -115,7 +116,7 @@ async fn a_stopped_node_leaves_no_task_and_answers_no_client() {
         !answering.is_finished(),
         "`answer` while the node runs",
         &"it returned",
-        "it keeps waiting for requests until the connection ends or the node stops (1.9)",
+        "the call to keep waiting for requests until either the connection ends or the node stops (1.9)",
     );
 
     let stopped = timeout(SOON, async {

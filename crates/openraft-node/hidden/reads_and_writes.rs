@@ -13,8 +13,8 @@ use crate::{Config, MAX_REQUEST_BYTES, REQUEST_TIMEOUT, RaftError, Request, Resp
 async fn a_leader_answers_with_the_state_machine() {
     let cluster = Cluster::new(1).await;
     let node = cluster.node(1);
-    let rule = "At the leader, `client_write` returns the state machine's response: `Ok` for a `Set`, and \
-                `Value` with the removed value for a `Delete`. (1.4, 1.6)";
+    let rule = "At the leader, `client_write` returns the state machine's response. A `Set` gives `Ok`. A \
+                `Delete` gives `Value` with the removed value. (1.4, 1.6)";
     let written = node.client_write(set("key", "value")).await;
     check_eq("a set", written, Ok(Response::Ok), rule);
     settle().await;
@@ -98,7 +98,7 @@ async fn a_leader_that_was_cut_off_confirms_no_write() {
             written.is_err(),
             &done,
             &written,
-            "an error: one of three nodes is no majority (1.6)",
+            "an error, because one of three nodes is not a majority (1.6)",
         );
     }
     cluster.write("key", "after").await;
@@ -185,7 +185,8 @@ async fn a_new_leader_shows_what_the_old_one_acknowledged() {
             done,
             read,
             Some(value),
-            "A read must show every write that was acknowledged before it began, even by an earlier leader. (1.6)",
+            "A read must see every write that was acknowledged before the read began. This includes writes that \
+             an earlier leader acknowledged. (1.6)",
         );
         cluster.start(leader).await;
     }
@@ -271,9 +272,9 @@ async fn a_restarted_leader_shows_what_it_acknowledged() {
             "the first read after leader {leader} acknowledged the values 1 to {WRITES}, and the nodes {restarted:?} \
              restarted"
         );
-        let rule = "A read must show every acknowledged write. A restarted leader leads again at once, so it \
-                    must restore its commit point with `read_committed`, or delay reads until its log is \
-                    applied. (1.6)";
+        let rule = "A read must see every acknowledged write, even at a leader that has just restarted. That \
+                    leader must either restore its commit index with `read_committed` or delay reads until it \
+                    has applied its log. (1.6)";
         check_eq(&done, read, Some(WRITES.to_string()), rule);
     }
 }
@@ -420,7 +421,7 @@ async fn no_request_blocks_later_ones() {
             written.is_ok(),
             &format!("a write after {done}"),
             &written,
-            "`Ok`: no request blocks later ones (1.4, 1.6)",
+            "`Ok`, because an earlier request must never block later requests (1.4, 1.6)",
         );
     }
 }

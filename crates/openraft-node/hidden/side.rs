@@ -445,17 +445,18 @@ impl Side<StateCall> for State {
     fn apply(&mut self, call: &StateCall, view: &mut View) {
         let runtime = self.runtime.handle().clone();
         let _entered = runtime.enter();
-        let rule = "A snapshot holds the keys and values, the last applied entry and the members. It must be on the \
-             disk before `build_snapshot` or `install_snapshot` returns, and installing it replaces the whole \
-             state. (1.4)";
+        let rule = "A snapshot holds the keys and values, the id of the last applied entry, and the members. It \
+                    must be on the disk before `build_snapshot` or `install_snapshot` returns. Installing a \
+                    snapshot replaces the whole state. (1.4)";
         match call {
             StateCall::Apply(ops) => {
                 let responses = self.apply_all(ops);
                 view.equal(
                     "the responses",
                     responses,
-                    "`apply` returns one response for each entry, in order: `Value` with the removed value for a \
-                     `Delete`, `Error` for an empty key, and `Ok` for anything else. (1.4)",
+                    "`apply` returns one response for each entry, in order. A request with an empty key gives \
+                     `Error`. Any other `Delete` gives `Value` with the removed value. All other entries give \
+                     `Ok`. (1.4)",
                 );
             }
             StateCall::Snapshot(meanwhile) => {
