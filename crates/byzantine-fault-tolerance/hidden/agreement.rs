@@ -34,7 +34,7 @@ fn no_later_view_replaces_an_executed_request() {
         &testbed::in_setup(action),
         executed,
         vec!["x"],
-        "A replica executes a request once it has prepared it and has equal commits from a quorum. (1.4)",
+        "A replica executes a request once the request is prepared and a quorum has sent matching commits for it. (1.4)",
     );
     all_execute_the_same(pbft, start, &moves);
 }
@@ -49,8 +49,8 @@ fn a_replica_prepares_one_request_at_a_number() {
             .is_some()
     });
     let action = "whether a replica prepares x, and then y, at sequence number 1 of one view";
-    let rule = "A backup prepares only the first pre-prepare for a sequence number in a view. If it prepared \
-                both, two requests could each get a quorum. (1.4)";
+    let rule = "In each view, a backup accepts only the first pre-prepare for a sequence number. If it accepted \
+                a second one, two different requests could each get a quorum. (1.4)";
     super::check_steps(action, prepares, [true, false], rule);
 }
 
@@ -149,8 +149,9 @@ fn a_report_proves_the_last_stable_checkpoint() {
     let expected = "ViewChange(view 1, of replica 1, checkpoint 2, prepared nothing)";
     let action =
         "the ViewChange of a replica with stable checkpoints after the sequence numbers 1 and 2";
-    let rule = "A `ViewChange` must prove the replica's last stable checkpoint. The log up to there is \
-                discarded, so with an older proof the new view would reuse those sequence numbers. (1.5)";
+    let rule = "A `ViewChange` must include the proof of the replica's last stable checkpoint. The replica has \
+                discarded its log up to that checkpoint. With the proof of an older checkpoint, the new view \
+                would reuse the discarded sequence numbers. (1.5)";
     testbed::check_text(
         action,
         report.as_deref().unwrap_or("no ViewChange"),
@@ -193,8 +194,8 @@ fn a_replica_enters_no_view_before_the_one_that_it_has_asked_for() {
         replica.view()
     });
     let action = "the view of a replica that has asked for view 8, after the `NewView` of view 4 and that of view 8";
-    let rule = "After asking for a view, a replica may enter only that view or a later one. Anything that it \
-                prepared in an earlier view would be missing from the `ViewChange` that it has sent. (1.5)";
+    let rule = "After a replica has asked for a view, it must not enter a view before that one. Otherwise it \
+                could prepare requests that are missing from the `ViewChange` that it has already sent. (1.5)";
     testbed::check(
         views != [0, 0],
         &testbed::no_progress(action),
@@ -255,8 +256,9 @@ fn a_number_before_a_proven_checkpoint_is_not_given_again() {
     });
     let action = "whether a replica that has executed nothing prepares sequence number 1 in a new view: first if \
                   the NewView proves no checkpoint, and then if it proves a checkpoint at sequence number 1";
-    let rule = "In a new view, a replica prepares new requests only at sequence numbers after the proven \
-                checkpoint, because other replicas have already executed the earlier ones. (1.5)";
+    let rule = "A `NewView` proves a stable checkpoint. In the new view, a replica prepares requests only at \
+                sequence numbers after that checkpoint, because other replicas have already executed the earlier \
+                numbers. (1.5)";
     super::check_steps(action, prepares, [true, false], rule);
 }
 

@@ -65,8 +65,8 @@ fn any_two_quorums_share_a_correct_replica() {
             &action,
             &quorum,
             &format!(
-                "more than {}, so that any two quorums share a correct replica, and at most {}, since the faulty \
-                 replicas may stay silent (1.3)",
+                "more than {} and at most {}. With a smaller size, two quorums might share no correct replica. \
+                 With a larger size, the faulty replicas could block every quorum by staying silent. (1.3)",
                 (nodes + faults) / 2,
                 nodes - faults
             ),
@@ -101,8 +101,9 @@ fn too_few_replicas_decide_nothing() {
             faults + 1
         );
         let accepts = [too_few.is_some(), enough.is_some()];
-        let rule = "A client accepts a result only when f + 1 different, existing replicas have sent it for this \
-                    very request, because up to f of them may lie. (1.3)";
+        let rule = "A client accepts a result only when f + 1 replicas have sent it for this request, because up \
+                    to f replicas may lie. Each replica counts once, and an id outside the group does not count. \
+                    (1.3)";
         super::check_steps(&action, accepts, [false, true], rule);
     }
 
@@ -125,7 +126,8 @@ fn too_few_replicas_decide_nothing() {
     let action = "whether a replica's checkpoint becomes stable in a group of 4, after replica 2 sends an equal \
                   one twice, replica 4 (which does not exist) sends an equal one, and replica 3 sends a \
                   different one";
-    let rule = "A checkpoint is stable only when a quorum of different, existing replicas has sent an equal one. (1.4)";
+    let rule = "A checkpoint is stable only when a quorum of replicas has sent matching checkpoints. Each \
+                replica counts once, and an id outside the group does not count. (1.4)";
     check_eq(action, is_stable, false, rule);
 }
 

@@ -40,8 +40,8 @@ impl Side<Call> for Counts {
             Call::CompleteView(new_view) => {
                 let is_entered = self.manager.complete_view_change(new_view);
                 self.view = if is_entered { new_view } else { self.view };
-                let rule = "The manager enters a view only if it is later than the current one, and a quorum, \
-                            which is 3 here, has asked for it. (1.3)";
+                let rule = "The manager enters a view only if both of these hold: the view is later than the \
+                            current view, and a quorum has asked for it. A quorum is 3 replicas here. (1.3)";
                 view.equal(
                     format!("`complete_view_change({new_view})`"),
                     is_entered,
@@ -63,8 +63,9 @@ impl Side<Call> for Counts {
                 };
                 let replies: Vec<PbftMessage> = replies.iter().map(reply).collect();
                 let result = accepted_result(&request, &replies, total_nodes);
-                let rule = "A client accepts a result when f + 1 different, existing replicas have sent it with \
-                            the request's `client_id` and `timestamp`. (1.3)";
+                let rule = "A client accepts a result when f + 1 replicas have sent it with the request's \
+                            `client_id` and `timestamp`. Each replica counts once, and an id outside the group \
+                            does not count. (1.3)";
                 view.equal(
                     format!("`accepted_result` of {total_nodes} replicas"),
                     result,

@@ -31,8 +31,9 @@ fn forged_votes(valid: &[Draft], total: u64) -> Vec<(String, Vec<Draft>)> {
 
 #[test]
 fn no_forged_vote_completes_a_quorum() {
-    let rule = "A backup prepares a valid pre-prepare. It then counts only authentic votes from different \
-                replicas, with the same view, sequence number and digest. (1.3, 1.4)";
+    let rule = "A backup answers a valid pre-prepare with a `Prepare`. After that, a vote counts only if it is \
+                authentic and has the same view, sequence number and digest as the pre-prepare. Each replica \
+                counts once. (1.3, 1.4)";
     for (total, quorum) in GROUPS {
         let mut replica = PbftReplica::new(1, total as u32);
         let pre_prepare = Draft::new(Kind::PrePrepare, 0, 1, 0);
@@ -46,8 +47,8 @@ fn no_forged_vote_completes_a_quorum() {
             action,
             other_bytes.deliver(&mut replica.clone()),
             false,
-            "A backup must check that the digest in a pre-prepare is that of its request. Otherwise equal votes \
-             could stand for two different requests. (1.4)",
+            "A backup must check that the digest in a pre-prepare matches the request in that pre-prepare. \
+             Otherwise votes with the same digest could stand for two different requests. (1.4)",
         );
         let is_prepared = pre_prepare.deliver(&mut replica);
         check_eq(
@@ -140,8 +141,9 @@ impl Start {
              with having seen the genuine view-changes",
             self.total
         );
-        let rule = "A replica enters a view only if the `NewView` holds view-changes from a quorum, each of \
-                    which proves everything that it reports, and exactly the pre-prepares that follow from them. \
+        let rule = "A replica enters a view only if the `NewView` is valid. A valid `NewView` holds view-changes \
+                    from a quorum. Each view-change must prove the checkpoint and the requests that it reports. \
+                    The `NewView` must also hold exactly the pre-prepares that follow from those view-changes. \
                     (1.5)";
         check_eq(
             &action,
@@ -164,8 +166,9 @@ fn no_forged_new_view_replaces_a_request() {
         &testbed::in_setup("whether a backup enters a view with a valid NewView"),
         enters,
         true,
-        "A backup must enter a later view when its `NewView` holds valid view-changes from a quorum, and exactly \
-         the pre-prepares that follow from them. (1.5)",
+        "A backup must enter a later view when it gets a valid `NewView`. A valid `NewView` holds valid \
+         view-changes from a quorum. It also holds exactly the pre-prepares that follow from those view-changes. \
+         (1.5)",
     );
     for mut start in GROUPS.map(Start::new) {
         let total = start.total;
@@ -284,8 +287,8 @@ fn every_part_of_a_view_change_is_checked() {
                 &action,
                 primary.view(),
                 21,
-                "The next primary must ignore an invalid `ViewChange`, and start its view as soon as it has \
-                 valid ones from a quorum. (1.5)",
+                "The next primary must ignore an invalid `ViewChange`. It must start its view as soon as it has \
+                 valid view-changes from a quorum. (1.5)",
             );
         }
         for (words, forged) in forge::items(&start.repeated, &OF_ANY) {

@@ -91,9 +91,10 @@ impl Side<Call> for OneReplica {
             )
         });
         let none = || "None".to_owned();
-        let rule = "A replica votes once in each phase of a view, and never after a vote in a later phase or \
-                    view. The message needs the right certificate, and a proposal must extend the locked block \
-                    or have a certificate newer than the lock. (1.6)";
+        let rule = "A replica votes at most once in each phase of a view. It never votes in a phase or view \
+                    before that of its last vote. It votes only if the message has a valid certificate for its \
+                    phase. A proposal must also either extend the locked block or have a certificate from a \
+                    later view than the lock. (1.6)";
         view.text(
             "the vote of replica 3 of 4",
             vote.unwrap_or_else(none),
@@ -108,8 +109,8 @@ impl Side<Call> for OneReplica {
         view.text("locked_qc()", shown(self.replica.locked_qc()), rule);
         let decided = self.replica.decided();
         let decided = decided.map_or_else(none, |node| format!("block {}", node[31]));
-        let rule = "`decided()` is the block of the `Decide` with the latest view, among those that came with a \
-                    valid `Commit` certificate. (1.6)";
+        let rule = "A `Decide` counts only if it has a valid `Commit` certificate. `decided()` returns the block \
+                    of the `Decide` that counts and has the latest view. (1.6)";
         view.text("decided()", decided, rule);
     }
 }

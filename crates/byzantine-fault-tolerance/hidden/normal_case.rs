@@ -56,8 +56,8 @@ fn no_request_is_skipped_or_repeated() {
         let action = format!(
             "execute() when the first request is committed again as sequence number 3{when}"
         );
-        let rule = "`execute` skips a request whose timestamp is not greater than the last one that it executed \
-                    for that client, even after a checkpoint. (1.4)";
+        let rule = "`execute` skips a request unless its timestamp is greater than that of the client's last \
+                    executed request. This still holds after a checkpoint. (1.4)";
         check_eq(&action, replica.execute(), vec![], rule);
     }
 }
@@ -127,13 +127,13 @@ fn the_water_marks_follow_the_stable_checkpoints() {
             );
             let rule = match high {
                 200 => {
-                    "The water marks move only when a quorum, including this replica, has sent equal \
-                     checkpoints. The checkpoints for 200 that arrived while the high water mark was 100 do not \
-                     count. (1.4)"
+                    "The water marks move only when a quorum that includes this replica has sent matching \
+                     checkpoints. A replica ignores checkpoints above its high water mark. Here the checkpoints \
+                     for 200 arrived while that mark was 100. (1.4)"
                 }
                 _ => {
-                    "A checkpoint becomes stable, and moves the water marks, only when a quorum that includes \
-                      this replica has sent equal, authentic ones. (1.4)"
+                    "A checkpoint becomes stable only when a quorum has sent matching, authentic checkpoints. \
+                     That quorum must include this replica. Only a stable checkpoint moves the water marks. (1.4)"
                 }
             };
             check_eq(&action, found, [false, false, true], rule);
@@ -170,8 +170,8 @@ fn the_water_marks_follow_the_stable_checkpoints() {
                 &action,
                 replica.execute(),
                 vec![],
-                "`execute` skips a request whose timestamp is not greater than the last one that it executed for \
-                 that client, even after a checkpoint. (1.4)",
+                "`execute` skips a request unless its timestamp is greater than that of the client's last \
+                 executed request. This still holds after a checkpoint. (1.4)",
             );
             let later = Draft::new(Kind::PrePrepare, 4, end + 2, 0).deliver(&mut replica);
             check_eq(

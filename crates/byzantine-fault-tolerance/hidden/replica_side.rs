@@ -8,10 +8,11 @@ use testbed::{Side, View};
 use super::{Call, Defect, Prepared, Request, Wrong, prepared_request};
 
 const EXECUTION: &str = "`execute` returns committed requests in the order of their sequence numbers, and stops at a gap. It skips \
-     the null request, and any request whose timestamp is not newer than the client's last executed one. (1.4)";
-const ENTERING: &str = "A replica enters a later view when a `NewView` holds valid view-changes from a quorum and exactly the \
-     pre-prepares that follow from them, unless it has asked for an even later view. A backup then prepares \
-     those pre-prepares. (1.5)";
+     the null request. It also skips a request unless its timestamp is greater than that of the client's last \
+     executed request. (1.4)";
+const ENTERING: &str = "A valid `NewView` holds valid view-changes from a quorum. It also holds exactly the pre-prepares that \
+     follow from them. A replica enters that view if it is later than the current view, unless the replica has \
+     asked for an even later view. A backup then returns a `Prepare` for each of the pre-prepares. (1.5)";
 
 pub(in super::super) struct OneReplica {
     id: u64,
@@ -446,35 +447,39 @@ impl Side<Call> for OneReplica {
         let answers = self.answers(call);
         let rule = match call {
             Call::Start { .. } | Call::Request(_) => {
-                "Only the primary orders requests, and not during a view change. It gives the next sequence \
-                 number to each request whose timestamp is new for that client. (1.4)"
+                "Only the primary orders requests. It orders none during a view change. It gives a request the \
+                 next sequence number if the timestamp is new. A timestamp is new if it is greater than that of \
+                 every request of this client that was executed, or ordered in this view. (1.4)"
             }
             Call::PrePrepare { .. } => {
-                "A backup that is not changing views prepares the first pre-prepare for a sequence number. It \
-                 must be authentic, carry the digest of its request, and have an unused number between the water \
-                 marks. (1.4, 1.5)"
+                "A backup answers only the first valid pre-prepare for a sequence number, and none during a view \
+                 change. A valid pre-prepare is authentic and is for the current view. Its digest matches its \
+                 request. Its sequence number is unused and lies between the water marks. (1.4, 1.5)"
             }
             Call::Prepares { .. } => {
-                "A replica sends one `Commit` when it has the pre-prepare and equal, authentic prepares from at \
-                 least quorum - 1 backups. It sends none during a view change. (1.4, 1.5)"
+                "A replica sends one `Commit` when a request is prepared. A request is prepared when the replica \
+                 has its pre-prepare and matching, authentic prepares from at least (quorum - 1) backups. A \
+                 replica sends no `Commit` during a view change. (1.4, 1.5)"
             }
             Call::Commits { .. } | Call::Commit { .. } => {
-                "A request is prepared by its pre-prepare and equal prepares from quorum - 1 backups. It is \
-                 committed when it is prepared and a quorum has sent equal, authentic commits. (1.4)"
+                "A request is committed once it is prepared and a quorum has sent matching, authentic commits. \
+                 It is prepared when the replica has its pre-prepare and matching prepares from (quorum - 1) \
+                 backups. (1.4)"
             }
             Call::Execute => EXECUTION,
             Call::Checkpoint { .. } => {
-                "A checkpoint is stable once a quorum that includes this replica has sent an equal one. (1.4)"
+                "A checkpoint is stable once a quorum has sent matching checkpoints. That quorum must include this replica. (1.4)"
             }
             Call::StartViewChange(_) => {
-                "A replica asks only for a view that is later than its own and than any that it has asked for. \
-                 Its `ViewChange` proves its last stable checkpoint and every request that it has prepared \
-                 since. (1.5)"
+                "A replica asks for a view only if that view is later than its current view and later than every \
+                 view it has asked for. Its `ViewChange` must prove its last stable checkpoint. It must also \
+                 prove every request that the replica has prepared after that checkpoint. (1.5)"
             }
             Call::ViewChanges { .. } => {
-                "A replica joins a view change when more than f others validly ask for one. With a quorum of \
-                 them, the new primary repeats at each sequence number the request prepared in the latest view, \
-                 or else the null request. (1.5)"
+                "A replica joins a view change when more than f other replicas have sent valid view-changes for \
+                 later views. The new primary sends `NewView` once it has view-changes from a quorum. At each \
+                 sequence number, the `NewView` repeats the request that was prepared in the latest view. If \
+                 none was prepared there, it uses the null request. (1.5)"
             }
             Call::NewView { .. } => ENTERING,
         };

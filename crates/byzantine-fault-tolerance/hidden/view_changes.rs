@@ -99,8 +99,9 @@ fn a_new_primary_does_not_number_again_what_it_has_repeated() {
         "the sequence numbers for the timestamps 5 and 6, at a primary whose NewView has repeated the timestamp 5 as \
          sequence number 1",
         &numbers,
-        "[None, Some(2)]. A primary orders a request only if its timestamp is greater than all of that client's \
-         in this view, including those in the NewView. (1.4)",
+        "[None, Some(2)]. A primary orders a request only if its timestamp is greater than that of every request \
+         of this client that was ordered in this view. The requests in the `NewView` count as ordered in this \
+         view. (1.4)",
     );
 }
 
@@ -173,8 +174,8 @@ fn a_returning_primary_orders_again_only_what_was_lost() {
         action,
         numbers,
         [None, Some(2)],
-        "A primary orders a request unless it has been executed, or has been ordered in the current view. A \
-         request that was lost in an earlier view gets a new number. (1.4)",
+        "A primary skips a request only if the request either has been executed or has been ordered in the \
+         current view. A request that was lost in an earlier view gets a new sequence number. (1.4)",
     );
     new_view
         .iter()
@@ -186,7 +187,7 @@ fn a_returning_primary_orders_again_only_what_was_lost() {
         "the next sequence number that the primary assigns after its own NewView has arrived a second time",
         number,
         Some(3),
-        "A replica accepts a `NewView` only for a view later than its own, so a duplicate must not reset its \
-         sequence numbers. (1.5)",
+        "A replica accepts a `NewView` only for a view later than its current view. A duplicate `NewView` must \
+         therefore not reset the replica's sequence numbers. (1.5)",
     );
 }
