@@ -108,7 +108,8 @@ async fn a_node_that_restarts_with_its_disk_does_not_wait_for_all_others() {
         let done = format!(
             "POST /orders after a restart with the same disk, which has {log}, while another node is down"
         );
-        let rule = "status 201: only a node with a new disk waits for all others (1.5)";
+        let rule = "status 201. A node that restarts with its old disk must accept orders without waiting to \
+                    hear from all other nodes. (1.5)";
         check(placed.0 == 201, &done, &placed, rule);
     }
     // The call may succeed, fail or panic.
@@ -161,7 +162,8 @@ async fn a_short_silence_moves_nothing() {
         moved == 0,
         done,
         &moved,
-        "0, because a node is `Failed`, and is replaced as a home, only after 1 s of silence (1.5)",
+        "0. A node counts as `Failed` only after 1 s of silence. Until then, no other node may replace it as the \
+         home of an order. (1.5)",
     );
     drop(cluster);
 
@@ -175,8 +177,8 @@ async fn a_short_silence_moves_nothing() {
         let all = cluster.node(0).get_replication_status();
         let found = all.iter().find(|it| it.node == 4).map(|it| it.status);
         let done = format!("the status of a node that was cut off {millis} ms ago");
-        let rule = "A node is `Degraded` after it has been silent for `heartbeat_timeout`, which is 600 ms here, \
-                    and `Failed` after ten times as long. (1.5)";
+        let rule = "A node is `Degraded` after it has been silent for `heartbeat_timeout`, which is 600 ms here. \
+                    It is `Failed` after ten times as long. (1.5)";
         testbed::check_eq(&done, found, Some(expected), rule);
     }
 }
@@ -333,7 +335,8 @@ fn no_id_is_given_twice() {
     });
 }
 
-const TWO_DISKS: &str = "A node may confirm an order or a status only when it is on two disks, so that it survives the loss of either one. (1.5)";
+const TWO_DISKS: &str = "A node may confirm an order or a status change only after two disks have stored it. It then survives the \
+     loss of either disk. (1.5)";
 
 /// Changes at a node during a fault, and disks that fail after them.
 #[derive(Clone)]

@@ -42,8 +42,8 @@ fn a_status_only_climbs_in_whatever_order_it_comes() {
                 let right = order(ladder[one.max(other).max(last)]);
                 let done = format!("{first:?}, merged with {second:?}, then with {third:?}");
                 let rule = format!(
-                    "the status {:?}. Whatever the order of the merges, the latest of `Pending`, `Failed`, \
-                     `Cancelled` and `Filled` wins. (1.4)",
+                    "the status {:?}. A merge keeps the status that comes later in this list: `Pending`, \
+                     `Failed`, `Cancelled`, `Filled`. The order of the merges must not matter. (1.4)",
                     right.status
                 );
                 check(copy == right, &done, &copy, &rule);
@@ -140,8 +140,8 @@ async fn what_is_written_while_a_node_catches_up_is_there_too() {
     }
 }
 
-const EQUAL_COPIES: &str = "Once the faults have ended, every home must get the order, and all copies must reach the same status. A \
-     confirmed status must never be reverted. (1.4)";
+const EQUAL_COPIES: &str = "Once the faults have ended, each of an order's three home nodes must get the order. All copies must reach \
+     the same status. A confirmed status must never be reverted. (1.4)";
 
 /// What happens to nodes and orders.
 #[derive(Clone)]

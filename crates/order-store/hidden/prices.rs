@@ -123,7 +123,7 @@ async fn check_shown(cluster: &ThreeRegions, node: usize, confirmed: &[u64], whe
         Err(status) => *status != 404,
     };
     let expected = format!(
-        "503, or a list that includes the confirmed prices {confirmed:?}, since no later price has replaced them (1.7)"
+        "either 503 or a list that includes the confirmed prices {confirmed:?}, since no later price has replaced them (1.7)"
     );
     let done = format!("GET /prices/BTC/USD at node {node} {when}");
     check(has_all, &done, &found, &expected);
@@ -144,7 +144,7 @@ async fn a_confirmed_price_has_a_majority_and_is_not_lost() {
     }
     let status = set(&cluster, 0, 3).await;
     let done = "PUT /prices/BTC/USD while three of five disks are full";
-    let expected = "503: a price needs a majority (1.7)";
+    let expected = "503, because a majority of the nodes must take part in every read or write of a price (1.7)";
     check(status != 200, done, &status, expected);
     for disk in &disks {
         disk.capacity(None);
@@ -338,8 +338,8 @@ async fn conflicting_prices_survive_restarts_and_new_disks() {
         done,
         shown(&cluster, 1, "").await,
         Ok(vec![1, 2, 3, 4, 5]),
-        "Every node must keep every price, including conflicting ones. It must get the prices that it has \
-         missed, or lost with its disk, from the other nodes. (1.7)",
+        "Every node must keep every price, including conflicting prices. If a node has missed a price or lost \
+         its disk, it must get the missing prices from the other nodes. (1.7)",
     );
     set(&cluster, 0, 6).await;
     cluster.isolate(&[0, 1]);
@@ -347,7 +347,8 @@ async fn conflicting_prices_survive_restarts_and_new_disks() {
         "GET after the next price, at a node that has missed it",
         shown(&cluster, 4, "").await,
         Ok(vec![6]),
-        "A new price replaces all prices that were confirmed before it, and a read finds it by asking a majority. (1.7)",
+        "A new price replaces all prices that were confirmed before it. A read must ask a majority of the nodes, \
+         so that it finds the new price. (1.7)",
     );
     set(&cluster, 4, 7).await;
     let disks = || [0, 1].map(|node| cluster.machines.machine(node).disk().bytes());
@@ -361,7 +362,7 @@ async fn conflicting_prices_survive_restarts_and_new_disks() {
         done,
         [0, 1].map(|node| after[node] != before[node]),
         [true; 2],
-        "Every node must keep every price, including conflicting ones. It must get the prices that it has \
-         missed, or lost with its disk, from the other nodes. (1.7)",
+        "Every node must keep every price, including conflicting prices. If a node has missed a price or lost \
+         its disk, it must get the missing prices from the other nodes. (1.7)",
     );
 }

@@ -56,7 +56,8 @@ impl Side<Pure> for Functions {
                 view.equal(
                     "the list of prices that remain",
                     prices,
-                    "`resolve` keeps exactly those updates that the writer of no other update had seen. (1.2)",
+                    "`resolve` drops an update if the writer of another update had already seen it. It keeps all \
+                     remaining updates. (1.2)",
                 );
                 let is_same = PriceUpdate::resolve(reversed) == resolved;
                 view.equal(
@@ -68,8 +69,8 @@ impl Side<Pure> for Functions {
                 view.equal(
                     "the price that `latest` picks from the remaining updates",
                     latest,
-                    "`latest` returns the update with the greatest `written_at`. If several are equal, it takes \
-                     the one whose writer has the greatest name. (1.2)",
+                    "`latest` returns the update with the greatest `written_at`. If several updates have that \
+                     time, it returns the one with the greatest `writer`. (1.2)",
                 );
             }
         }
@@ -87,8 +88,9 @@ fn cluster((nodes, write, read): (usize, usize, usize), view: &mut View) -> Opti
         format!("a panic with {text:?}")
     });
     let name = format!("the result of QuorumCluster::new({nodes}, {write}, {read})");
-    view.text(name, result, "`QuorumCluster::new` must panic with the given message unless W + R > N, because a read could otherwise \
-         miss a write. (1.2)");
+    view.text(name, result, "`QuorumCluster::new` must panic if `write_quorum + read_quorum` is not greater than `node_count`, \
+         because a read could then miss a write. The message is \"W + R must be greater than N for \
+         consistency!\" (1.2)");
     made.ok()
 }
 
@@ -121,8 +123,9 @@ fn show<T: std::fmt::Debug>(
         error.map_or("Ok".to_owned(), |(kind, _, quorum)| {
             format!("{kind}(_, {quorum})")
         }),
-        "`write` and `read` succeed if a quorum of the nodes answers. Otherwise they fail with `WriteQuorum` or \
-         `ReadQuorum`, whose second number is the quorum. (1.2)",
+        "`write` and `read` succeed if a quorum of the nodes answers. Otherwise `write` fails with \
+         `WriteQuorum`, and `read` fails with `ReadQuorum`. The second number in the error is the size of the \
+         quorum. (1.2)",
     );
     if let Some((_, count, _)) = error {
         // It may fail as soon as no quorum is possible.

@@ -126,7 +126,7 @@ async fn a_quorum_read_sees_the_last_confirmed_status() {
             found.0 == 200,
             &done,
             &found,
-            "status 200: two answers are enough (1.6)",
+            "status 200, because a quorum read needs only two answers (1.6)",
         );
         cluster.machines.network().heal();
         sleep(Duration::from_millis(500)).await;
@@ -140,8 +140,8 @@ async fn a_quorum_read_sees_the_last_confirmed_status() {
     );
 }
 
-const NOT_FOUND: &str = "A node may answer 404 only if the order certainly does not exist, that is, if at least four nodes say that \
-     they lack it. A node with a new disk does not count. (1.6, 1.8)";
+const NOT_FOUND: &str = "A node may answer 404 only if the order certainly does not exist. That is certain only when at least four \
+     nodes say that they lack the order. A node with a new disk does not count among the four. (1.6, 1.8)";
 
 /// An order that two nodes have, and who can be asked for it.
 #[derive(Clone)]

@@ -100,7 +100,12 @@ async fn recovering_a_node_that_does_not_answer_is_refused() {
     let cluster = with_node_4_behind().await;
     let answer = cluster.ask(0, Method::POST, "/replication/4", "").await;
     let done = "POST /replication/4 while node 4 is cut off";
-    check(answer.0 == 503, done, &answer, "status 503 (1.6)");
+    check(
+        answer.0 == 503,
+        done,
+        &answer,
+        "status 503, because the node that should be recovered does not answer (1.6)",
+    );
 }
 
 #[tokio::test(start_paused = true)]

@@ -454,8 +454,9 @@ impl<N> Side<N> {
         let path = format!("/orders/{id}{query}");
         let (status, answer) = self.ask(node, Method::GET, &path, "").await;
         if is_certain {
-            let rule = "A read answers 200 with the order, 404 if the order certainly does not exist, and 503 if \
-                        too few nodes answer to be sure. An invalid id gets 4xx. (1.6)";
+            let rule = "A read answers 200 with the order if it finds the order. It answers 404 if the order \
+                        certainly does not exist. It answers 503 if too few nodes reply to be sure. An invalid \
+                        id gets 4xx. (1.6)";
             view.text(
                 format!("the status of GET {order:?}{query} at node {node}"),
                 status.clone(),
@@ -491,8 +492,9 @@ impl<N> Side<N> {
             .find(|known| known.id.to_string() == id);
         let is_back = self.healed.is_some_and(|healed| healed.elapsed() < SETTLED);
         if !is_back && found.is_some_and(|found| found.changed.elapsed() > SETTLED) {
-            let rule = "A status only moves forward, in the order `Pending`, `Failed`, `Cancelled`, `Filled`. \
-                        After 1 s, every node must show the furthest one that was set. (1.4)";
+            let rule = "A status only moves forward in this list: `Pending`, `Failed`, `Cancelled`, `Filled`. Of \
+                        the statuses that were set, every node must show the one that is furthest along the list \
+                        after 1 s. (1.4)";
             view.equal("`status`", Shown(&order["status"]), rule);
         } else {
             view.open("`status`");
@@ -522,8 +524,9 @@ impl<N> Side<N> {
         let path = format!("/orders/{id}/status");
         let (status, answer) = self.ask(node, Method::PUT, &path, body).await;
         let name = format!("the status of PUT {order:?}/status {body} at node {node}");
-        let rule = "Setting a status answers 200 if the order exists and two nodes can be reached, and 503 if \
-                    too few can. An invalid request or an unknown order gets 4xx. (1.6)";
+        let rule = "Setting a status answers 200 if the order exists and two nodes can store the change. It \
+                    answers 503 if too few nodes can be reached. An invalid request or an unknown order gets \
+                    4xx. (1.6)";
         view.text(name, status.clone(), rule);
         if status == "200" {
             self.show_order(&id, &answer, view);
@@ -568,8 +571,9 @@ impl<N> Side<N> {
     async fn get_prices(&self, node: usize, symbol: &'static str, view: &mut View) {
         let path = format!("/prices/{symbol}");
         let (status, answer) = self.ask(node, Method::GET, &path, "").await;
-        let rule = "A read of a price asks a majority, and lists the prices that no later one has replaced. It \
-                    answers 404 if there are none, and 503 without a majority. (1.6, 1.7)";
+        let rule = "A read of a price asks a majority of the nodes. It lists the prices that no later price has \
+                    replaced. It answers 404 if the symbol has no price. It answers 503 if no majority replies. \
+                    (1.6, 1.7)";
         let name = format!("the status of GET {path} at node {node}");
         // A price that was refused may be there or not.
         if self.in_doubt.contains(symbol) {
@@ -654,8 +658,8 @@ impl<N> Side<N> {
                 let is_new = since.elapsed() < SETTLED;
                 view.holds(name, is_new || entry["status"] != "Failed", rule);
             } else if is_certain(is_heard, since.elapsed()) {
-                let rule = "A node is `Healthy` while its messages arrive, `Degraded` after `heartbeat_timeout` \
-                            of silence, and `Failed` after ten times as long. (1.5)";
+                let rule = "A node is `Healthy` while its messages arrive. It is `Degraded` after \
+                            `heartbeat_timeout` of silence. It is `Failed` after ten times as long. (1.5)";
                 view.equal(name("status"), Shown(&entry["status"]), rule);
             } else {
                 view.open(name("status"));

@@ -207,8 +207,9 @@ fn damage_is_an_error_and_never_a_shorter_log() {
                     ),
                     found: format!("Ok with {found} trades"),
                     expected: format!("an error, or all {whole} trades"),
-                    rule: "If a whole record follows an invalid one, the log was damaged, and not torn by a \
-                           crash. Opening it must return an error, and never a shorter log. (1.3)",
+                    rule: "A crash can tear only the last record. If a whole record follows an invalid record, \
+                           the log is damaged. Opening a damaged log must return an error instead of a shorter \
+                           log. (1.3)",
                 }),
                 _ => Ok(()),
             }
@@ -286,7 +287,7 @@ async fn a_node_with_a_damaged_log_does_not_start_without_its_orders() {
             bytes.len()
         );
         let rule = format!(
-            "an error, or all {whole} orders. A damaged log must never be treated as a shorter one. (1.3)"
+            "either an error or all {whole} orders. A node must never open a damaged log and silently lose records. (1.3)"
         );
         check(found.is_err() || found == Ok(whole), &done, &found, &rule);
     }
@@ -332,7 +333,7 @@ fn check_kept(disk: &MemoryDisk, confirmed: &[String], after: &str) {
         !confirmed.is_empty(),
         "the confirmed trades on a new disk",
         confirmed,
-        "at least one (1.3)",
+        "at least one, because a trade must succeed while the disk works (1.3)",
     );
     let lost = symbols_on(&disk.crash(0)).map(|found| {
         let mut rest = found.iter();
@@ -439,7 +440,7 @@ fn long_logs_and_unusual_records_survive_a_crash() {
             matches!(found, Err(_) | Ok(2)),
             done,
             &found,
-            "an error, or both trades, because a damaged log must never be treated as a shorter one (1.3)",
+            "either an error or both trades. Opening a damaged log must never silently lose records. (1.3)",
         );
     }
 

@@ -26,8 +26,8 @@ pub(crate) struct Accepted {
     pub(crate) tried: usize,
 }
 
-pub(crate) const UNIQUE_IDS: &str = "No two orders may get the same id. A node with a new disk must answer 503 until all other nodes have told \
-     it which ids it has used. (1.5)";
+pub(crate) const UNIQUE_IDS: &str = "No two orders may get the same id. A node with a new disk no longer knows which ids it has used. It must \
+     answer 503 until it has learned those ids from all other nodes. (1.5)";
 
 pub(crate) struct World {
     pub(crate) cluster: ThreeRegions,
