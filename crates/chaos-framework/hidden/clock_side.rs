@@ -99,8 +99,8 @@ impl Clock {
         );
         drop(woken);
         let now = since_start(self.runtime.run(self.clock.now()));
-        let rule = "The clock moves by `time_scale` seconds in each second of real time until it is frozen, and \
-             `advance` moves it by the given duration. (1.5)";
+        let rule = "Until the clock is frozen, it moves by `time_scale` seconds in each second of real time. \
+                    `advance` moves the clock by the given duration. (1.5)";
         let name = format!("at scale {scale}, now() in ms since START");
         view.near(name, now, within, rule);
         for node in NODES {

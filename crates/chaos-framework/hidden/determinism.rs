@@ -140,7 +140,8 @@ async fn a_failpoints_choices_are_its_own() {
         "60 hits of failpoint p at 50 % on its own, 60 hits of p between hits of another failpoint, and the hits \
          of that other failpoint",
         &(&alone, &mixed, &others),
-        "the same hits of p to act both times (x marks a hit that acts), and different hits of the other failpoint (1.4)",
+        "the same pattern for p both times, and a different pattern for the other failpoint (x marks a hit that \
+         acts). Each failpoint has its own random numbers. (1.4)",
     );
 }
 
@@ -299,14 +300,16 @@ async fn the_runners_seed_is_for_network_and_failpoints() {
         first == same,
         done,
         &(&first, &same),
-        "the same messages to be lost and the same hits to act (both marked x), because the runner passes its seed on (1.4)",
+        "the same lost messages and the same triggered failpoint hits (both marked x), because the runner passes \
+         its seed to the network and the failpoint registry (1.4)",
     );
     let right = first[0] != other[0] && first[1] != other[1];
     check(
         right,
         "60 messages and 60 hits at 50 %, with seeds 42 and 43",
         &(&first, &other),
-        "different messages to be lost and different hits to act (both marked x), because the runner passes its seed on (1.4)",
+        "different lost messages and different triggered failpoint hits (both marked x), because the runner \
+         passes its seed to the network and the failpoint registry (1.4)",
     );
     let (mut seed, mut runs) = (None, Vec::new());
     for _ in 0..2 {
@@ -344,6 +347,6 @@ async fn a_seed_of_ones_own_is_kept() {
         one == other,
         "messages and hits of a network and a registry with seed 7, under runners with seeds 42 and 43",
         &(&one, &other),
-        "the same results, because a runner gives its seed only to a network or registry that has none (1.4)",
+        "the same results, because a network or registry that has its own seed keeps it, whatever the runner's seed is (1.4)",
     );
 }

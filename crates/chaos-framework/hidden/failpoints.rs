@@ -103,7 +103,7 @@ async fn probabilities_inside_each_other_are_multiplied() {
         (170..=330).contains(&came),
         "how many of 1,000 hits act at 50 % and WithProbability(0.5)",
         &came,
-        "about 250 (1.13)",
+        "about 250, because the action's probability and the condition's probability are drawn independently (1.13)",
     );
 }
 

@@ -96,8 +96,8 @@ impl Points {
                 view.text(
                     format!("the result of check({name:?}), call {number} of {times},"),
                     format!("{result} after {took} ms"),
-                    "A hit performs the failpoint's action if its condition holds and its `count` is not used \
-                     up. Any other hit returns `Ok` at once. (1.13)",
+                    "A hit performs the failpoint's action only if both of these hold: the failpoint's condition \
+                     is true, and its `count` is not used up. Any other hit returns `Ok` at once. (1.13)",
                 );
             }
         });

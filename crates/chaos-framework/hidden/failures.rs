@@ -99,7 +99,8 @@ async fn an_endless_scenario_is_given_up() {
             came.is_ok() == ends,
             &format!("a further run, of {branches} branches with 26,000 rounds of one step each"),
             &came,
-            "Timeout if, and only if, this run has more than 100,000 steps, counting each round of a loop as a step (1.8)",
+            "Timeout if this run has more than 100,000 steps, and no Timeout otherwise. Each round of a loop \
+             counts as a step. (1.8)",
         );
     }
 }

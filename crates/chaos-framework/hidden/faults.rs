@@ -164,8 +164,8 @@ async fn every_kind_of_fault_has_its_effect_on_each_target() {
                 ),
                 found.contains(effect),
                 acts,
-                "A fault acts until it is removed, its own duration ends, or another injection with the same id \
-                 replaces it. Faults with other ids do not end it. (1.9)",
+                "A fault ends when it is removed or when its duration is over. It also ends when a fault with \
+                 the same id is injected. Faults with other ids do not end it. (1.9)",
             );
         }
     }
@@ -262,8 +262,8 @@ async fn losses_and_delays_are_around_their_targets() {
          then from a to b with only one (the base latency is 1 ms)",
         &lab.notes(),
         &["19 ms: ok", "38 ms: ok", "39 ms: ok", "49 ms: ok"],
-        "A latency fault delays messages from and to its target, and several faults add up, so these messages \
-         should take 19, 19, 1 and 10 ms. (1.9)",
+        "A latency fault delays messages both from and to its target. The delays of several faults add up. These \
+         messages should therefore take 19, 19, 1 and 10 ms. (1.9)",
     );
     let losing = |name, rate| fault(name, FaultType::NetworkDrop(rate), on("a"));
     let run = scenario()
@@ -443,7 +443,7 @@ async fn a_run_leaves_nothing_behind_however_it_ends() {
         came == (false, ms(7)),
         "whether a reaches b, and its skew, after `partition`, `set_clock_skew` of 7 ms, and the same run",
         &came,
-        "false and 7 ms, because the end of a fault must not undo what was set up by hand (1.9)",
+        "false and 7 ms, because the end of a fault must not undo a direct call of `partition` or `set_clock_skew` (1.9)",
     );
 }
 

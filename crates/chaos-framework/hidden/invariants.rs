@@ -100,8 +100,8 @@ async fn a_violation_in_the_middle_of_a_wait_is_seen() {
         "success and the violated invariants, when during a wait of 1 s invariant `one` is violated from 100 to \
          101 ms and invariant `two` from 700 to 701 ms",
         &(success, &violated),
-        "false, and both invariants, because they are checked whenever the time moves, and a violation stays in \
-         the report even if the invariant holds again (1.10)",
+        "false, with both invariants listed as violated. Invariants are checked whenever the time moves. A \
+         violation stays in the report even if the invariant later holds again. (1.10)",
     );
     lab.clock.advance(ms(1)).await;
     // On the same runner, far into a run with many instants.
@@ -170,7 +170,8 @@ async fn check_violation_late_in_an_instant() {
         !report.success,
         "success of a run in which a task wakes at 100 ms, yields four times, and violates an invariant until 101 ms",
         &report.success,
-        "false, because invariants are checked at every instant, after tasks have had their 16 turns (1.8, 1.10)",
+        "false. Invariants are checked at every instant to which the time moves, after the runner has yielded to \
+         other tasks 16 times. (1.8, 1.10)",
     );
 }
 
@@ -379,8 +380,8 @@ async fn each_step_is_followed_by_a_check_and_each_violation_is_one_entry() {
          changing messages",
         report.invariant_violations.len(),
         131,
-        "The report has one entry for each time that an invariant stops holding. It gets another entry only \
-         after it has held again. (1.10)",
+        "The report gets one entry each time an invariant stops holding. The same invariant gets a second entry \
+         only if it has held again in between. (1.10)",
     );
 }
 

@@ -37,7 +37,7 @@ fn reads_see_what_was_written_before_them() {
     ];
     judge(
         &cases,
-        "An operation that returned before another one was invoked must come before it in the order. (1.12)",
+        "If operation A returned before operation B was invoked, the checker must place A before B. (1.12)",
     );
     let many = "a:w1 a. a:w2 a. ".repeat(60);
     let cases = [
@@ -101,7 +101,8 @@ fn what_never_returned_stays_open() {
     ];
     judge(
         &cases,
-        "An operation that never returned may take effect once, at any time after its invocation, or never. (1.12)",
+        "An operation that never returned may or may not take effect. If it does, it takes effect once, at any \
+         time after its invocation. (1.12)",
     );
 }
 
@@ -118,8 +119,8 @@ fn one_open_operation_is_not_another() {
     ];
     judge(
         &cases,
-        "Each open operation can take effect only once. If two of them could explain a result, the search must \
-         try both, because it matters later which one is still unused. (1.12)",
+        "An operation that never returned can take effect only once. If two such operations could explain a \
+         result, the search must try both, because a later result may need the other one. (1.12)",
     );
 }
 
@@ -147,8 +148,8 @@ fn compare_and_set_is_one_step() {
     ];
     judge(
         &cases,
-        "A compare-and-set writes the new value if, and only if, the register holds the expected value, and \
-         returns whether it did. (1.12)",
+        "A compare-and-set writes the new value if the register holds the expected value. Otherwise it changes \
+         nothing. It returns whether it wrote. (1.12)",
     );
 }
 

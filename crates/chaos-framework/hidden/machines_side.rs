@@ -52,19 +52,21 @@ fn rule_of(request: &Request) -> &'static str {
     match request {
         Request::Sleep(_) => "`sleep(d)` must return as soon as the clock has moved by `d`. (1.5)",
         Request::Work { .. } => {
-            "A crash ends `work` with an error, and a pause interrupts it. Otherwise it proceeds at the share of \
-             the processor that the faults leave. (1.7, 1.9)"
+            "A crash ends `work` with an error. A pause suspends `work` until the node resumes. Under \
+             `CpuThrottle` faults, `work` proceeds at the product of their shares. (1.7, 1.9)"
         }
         Request::Run { .. } => {
-            "A crash ends `run` with an error, and its process must not be polled while the node is paused. (1.7)"
+            "A crash ends `run` with an error. While the node is paused, `run` must not poll its future. (1.7)"
         }
         Request::Write { .. } | Request::Read { .. } => {
-            "Reads and writes fail during a crash, wait during a pause, and take longer on a slow disk. Files \
-             survive a crash, and a write that does not fit changes nothing. (1.7, 1.9)"
+            "Reads and writes fail while the node is crashed. They wait while it is paused. They take longer on \
+             a slow disk. Files survive a crash. A write that does not fit on the disk changes nothing. (1.7, \
+             1.9)"
         }
         Request::Allocate { .. } | Request::Free { .. } | Request::Room { .. } => {
-            "`allocate` fails during a crash, or if the allocated memory plus what faults take would exceed the \
-             limit. A crash frees all memory. (1.7, 1.9)"
+            "`allocate` fails while the node is crashed. It also fails if the node's memory use would exceed the \
+             limit. Memory taken by `MemoryPressure` faults counts towards that limit. A crash frees all \
+             allocated memory. (1.7, 1.9)"
         }
         Request::SendToA | Request::SendFromA => {
             "A message (which takes 1 ms here) fails with `Timeout` if either node has crashed. A paused node \

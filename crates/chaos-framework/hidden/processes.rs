@@ -99,7 +99,8 @@ async fn every_crash_ends_what_is_under_way() {
          ms for 100 ms",
         &lab.notes(),
         &want.each_ref().map(String::as_str),
-        "Every crash must end the node's work and processes at that instant, and they must not continue afterwards. (1.7)",
+        "Every crash must immediately end the node's `work` calls and processes. They must not continue once the \
+         crash is over. (1.7)",
     );
 }
 

@@ -45,8 +45,8 @@ async fn memory_pressure_leaves_less() {
             "0 ms: ok, Out of memory, Out of memory",
             "0 ms: ok, ok, ok",
         ],
-        "An allocation succeeds only if it fits within the limit, together with the memory in use and the memory \
-         that all faults take. (1.7, 1.9)",
+        "An allocation succeeds only if the total stays within the memory limit. The total is the new allocation \
+         plus the memory already in use plus the memory that `MemoryPressure` faults take. (1.7, 1.9)",
     );
     let node = lab.node("b").await;
     let results = [1 << 30, 1].map(|bytes| node.allocate(bytes).is_ok());
@@ -94,8 +94,9 @@ async fn a_throttled_processor_is_slower() {
          1/4, from 260 ms on with all of it",
         &lab.notes(),
         &["280 ms: worked ok"],
-        "Work proceeds at the product of all processor shares. Here 50 ms of it are done by 100 ms, 10 more by \
-         180 ms, 20 more by 260 ms, and the last 20 at full speed. (1.7, 1.9)",
+        "Work proceeds at the product of all processor shares. Here the first 100 ms complete 50 ms of work. The \
+         next 80 ms complete 10 ms, and the 80 ms after that complete 20 ms. The last 20 ms of work run at full \
+         speed. (1.7, 1.9)",
     );
     let node = lab.node("a").await;
     lab.probe("work", move || {
@@ -116,7 +117,10 @@ async fn a_throttled_processor_is_slower() {
             took.abs_diff(ms(millis)) <= ms(1),
             &format!("10 ms of work with a share of {share} for 100 s"),
             &took,
-            &format!("{millis} ms (1.9)"),
+            &format!(
+                "{millis} ms, because work proceeds at the share of the processor that `CpuThrottle` \
+                      leaves, for as long as that fault lasts (1.9)"
+            ),
         );
     }
     let node = lab.node("a").await;
