@@ -334,9 +334,9 @@ impl Caller {
         let rule = "The caller stops trying when it gets its response, when it has made `retry_count` tries, or \
                     when its budget or time runs out. It waits at most `try_timeout` for each try. (1.4, 1.5)";
         view.equal("the number of tries", state.tries.len(), rule);
-        let rule = "A call returns the response that has the call's key. If no such response arrives, the call \
-                    fails. The error is `NotDone` if every try was certainly not carried out, and `Unknown` \
-                    otherwise. (1.5)";
+        let rule = "A call returns the response that has the call's key. Without that response, the call fails \
+                    with `NotDone` if it is certain that no try was carried out, and with `Unknown` if a try may \
+                    have been carried out. (1.5)";
         let shown = outcome.map_or(
             "no result, even after twice the time that the call was given".to_string(),
             |result| format!("{result:?}"),

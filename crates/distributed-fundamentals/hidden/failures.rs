@@ -36,15 +36,16 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 #[test]
 fn the_mildest_explanation_counts() {
     testbed::compare_sides!("failures", 500, calls, Machine::default());
-    let rule = "A machine is `Byzantine` if it gave two different answers to one question. Otherwise, the mode \
-                is `Omission` if it answered after a silence or after `Announced`. Otherwise, `Announced` means \
-                `FailStop`, and silence alone means `Crash`. If none of this happened, the mode is `None`. (1.7)";
+    let rule =
+        "If nothing has been observed, there is no sign of a failure, so the mode is `None`. (1.7)";
     check_eq(
         "failure_mode(&[])",
         failure_mode(&[]),
         FailureMode::None,
         rule,
     );
+    let rule = "Two different answers to one question mean `Byzantine`, and an answer after `Announced` means \
+                `Omission`. It does not matter how many observations lie between the two. (1.7)";
     let answer = |question, answer| Observation::Answered { question, answer };
     for (first, count, last, mode) in [
         (answer(0, 0), 4_200, answer(0, 1), FailureMode::Byzantine),

@@ -16,10 +16,9 @@ impl Side<Call> for Machine {
             Call::Silent { question } => Observation::Silent { question },
             Call::Announced => Observation::Announced,
         });
-        let rule = "A machine is `Byzantine` if it gave two different answers to one question. Otherwise, the \
-                    mode is `Omission` if it answered after a silence or after `Announced`. Otherwise, \
-                    `Announced` means `FailStop`, and silence alone means `Crash`. If none of this happened, the \
-                    mode is `None`. (1.7)";
+        let rule = "The first case that fits decides: two different answers to one question mean `Byzantine`; an \
+                    answer after `Silent` or `Announced` means `Omission`; `Announced` means `FailStop`; `Silent` \
+                    means `Crash`; anything else means `None`. (1.7)";
         view.equal("failure_mode()", failure_mode(&self.0), rule);
     }
 }

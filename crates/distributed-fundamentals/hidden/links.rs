@@ -157,7 +157,7 @@ fn a_node_may_be_elsewhere_at_the_next_call() {
             &format!("resolve({node:?}) among {MANY} nodes"),
             link.resolve(node),
             Some(node),
-            "`resolve` returns the address from the node's most recent `rebind`. (1.3)",
+            "`resolve(name)` returns the address that the latest `rebind` gave to that name. (1.3)",
         );
     }
     agree("addresses", 100, || {
@@ -181,8 +181,8 @@ const OTHER_LONG_KEY: &str =
 fn only_who_has_the_key_is_believed() {
     let (link, rule) = (
         Link::new(b"\xff"),
-        "`open` must accept an unchanged message that was sealed with the same key, however often it arrives. It \
-         must reject a message if the key differs or any bit has changed. (1.3)",
+        "`open` must reject a message that was changed in any bit, and a message that was sealed with a different \
+         key. (1.3)",
     );
     for length in [3, 70_001] {
         let sealed = link.seal(&vec![0xff; length]);
@@ -208,7 +208,8 @@ fn only_who_has_the_key_is_believed() {
                 ),
                 link.open(&sealed) == Some(vec![0xff; length]),
                 true,
-                rule,
+                "`open` must return the payload of an unchanged message that was sealed with the same key, \
+                 however often the message arrives. (1.3)",
             );
             check_eq(
                 &format!(

@@ -37,8 +37,8 @@ impl Side<Call> for Links {
                 for (link, nodes) in self.0.iter().enumerate() {
                     for node in ["shop", "sho", "bank", "", "unknown"] {
                         let name = format!("link {link}: resolve({node:?})");
-                        let rule = "`resolve` returns the address from the node's most recent `rebind` on the same \
-                             link, or `None` if there was none. (1.3)";
+                        let rule = "`resolve(name)` returns the address that the latest `rebind` on the same link \
+                                    gave to that name. A name that this link has never bound gives `None`. (1.3)";
                         view.equal(name, nodes.resolve(node), rule);
                     }
                 }

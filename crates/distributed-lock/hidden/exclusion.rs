@@ -259,8 +259,8 @@ fn a_guard_does_not_bring_back_a_lease_that_expired_while_the_process_stood_stil
 
 #[test]
 fn a_guard_that_lost_its_lock_leaves_the_next_holder_alone() {
-    let rule = "Once a guard has lost its lock, `time_remaining` is 0 and `handle` is `None`. The guard must not \
-                renew or release a later lease of that lock, even if the same client holds it. (1.5)";
+    let rule = "A guard that has lost its lock must not renew or release a later lease of that lock, even if the \
+                same client holds the later lease. (1.5)";
     for next in ["bob", "alice"] {
         let mut desk = Desk::open();
         let guard = desk.guard("door", "alice", 10_000);
@@ -274,14 +274,16 @@ fn a_guard_that_lost_its_lock_leaves_the_next_holder_alone() {
             &format!("time_remaining in ms of the guard {done}"),
             left,
             0,
-            rule,
+            "Once a guard has lost its lock, `time_remaining` must be 0, even if the lock has been granted again. \
+             (1.5)",
         );
         let handle = guard.handle().is_some();
         check(
             &format!("whether the guard has a handle {done}"),
             handle,
             false,
-            rule,
+            "Once a guard has lost its lock, `handle` must return `None`, even if the lock has been granted \
+             again. (1.5)",
         );
         drop(guard);
         let done = format!("of {next} after the guard that had lost the lock is dropped");

@@ -172,8 +172,8 @@ fn when_the_last_guard_is_gone_no_alarm_sets_another() {
         "the number of alarms set in an hour without guards",
         desk.clock.set() - set,
         0,
-        "Once all guards have been dropped, pending alarms may still run. They must not set new alarms, or \
-         timers would accumulate. (1.5)",
+        "Once all guards have been dropped, an alarm that is still pending must not set a new alarm. This keeps \
+         timers from accumulating. (1.5)",
     );
     let guard = desk.guard("door", "alice", 10_000);
     desk.pass(60_000);
@@ -280,6 +280,7 @@ fn dropped_guards_leave_no_alarms_beside_those_of_others() {
         ),
         alone > 0 && after_others <= 2 * alone,
         true,
-        "A dropped guard must stop setting alarms, even while other guards exist, or timers would accumulate. (1.5, 1.11)",
+        "A dropped guard must stop setting alarms, even while other guards exist. This keeps timers from \
+         accumulating. (1.5, 1.11)",
     );
 }

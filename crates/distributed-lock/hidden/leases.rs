@@ -7,8 +7,8 @@ use crate::{LockService, LockServiceConfig};
 fn no_lease_or_renewal_is_longer_than_the_maximum() {
     let mut desk = Desk::open();
     let token = desk.acquire("door", "alice", 300_000);
-    let rule = "A request to acquire or renew a lock for longer than `max_lease_duration` (here 300,000 ms) must \
-                be refused with `LeaseTooLong`. This also applies to `acquire_with_auto_renew`. (1.6)";
+    let rule = "A request for a lease longer than `max_lease_duration` (here 300,000 ms) must be refused with \
+                `LeaseTooLong`. (1.6)";
     let asked = desk.refusal("gate", "bob", 300_001);
     check(
         "bob asks for gate for 300,001 ms",
@@ -21,7 +21,7 @@ fn no_lease_or_renewal_is_longer_than_the_maximum() {
         "alice renews door by 400,000 ms",
         renewed,
         "LeaseTooLong",
-        rule,
+        "A renewal by more than `max_lease_duration` (here 300,000 ms) must be refused with `LeaseTooLong`. (1.6)",
     );
     let guard = desk.try_guard("gate", "bob", 300_001);
     let refused = guard.err().map_or("a guard", |error| name(&error));
@@ -29,7 +29,8 @@ fn no_lease_or_renewal_is_longer_than_the_maximum() {
         "bob asks for a guard for 300,001 ms",
         refused,
         "LeaseTooLong",
-        rule,
+        "`acquire_with_auto_renew` must refuse a lease longer than `max_lease_duration` (here 300,000 ms) with \
+         `LeaseTooLong`. (1.6)",
     );
     check(
         "the locks held after that",

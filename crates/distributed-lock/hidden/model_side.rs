@@ -117,10 +117,9 @@ impl Side<Call> for Desk {
                 let end = end.map_or("an error".to_owned(), |end| {
                     format!("Ok({} ms)", self.ms(end))
                 });
-                let rule = "`renew` succeeds only if all of these hold: the lease is still valid, the client is \
-                            its holder, the token belongs to that lease, and `extension` is at most \
-                            `max_lease_duration`. The lease then ends at now + `extension`, unless its old end \
-                            is later. (1.6, 1.7)";
+                let rule = "`renew` succeeds only for the holder of a valid lease, with that lease's token and an \
+                            `extension` of at most `max_lease_duration`. The lease then ends at now + \
+                            `extension`, but never earlier than before. (1.6, 1.7)";
                 view.text("the result", end, rule);
             }
             Call::EndSession(client) => {
@@ -172,9 +171,8 @@ impl Side<Call> for Desk {
                 });
                 let events = list(events.collect());
                 self.note_clean_up();
-                let rule = "`tick` reports each expiry exactly once. It warns about a lease when half of the \
-                            lease or less is left. It does not warn again until the lease has been renewed. \
-                            (1.10)";
+                let rule = "`tick` reports each expiry exactly once. `tick` also warns when half of a lease or \
+                            less is left, but only once until that lease is renewed. (1.10)";
                 view.text("the result", events, rule);
             }
             Call::Pass { ms } => self.clock.pass(Duration::from_millis(*ms)),
@@ -239,8 +237,8 @@ impl Desk {
         view.text(
             "the result",
             shown,
-            "`try_acquire` grants a lock if no client holds it. If the lock is held, it returns `AlreadyHeld` \
-             and changes nothing. A lease longer than `max_lease_duration` is refused. (1.3, 1.6)",
+            "`try_acquire` grants a free lock, and returns `AlreadyHeld` for a held lock. A request for a lease \
+             longer than `max_lease_duration` is refused. (1.3, 1.6)",
         );
     }
 
@@ -279,8 +277,8 @@ impl Desk {
         view.equal(
             "whether the result is a guard",
             guard.is_ok(),
-            "`acquire_with_auto_renew` must fail if the lock is held, or if the requested lease is longer than \
-             `max_lease_duration`. Otherwise it must return a guard. (1.5, 1.6)",
+            "`acquire_with_auto_renew` returns a guard exactly when the lock is free and the requested lease is \
+             at most `max_lease_duration`. (1.5, 1.6)",
         );
         if let Ok(guard) = guard {
             view.holds(

@@ -37,14 +37,13 @@ fn a_released_lock_is_free_at_once() {
 fn the_last_release_may_be_repeated() {
     let mut desk = Desk::open();
     let token = desk.acquire("door", "alice", 10_000);
-    let rule = "A release by the holder must succeed. Repeating the lock's most recent release must succeed too, \
-                even if another client holds the lock by then, because the first response may have been lost. \
-                (1.7)";
+    let rule = "A client may repeat the lock's most recent release, because the first response may have been \
+                lost. The repeat must succeed, even if the lock has been granted again. (1.7)";
     check(
         "alice releases",
         desk.release("door", "alice", token),
         "ok",
-        rule,
+        "`release` must succeed when the holder passes the token of its current lease. (1.7)",
     );
     check(
         "alice releases again",
@@ -106,13 +105,14 @@ fn a_refusal_says_why() {
     let mut desk = Desk::open();
     let token = desk.acquire("door", "alice", 10_000);
     let other = desk.acquire("gate", "alice", 10_000);
-    let rule = "`release` and `renew` fail with `NotFound` if the lock was never granted, and with `NotHolder` \
-                if another client holds it. They fail with `InvalidFencingToken` if the holder passes a wrong \
-                token, and with `Expired` if the client's lease has expired. (1.7)";
+    let rule = "`release` must fail with `Expired` if the client's lease has expired. (1.7)";
     let releases = |desk: &mut Desk, done: &str, (lock, client, token), want: &str| {
         check(done, desk.release(lock, client, token), want, rule);
     };
 
+    let rule = "`release` and `renew` must say why they fail: `NotFound` for a lock that was never granted, \
+                `NotHolder` (naming the caller) for another client's lock, and `InvalidFencingToken` for a holder \
+                with the wrong token. (1.7)";
     for (lock, client, sent, error) in [
         ("attic", "alice", token, "NotFound(\"attic\")".to_owned()),
         ("door", "bob", token, "NotHolder(\"bob\")".to_owned()),

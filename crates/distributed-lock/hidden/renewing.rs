@@ -39,15 +39,14 @@ fn a_renewal_never_shortens_a_lease() {
 fn a_renewal_is_refused_like_a_release() {
     let mut desk = Desk::open();
     let token = desk.acquire("door", "alice", 10_000);
-    let rule = "`release` and `renew` fail with `NotFound` if the lock was never granted, and with `NotHolder` \
-                if another client holds it. They fail with `InvalidFencingToken` if the holder passes a wrong \
-                token, and with `Expired` if the client's lease has expired. (1.7)";
+    let rule = "`renew` must fail with `NotHolder` if another client holds the lock. (1.7)";
     check(
         "bob renews alice's door",
         desk.renew("door", "bob", token, None),
         "NotHolder",
         rule,
     );
+    let rule = "`renew` must fail with `NotFound` if the lock was never granted. (1.7)";
     let done = "alice renews a lock that was never granted";
     check(
         done,
@@ -56,6 +55,7 @@ fn a_renewal_is_refused_like_a_release() {
         rule,
     );
     desk.pass(10_000);
+    let rule = "`renew` must fail with `Expired` if the client's lease has expired. (1.7)";
     let done = "alice renews when her lease has expired";
     check(
         done,

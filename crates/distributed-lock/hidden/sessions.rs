@@ -62,8 +62,8 @@ fn the_end_of_a_session_does_not_hide_what_the_client_lost() {
     desk.acquire("kept", "alice", 10_000);
     desk.pass(1_000);
     desk.acquire("taken", "bob", 60_000);
-    let rule = "`end_session` releases and returns only the locks that the client still holds. If one of the \
-                client's leases has already expired, `tick` must still report that expiry. (1.9)";
+    let rule =
+        "`end_session` releases and returns only the locks that the client still holds. (1.9)";
     check(
         "end_session of alice, who lost two of three locks",
         desk.end_session("alice"),
@@ -74,7 +74,7 @@ fn the_end_of_a_session_does_not_hide_what_the_client_lost() {
         "tick after it",
         desk.tick(),
         "lost of alice expired, taken of alice expired",
-        rule,
+        "If a lease expired before `end_session`, `tick` must still report that expiry. (1.9)",
     );
     check("the locks held after it", desk.held(), "taken of bob", rule);
 }

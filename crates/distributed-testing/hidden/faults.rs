@@ -72,7 +72,7 @@ impl<R: Send + Sync + 'static> Hits<R> {
         let rounds = testbed::race(
             "`hit`",
             2_000,
-            "Clones of a registry share their fail points, so hits from all threads count. (1.9)",
+            "Clones of a registry share their fail points, so calls of `hit` from all threads count. (1.9)",
             move |_, _| (self.1)(&self.0),
         );
         rounds[0] + rounds[1]
@@ -106,14 +106,14 @@ fn each_hit_of_a_run_fails_once() {
         "which of four hits fail in each run of `fail_each_hit`",
         failed,
         vec![[false; 4], one(0), one(1), one(2), one(3)],
-        "`fail_each_hit` first runs the test without a fault. It then runs the test once for each hit, and only \
-         that hit fails. (1.9)",
+        "`fail_each_hit` first runs the test without a fault. It then runs the test once for each call of `hit`, \
+         and makes only that call fail. (1.9)",
     );
     check_eq(
         "the result of `fail_each_hit`",
         result,
         Ok(4),
-        "`fail_each_hit` returns the number of hits that it counted in the run without a fault. (1.9)",
+        "`fail_each_hit` returns how many times the test called `hit` in the run without a fault. (1.9)",
     );
     for count in [0, 1_100] {
         let mut failed = Vec::new();
@@ -125,9 +125,14 @@ fn each_hit_of_a_run_fails_once() {
         let action = format!(
             "`fail_each_hit` of a test that makes {count} hits and stops at the first one that fails"
         );
-        let rule = "`fail_each_hit` must run the test once for each hit, with only that hit failing, and return \
-                    the number of hits. (1.9)";
-        check_eq(&action, result, Ok(count), rule);
+        let rule = "`fail_each_hit` must run the test once for each call of `hit`, and make only that call fail. \
+                    (1.9)";
+        check_eq(
+            &action,
+            result,
+            Ok(count),
+            "`fail_each_hit` returns how many times the test called `hit` in the run without a fault. (1.9)",
+        );
         check_items(
             &format!("the failed hits of {action}"),
             &failed,
@@ -161,8 +166,8 @@ fn each_hit_of_a_run_fails_once() {
          then retries a disabled one until it passes",
         (result, failures),
         (Ok(2), vec![0, 0, 1]),
-        "`fail_each_hit` counts every hit of the first run, including hits of enabled points. Each run gets a \
-         new registry. In each later run, `fail_each_hit` makes just one hit fail. (1.9)",
+        "`fail_each_hit` counts every call of `hit` in the first run, even on an enabled point. Each later run \
+         gets a new registry, in which `fail_each_hit` makes just one call fail. (1.9)",
     );
     let mut hits = None;
     let result = fail_each_hit(|registry| {
@@ -175,7 +180,7 @@ fn each_hit_of_a_run_fails_once() {
         "`fail_each_hit` of a test whose first run hits a point on two threads",
         result.ok(),
         hits,
-        "`fail_each_hit` must count every hit, even when two threads hit a point at the same time. (1.9)",
+        "`fail_each_hit` must count every call of `hit`, even when two threads call `hit` at the same time. (1.9)",
     );
     let result = fail_each_hit(|registry| {
         let database = DatabaseService::new(registry.clone());
@@ -188,7 +193,7 @@ fn each_hit_of_a_run_fails_once() {
         "`fail_each_hit` of a `write`, a `write_all` of 301 pairs with repeated keys, and three reads",
         result,
         Ok(305),
-        "A write hits its fail point once for each pair, even if keys repeat, and a read hits its fail point once. (1.9)",
+        "A write calls `hit` once for each pair, even if keys repeat. A read calls `hit` once. (1.9)",
     );
 }
 
@@ -217,8 +222,8 @@ fn half_a_write_is_found() {
             hit: 2,
             message: "9 in all".to_owned(),
         }),
-        "If the test returns an error, `fail_each_hit` reports that error and the number of the hit that was \
-         made to fail, counting from 1. (1.9)",
+        "When the test returns an error, `fail_each_hit` returns that error in a `FailedHit`. The field `hit` \
+         says which call of `hit()` failed in that run: 1 for the first call, 2 for the second, and so on. (1.9)",
     );
     check_eq(
         "`fail_each_hit` of a program that fails without a fault",
@@ -227,7 +232,8 @@ fn half_a_write_is_found() {
             hit: 0,
             message: "broken".to_owned(),
         }),
-        "If the test fails in the run without a fault, `fail_each_hit` reports the error as hit 0. (1.9)",
+        "If the test returns an error in the run without a fault, `fail_each_hit` returns that error in a \
+         `FailedHit` with `hit: 0`. (1.9)",
     );
     let mut runs = 0;
     let _ = fail_each_hit(|registry| {

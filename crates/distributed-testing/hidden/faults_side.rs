@@ -26,9 +26,10 @@ impl Default for Program {
 
 impl Side<Call> for Program {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        let fails = "A hit fails if its fail point is enabled, and succeeds otherwise. Clones of a registry \
-                     share their points. Separate registries share nothing. (1.9)";
-        let writes = "A write hits `db_write_fail` once for each pair, and returns an error if one of those hits fails. (1.9)";
+        let fails = "`hit(name)` fails only if the fail point with that name is enabled in this registry. A \
+                     registry shares its fail points with its clones, but not with other registries. (1.9)";
+        let writes = "A write calls `hit` on the fail point `db_write_fail` once for each pair. If one of those \
+                      calls fails, the write returns an error. (1.9)";
         match call {
             Call::Cfg {
                 registry,
@@ -64,11 +65,9 @@ impl Side<Call> for Program {
                     Some(true) => "enabled",
                     Some(false) => "disabled",
                 };
-                let rule = "`cfg` registers a fail point if it is new, and enables or disables it. A hit never \
-                            registers a point. Clones of a registry share their points, but registries 0 and 1 \
-                            are separate and share nothing. `DatabaseService::new` (here on registry 0) \
-                            registers `db_write_fail` and `db_read_timeout`, but leaves them unchanged if they \
-                            exist. (1.9)";
+                let rule = "`cfg` registers and sets a fail point in one registry and its clones, and `hit` \
+                            registers nothing. `DatabaseService::new` (here on registry 0) registers \
+                            `db_write_fail` and `db_read_timeout` only if they are missing. (1.9)";
                 view.text(
                     format!("get({name:?}) of registry {index}"),
                     state.to_owned(),
@@ -81,8 +80,8 @@ impl Side<Call> for Program {
             "is_enabled() of the FailPoint that get(\"early\") of registry 0 returned at the start";
         view.equal(name, early, "A `FailPoint` that `get` returned earlier must reflect later changes to that point. (1.2)");
         for key in ["a", "A ", ""] {
-            let rule = "A read hits `db_read_timeout`. Unless that hit fails, it returns the value from the last \
-                        successful write of the key. (1.9)";
+            let rule = "`read` fails while the fail point `db_read_timeout` is enabled. At all other times, \
+                        `read` returns the value from the last successful write of the key. (1.9)";
             view.equal(format!("read({key:?})"), self.database.read(key), rule);
         }
     }

@@ -64,10 +64,10 @@ impl Side<Call> for History {
             is_open: false,
         };
         let outcome = run(|| tank.clone(), &self.steps);
-        let rule = "`run` calls `check` before the first step and after each step. It stops at the first \
-                    failure, or at the first step that is not allowed. (1.4) The system here is a tank that \
-                    starts closed. A closed tank allows only `open`, and an open tank allows every step except \
-                    `open`. Its `check` fails at 6, 13, 20 and 27 litres. Its `apply` panics above 30 litres.";
-        view.equal("run() of these steps", outcome, rule);
+        let rule = "`run` calls `check` before the first step and after each step. `run` stops at the first error \
+                    or panic, and at the first step that is not allowed. (1.4)";
+        view.equal("run() of these steps, on a tank that starts closed (`open` is allowed only while closed, and \
+                    other steps only while open; `check` fails at 6, 13, 20 and 27 litres; `apply` panics above \
+                    30 litres)", outcome, rule);
     }
 }

@@ -329,8 +329,8 @@ fn a_history_that_ends_differently_the_second_time_is_flaky() {
             ),
             found.map(|Failure { message, flaky, .. }| (message, flaky)),
             expected,
-            "`find` runs a failing history a second time. It marks the failure as flaky if the second run either \
-             passes or fails with a different message. Digits are ignored when messages are compared. (1.5)",
+            "`find` runs a failing history a second time. The failure is flaky unless the second run fails with \
+             the same message, ignoring digits. (1.5)",
         );
     }
 }

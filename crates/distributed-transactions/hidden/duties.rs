@@ -204,8 +204,8 @@ fn check_told(
         "the list of records that were not in the log when their request was sent",
         format!("{:?}", Vec::from_iter(&state.unlogged)),
         "none".to_owned(),
-        "The coordinator must log `Prepare` before it asks for votes, and log `Commit` before it tells any \
-         participant to commit. `resume` must also log `Abort` before it tells any participant to abort. (1.4)",
+        "The coordinator must log `Prepare` before it asks for votes, and `Commit` before it sends a commit. In \
+         `resume`, the coordinator must also log `Abort` before it sends an abort. (1.4)",
     )
 }
 

@@ -13,13 +13,17 @@ use crate::{SagaError, SagaEventStore, SagaOrchestrator};
 testbed::sides!(pub(super) "sagas_side.rs");
 
 fn show(ran: Ran, view: &mut View) {
-    let rule = "If writing to the log fails, a saga stops at once and returns `Log`, even if a step has failed \
-                too. Otherwise, it returns `Ok` if all steps succeed, and the step's error if one fails. If \
-                `resume` finds in the log that the saga had already failed or is in doubt, it compensates and \
-                returns `Timeout`. (1.6)";
+    let rule = "The first case that fits decides: a failed write to the log gives `Log`; resuming a saga that the \
+                log shows as failed or in doubt gives `Timeout`; a failed step gives that step's error; success \
+                of all steps gives `Ok`. (1.6)";
     match &ran.result {
         Some(result) => view.equal(ran.made, result, rule),
-        None => view.equal(ran.made, format_args!("a call that never returns"), rule),
+        None => view.equal(
+            ran.made,
+            format_args!("a call that never returns"),
+            "Executing or resuming a saga must end with a result, even if a step or a write to the log fails. \
+             (1.6)",
+        ),
     }
     let actions = text(&ran.actions());
     let rule = "A saga runs its steps in order. After a failure, it compensates them in reverse order. It must \

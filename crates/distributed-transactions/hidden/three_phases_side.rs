@@ -83,11 +83,10 @@ impl Side<Call> for Member {
             }
             Call::Restart => self.participant = ThreePhaseParticipant::restore(before),
         }
-        let rule = "A participant accepts `pre_commit` only after it said yes to `can_commit`, and `do_commit` \
-                    only after `pre_commit`. It obeys `abort` unless it has committed. `on_timeout` looks at \
-                    this participant and at `others`. If any of them has committed or aborted, the participant \
-                    does the same. Otherwise it commits if any of them is `PreCommitted`, and aborts if none is. \
-                    (1.5)";
+        let rule = "`pre_commit` takes effect only after a yes to `can_commit`, `do_commit` only after \
+                    `pre_commit`, and `abort` only before a commit. `on_timeout` adopts an outcome that this \
+                    participant or one of `others` has reached. If there is no outcome yet, `on_timeout` commits \
+                    if one of these participants is `PreCommitted`, and aborts if none is. (1.5)";
         view.equal("state()", self.participant.state(), rule);
     }
 }

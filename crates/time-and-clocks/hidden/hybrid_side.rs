@@ -118,10 +118,9 @@ impl Side<Call> for Node {
             Ok(time) => format!("{time:?}"),
             Err(time) => format!("TooFarAhead{time:?}"),
         };
-        let rule = "If the wall time is greater than every timestamp that the clock has issued or accepted, an \
-                    event gets the wall time with counter 0. Otherwise it gets the greatest of those timestamps, \
-                    with the counter increased by 1. A message that is more than `max_ahead` ahead of the wall \
-                    clock is refused, and changes nothing. (1.6)";
+        let rule = "A new timestamp is the greater of two candidates: the wall time with counter 0, and the \
+                    greatest timestamp issued or accepted so far with 1 added to its counter. A message more than \
+                    `max_ahead` ahead of the wall clock is refused, and changes nothing. (1.6)";
         view.text(name, shown, rule);
     }
 }

@@ -24,8 +24,9 @@ impl Default for Clocks {
 
 impl Side<Call> for Clocks {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        let counts = "Every tick, send and receive adds 1 to the node's own count. Before that, a receive raises \
-                      each count to the message's count, if that is greater. (1.7)";
+        let counts = "`send` returns the vector clock's counts. Every `tick`, `send` and `receive` adds 1 to the \
+                      clock's own count, and `receive` first takes the greater of the clock's and the message's \
+                      count for each node. (1.7)";
         match call {
             Call::LamportTick => view.equal("tick()", self.lamport.tick(), "`tick` adds 1 to a Lamport clock, and returns the new time. (1.7)"),
             Call::LamportSend => {

@@ -29,9 +29,15 @@ impl Side<Call> for Samples {
                 let received = start + there;
                 let sent = received + processing;
                 let sample = sample([*start, received + ahead, sent + ahead, sent + back]);
-                let rule = "The offset is ((t2 - t1) + (t3 - t4)) / 2. The delay is (t4 - t1) - (t3 - t2), or 0 if that \
-                     is negative. Both must be right across the wraparound in 2036. (1.1, 1.3)";
-                view.near("offset()", sample.offset(), ROUNDING, rule);
+                let rule = "The delay is (t4 - t1) - (t3 - t2), or 0 if that is negative. This must also hold \
+                            when the timestamps wrap around in 2036. (1.1, 1.3)";
+                view.near(
+                    "offset()",
+                    sample.offset(),
+                    ROUNDING,
+                    "The offset is ((t2 - t1) + (t3 - t4)) / 2. This must also hold when the timestamps wrap \
+                     around in 2036. (1.1, 1.3)",
+                );
                 view.near("delay()", sample.delay(), ROUNDING, rule);
                 let bounds = sample.bounds();
                 let rule = "A sample's lower bound is offset - delay / 2, and its upper bound is offset + delay / 2. (1.3)";

@@ -123,12 +123,18 @@ impl Side<Call> for Machine {
                 let (result, requests) = self.sync();
                 let rule = "`sync` must ask each server exactly once. (1.4)";
                 view.equal("the servers that sync() asked", requests, rule);
-                let rule = "`sync` takes the bounds of each server's best sample, and widens them by 15 ppm of \
-                            the sample's age. It passes these intervals to `intersect`, and returns the midpoint \
-                            of the result. If `intersect` finds no majority, `sync` fails with `NoMajority`. But \
-                            if no server sent a valid reply to this `sync`, the error is `NoReply`. (1.3, 1.4)";
+                let rule = "`sync` fails with `NoReply` if no server sent a valid reply to this call. If there \
+                            was a valid reply, `sync` fails only when no offset lies within the bounds of a \
+                            majority of the servers, and the error is then `NoMajority`. (1.3, 1.4)";
                 match result {
-                    Ok(offset) => view.near("sync()", offset, GROWTH, rule),
+                    Ok(offset) => view.near(
+                        "sync()",
+                        offset,
+                        GROWTH,
+                        "`sync` widens the bounds of each server's best sample by 15 ppm of the sample's age, and \
+                         returns the midpoint of `intersect` of those bounds. Without a valid reply or without a \
+                         majority, `sync` must fail. (1.3, 1.4)",
+                    ),
                     Err(error) => view.equal("sync()", error, rule),
                 }
             }
