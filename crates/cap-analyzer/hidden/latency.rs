@@ -25,8 +25,8 @@ fn latency_calls() -> BoxedStrategy<Vec<Call>> {
 
 fn show(made: &Made<'_>, view: &mut View) {
     if let Outcome::Text(behavior) = made.outcome {
-        let rule = "The first half of the behavior is `PA` for an AP system and `PC` for any other. The second half is \
-             `EC` if the quorums overlap and `EL` if they do not. (1.7)";
+        let rule = "`behavior()` starts with `PA` for an AP system, and with `PC` for a CP or CA system. It ends \
+                    with `EC` if R + W > N, and with `EL` if not. (1.7)";
         view.equal("the result", format_args!("{behavior}"), rule);
     }
     let Outcome::Result(result) = made.outcome else {
@@ -54,18 +54,20 @@ fn show(made: &Made<'_>, view: &mut View) {
     let is_write = matches!(made.call, Call::Write { .. });
     let milliseconds = found.latency.as_secs_f64() * 1000.0;
     let rule = if is_strong_read {
-        "A strong read waits only for the answers that it needs. If fewer than W of those answers have the \
-         newest record, the read also waits until W nodes have stored that record. The client's own node answers \
-         at once. (1.4, 1.7)"
+        "A strong read waits only for the fastest nodes that make up its quorum, and the client's own node takes \
+         no time. If fewer than W of those nodes have the newest record, the read also waits until W nodes have \
+         stored it. (1.4, 1.7)"
     } else if !is_write {
-        "The client's own node answers a weaker read at once. If that node lacks what the client must see, the \
-         read waits only for the nearest node that has it. (1.6, 1.7)"
+        "An `Eventual`, `Session` or `Causal` read takes no time if the client's own node can answer it. If that \
+         node's record is too old for the client, the read waits only for the nearest node whose record is new \
+         enough. (1.6, 1.7)"
     } else if before.classification == AP {
         "A write in an AP system takes no time, because it waits only for the client's own node, which answers \
          at once. (1.5, 1.7)"
     } else {
-        "A write first waits for as many answers as it needs to choose a version. Then it waits until W nodes \
-         have stored the record. The client's own node answers at once. (1.4, 1.7)"
+        "A write's latency is the sum of two rounds: asking a quorum for the key's version, and storing the \
+         record on W nodes. Each round waits only for the fastest nodes that it needs, and the client's own node \
+         takes no time. (1.4, 1.7)"
     };
     if is_usual && (is_write || is_synchronised) {
         view.equal(name, milliseconds, rule);

@@ -107,22 +107,22 @@ fn show(made: &Made<'_>, view: &mut View) {
                 "An `Eventual` read returns whatever the client's own node has, and is never refused. (1.6)"
             }
             _ if found.is_none() => {
-                "A `Session` or `Causal` read must fail with `PartitionUnavailable` if no reachable node has a \
-                 record that is new enough for this client. (1.6)"
+                "A `Session` or `Causal` read must not return an older record than the client has already seen. \
+                 If all reachable nodes have only older records, the read fails with `PartitionUnavailable`. \
+                 (1.6)"
             }
             _ => {
-                "The client's own node answers a `Session` or `Causal` read if its record is new enough for this \
-                 client. Otherwise, the nearest node whose record is new enough must answer. (1.6)"
+                "A `Session` or `Causal` read returns the record at the client's own node. If that record is \
+                 older than what the session guarantees, the read uses the nearest node whose record is new \
+                 enough. (1.6)"
             }
         };
         view.text("the result", made.outcome.text(), rule);
         let rule = match is_write {
             true => {
-                "A write's version names the client's node. The version must be higher than that of the record \
-                 at that node. It must also be higher than any version of this key that the client has read, or \
-                 that is a cause of a record it has read. With `monotonic_writes`, it must be higher than the \
-                 client's earlier writes to this key too. A higher count than the expected one is allowed. (1.2, \
-                 1.6)"
+                "A write's version names the client's node. The version must be higher than the key's version at \
+                 that node, and than every version of the key that the client has read or found in `causes`. \
+                 With `monotonic_writes`, the client's earlier writes count too. (1.2, 1.6)"
             }
             false => "A read must report the version of the value that it returns. (1.2)",
         };
@@ -147,8 +147,8 @@ fn show(made: &Made<'_>, view: &mut View) {
             format!("{{{}}}", causes.collect::<Vec<_>>().join(", "))
         })
         .collect();
-    let rule = "A record's `causes` must list the versions of other keys that its writer had seen. It must also \
-                list the causes of those versions. (1.6)";
+    let rule = "A record's `causes` must list the versions of other keys that the writing client had seen, \
+                including the versions in the `causes` of the records that the client had read. (1.6)";
     let shown = match causes.is_empty() {
         true => format!("missing: no node has a record with the returned {version:?}"),
         false => Vec::from_iter(causes).join(" and "),
@@ -300,11 +300,11 @@ fn older_breach(clients: &mut Clients, made: &Made<'_>) -> Option<BrokenRule> {
         let knowledge = clients.known.entry(client).or_default();
         let floor = knowledge.floor(key, level);
         let rule = if knowledge.written.get(key) == floor.as_ref() {
-            "The client has written the expected value, so it must not read anything older. This rule applies \
-             with `read_your_writes`, and always at `Causal` and stronger levels. (1.6)"
+            "With `read_your_writes`, or at `Causal` and stronger levels, a client must not read an older value \
+             than one that it has written. (1.6)"
         } else if knowledge.read.get(key) == floor.as_ref() {
-            "The client has already read the expected value, so it must not read anything older. This rule \
-             applies with `monotonic_reads`, and always at `Causal` and stronger levels. (1.6)"
+            "With `monotonic_reads`, or at `Causal` and stronger levels, a client must not read an older value \
+             than one that it has already read. (1.6)"
         } else {
             "The client has read a record that lists the expected value among its causes. At `Causal` and \
              stronger levels, the client must not read anything older than that value. (1.6)"
@@ -532,8 +532,8 @@ fn needless_breach(clients: &mut Clients, made: &Made<'_>) -> Option<BrokenRule>
             what: "the result".to_owned(),
             found: made.outcome.text(),
             expected: format!("the value of node {node}, which answers and has what the client must see"),
-            rule: "A `Session` or `Causal` read may be refused only if no reachable node has a record that is \
-                   new enough for this client. (1.6)",
+            rule: "A `Session` or `Causal` read may be refused only if every reachable node lacks a version that \
+                   the client has already seen. (1.6)",
         });
     }
     clients.note(made);

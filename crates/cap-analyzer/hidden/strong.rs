@@ -143,8 +143,8 @@ fn register_breach(registers: &mut Registers, made: &Made<'_>) -> Option<BrokenR
                 None => format!("{:?}, and no node has stored its value", returned?),
             };
             let expected = format!("a version above {newest:?}, which is the version of {last}");
-            let rule = "A write must get a higher version than every version that it finds at the nodes. \
-                        Otherwise the nodes keep the older value. (1.4)";
+            let rule = "A write must get a higher version than every version that the answering nodes report, \
+                        because a node keeps the record with the higher version. (1.4)";
             return breach("the version of the write", found, expected, rule);
         }
         if !is_write && !is_newer && value != *last {

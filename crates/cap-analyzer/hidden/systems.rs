@@ -366,8 +366,8 @@ impl Made<'_> {
         };
         match (result, self.call) {
             (Err(CapError::PartitionUnavailable), _) => {
-                "An operation must fail with `PartitionUnavailable` if it gets enough answers in its first \
-                 round, but then fewer than W nodes can store the record. (1.4)"
+                "If enough nodes answer an operation, but fewer than W nodes then store the record, the \
+                 operation must fail with `PartitionUnavailable`. (1.4)"
             }
             (Ok(_), Call::Read { .. }) => {
                 "When enough nodes answer, a strong read must return the newest record among their answers. (1.4)"

@@ -220,7 +220,8 @@ pub(super) fn rounded(fraction: f64) -> String {
 fn a_simulation_is_of_one_state() {
     let sample = keys(60);
     let new = node("new", 1);
-    let rule = "A simulation must return the fraction of the keys, from 0.0 to 1.0, whose primary would change. (1.5, 1.13)";
+    let rule = "`simulate_add` and `simulate_remove` must return the fraction of the keys, from 0.0 to 1.0, \
+                whose primary node would change. (1.5, 1.13)";
     check_one_state(
         "simulate_add(new) for 60 keys",
         &B_COMES_AND_GOES,

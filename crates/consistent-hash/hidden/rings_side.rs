@@ -46,7 +46,8 @@ impl Ring {
         };
         if self.shown.contains(&Shown::Forecast) {
             let moving = self.ring.simulate_add(&node, &self.keys);
-            let rule = "A simulation must return the fraction of the keys, from 0.0 to 1.0, whose primary would change. (1.13)";
+            let rule = "`simulate_add` and `simulate_remove` must return the fraction of the keys, from 0.0 to \
+                        1.0, whose primary node would change. (1.13)";
             if has_primaries {
                 view.near(
                     "simulate_add() of this node, before it was added,",
@@ -87,8 +88,8 @@ impl Ring {
     fn show_found(&self, found: Option<LookupResult>, view: &mut View) {
         if self.shown.contains(&Shown::Primary) {
             let primary = found.as_ref().map(|found| &found.primary.id);
-            let rule = "A hash belongs to the member that has the first position at or after that hash. After the last \
-                 position, the ring wraps around to the first. (1.3 to 1.6)";
+            let rule = "The primary is the node with the first position at or after the hash. After the last \
+                        position, the ring wraps around to the first. (1.3 to 1.6)";
             view.text(
                 "the primary",
                 primary.map_or("no node".to_string(), |id| format!("{id:?}")),
@@ -117,6 +118,7 @@ impl Ring {
                 wanted.saturating_sub(holders.len()),
                 rule,
             );
+            let rule = "A lookup must not return a node twice, and must not return a node that was removed or has weight 0. (1.7)";
             view.equal(
                 "the number of copies on a repeated, drained or removed node",
                 ids.len() - holders.len(),
@@ -136,10 +138,15 @@ impl Ring {
                     )
                 })
                 .collect();
-            let rule = "A lookup walks clockwise from the hash and takes each node once. It stops when it has \
-                        either `replication_factor` nodes or all the nodes on the ring. If two nodes share a \
-                        position, the one with the smaller id comes first. (1.7, 1.8)";
-            view.equal("the number of copies", nodes.len(), rule);
+            let rule = "A lookup lists nodes in clockwise order from the hash, and skips nodes that are already \
+                        listed. If two nodes share a position, the node with the smaller id comes first. (1.7, \
+                        1.8)";
+            view.equal(
+                "the number of copies",
+                nodes.len(),
+                "A lookup returns `replication_factor` nodes, counting the primary. If the ring has fewer nodes \
+                 than that, the lookup returns all of them. (1.7)",
+            );
             view.equal("the list of the primary and the replicas", nodes, rule);
         }
     }
@@ -179,8 +186,8 @@ impl Side<Call> for Ring {
                 self.members.remove(id);
                 if self.shown.contains(&Shown::Forecast) {
                     let moving = self.ring.simulate_remove(id, &self.keys);
-                    let rule = "A simulation must return the fraction of the keys, from 0.0 to 1.0, whose \
-                        primary would change. (1.13)";
+                    let rule = "`simulate_add` and `simulate_remove` must return the fraction of the keys, from \
+                                0.0 to 1.0, whose primary node would change. (1.13)";
                     view.near(
                         "simulate_remove() of this node, before it was removed,",
                         moving,
@@ -262,8 +269,8 @@ impl Side<Call> for Ring {
                         "the standard_deviation of {counts:?} is between half and twice {exact:.2}"
                     ),
                     is_even || (exact / 2.0..=exact * 2.0).contains(&deviation),
-                    "You may use any formula for the standard deviation of the key counts. The result must be \
-                     between half and twice the population standard deviation. (1.14)",
+                    "`standard_deviation` may use any formula, but must be between half and twice the population \
+                     standard deviation of the key counts. (1.14)",
                 );
                 let quotient = stats.standard_deviation / mean;
                 let rule = "The coefficient of variation is the standard deviation divided by the mean. (1.14)";

@@ -96,9 +96,9 @@ impl Side<Call> for Registers {
                     timestamp.time, timestamp.replica
                 )
             });
-            let rule = "A register keeps the write with the greatest timestamp. A write gets the time \
-                        `max(clock.now(), last + 1)`, where `last` is the greatest time that the replica has \
-                        written or merged. The clocks of a, b and c start at 100, 105 and 90. (1.7, 1.8)";
+            let rule = "A register keeps the write with the greatest timestamp. A new write's time is \
+                        `max(clock.now(), t + 1)`, where `t` is the greatest time that the replica has seen. The \
+                        clocks of a, b and c start at 100, 105 and 90. (1.7, 1.8)";
             view.text(
                 format!("the content of {at}"),
                 written.unwrap_or("nothing".to_owned()),
@@ -135,8 +135,9 @@ impl Side<Call> for Sets {
         for (set, at) in self.0.iter().zip(NAMES) {
             let mut values: Vec<u32> = set.values().into_iter().collect();
             values.sort_unstable();
-            let rule = "A value is in the set as long as at least one of its insertions remains. An insertion \
-                        remains until the set removes it or learns of its removal in a merge. (1.9, 1.10)";
+            let rule = "A value is in the set if the replica has seen an `insert` of that value that no known \
+                        `remove` has undone. A `remove` undoes only the insertions that its own replica had \
+                        seen. (1.9, 1.10)";
             view.equal(format!("{at}.values()"), &values, rule);
             let found: Vec<u32> = (0..KEYS).filter(|value| set.contains(value)).collect();
             view.equal(
@@ -160,7 +161,7 @@ impl Side<Call> for Sets {
             view.equal(
                 format!("the list of values in {at}.tagged()"),
                 tagged,
-                "`tagged` must list exactly the values that are in the set. Each value must have at least one tag. (1.11)",
+                "`tagged()` must list every value that is in the set, and no other value. (1.11)",
             );
         }
     }
@@ -194,11 +195,16 @@ impl Side<Call> for Maps {
         for (map, at) in self.states.iter().zip(NAMES) {
             let mut keys: Vec<u32> = map.keys().into_iter().copied().collect();
             keys.sort_unstable();
-            let rule = "For each key, the write with the greatest timestamp wins, and a removal counts as a write. The \
-                 clocks of a, b and c start at 100, 105 and 90. (1.12)";
+            let rule = "A key is in the map if its `insert` or `remove` with the greatest timestamp is an \
+                        `insert`. The clocks of a, b and c start at 100, 105 and 90. (1.12)";
             view.equal(format!("{at}.keys()"), keys, rule);
             for key in 0..KEYS {
-                view.equal(format!("{at}.get({key})"), map.get(&key), rule);
+                view.equal(
+                    format!("{at}.get({key})"),
+                    map.get(&key),
+                    "`get` returns the value of the key's `insert` with the greatest timestamp, or `None` if a \
+                     `remove` has a greater timestamp. The clocks of a, b and c start at 100, 105 and 90. (1.12)",
+                );
                 view.equal(
                     format!("{at}.contains_key({key})"),
                     map.contains_key(&key),

@@ -68,8 +68,8 @@ fn a_value_goes_if_each_side_has_removed_the_insertion_of_the_other() {
         [&left, &right],
         values,
         "{}",
-        "A merge decides about each insertion separately. Here each set has removed the insertion that the other \
-         set still has. No insertion remains, so the value must leave the set. (1.10)",
+        "Each set has removed the insertion that the other set still has. A merge must drop both insertions, so \
+         the value leaves the set. (1.10)",
     );
 }
 
@@ -144,15 +144,15 @@ fn a_removal_counts_among_insertions_of_a_clone_that_were_not_seen() {
         [&a, &b],
         values,
         "{1}",
-        "A merge must drop the insertions that the other set has seen and removed. Here a and its clone took \
-         turns to insert, so there are gaps between a's tags. The gaps make no difference. (1.10, 1.11)",
+        "A merge must drop the insertions that the other set has seen and removed, even if their tag numbers are \
+         not consecutive because a clone inserted in between. (1.10, 1.11)",
     );
     check_both_ways(
         "b, and the clone, which has {10, 20, 30, 40, 50}",
         [&b, &clone],
         values,
         "{1, 10, 20, 30, 40, 50}",
-        "A merge must keep the insertions that the other set has never seen. Here a and its clone took turns to \
-         insert, so their tags alternate. Replica b has seen a's insertions, but not the clone's. (1.10, 1.11)",
+        "A merge must keep the insertions that the other set has never seen. Replica b has seen the insertions \
+         of a, but not those that a's clone made in between. (1.10, 1.11)",
     );
 }

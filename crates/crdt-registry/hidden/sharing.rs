@@ -91,9 +91,8 @@ fn a_merge_does_not_hold_the_lock_of_the_other_handle() {
         |busy| (0..2 * ROUNDS).any(|round| holds_a_lock_while_it_waits(&handles, round % 2, busy));
     assert!(
         !(is_awaited(0) && is_awaited(1)),
-        "`a.merge(&b)` and `b.merge(&a)` each hold one handle's lock while they wait for the other's, so two \
-         threads that call them can deadlock. A merge must take one lock at a time, or take both in a fixed \
-         order. (1.14)"
+        "A merge must either hold one lock at a time or take both locks in a fixed order. If it does not, \
+         `a.merge(&b)` and `b.merge(&a)` on two threads can deadlock. (1.14)"
     );
     handles[1].update(|counter| counter.increment(&id("b")));
     handles[0].clone().merge(&handles[1]);

@@ -123,9 +123,8 @@ fn a_replica_that_comes_back_empty_goes_on_after_its_old_tags() {
         [&peer, &back],
         values,
         "{1, 2, 4, 5}",
-        "A replica that lost its state may get its old tags back in a merge. Its new tags must have higher \
-         numbers than those old tags. If it reuses a tag, a merge mistakes the new insertion for a removed one. \
-         (1.11)",
+        "If a replica loses its state and gets its old tags back in a merge, its new tags must have higher \
+         numbers. A reused tag would make a new insertion look like a removed one. (1.11)",
     );
 
     let old = set("a", &[1]);
@@ -147,7 +146,7 @@ fn a_replica_that_comes_back_empty_goes_on_after_its_old_tags() {
         [&merged(&peer, &lost), &merged(&back, &clone)],
         values,
         "{2, 4, 5}",
-        "The other state may have seen tags with this replica's name. A merge must raise this replica's tag \
-         counter to the greatest of those tags. Clones share that counter. (1.11, 1.16)",
+        "If the other set has seen tags with this replica's name, then after the merge this replica and its \
+         clones must give new tags higher numbers than those tags. (1.11, 1.16)",
     );
 }

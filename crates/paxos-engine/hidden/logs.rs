@@ -237,8 +237,8 @@ pub(super) fn finish_the_later_value(
              elected without acceptor 2. The results of chosen(0) and chosen(1) after lead({leader}) without \
              acceptor {absent}"
         );
-        let rule = "y, in the same slot under every later leader. It was accepted under the greatest number, so \
-                    leader 3 must propose it again. (1.8)";
+        let rule = "y, in the same slot under every later leader. The value y was accepted under the greatest \
+                    proposal number, so leader 3 must propose y again. (1.8)";
         let stays = now.is_some() && (place.is_none() || place == now);
         check(stays, &done, &found, rule);
         place = now;
@@ -495,8 +495,8 @@ fn a_long_log_is_whole_after_a_change_of_leader() {
             &done,
             &found,
             &expected,
-            "A new leader must keep every chosen value, however long the log is. It must also finish every slot \
-             for which an acceptor reports a value. (1.8)",
+            "If an acceptor reports a value for a slot, a new leader must get that value chosen in the same \
+             slot, however long the log is. (1.8)",
         );
     }
 }

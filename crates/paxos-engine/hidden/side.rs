@@ -52,8 +52,8 @@ impl Default for OneAcceptor {
 
 impl OneAcceptor {
     fn show(&mut self, proposal: Number, is_granted: bool, view: &mut View) {
-        let rule = "An acceptor must refuse a request if it has already promised or accepted a greater number \
-                    than the request's. This holds even after a restart. (1.3)";
+        let rule = "An acceptor must refuse a request whose number is smaller than a number that the acceptor \
+                    has promised or accepted, even after a restart. (1.3)";
         if self.granted.is_none() {
             let name = no_progress("a new acceptor grants the first request");
             view.holds(name, is_granted, "A new acceptor has promised nothing, so it must grant the first request that it receives. (1.3)");
@@ -68,8 +68,8 @@ impl OneAcceptor {
 
 impl Side<AcceptorCall> for OneAcceptor {
     fn apply(&mut self, call: &AcceptorCall, view: &mut View) {
-        let granted = "An acceptor grants an `Accept` unless it has promised or accepted a greater number. Its answer \
-             carries the number of the request. (1.3)";
+        let granted = "An acceptor answers `Accepted` unless it has already promised or accepted a greater number. Both \
+             `Accepted` and `Rejected` carry the request's number. (1.3)";
         match *call {
             AcceptorCall::Prepare(proposal) => {
                 let answer = self.acceptor.receive_prepare(number(proposal));
@@ -90,10 +90,9 @@ impl Side<AcceptorCall> for OneAcceptor {
                     Phase1Message::Prepare { .. } => (false, "Prepare".to_owned()),
                 };
                 self.show(proposal, is_granted, view);
-                let rule = "An acceptor answers a `Prepare` with a `Promise` that reports its last accepted \
-                            value. If the acceptor has already promised or accepted a greater number, it answers \
-                            with a `Nack` instead. The `Nack` carries the greatest number that the acceptor has \
-                            promised or accepted. (1.3)";
+                let rule = "If an acceptor has promised or accepted a greater number than the request's, it \
+                            answers `Nack` with its greatest number as `highest_seen`. If not, it answers \
+                            `Promise` with the last proposal that it accepted. (1.3)";
                 view.text("the answer", answer, rule);
             }
             AcceptorCall::Accept(proposal) => {
@@ -264,9 +263,9 @@ impl Side<ProposerCall> for OneProposer {
             view.equal(name, self.proposer.has_promise_quorum(total), rule);
             let message = self.proposer.accept(value("its own value"), total);
             let name = format!("the value of accept(.., {total})");
-            let rule = "`accept` returns `None` until a majority has promised. After that, it sends the value \
-                        that the promises report under the greatest proposal number. If no promise reports a \
-                        value, it sends the proposer's own value. (1.4)";
+            let rule = "`accept` returns `None` until a majority has promised. Then `accept` sends the value \
+                        with the greatest proposal number in those promises, or the proposer's own value if the \
+                        promises contain none. (1.4)";
             let (sent, shown) = match message {
                 Some(Phase2Message::Accept { proposal, value }) => (Some(proposal), text(&value)),
                 _ => (None, "None".to_owned()),
@@ -283,9 +282,9 @@ impl Side<ProposerCall> for OneProposer {
                 view.holds(
                     name,
                     sent.is_none() || (2 * promised > total && has_value),
-                    "A proposer may send a value only after a majority has promised. If the promises report \
-                     accepted values, it must send the one with the greatest proposal number, because that value \
-                     may already be chosen. (1.4, 1.6)",
+                    "A proposer may send an `Accept` only after a majority has promised. If the promises report \
+                     accepted values, the `Accept` must carry the value with the greatest proposal number. (1.4, \
+                     1.6)",
                 );
                 continue;
             }
@@ -485,14 +484,14 @@ impl Side<InstanceCall> for Instance {
                         "A proposal returns `NoQuorum` unless more than half of the acceptors answer. (1.7)"
                     }
                     (true, true) => {
-                        "After a `Conflict`, the next attempt must use a greater number. If a majority answers, \
-                         retrying must therefore end in `Chosen`. A value that was accepted earlier takes \
-                         priority over the proposer's own value. (1.4, 1.7)"
+                        "After a `Conflict`, a proposer must retry with a greater number, so the retries end in \
+                         `Chosen` while a majority answers. If a value was accepted earlier, the proposer must \
+                         propose that value instead of its own. (1.4, 1.7)"
                     }
                     (true, false) => {
-                        "The result is `Chosen` if a majority of the acceptors answers and none of that majority \
-                         has promised a greater number. Refusals from other acceptors do not matter. A value \
-                         that was accepted earlier takes priority over the proposer's own value. (1.4, 1.7)"
+                        "The result is `Chosen` if a majority of the acceptors grants the proposal, even if \
+                         other acceptors refuse. If a value was accepted earlier, the proposer must propose that \
+                         value instead of its own. (1.4, 1.7)"
                     }
                 };
                 view.text(name, result, rule);
@@ -570,9 +569,8 @@ impl Log {
             view.equal(
                 name,
                 self.log.round_trips() >= before + least,
-                "`round_trips()` counts every request that a leader waits for. Phase 1 of `lead` is one such \
-                 request. If `lead` must finish a slot that an earlier leader began, that takes another request. \
-                 (1.8)",
+                "`lead` takes one round trip to collect promises. If the promises report a value that is not yet \
+                 chosen, `lead` takes another round trip to propose that value again. (1.8)",
             );
             self.begun.clear();
         }
@@ -587,8 +585,8 @@ impl Log {
         };
         self.appended += 1;
         let slot = self.log.append(value);
-        let rule = "`append` returns the next free slot. It returns `None` if there is no leader, or if no \
-                    majority answers. An append that finds no majority still uses up its slot. (1.8)";
+        let rule = "`append` returns the next unused slot, or `None` if there is no leader or no majority \
+                    answers. A slot counts as used even if no majority answered its `append`. (1.8)";
         view.equal("append()", slot, rule);
         if self.leads.is_none() {
             return;
@@ -597,7 +595,7 @@ impl Log {
         view.equal(
             "the number of round trips that append() took",
             trips,
-            "After `lead` has run phase 1 for all slots, each `append` takes exactly one round trip. (1.8)",
+            "`lead` has already collected promises for all slots, so each `append` takes exactly one round trip. (1.8)",
         );
         if !self.has_majority() {
             self.begun.insert(self.next_slot, self.up.clone());
@@ -634,9 +632,9 @@ impl Side<LogCall> for Log {
                 continue;
             }
             let chosen = self.log.chosen(slot);
-            let rule = "`chosen` returns the value that a majority has accepted in that slot, or `None` if there \
-                        is no such value. A new leader must first get a value chosen in every slot that an \
-                        earlier leader began. (1.8)";
+            let rule = "`chosen` returns the value that a majority has accepted in the slot, or `None` if there \
+                        is no such value. `lead` must propose again the values that acceptors report from \
+                        earlier leaders. (1.8)";
             view.equal(name, chosen.as_ref().map(text), rule);
         }
     }

@@ -72,7 +72,7 @@ fn an_answer_counts_for_what_it_confirms_and_not_for_what_was_sent() {
         refused.commit_index(),
         0,
         "The leader may commit entry 3 only after a majority has confirmed it. A refusal confirms nothing, and a \
-         success with match index 2 confirms only the entries up to 2. (1.9)",
+         success with `conflict_index` 2 confirms only the entries up to 2. (1.9)",
     );
     node.handle_append_entries_response(5, matches_up_to(1, 1));
     check_eq(
@@ -99,8 +99,8 @@ fn a_late_success_does_not_lower_the_match() {
          confirmed entry 2",
         node.commit_index(),
         2,
-        "A late success must not lower a follower's match index. So 3 of 5 members are known to hold entry 2, \
-         which commits it. (1.8)",
+        "A late response must not make the leader forget that a follower has confirmed a later entry. Here 3 of \
+         5 members have confirmed entry 2, so entry 2 is committed. (1.8)",
     );
 }
 
@@ -128,8 +128,8 @@ fn a_leader_that_is_elected_again_knows_no_match() {
          confirmed an earlier entry 3 in term 1",
         node.commit_index(),
         0,
-        "A leader resets every match index to 0 when it is elected. Only 2 of 5 members are known to hold the \
-         new entry 3. (1.8, 1.9)",
+        "A newly elected leader must forget what followers confirmed in earlier terms. Only 2 of 5 members are \
+         known to hold the new entry 3. (1.8, 1.9)",
     );
     node.handle_append_entries_response(2, matches_up_to(3, 3));
     check_eq(

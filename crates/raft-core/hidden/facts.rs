@@ -91,23 +91,23 @@ impl Step<'_> {
                      leader ignores the timeout. (1.4, 1.6)"
                 }
                 Input::AppendEntries(append) if append.term == before.term => {
-                    "When a member gets an AppendEntries of its current term, it becomes a follower of the \
-                     sender, even if it was a candidate. Its term stays the same. (1.3)"
+                    "An AppendEntries of the member's current term makes the member a follower in that same \
+                     term, even if the member was a candidate. (1.3)"
                 }
                 _ => {
-                    "A member that sees a newer term adopts it and becomes a follower. A message of an older \
-                      term changes nothing. (1.3)"
+                    "If a message has a newer term, the member adopts that term and becomes a follower. A \
+                     message of an older term changes nothing. (1.3)"
                 }
             }),
             Topic::Elections if counts_votes => role(
-                "A candidate becomes leader when a majority of the whole cluster has voted for it. Each vote \
-                 counts once, and only in its own term. (1.4)",
+                "A candidate becomes leader when a majority of the whole cluster has voted for it in its current \
+                 term. Each voter counts once. (1.4)",
             ),
             Topic::Following if follows => {
                 let mut facts = log(
-                    "A follower adds a request's entries only if its log has an entry of term `prev_log_term` at \
-                     `prev_log_index`. It removes an entry only if that entry or an earlier one conflicts with \
-                     the request. (1.7)",
+                    "A follower adds a request's entries only if its entry at `prev_log_index` has the term \
+                     `prev_log_term`. The follower removes old entries only from the first index at which the \
+                     request has a different term. (1.7)",
                 );
                 facts.extend(commit(
                     "When a follower accepts a request, it raises its commit index to min(`leader_commit`, index \
@@ -116,12 +116,12 @@ impl Step<'_> {
                 facts
             }
             Topic::Leading if !follows => log(
-                "`propose` appends an entry of the current term, but only on the leader. Apart from that, \
-                     only an AppendEntries changes a log. (1.8)",
+                "On the leader, `propose` appends one entry of the current term. No other call changes a \
+                 member's log, except `handle_append_entries`. (1.8)",
             ),
             Topic::Commitment if !follows => commit(
-                "The leader's commit index is the last entry of its own term that a majority has confirmed. The \
-                 order in which the answers arrive makes no difference. (1.8, 1.9)",
+                "The leader commits up to the last entry of its current term that a majority has confirmed. A \
+                 late response never takes back a confirmation. (1.8, 1.9)",
             ),
             _ => Vec::new(),
         }
@@ -146,12 +146,12 @@ impl Step<'_> {
             }),
             Topic::Timers => return self.timers(others),
             Topic::Following => outputs.appended.as_ref().map(|answer| {
-                let rule = "A follower accepts a request of the current leader only if its log has an entry of \
-                            term `prev_log_term` at `prev_log_index`. A success sets `conflict_index` to the \
-                            index of the request's last entry. If the follower's log is too short, the refusal \
-                            gives its last index + 1. If the follower has another term at `prev_log_index`, the \
-                            refusal gives that term and the follower's first index of that term. A refusal of a \
-                            request from an older term gives neither an index nor a term. (1.7)";
+                let rule = "A follower accepts a request only if its entry at `prev_log_index` has the term \
+                            `prev_log_term`. On success, `conflict_index` is the request's last index. If the \
+                            follower's log is too short, `conflict_index` is that log's last index + 1. If the \
+                            entry has another term, `conflict_term` is that term and `conflict_index` is the \
+                            first index with that term. If the request's own term is outdated, both fields are \
+                            `None`. (1.7)";
                 fact("its response", answer, rule, answer.success)
             }),
             Topic::Leading => {
@@ -230,9 +230,8 @@ impl Step<'_> {
                     grants_more && is_behind,
                     "granted, although the candidate's log is behind its own",
                     "refused",
-                    "A member must refuse a candidate whose log is behind the member's own log. The log whose \
-                     last entry has the older term is behind. If those terms are equal, the shorter log is \
-                     behind. (1.5)",
+                    "A member must refuse a candidate whose log is behind the member's log. A log is behind if \
+                     it ends in an older term, or if it ends in the same term and is shorter. (1.5)",
                 ),
                 check(
                     "the last entry that its RequestVote names",
@@ -247,17 +246,17 @@ impl Step<'_> {
                     drops,
                     "it has lost an entry that did not conflict",
                     "it keeps every entry that does not conflict",
-                    "A follower may remove an entry only if that entry or an earlier one conflicts with the \
-                     leader's entries. It must keep all other entries. (1.7)",
+                    "A follower may remove entries only from the first conflict onward. A conflict is an index \
+                     at which the follower's entry and the leader's entry have different terms. (1.7)",
                 ),
                 check(
                     "its response",
                     confirms(self) > confirms(reference),
                     "it confirms entries that the two logs need not share",
                     "it confirms only entries that match the leader's",
-                    "A follower may confirm a request's entries only if its log has an entry of term \
-                     `prev_log_term` at `prev_log_index`. It must not confirm anything beyond the request's last \
-                     entry. (1.7)",
+                    "A follower may answer `success: true` only if its entry at `prev_log_index` has the term \
+                     `prev_log_term`. The answer's `conflict_index` must not exceed the index of the request's \
+                     last entry. (1.7)",
                 ),
             ],
             _ => vec![
@@ -302,8 +301,8 @@ impl Step<'_> {
             heartbeat.map_or("not armed".to_owned(), |after| {
                 format!("armed with {after:?}")
             }),
-            "A leader arms the heartbeat timer with `heartbeat_interval` when it is elected, and again at each \
-             heartbeat. No other call arms that timer. (1.15)",
+            "A member arms the heartbeat timer with `heartbeat_interval` when it becomes leader, and at each \
+             heartbeat timeout while it leads. No other call arms that timer. (1.15)",
             heartbeat.is_some(),
         )];
         // A member that steps down and did not lead has a timer: a new one does no harm.
@@ -316,9 +315,9 @@ impl Step<'_> {
                 Some(after) => format!("armed with {after:?}"),
                 None => "not armed".to_owned(),
             };
-            let rule = "A member arms its election timer in exactly four cases: when it starts an election, when \
-                        it grants a vote, when it gets any AppendEntries from the current leader, and when it \
-                        steps down as leader. (1.6)";
+            let rule = "A member arms its election timer only when it starts an election, grants a vote, gets an \
+                        AppendEntries from the current leader, or steps down as leader. Each of these events \
+                        must arm the timer. (1.6)";
             facts.push(fact("the election timer", shown, rule, is_right));
         }
         facts

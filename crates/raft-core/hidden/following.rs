@@ -101,8 +101,9 @@ fn a_late_message_removes_nothing() {
             ),
             log_of(&node),
             log.to_vec(),
-            "If no entry conflicts, a follower must remove nothing. It must keep even the entries after the end \
-             of the message, because the leader may already have counted them towards a majority. (1.7)",
+            "If no entry conflicts with the request, a follower must keep its whole log, including the entries \
+             after the request's last one. The leader may already have counted those entries towards a majority. \
+             (1.7)",
         );
     }
 }
@@ -195,9 +196,9 @@ fn a_refusal_says_where_the_logs_part() {
             ),
             (response.conflict_index, response.conflict_term),
             (Some(conflict_index), conflict_term),
-            "If the follower has another term at `prev_log_index`, its refusal gives that term and the \
-             follower's first index of that term. If the follower's log is too short, the refusal gives its last \
-             index + 1 and no term. (1.7)",
+            "If the follower lacks the requested entry, `conflict_index` is the follower's last index + 1. If \
+             the entry has another term, `conflict_term` is that term and `conflict_index` is the first index \
+             with that term. (1.7)",
         );
     }
     let mut node = follower(2, 3, &[vec![1], vec![2; testbed::MANY]].concat(), 2);

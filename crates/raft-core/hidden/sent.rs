@@ -73,9 +73,9 @@ fn check_appends(step: &Step<'_>, to: u64) -> Result<(), BrokenRule> {
                 "term {}, leader_id {}, a part of its log {terms:?} and a leader_commit of at most {}",
                 state.term, step.id, state.commit
             ),
-            "An AppendEntries carries the leader's term and id. Its entries must be consecutive entries of the \
-             leader's log. `prev_log_index` and `prev_log_term` must describe the entry just before them. \
-             `leader_commit` must not exceed the leader's commit index. (1.8)",
+            "An AppendEntries must agree with the leader's own state. Its `entries` are consecutive entries of \
+             the leader's log, and `prev_log_index` and `prev_log_term` describe the entry just before them. \
+             (1.8)",
         );
     }
     let known = step.known.get(&to).copied().unwrap_or_default();
@@ -90,8 +90,8 @@ fn check_appends(step: &Step<'_>, to: u64) -> Result<(), BrokenRule> {
                     state.commit
                 ),
             },
-            "On a heartbeat, the leader sends every other member its commit index and all entries from that \
-             member's next index onward. (1.8)",
+            "On a heartbeat, the leader must send every other member the commit index and all entries from that \
+             member's next index (the paper's `nextIndex`) onward. (1.8)",
         ),
         Input::AnswerOf(from, answer) if *from == to && answer.term == state.term => {
             let Some(next) = next_after_refusal(answer, &state.log, known) else {
@@ -104,8 +104,8 @@ fn check_appends(step: &Step<'_>, to: u64) -> Result<(), BrokenRule> {
             }
             broken(
                 format!("one with a prev_log_index of at most {}", next - 1),
-                "After a refusal, the leader moves that member's next index back to `conflict_index`, and sends \
-                 again at once. (1.8)",
+                "When a follower refuses an AppendEntries, the leader must at once send again, starting at the \
+                 refusal's `conflict_index`. The leader may skip its own entries of `conflict_term`. (1.8)",
             )
         }
         _ => Ok(()),

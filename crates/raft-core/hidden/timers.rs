@@ -57,8 +57,8 @@ fn a_candidate_and_a_deposed_leader_arm_the_election_timer() {
             &format!("Whether a leader of term 3 arms an election timer at {message} of term 4"),
             waits(&fall(&mut node)),
             true,
-            "A leader that steps down must arm its election timer. A leader has no election timer running, so \
-             without a new one this member would never start an election again. (1.6)",
+            "A leader that steps down must arm its election timer. Without that timer, the member would never \
+             start an election again. (1.6)",
         );
     }
     let mut node = leader(1, 3, &[1], 3);
@@ -69,8 +69,8 @@ fn a_candidate_and_a_deposed_leader_arm_the_election_timer() {
         "Whether a leader that steps down for a refusal without conflict_index arms an election timer",
         is_armed || node.current_term() == 3,
         true,
-        "A leader that steps down must arm its election timer. A leader has no election timer running, so \
-         without a new one this member would never start an election again. (1.6)",
+        "A leader that steps down must arm its election timer. Without that timer, the member would never start \
+         an election again. (1.6)",
     );
 }
 

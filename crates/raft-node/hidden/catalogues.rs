@@ -455,9 +455,8 @@ impl<N> Side<Call> for Catalogue<N> {
                 "A request that is repeated with the same `Idempotency-Key` must get the same answer as the first time. (1.7)"
             }
             _ => {
-                "A creation gets 201. A read or an update gets 200. An invalid body gets 400, and an unknown \
-                 product gets 404. A successful answer contains the current state of the product. A list has the \
-                 oldest product first. (1.4, 1.8)"
+                "A valid POST gets 201, and a valid GET or PUT gets 200. A request with an invalid body gets \
+                 400, and a request for an unknown product gets 404. (1.8)"
             }
         };
         view.equal("the status", answer.0, rule);
@@ -470,6 +469,9 @@ impl<N> Side<Call> for Catalogue<N> {
                     .join("; "),
                 None => self.product(&answer.1),
             };
+            let rule = "An answer shows the current state of each product, with the oldest product first. A \
+                        repeated request is the exception: it gets the same body as the first time. (1.4, 1.7, \
+                        1.8)";
             view.text("the body", body, rule);
         }
     }

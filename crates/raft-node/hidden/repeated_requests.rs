@@ -169,8 +169,8 @@ async fn a_request_without_a_key_is_executed_once_if_its_leader_dies() {
         names.len() == usize::from(answer.0 == 201) || answer.0 == 504 && names.len() == 1,
         done,
         &(answer, &names),
-        "one product. When the request is forwarded again, the next leader already has its event, and must not \
-         execute it a second time. (1.7)",
+        "one product. The next leader already has this request in its log, and must not execute the request \
+         again when it is forwarded a second time. (1.7)",
     );
 }
 

@@ -328,8 +328,7 @@ async fn a_node_stops_when_its_run_is_dropped() {
         done,
         cluster.probe.take_bodies().len(),
         0,
-        "A node takes part in the cluster only until the future of `run` is dropped. After that, it must send no \
-         more requests. (1.2)",
+        "A node must send no more requests after the future returned by `run` is dropped. (1.2)",
     );
 }
 

@@ -138,9 +138,8 @@ async fn the_metrics_say_how_the_cluster_is_doing() {
             done,
             cluster.metrics(leader).unwrap_or_default().healthy_nodes,
             healthy,
-            "`healthy_nodes` counts the node itself and every node that it has heard from within \
-             `node_reconnect_timeout_ms`. A node that has just crashed still counts until that time has passed. \
-             (1.9)",
+            "`healthy_nodes` counts the node itself and every peer that the node has heard from within the last \
+             `node_reconnect_timeout_ms`, even if that peer has crashed since. (1.9)",
         );
         sleep(Duration::from_millis(700)).await;
     }
