@@ -18,12 +18,7 @@ fn show(ran: Ran, view: &mut View) {
                 of all steps gives `Ok`. (1.6)";
     match &ran.result {
         Some(result) => view.equal(ran.made, result, rule),
-        None => view.equal(
-            ran.made,
-            format_args!("a call that never returns"),
-            "Executing or resuming a saga must end with a result, even if a step or a write to the log fails. \
-             (1.6)",
-        ),
+        None => view.equal(ran.made, format_args!("a call that never returns"), rule),
     }
     let actions = text(&ran.actions());
     let rule = "A saga runs its steps in order. After a failure, it compensates them in reverse order. It must \
