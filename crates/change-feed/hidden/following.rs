@@ -553,10 +553,9 @@ impl<N: Replica> Side<Call> for Following<N> {
             }
             _ => return,
         }
-        let rule = "A follower asks for the changes after its position. If the last answer said `more`, it asks \
-                    again at once. If nothing is missing, it waits for the poll interval. After a failed \
-                    request, it waits for `backoff_base`, and doubles the wait after each further failure, up to \
-                    `backoff_max`. (1.5)";
+        let rule = "A follower asks for the changes after its position: at once if the last answer said `more`, \
+                    and after the poll interval if not. After failures, the wait starts at `backoff_base` and \
+                    doubles up to `backoff_max`. (1.5)";
         view.text(
             "the list of its requests",
             format!("[{}]", self.requests().join("; ")),
@@ -616,9 +615,9 @@ fn show_progress(progress: &Progress, view: &mut View) {
         let error = progress.last_error.as_deref().unwrap_or("None");
         let mut words = error.split(|letter: char| !letter.is_alphabetic() && letter != '_');
         let kind = words.next().unwrap_or_default().to_owned();
-        let rule = "`last_error` must begin with the kind of the error. The kind is `connection_error` if no \
-                    answer came. It is `sync_failed` if the answer was an error or could not be parsed. It is \
-                    `apply_failed` if the follower could not apply the answer. (1.5)";
+        let rule = "`last_error` must begin with `connection_error` if no answer came, with `sync_failed` if the \
+                    answer was an error or unreadable, and with `apply_failed` if the follower could not apply \
+                    the answer. (1.5)";
         view.text("the first word of last_error", kind, rule);
     }
     let rule = "After a failure, the `error` field of `ReplicationHealth` must hold the last error. After a \
@@ -646,8 +645,8 @@ impl<N: Replica> Following<N> {
             view.text(
                 format!("prkdb_replication_{name}"),
                 metrics.text(name),
-                "A follower's metrics must match its current state. They must count the changes that it applied \
-                 and the requests that failed. `batch_size` records only answers that contain changes. (1.8)",
+                "A follower's metrics must show whether it is connected, how many changes it applied, and how \
+                 many requests failed. `batch_size` records only answers that contain changes. (1.8)",
             );
         }
     }

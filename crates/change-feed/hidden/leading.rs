@@ -166,9 +166,9 @@ impl<N: Replica> Leading<N> {
         let (status, answer) = self.ask(Method::GET, &path, "");
         let (all, kept) = (self.changes.len(), self.settings.outbox_limit);
         let name = format!("the status, at a leader that keeps {kept} of its {all} changes,");
-        let rule = "The leader must answer 410 if it has dropped a change that comes after the requested \
-                    position. It must also answer 410 if the position belongs to another feed. Otherwise it \
-                    answers 200. (1.4, 1.7)";
+        let rule = "The leader must answer 200 if it can send every change after the requested position. The \
+                    leader must answer 410 if one of those changes was dropped, or if the position is from \
+                    another feed. (1.4, 1.7)";
         // More than the last changes may be kept.
         let may_be_gone = (all - known) as u64 > kept && !matches!(after, After::OtherFeed);
         match status {
@@ -181,9 +181,8 @@ impl<N: Replica> Leading<N> {
         let fault = (status == 200)
             .then(|| self.fault(&answer, known, limit))
             .flatten();
-        let rule = "The leader must send the changes after the requested position, in order. An answer has at \
-                    most `limit` changes, and never more than 100. `more` must say whether further changes \
-                    follow. (1.4, 1.5)";
+        let rule = "The leader must send the changes after the requested position in order, up to `limit` and \
+                    never more than 100. `more` must say whether further changes follow. (1.4, 1.5)";
         view.text(
             "what is wrong with the answer",
             fault.unwrap_or("nothing".to_owned()),
@@ -343,9 +342,8 @@ impl<N: Replica> Side<Call> for Leading<N> {
                     _ => status.to_string(),
                 };
                 let name = format!("the status of {method} {path} {body}");
-                view.text(name, status, "The leader must answer with 4xx if the record is invalid or the collection is unknown. It \
-                     must answer a GET of a missing record with 404. It must answer a valid DELETE with 2xx. \
-                     (1.7)");
+                view.text(name, status, "The leader must answer 4xx for an invalid record or an unknown collection, 404 for a GET of \
+                     a missing record, and 2xx for a valid DELETE. (1.7)");
             }
             Call::GetChanges {
                 after,

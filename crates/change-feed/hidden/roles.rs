@@ -96,7 +96,7 @@ async fn a_follower_refuses_writes_and_names_the_leader() {
             &format!("put and delete at a follower {when}"),
             found,
             right,
-            "A follower's database must refuse writes with `PrkDbError::Follower`. This applies as soon as \
+            "A follower's database must refuse writes with `PrkDbError::Follower` from the moment \
              `ReplicationManager::new` is called, even while replication is not running. (1.2)",
         );
     };
@@ -308,8 +308,8 @@ async fn who_leads_again_begins_another_history() {
     }
     nodes.machines.start(2);
     let right = nodes.orders(0, 0..300).await;
-    let rule = "A node must start a new feed each time it goes from follower to leader. It must then answer 410 \
-                to a request for a position in its earlier feed. (1.7)";
+    let rule = "A node must start a new feed each time it goes from follower to leader. The node must then \
+                answer 410 to a request for a position in the earlier feed. (1.7)";
     nodes.until_has(2, 0..300, &right, rule).await;
 }
 

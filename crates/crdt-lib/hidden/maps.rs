@@ -36,8 +36,8 @@ fn a_removal_leaves_what_it_has_not_seen() {
             ),
             items,
             vec![&"eggs"],
-            "Removing a key takes away only the changes that the removal has seen. It had seen the milk but not \
-             the eggs, so the eggs stay. (1.7)",
+            "Removing a key cancels only the changes that the removing replica had seen. That replica had seen \
+             the milk but not the eggs, so the eggs stay. (1.7)",
         );
     }
 }
@@ -69,8 +69,8 @@ fn changes_of_an_emptied_value_keep_their_numbers() {
          added to the wishes: whether tea is there",
         wishes.is_some_and(|wishes| wishes.contains(&"tea")),
         true,
-        "No two changes in a map may have the same dot (actor and number), even under different keys. The map \
-         must remember the dots that a value used, even if that value is now empty. (1.7)",
+        "A map must never give two changes the same dot (actor and number), even under different keys. The map \
+         must therefore remember the dots of a value that has become empty. (1.7)",
     );
 }
 
@@ -189,8 +189,8 @@ fn check_renumbering<V: Subject + Causal>() {
         "a value merges another value that was told, through `see`, about all of the first value's changes",
         value.show(),
         removal.show(),
-        "If the other replica has seen a change but no longer has it, that change was removed there. A merge \
-         must then drop the change. (1.3)",
+        "A merge must drop a change that the other replica has seen but no longer holds, because the other \
+         replica has removed that change. (1.3)",
     );
 }
 

@@ -26,8 +26,7 @@ fn registers_agree_with_the_reference_and_ignore_overwritten_writes() {
         "`read` after writes 2, 0 and 1 have arrived by `set`",
         late.read(),
         vec![&2],
-        "A register shows only the writes that no other write has seen. The order in which the writes arrive \
-         does not matter. Write 2 had seen writes 0 and 1. (1.5)",
+        "Write 2 had already seen writes 0 and 1, so write 2 replaces both, in whatever order the three writes arrive. (1.5)",
     );
 }
 

@@ -25,8 +25,8 @@ fn nothing() -> String {
 }
 
 impl Subject for GCounter {
-    const RULE: &'static str = "A counter must count each increment that it has seen exactly once. In a map, removing the counter's key \
-         takes away the increments that the removal has seen. (1.4, 1.7)";
+    const RULE: &'static str = "A counter must count each increment that it has seen exactly once. If the counter is in a map, removing \
+         its key cancels only the increments that the removing replica had seen. (1.4, 1.7)";
     const CHANGES: &'static [fn(u8) -> Change] = &[Change::Add];
 
     fn describe(change: Change) -> String {
@@ -88,7 +88,8 @@ impl Subject for GSet<u8> {
 }
 
 impl Subject for MVReg<u8> {
-    const RULE: &'static str = "A register must show every write that no other write has seen, and show each of them once. (1.5)";
+    const RULE: &'static str = "A write replaces only the writes that its replica had already seen. A register must show each remaining \
+         write exactly once. (1.5)";
     const CHANGES: &'static [fn(u8) -> Change] = &[Change::Add];
 
     fn describe(change: Change) -> String {
@@ -120,8 +121,8 @@ impl Subject for MVReg<u8> {
 }
 
 impl Subject for Orswot<u8> {
-    const RULE: &'static str = "An element is in the set if at least one of its additions has not been removed. A removal takes away \
-         only the additions that it has seen. (1.6)";
+    const RULE: &'static str = "A removal cancels only the additions that its replica had already seen. An element is in the set as \
+         long as at least one addition of that element has not been cancelled. (1.6)";
     const CHANGES: &'static [fn(u8) -> Change] = &[Change::Add, Change::Add, Change::Remove];
 
     fn describe(change: Change) -> String {
@@ -163,8 +164,8 @@ fn history(number: u8) -> [Change; 4] {
 }
 
 impl<V: Causal + Subject> Subject for CrdtMap<u8, V> {
-    const RULE: &'static str = "A `remove` or `insert` of a key takes away only the changes to that key's value that it has seen. All \
-         other changes stay in the map. `get` and `keys` skip keys whose value is empty. (1.7)";
+    const RULE: &'static str = "A `remove` or `insert` cancels only those changes to the key that its replica had already seen, so \
+         concurrent changes survive. `get` and `keys` skip a key whose value is empty. (1.7)";
     const CHANGES: &'static [fn(u8) -> Change] = &[
         Change::Add,
         Change::Add,
@@ -305,7 +306,8 @@ impl<V: Causal + Elements> Elements for CrdtMap<u8, V> {
 pub struct Content<M>(M);
 
 impl<M: Subject + Elements> Subject for Content<M> {
-    const RULE: &'static str = "A removal or an `insert` takes away only the parts of a value that it has seen. All other parts stay in the map. (1.7)";
+    const RULE: &'static str = "A removal or an `insert` cancels only those changes to a value that its replica had already seen, so \
+         concurrent changes survive. (1.7)";
     const CHANGES: &'static [fn(u8) -> Change] = &[
         Change::Add,
         Change::Add,
@@ -354,9 +356,9 @@ fn document_value(number: u8) -> Value {
 }
 
 impl Subject for AutoCommit {
-    const RULE: &'static str = "A key keeps every put that no other put to that key has seen. The put with the greatest counter comes \
-         first. At equal counters, the put with the greatest actor name comes first. Replicas 0, 1 and 2 are the \
-         actors \"a10\", \"a9\" and \"B\". (1.10)";
+    const RULE: &'static str = "A put replaces only the puts to its key that its replica had seen. Concurrent puts are sorted by \
+         counter and then by actor name, greatest first. Replicas 0, 1 and 2 are the actors \"a10\", \"a9\" and \
+         \"B\". (1.10)";
     const CHANGES: &'static [fn(u8) -> Change] = &[Change::Add];
 
     fn describe(change: Change) -> String {
@@ -412,8 +414,8 @@ impl Subject for AutoCommit {
 pub struct Puts(AutoCommit);
 
 impl Subject for Puts {
-    const RULE: &'static str = "A document must keep every put that no other put to that key has seen, and show \
-        each of them once. (1.3, 1.10)";
+    const RULE: &'static str = "A put replaces only the puts to its key that its replica had already seen. A document must show each \
+         remaining put exactly once. (1.3, 1.10)";
     const CHANGES: &'static [fn(u8) -> Change] = AutoCommit::CHANGES;
 
     fn describe(change: Change) -> String {

@@ -67,8 +67,8 @@ impl Side<Call> for Local {
         for key in KEYS {
             let mut rows = self.0.query(&key);
             rows.sort_unstable();
-            let rule = "A local `query` must return the row of every entry with this key, in all partitions. A row \
-                 appears once for each partition that has such an entry. (1.7)";
+            let rule = "`LocalSecondaryIndex::query` must return the rows that are currently indexed under the \
+                        key, from all partitions. A row that is indexed in two partitions appears twice. (1.7)";
             view.equal(format!("query({key:?}), sorted,"), rows, rule);
             for partition in PARTITIONS {
                 let mut rows = self.0.query_partition(partition, &key);
@@ -77,8 +77,8 @@ impl Side<Call> for Local {
                 view.equal(
                     name,
                     rows,
-                    "`query_partition` must return the row of every entry with this key in this partition. Each \
-                     row appears once. (1.7)",
+                    "`query_partition` must return each row that is currently indexed under the key in the given \
+                     partition, exactly once. (1.7)",
                 );
             }
         }
@@ -105,8 +105,8 @@ impl Side<Call> for Global {
                 rows.sort_unstable();
                 rows
             });
-            let rule = "A global `query` must return the partition and row of each entry with this key. Each \
-                        entry appears once. If there is no such entry, the result is `None`. (1.7)";
+            let rule = "`GlobalSecondaryIndex::query` must return each (partition, row) pair that is currently \
+                        indexed under the key, exactly once. If the key has no rows, the result is `None`. (1.7)";
             view.equal(format!("query({key:?}), sorted,"), rows, rule);
         }
     }

@@ -61,8 +61,8 @@ impl Servers {
     }
 }
 
-const SERVED: &str = "A server answers `Ok` for a key that it has, `Moved` for a key that it has handed over, and `Unknown` for \
-     any other. Server a starts with all keys at epoch 0. (1.6)";
+const SERVED: &str = "A server answers `Ok` with the current data for a key that it holds, `Moved` for a key that it handed over, \
+     and `Unknown` for a key that it never had. Server a starts with all keys. (1.6)";
 
 impl Side<Call> for Servers {
     fn apply(&mut self, call: &Call, view: &mut View) {
@@ -73,10 +73,9 @@ impl Side<Call> for Servers {
                 if self.has_taken_back(server, number) {
                     handover.take_if(|handover| self.sent.get(&number) == Some(handover));
                 }
-                let rule = "`hand_over` returns a partition's rows if the server has all of the partition's \
-                            keys, and got them at smaller epochs. A repeated call for the same epoch returns the \
-                            same rows. Any other call returns `None`. Server a starts with all keys at epoch 0. \
-                            (1.6)";
+                let rule = "`hand_over` returns the rows only if the server holds the whole key range from \
+                            smaller epochs (server a starts with all keys at epoch 0). Repeating a successful \
+                            call must return the same rows. (1.6)";
                 let rows = handover
                     .as_ref()
                     .map(|handover| format!("a Handover with the rows {:?}", handover.rows));
@@ -91,9 +90,9 @@ impl Side<Call> for Servers {
             Call::TakeOver { server, number } => {
                 let handover = self.sent.get(&number).expect("`hand_over` has returned it");
                 let is_taken = self.servers[server].take_over(handover.clone());
-                let rule = "`take_over` accepts a partition only if two conditions hold. The partition's node \
-                            must be this server. Its epoch must be greater than that of every move in which this \
-                            server sent or received any of its keys. (1.6)";
+                let rule = "A server accepts a `take_over` only if the partition names that server as its node. \
+                            The epoch must also be greater than any epoch at which the server handed over or \
+                            took over a key in that range. (1.6)";
                 view.equal("take_over()", is_taken, rule);
                 self.taken.extend(is_taken.then_some((server, number)));
             }
@@ -145,25 +144,23 @@ impl Side<Order> for Server {
             view.equal(
                 "take_over()",
                 self.0.take_over(Handover { partition, rows }),
-                "`take_over` accepts a partition only if its epoch is greater than that of every move in which \
-                 the server sent or received any of its keys. (1.6)",
+                "A server accepts a `take_over` only if the epoch is greater than any epoch at which the server \
+                 handed over or took over a key in that range. (1.6)",
             );
         } else {
             let has_row = |key: &&i64| {
                 (keys.0..=keys.1).contains(key) && matches!(self.0.get(**key), Ok(Some(_)))
             };
             partition.size = border_keys().iter().filter(has_row).count();
-            let rule = "`hand_over` returns a partition with its rows if the server has all of the partition's \
-                        keys, and got them at smaller epochs. A repeated call for the same epoch returns the \
-                        same result. Any other call returns `None`. (1.6)";
+            let rule = "`hand_over` returns the partition and its rows only if the server holds the whole key \
+                        range from smaller epochs. Repeating a successful call must return the same result. (1.6)";
             view.equal("hand_over()", self.0.hand_over(&partition), rule);
         }
         for key in border_keys() {
             let action = format!("get({})", key_text(key));
-            let rule = "If the server has the key, `get` answers from the rows of the last `take_over` that gave \
-                        it the key. If the server has handed the key over, `get` returns `Moved` with the \
-                        partition that was passed to `hand_over`. If the server never had the key, `get` returns \
-                        `Unknown`. (1.6)";
+            let rule = "`get` must follow the last successful move of the key: the rows received after a \
+                        `take_over`, and `Moved` to the new partition after a `hand_over`. A key that the server \
+                        never had is `Unknown`. (1.6)";
             view.text(action, show(self.0.get(key)), rule);
         }
     }

@@ -42,15 +42,15 @@ impl Side<Call> for Table {
                 );
             }
             Call::Split { at } => {
-                let rule = "A partition splits if it has at least `split_threshold` rows, but never with fewer \
-                            than two rows. After a split, `maybe_split` returns the new partition's id, which is \
-                            the next id that has never been used. Without a split, it returns `None`. (1.4)";
+                let rule = "`maybe_split` splits a partition only if the partition has at least \
+                            `split_threshold` rows, and at least two. A split returns the new partition's id, \
+                            which is the next id that has never been used. (1.4)";
                 view.equal("maybe_split()", self.0.maybe_split(self.id(at)), rule);
             }
             Call::Merge { at } => {
-                let rule = "A partition merges with a neighbour only if three conditions hold. The partition has \
-                            fewer than `merge_threshold` rows. Both are on the same node. Together they have at \
-                            most `split_threshold` / 2 rows. (1.4)";
+                let rule = "A partition with fewer than `merge_threshold` rows must merge with a neighbour on \
+                            the same node, if the two together have at most `split_threshold` / 2 rows. No other \
+                            merge is allowed. (1.4)";
                 view.equal("maybe_merge()", self.0.maybe_merge(self.id(at)), rule);
             }
             Call::Move { at, to } => {
@@ -104,9 +104,8 @@ impl Side<Call> for Table {
                 key_text(*range_end)
             )
         });
-        let rule = "A partition splits at its median row. A partition that could merge with either neighbour \
-                    merges with the lower one. The merged partition keeps the id of the lower of the two. \
-                    `partitions()` is ordered by range. (1.4)";
+        let rule = "A split starts the new partition at the median row. A merge prefers the lower neighbour, and \
+                    keeps the lower partition's id. `partitions()` is sorted by range. (1.4)";
         view.text("the list of ids and ranges", ranges, rule);
         let sizes = shown(|partition| partition.size.to_string());
         view.text(
@@ -122,8 +121,8 @@ impl Side<Call> for Table {
              changes a partition's node. (1.4)",
         );
         let epochs = shown(|partition| partition.epoch.to_string());
-        let rule = "Each split, merge or move gets the next number, starting at 1. That number becomes the epoch \
-                    of the partitions that result from the change. (1.4)";
+        let rule = "Splits, merges and moves share one counter, which starts at 1. Each of these changes takes \
+                    the next number as the epoch of the partitions that it produces. (1.4)";
         view.text("the list of the partitions' epochs", epochs, rule);
         for key in [i64::MIN, 3, 7, i64::MAX] {
             let id = self.0.partition_of(key).id;

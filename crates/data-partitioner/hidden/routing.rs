@@ -119,8 +119,8 @@ fn a_map_of_hundreds_of_partitions_has_the_newest_of_each_key() {
         "the keys that `lookup` finds after `learn` of 1,100 partitions with one key each",
         (0..1_100).filter_map(|key| map.lookup(key)).count(),
         1_100,
-        "A `PartitionMap` must remember the partition of a key until it learns of one with a greater epoch for \
-         that same key. (1.5)",
+        "A `PartitionMap` must remember each key's partition until `learn` is given a partition with a greater \
+         epoch for the same key. (1.5)",
     );
 
     const KEYS: usize = 600;

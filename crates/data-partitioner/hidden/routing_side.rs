@@ -96,8 +96,8 @@ impl Side<Call> for Ranges {
             view.equal(
                 "learn()",
                 self.0.learn(&partition),
-                "`learn` must return `true` if the partition is newer for at least one of its keys. It is newer \
-                 for a key if its epoch is greater than every epoch that the map knew for that key. (1.5)",
+                "`learn` must return `true` exactly when some key in the given range was unknown to the map, or \
+                 was known only with a smaller epoch. (1.5)",
             );
         }
         for key in border_keys() {

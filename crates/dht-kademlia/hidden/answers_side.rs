@@ -92,9 +92,9 @@ impl Side<Call> for Node {
             }
             Message::Store { .. } => "A node must answer a `Store` with a `StoreAck`. (1.5)",
             Message::FindValue { .. } => {
-                "A node answers `FindValue` with the value that was last stored under the key. If it has no such \
-                 value, it answers with the k nodes in its table that are nearest to the key. The node that asks \
-                 is never among them. (1.5)"
+                "A node must answer `FindValue` with the value last stored under the key. A node without a value \
+                 must answer with the k nodes in its table that are nearest to the key, leaving out the sender. \
+                 (1.5)"
             }
             Message::StrayAnswer(_) => {
                 "`handle_message` must return `None` for a message that is itself an answer. (1.5)"

@@ -51,8 +51,8 @@ fn buckets_agree_with_the_reference_and_k_newcomers_wait() {
         "`nodes` with k = 70, after `add` of nodes 0 to 199 and 75 calls of `replace_oldest`",
         &Vec::from_iter(bucket.nodes().iter().map(|node| node.id.0[31])),
         &Vec::from_iter((130..200).rev()),
-        "A full bucket remembers only the k newest newcomers. `replace_oldest` replaces the bucket's oldest node \
-         with the newest newcomer. (1.4)",
+        "Of the nodes that did not fit into a full bucket, only the last k wait for a place. `replace_oldest` \
+         replaces the bucket's oldest node with the newest waiting node. (1.4)",
     );
 }
 
@@ -223,7 +223,8 @@ fn a_node_that_does_not_answer_makes_room() {
         "the nodes that three calls of `check_oldest` pinged, in a bucket that had nodes 1, 2 and 3",
         pings,
         vec![1, 2, 3],
-        "`check_oldest` must ping only the oldest node of a bucket. If that node answers, it becomes the newest. (1.4)",
+        "`check_oldest` must ping only the oldest node of a bucket. A node that answers the ping becomes the \
+         bucket's newest node. (1.4)",
     );
 }
 

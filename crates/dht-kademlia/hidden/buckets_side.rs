@@ -37,7 +37,8 @@ impl Side<Call> for Bucket {
                 view.holds(
                     format!("after `add`, the bucket with k = {} is not empty, and still has all its nodes", self.1),
                     all_stay,
-                    "`add` must never displace a node. A newcomer is appended if the bucket has room, and otherwise waits. (1.4)",
+                    "`add` must never remove a node from the bucket. If the bucket is full, the new node must \
+                     wait for a place. (1.4)",
                 );
             }
             Call::ReplaceOldest => self.0.replace_oldest(),
@@ -46,9 +47,9 @@ impl Side<Call> for Bucket {
         view.text(
             format!("nodes() with k = {}", self.1),
             format!("[{}]", nodes.join(", ")),
-            "A bucket lists at most k nodes, starting with the node that was heard from longest ago. At most k \
-             newcomers wait for a place. `replace_oldest` replaces the bucket's oldest node with the newest \
-             newcomer. (1.4)",
+            "A bucket lists up to k nodes, least recently added first. Of the nodes that did not fit, the last k \
+             wait for a place, and `replace_oldest` gives the oldest node's place to the newest waiting node. \
+             (1.4)",
         );
         view.equal(
             format!("is_full() with k = {}", self.1),
@@ -59,7 +60,8 @@ impl Side<Call> for Bucket {
         view.equal(
             format!("oldest() with k = {}", self.1),
             oldest,
-            "`oldest` must return the bucket's oldest node if a newcomer is waiting, and `None` otherwise. (1.4)",
+            "`oldest` must return the bucket's oldest node if a new node is waiting for a place in the full \
+             bucket. If no node is waiting, the result is `None`. (1.4)",
         );
     }
 }

@@ -15,9 +15,9 @@ impl Side<NextHop> for Ring {
         ring.rotate_right(call.ring.len() / 3);
         let table = FingerTable::new(local, &ring);
         let next = table.next_hop(&NodeId(bytes(&call.key)));
-        let rule = "`next_hop` returns the farthest finger that is not past the key. If all fingers are past the \
-                    key, it returns the nearest finger. If the key is the local id, or if there is no other \
-                    node, it returns the local id. (1.10)";
+        let rule = "`next_hop` must return the farthest finger that is not past the key, or the nearest finger \
+                    if all are past the key. A node returns its own id only if that id is the key or the node is \
+                    alone. (1.10)";
         view.text(
             format!("next_hop() ({NOTATION})"),
             id_text(&bits(&next.0)),

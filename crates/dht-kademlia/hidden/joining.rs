@@ -222,8 +222,8 @@ fn a_node_cannot_join_without_an_answer() {
                 &action,
                 run(node.bootstrap(addr(NodeId([contact; 32])))),
                 Err(DhtError::BootstrapFailed),
-                "`bootstrap` must fail with `BootstrapFailed` if the given node does not send a valid answer. It \
-                 must also fail that way if the given node is the local node itself. (1.7)",
+                "`bootstrap` must fail with `BootstrapFailed` unless the given node is another node and sends a \
+                 valid answer. (1.7)",
             );
             if contact != 3 {
                 check_eq(

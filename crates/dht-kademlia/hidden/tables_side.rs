@@ -94,9 +94,8 @@ impl Side<Call> for Table {
                 view.text(
                     format!("closest() in the table of {} ({NOTATION})", id_text(&LOCAL)),
                     ids_text(closest.iter().map(|node| bits(&node.id.0))),
-                    "`closest` must return the `count` nodes that are nearest to the target by XOR distance, \
-                     nearest first. They may come from any bucket. If the table has fewer nodes, it returns them \
-                     all. (1.3)",
+                    "`closest` must return the `count` nodes of the whole table that are nearest to the target \
+                     by XOR distance, nearest first. A table with fewer nodes returns all of its nodes. (1.3)",
                 );
             }
         }

@@ -86,8 +86,9 @@ impl Cluster {
         let put = self.cluster.put(key, value, &context, at);
         let result = block_on(put);
         self.is_acknowledged = result.is_ok();
-        let rule = "`put` returns `Ok` if W home nodes have the write, and `QuorumNotReached` otherwise. With a sloppy \
-             quorum, stand-ins that keep a hint count too. (1.6, 1.7)";
+        let rule = "`put` must return `QuorumNotReached` if fewer than W home nodes store the write, and `Ok` if \
+                    at least W do. In a sloppy quorum, a stand-in that keeps a hint also counts towards W. (1.6, \
+                    1.7)";
         view.equal("its result", result, rule);
     }
 
@@ -133,9 +134,9 @@ impl Cluster {
                 self.written_now.insert(value.clone());
                 let result = block_on(self.cluster.write(key.to_owned(), value.clone()));
                 self.is_acknowledged = result.is_ok();
-                let rule = "`write` fails with `ConflictDetected` if it finds siblings at the home nodes that \
-                            answer. Otherwise it stores the value as `put` does, and returns `Ok` only if W \
-                            nodes have the write. (1.6, 1.7)";
+                let rule = "`write` returns `ConflictDetected` if it reads siblings (concurrent values) of the \
+                            key. If there are no siblings, `write` succeeds only if W nodes store the value or a \
+                            hint for it. (1.6, 1.7)";
                 view.equal("its result", result, rule);
             }
             Call::Read(key) => {
@@ -155,9 +156,9 @@ impl Cluster {
             Call::DeliverHints => block_on(self.cluster.deliver_hints()),
             Call::AntiEntropy => block_on(self.cluster.anti_entropy()),
             Call::Purge => {
-                let rule = "`purge` returns how many deleted keys it forgot. It forgets a deleted key exactly \
-                            when all three of these hold: all nodes answer, the home nodes have equal records of \
-                            the key, and no node has a hint for the key. (1.9)";
+                let rule = "`purge` returns the number of deleted keys that it forgot. It forgets a deleted key \
+                            once all nodes answer, the home nodes have equal records of the key, and no hint for \
+                            the key is left. (1.9)";
                 view.equal("its result", block_on(self.cluster.purge()), rule);
             }
         }
@@ -205,21 +206,20 @@ fn rule_of_values(call: &Call) -> &'static str {
              and the other values stay as siblings. (1.3, 1.6)"
         }
         Call::Write(..) => {
-            "`write` must reach every home node that answers, and replace all the values that those nodes have \
-             seen. If `write` finds siblings, it must change nothing. (1.6)"
+            "`write` must replace the key's values at every home node that answers. If those nodes hold siblings \
+             (concurrent values), `write` must change nothing. (1.6)"
         }
         Call::DeliverHints => {
-            "`deliver_hints` must deliver a hint whenever both the stand-in that holds it and its target answer. \
-             The target merges the hint into its own record. (1.7)"
+            "`deliver_hints` must merge each hint into the record at the hint's target node, provided that both \
+             the target and the node that holds the hint answer. (1.7)"
         }
         Call::AntiEntropy => {
             "`anti_entropy` must merge the records of all the home nodes that answer. Afterwards, each of those \
              nodes must have the merged records. (1.3, 1.8)"
         }
         Call::Purge => {
-            "`purge` must forget a deleted key when all three of these hold: all nodes answer, the home nodes \
-             have equal records of the key, and no node has a hint for the key. `purge` must change nothing \
-             else. (1.9)"
+            "`purge` must forget a deleted key once all nodes answer, the home nodes have equal records of the \
+             key, and no hint for the key is left. All other records must stay as they are. (1.9)"
         }
     }
 }
@@ -280,9 +280,9 @@ impl Side<Call> for Cluster {
                     rule_of_values(call),
                 );
             }
-            let rule = "The first stand-in that answers keeps a hint for the first home node that missed the \
-                        write. The second stand-in that answers keeps a hint for the second such node, and so \
-                        on. A hint stays until it is delivered. (1.7)";
+            let rule = "In a sloppy quorum, the home nodes that miss a write are paired in order with the \
+                        stand-ins that answer. Each stand-in keeps a hint for its home node until the hint is \
+                        delivered. (1.7)";
             let hints = self.cluster.inspect(node, hints_text);
             view.text(
                 format!("the list of hints at node {node}"),

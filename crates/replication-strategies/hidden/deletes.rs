@@ -47,8 +47,8 @@ fn purges_agree_with_the_reference_and_forget_any_number_of_keys() {
         let done = format!(
             "home node a, stand-in b: delete {MANY} keys, then purge() three times; now b {state}"
         );
-        let rule = "`purge` must forget nothing while a stand-in does not answer, because it may hold hints. Once all \
-             nodes answer, `purge` must forget every deleted key. (1.9)";
+        let rule = "`purge` must forget nothing while a stand-in does not answer, because that stand-in may hold \
+                    hints. Once all nodes answer, `purge` must forget every deleted key. (1.9)";
         check_eq(&done, block_on(cluster.purge()), forgotten, rule);
     }
     a_purge_waits_for_the_hint_of_a_delete();

@@ -59,9 +59,9 @@ impl Side<Call> for Cluster {
                 .into_iter()
                 .map(|(key, value)| (key, value.value, value.timestamp, value.origin))
                 .collect();
-            let rule = "A write replaces everything that its leader had under the key. `exchange` gives each of \
-                        the two leaders the writes of both. The resolver is applied only to siblings, which are \
-                        values that were written concurrently. (1.5)";
+            let rule = "A write replaces the key's values at the leader that accepts it. After `exchange`, both \
+                        leaders have each other's writes, and the resolver decides only between concurrent \
+                        writes. (1.5)";
             view.equal(
                 format!(
                     "the data of {} as (key, value, timestamp, origin)",

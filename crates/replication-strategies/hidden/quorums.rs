@@ -204,8 +204,7 @@ fn quorums_that_do_not_overlap_are_refused() {
             &action,
             made,
             false,
-            "`new` must accept a configuration only if all three of these hold: R + W > N, R is between 1 and N, \
-             and W is between 1 and N. Otherwise it must panic. (1.6)",
+            "`new` must panic unless R + W > N, and both R and W are between 1 and N. (1.6)",
         );
     }
     let cluster = LeaderlessCluster::new(3, 2, 2);

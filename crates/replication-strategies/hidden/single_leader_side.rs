@@ -57,9 +57,9 @@ impl Cluster {
                 .write(key.to_owned(), format!("v{}", self.writes)),
         );
         set_available(true);
-        let rule = "A write fails with `NoLeader` if there is no leader that answers. It fails with \
-                    `QuorumNotReached` if fewer followers store it than the replication mode requires. Otherwise \
-                    it returns `Ok`. (1.4, 1.10)";
+        let rule = "A write needs a leader that answers, and fails with `NoLeader` without one. A write also \
+                    needs as many followers as the replication mode requires, and fails with `QuorumNotReached` \
+                    with fewer. (1.4, 1.10)";
         view.equal("its result", result, rule);
     }
 }
@@ -80,8 +80,8 @@ impl Side<Call> for Cluster {
             Call::AddAgain(node) => self.cluster.add_node(node),
             Call::Elect => {
                 self.leader = block_on(self.cluster.elect_leader());
-                let rule = "Among the nodes that answer, `elect_leader` chooses the one whose last write is the newest. \
-                     In a tie, it chooses the one that was added first. (1.4)";
+                let rule = "`elect_leader` must choose the answering node that has the newest write. A tie goes \
+                            to the node that was added first. (1.4)";
                 view.equal("its result", &self.leader, rule);
             }
             Call::Write(key) => self.write(key, view),
@@ -109,9 +109,8 @@ impl Side<Call> for Cluster {
                 .into_iter()
                 .map(|(key, value)| (key, value.value, value.version));
             let data: Vec<_> = data.collect();
-            let rule = "A write reaches as many followers as the replication mode requires. `replicate` reaches \
-                        all the followers that answer. Afterwards, each follower that was reached has exactly \
-                        the leader's data. (1.4)";
+            let rule = "A write copies all of the leader's data to as many followers as the replication mode \
+                        requires. `replicate` copies that data to every follower that answers. (1.4)";
             view.equal(
                 format!("the data of node {} as (key, value, version)", node.id),
                 data,

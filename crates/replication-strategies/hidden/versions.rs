@@ -112,8 +112,8 @@ fn a_node_that_lost_its_disk_uses_no_number_again() {
         let values: Vec<_> = values.map(|value| value.value).collect();
         let done = "a node writes tea \"1\", then writes or deletes milk. It loses its disk, and gets milk back, but not tea, which was deleted \
                 and purged. It writes tea \"2\", then tea \"3\" for a client that has seen only \"1\": the values of tea";
-        let rule = "values that include \"2\". A node may find its own earlier write numbers in a record or a \
-                    context, for any key. It must give each new write a greater number than all of those. (1.3)";
+        let rule = "values that include \"2\", because a node must give each new write a greater number than any \
+                    of its own earlier numbers that it finds in a record or a context, for any key (1.3)";
         check(values.iter().any(|value| value == "2"), done, &values, rule);
     }
 }
