@@ -71,7 +71,7 @@ async fn probabilities_are_met() {
         came == 3,
         "how many of 400 hits act with WithProbability(0.2) and count 3",
         &came,
-        "3, because `count` limits how often a failpoint acts, and not how often it is hit (1.13)",
+        "3, because `count` limits how often a failpoint performs its action, and not how often it is checked (1.13)",
     );
 }
 
@@ -150,7 +150,7 @@ async fn many_failpoints_are_kept_apart() {
                 "`hit_count` of one of them, before and after `reset_counts`",
                 registry.hit_count(&format!("p{n}")).await,
                 expected,
-                "Each call of `maybe_fail` counts as a hit, and `reset_counts` resets the counters of all failpoints. (1.13)",
+                "`hit_count` includes each call of `maybe_fail`, and `reset_counts` resets the counters of all failpoints. (1.13)",
             );
         }
         registry.reset_counts().await;
@@ -159,7 +159,7 @@ async fn many_failpoints_are_kept_apart() {
         "`hit_count` of a name that was never used",
         registry.hit_count("unused").await,
         0,
-        "`hit_count` returns the number of hits, which is 0 for a name that has never been used. (1.13)",
+        "`hit_count` returns how often a failpoint has been checked, which is 0 for a name that has never been used. (1.13)",
     );
 }
 
@@ -369,8 +369,8 @@ fn concurrent_hits_are_counted_and_limited_exactly() {
         ..point("p", action, None)
     }));
     let (shared, on) = (Arc::clone(&registry), Arc::clone(&runtimes));
-    let rule = "A registry can be shared between threads. It must count every hit, act at most `count` times, and hold \
-         no lock while a callback runs. (1.1, 1.13)";
+    let rule = "Even when threads call `check` at once, `hit_count` must count every call, and the action must \
+                run at most `count` times. The registry must hold no lock while a callback runs. (1.1, 1.13)";
     let rounds = testbed::race(
         "hits whose callback uses the registry",
         2_000,

@@ -71,8 +71,8 @@ impl Side<Call> for Points {
         }
         for name in &self.enabled {
             let count = self.runtime.run(self.registry.hit_count(name));
-            let rule = "`hit_count` counts every hit since the last `reset_counts`, including the hits on which the \
-                 failpoint does not act. (1.13)";
+            let rule = "`hit_count` counts every `check` of an enabled failpoint since the last `reset_counts`, \
+                        even a `check` that did not perform the action. (1.13)";
             view.equal(format!("hit_count({name:?})"), count, rule);
         }
     }
@@ -96,8 +96,8 @@ impl Points {
                 view.text(
                     format!("the result of check({name:?}), call {number} of {times},"),
                     format!("{result} after {took} ms"),
-                    "A hit performs the failpoint's action only if both of these hold: the failpoint's condition \
-                     is true, and its `count` is not used up. Any other hit returns `Ok` at once. (1.13)",
+                    "`check` performs an enabled failpoint's action only if the failpoint's condition is true \
+                     and its `count` is not used up. In every other case, `check` returns `Ok` at once. (1.13)",
                 );
             }
         });
@@ -105,7 +105,7 @@ impl Points {
         view.equal(
             "the number of calls of `Callback` closures",
             callbacks,
-            "A `Callback` action runs its closure exactly once for each hit on which it acts. (1.13)",
+            "Each `check` that performs a `Callback` action must call the closure exactly once. (1.13)",
         );
     }
 

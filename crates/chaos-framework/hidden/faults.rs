@@ -164,8 +164,8 @@ async fn every_kind_of_fault_has_its_effect_on_each_target() {
                 ),
                 found.contains(effect),
                 acts,
-                "A fault ends when it is removed or when its duration is over. It also ends when a fault with \
-                 the same id is injected. Faults with other ids do not end it. (1.9)",
+                "A fault lasts until it is removed, its duration is over, or a fault with the same id is \
+                 injected. Faults with other ids do not end it. (1.9)",
             );
         }
     }
@@ -262,8 +262,8 @@ async fn losses_and_delays_are_around_their_targets() {
          then from a to b with only one (the base latency is 1 ms)",
         &lab.notes(),
         &["19 ms: ok", "38 ms: ok", "39 ms: ok", "49 ms: ok"],
-        "A latency fault delays messages both from and to its target. The delays of several faults add up. These \
-         messages should therefore take 19, 19, 1 and 10 ms. (1.9)",
+        "A latency fault delays messages both from and to its target, and the delays of several faults add up. \
+         These messages should therefore take 19, 19, 1 and 10 ms. (1.9)",
     );
     let losing = |name, rate| fault(name, FaultType::NetworkDrop(rate), on("a"));
     let run = scenario()

@@ -21,9 +21,8 @@ impl Side<Vec<Step>> for Machines {
     fn apply(&mut self, steps: &Vec<Step>, view: &mut View) {
         let runtime = PausedTime::new();
         let (notes, duration) = runtime.run(run(steps));
-        let rule = "The effects of faults with different ids add up. A fault ends when it is removed or when its \
-                    duration is over. It also ends when a fault with the same id is injected. All faults end \
-                    when the run ends. (1.9)";
+        let rule = "The effects of all active faults add up. A fault is active until it is removed, its duration \
+                    is over, its id is injected again, or the run ends. (1.9)";
         for (number, found) in (1..).zip(&notes) {
             let when = match number {
                 last if last == notes.len() => "after the run".to_owned(),

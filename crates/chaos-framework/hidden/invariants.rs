@@ -100,8 +100,8 @@ async fn a_violation_in_the_middle_of_a_wait_is_seen() {
         "success and the violated invariants, when during a wait of 1 s invariant `one` is violated from 100 to \
          101 ms and invariant `two` from 700 to 701 ms",
         &(success, &violated),
-        "false, with both invariants listed as violated. Invariants are checked whenever the time moves. A \
-         violation stays in the report even if the invariant later holds again. (1.10)",
+        "false, with both invariants listed as violated, because invariants are checked whenever the time moves, \
+         and even a brief violation stays in the report (1.10)",
     );
     lab.clock.advance(ms(1)).await;
     // On the same runner, far into a run with many instants.

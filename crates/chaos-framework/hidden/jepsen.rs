@@ -145,9 +145,8 @@ async fn a_stale_replica_is_found_out() {
 async fn a_quorum_withstands_the_same_faults() {
     let (came, clients, first) = verdict(true).await;
     let right = clients == 3 && matches!(came, Verdict::Linearizable);
-    let rule = "linearizable, with 3 clients finished. A register that reads from and writes to a majority \
-                survives these faults. A write that timed out must stay open in the history, because it may \
-                still take effect. (1.12)";
+    let rule = "linearizable and 3 clients, because a register that uses majorities survives these faults. A \
+                write that timed out may still take effect, so the checker must allow for that write. (1.12)";
     check(
         right,
         "the verdict and the number of clients that finished, for a register that uses majorities",

@@ -148,8 +148,8 @@ fn compare_and_set_is_one_step() {
     ];
     judge(
         &cases,
-        "A compare-and-set writes the new value if the register holds the expected value. Otherwise it changes \
-         nothing. It returns whether it wrote. (1.12)",
+        "A compare-and-set writes the new value only if the register holds the expected value, and returns \
+         whether it wrote. (1.12)",
     );
 }
 

@@ -153,8 +153,8 @@ impl Network {
                  other message. (1.6)";
             view.text(format!("result of {name}"), text.to_owned(), rule);
             if result.is_ok() {
-                let rule = "A link transmits one message at a time. Transmitting a message takes its size \
-                            divided by the bandwidth. The message then arrives after the link's latency. (1.6)";
+                let rule = "A link transmits one message at a time, and each transmission takes the message's \
+                            size divided by the bandwidth. The link's latency is added after that. (1.6)";
                 view.near(format!("duration of {name} in ms"), ms, 5.0, rule);
             }
         }

@@ -52,21 +52,19 @@ fn rule_of(request: &Request) -> &'static str {
     match request {
         Request::Sleep(_) => "`sleep(d)` must return as soon as the clock has moved by `d`. (1.5)",
         Request::Work { .. } => {
-            "A crash ends `work` with an error. A pause suspends `work` until the node resumes. Under \
-             `CpuThrottle` faults, `work` proceeds at the product of their shares. (1.7, 1.9)"
+            "`work` fails if the node crashes, and makes no progress while the node is paused. Each \
+             `CpuThrottle` fault multiplies the speed of `work` by the fault's share. (1.7, 1.9)"
         }
         Request::Run { .. } => {
             "A crash ends `run` with an error. While the node is paused, `run` must not poll its future. (1.7)"
         }
         Request::Write { .. } | Request::Read { .. } => {
-            "Reads and writes fail while the node is crashed. They wait while it is paused. They take longer on \
-             a slow disk. Files survive a crash. A write that does not fit on the disk changes nothing. (1.7, \
-             1.9)"
+            "Reads and writes fail on a crashed node, wait on a paused node, and take longer under `DiskSlow`. \
+             Files survive a crash, and a write that does not fit on the disk changes nothing. (1.7, 1.9)"
         }
         Request::Allocate { .. } | Request::Free { .. } | Request::Room { .. } => {
-            "`allocate` fails while the node is crashed. It also fails if the node's memory use would exceed the \
-             limit. Memory taken by `MemoryPressure` faults counts towards that limit. A crash frees all \
-             allocated memory. (1.7, 1.9)"
+            "`allocate` succeeds only if the node is not crashed and its memory use, including `MemoryPressure` \
+             faults, stays within the limit. A crash frees all allocated memory. (1.7, 1.9)"
         }
         Request::SendToA | Request::SendFromA => {
             "A message (which takes 1 ms here) fails with `Timeout` if either node has crashed. A paused node \

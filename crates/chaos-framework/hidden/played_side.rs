@@ -238,12 +238,12 @@ fn show_violations(run: &str, report: &ChaosReport, view: &mut View) {
     view.equal(
         format!("after the {run}, invariant_violations (their names, sorted)"),
         names,
-        "A run records one violation each time an invariant stops holding. With `check_invariants`, the run \
-         checks invariants after every step and whenever the time moves. Without `check_invariants`, only \
-         `CheckInvariant` steps check them. (1.10)",
+        "A run records one violation each time a check finds that an invariant has stopped holding. \
+         `CheckInvariant` steps always check, and `check_invariants` adds a check after every step and whenever \
+         the time moves. (1.10)",
     );
-    let rule = "If the run has recorded a violation, `success` is false and `verdict()` is an error. Otherwise \
-                `success` is true and `verdict()` is `Ok`. (1.10)";
+    let rule = "`success` is true, and `verdict()` is `Ok`, exactly when the run has recorded no violation of an \
+                invariant. (1.10)";
     view.equal(format!("after the {run}, success"), report.success, rule);
     let name = format!("after the {run}, verdict().is_ok()");
     view.equal(name, report.verdict().is_ok(), rule);
@@ -276,9 +276,8 @@ fn show_events(run: &str, events: &[ChaosEvent], actions: usize, view: &mut View
     view.equal(
         format!("in the {run}, the list of events other than StepExecuted"),
         lines.iter().map(|(time, event)| format!("{event} at {time:?}")).collect::<Vec<_>>(),
-        "A run records an event whenever a fault begins or ends. It records one whenever an invariant stops \
-         holding. It also records one after each `CheckInvariant` step. Timestamps count from the start of the \
-         run. (1.11)",
+        "A run records an event when a fault begins or ends, when an invariant stops holding, and after each \
+         `CheckInvariant` step. Timestamps count from the start of the run. (1.11)",
     );
     let executed = events
         .iter()

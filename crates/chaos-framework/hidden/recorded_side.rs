@@ -77,9 +77,8 @@ impl Side<Call> for Recorder {
                 view.text(
                     "verdict",
                     word.to_owned(),
-                    "A history is linearizable if some order of its operations explains every result. In that \
-                     order, an operation that returned before another was invoked must come first. The verdict \
-                     must be the one that trying all orders would give. (1.12)",
+                    "A history is linearizable exactly when some order of its operations explains every result. \
+                     In that order, an operation that returned before another was invoked must come first. (1.12)",
                 );
             }
         }

@@ -45,8 +45,8 @@ async fn memory_pressure_leaves_less() {
             "0 ms: ok, Out of memory, Out of memory",
             "0 ms: ok, ok, ok",
         ],
-        "An allocation succeeds only if the total stays within the memory limit. The total is the new allocation \
-         plus the memory already in use plus the memory that `MemoryPressure` faults take. (1.7, 1.9)",
+        "`allocate` succeeds only if the new bytes, the bytes already in use and the bytes that `MemoryPressure` \
+         faults take all fit within the memory limit together. (1.7, 1.9)",
     );
     let node = lab.node("b").await;
     let results = [1 << 30, 1].map(|bytes| node.allocate(bytes).is_ok());
@@ -94,9 +94,8 @@ async fn a_throttled_processor_is_slower() {
          1/4, from 260 ms on with all of it",
         &lab.notes(),
         &["280 ms: worked ok"],
-        "Work proceeds at the product of all processor shares. Here the first 100 ms complete 50 ms of work. The \
-         next 80 ms complete 10 ms, and the 80 ms after that complete 20 ms. The last 20 ms of work run at full \
-         speed. (1.7, 1.9)",
+        "The speed of `work` is the product of the shares of all active `CpuThrottle` faults. Here the four \
+         periods complete 50, 10, 20 and 20 ms of the work. (1.7, 1.9)",
     );
     let node = lab.node("a").await;
     lab.probe("work", move || {

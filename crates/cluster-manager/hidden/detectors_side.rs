@@ -129,9 +129,8 @@ impl Side<Call> for Detector {
                     );
                 } else {
                     let rule = "φ is −log10 of the probability that the next heartbeat arrives later than now. \
-                                The intervals are assumed to be normally distributed, with the mean and standard \
-                                deviation of the last `max_samples` intervals. A deviation below 100 ms counts \
-                                as 100 ms. (1.3)";
+                                Compute that probability from a normal distribution with the mean and standard \
+                                deviation (at least 100 ms) of the last `max_samples` intervals. (1.3)";
                     view.near("phi()", now, tolerance(now), rule);
                 }
                 for later in [silence_ms + 1, silence_ms * 2] {

@@ -410,13 +410,13 @@ impl<const ONLY_GREATER: bool> Pair<ONLY_GREATER> {
                  with the greatest id sends its token to the node with the smallest id. (1.4)"
             }
             Input::Start => {
-                "A node starts an election by sending `Election` to all nodes with a greater id. If there are \
-                 none, it becomes the leader. A new leader sends `Coordinator` to all nodes, including itself. \
-                 (1.4)"
+                "A node starts an election by sending `Election` to all nodes with a greater id. A node that has \
+                 the greatest id becomes the leader instead, and sends `Coordinator` to all nodes, including \
+                 itself. (1.4)"
             }
             Input::Timeout => {
-                "At a timeout, a node becomes the leader if its `Election` got no answer. If it got an `Ok`, it \
-                 starts a new election instead. If no election is in progress, the node does nothing. (1.4)"
+                "A timeout matters only during an election. A node that has received no `Ok` becomes the leader, \
+                 and a node that has received an `Ok` starts a new election. (1.4)"
             }
             Input::Message { message, .. } => match message {
                 Message::Election { .. } => {
@@ -431,12 +431,12 @@ impl<const ONLY_GREATER: bool> Pair<ONLY_GREATER> {
                      already follows a node with a greater id. (1.4)"
                 }
                 Message::Coordinator { .. } => {
-                    "If a `Coordinator` comes from a node with a greater id, the receiver follows that node. If \
-                     it comes from a node with a smaller id, the receiver starts an election. (1.4)"
+                    "A `Coordinator` from a greater id makes the receiver follow that node. A `Coordinator` from \
+                     a smaller id makes the receiver start an election. (1.4)"
                 }
                 Message::Token { .. } => {
-                    "A node that gets a token adds its own id, forgets its leader and passes the token on. If \
-                     the token already contains the node's id, the node instead sends `Elected` with the \
+                    "If a token lacks the receiver's id, the receiver adds its id, forgets its leader and passes \
+                     the token on. If the token has the receiver's id, the receiver sends `Elected` with the \
                      greatest id in the token. (1.4)"
                 }
                 Message::Elected { .. } => {

@@ -196,8 +196,8 @@ fn check_learning(start: Instant) {
             &format!("{action}; `serving` after one more `check_members`, at {now} ms"),
             manager.serving(),
             healthy,
-            "The manager must compute a node's φ from that node's heartbeat intervals alone. A node stays \
-             `Suspected` until it sends a heartbeat, leaves or joins again. (1.3, 1.7)",
+            "Each node's φ depends only on that node's own heartbeats. A `Suspected` node stays out of `serving` \
+             until it sends a heartbeat or joins again. (1.3, 1.7)",
         );
     }
 }

@@ -134,9 +134,9 @@ impl Members {
             let (id, addr, state) = (member.id.0, member.addr, member.state);
             format!("{id} at {addr}: {state:?}, liveness {liveness}, readiness {readiness}")
         });
-        let rule = "`join` replaces all that is known about a node. A healthy node becomes `Suspected` when φ \
-                    reaches the threshold. A heartbeat makes a suspected node `Healthy` again. A node that has \
-                    left stays `Left` until it joins again. (1.3, 1.6)";
+        let rule = "`join` makes a node `Healthy`, with the given address and both probes true, and `leave` \
+                    makes the node `Left` until the next `join`. In between, the node is `Suspected` from when \
+                    `check_members` finds φ at or above the threshold until the next heartbeat. (1.3, 1.6)";
         view.equal(
             format!("members(){when}"),
             members.collect::<Vec<_>>(),

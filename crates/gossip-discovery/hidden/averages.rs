@@ -52,8 +52,8 @@ fn averages_agree_with_the_reference_and_allow_tiny_weights() {
         "`cluster_average` after an exchange of the values 1 and 5 with the weights 2 and 0, all times 2^-100",
         now(b.cluster_average()),
         3.0,
-        "An exchange gives both nodes the mean of their estimates and the mean of their weights. \
-         `cluster_average` is the estimate divided by the weight, however small the weight is. (1.6)",
+        "An exchange averages the two estimates and the two weights. `cluster_average` is the estimate divided \
+         by the weight, however small the weight is. (1.6)",
     );
 }
 

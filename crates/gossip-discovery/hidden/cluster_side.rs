@@ -47,14 +47,13 @@ impl Side<Call> for Nodes {
                 "`delete` removes the key and raises the version by 1. If the key is not there, nothing changes. (1.4)"
             }
             Call::Purge { .. } => {
-                "`purge` looks for the latest tombstone that this node itself made before the given time. If \
-                 there is none, nothing changes. Otherwise `purged` becomes the version of that tombstone, and \
-                 the node's version rises by 1. (1.4)"
+                "`purge(before)` raises the node's version by 1 if the node holds a tombstone that it made \
+                 itself before that time. With no such tombstone, nothing changes. (1.4)"
             }
             _ => {
-                "A node applies the changes that are newer than its copy. It ignores a `NodeDelta` about itself. \
-                 It also ignores a `NodeDelta` that is outdated or would leave a gap. If its copy has missed \
-                 tombstones that were purged since, the node drops that copy and starts again. (1.3, 1.4)"
+                "A node updates its copy of another node's state with the newer changes that it receives, unless \
+                 they would leave a gap. A copy that has missed a purged deletion must be rebuilt from version \
+                 0. (1.3, 1.4)"
             }
         };
         for id in NAMES {
@@ -66,9 +65,9 @@ impl Side<Call> for Nodes {
             );
             let purged = digest.get(id).map(|known| known.purged.to_string());
             let name = format!("`purged` of {id} in {}.digest()", node.node_id);
-            let rule = "A digest lists every node that its sender knows, including the sender. In each entry, \
-                        `purged` is the version up to which the tombstones of that entry's node have been \
-                        forgotten. (1.3, 1.4)";
+            let rule = "A digest has an entry for every known node, including the sender. An entry's `purged` is \
+                        the version of the latest tombstone known to have been purged from that node's state. \
+                        (1.3, 1.4)";
             view.text(name, purged.unwrap_or("missing".to_owned()), rule);
         }
     }
@@ -160,10 +159,9 @@ impl Nodes {
                 digest.extend(known);
                 let delta = now(self.nodes[from].delta(&digest, most));
                 let shown: Vec<String> = delta.iter().map(show_delta).collect();
-                let rule = "A delta contains the latest change of each key, if that change is newer than the \
-                            digest. The changes are in order of version, and there are at most `max_changes` of \
-                            them. If the receiver's copy must be reset, the delta starts from version 0. (1.3, \
-                            1.4)";
+                let rule = "A delta lists each key's latest change with a version above `after`, oldest first, \
+                            up to `max_changes` in all. `after` is the version in the digest, but is 0 if the \
+                            receiver must build its copy from scratch. (1.3, 1.4)";
                 view.text("the delta", format!("[{}]", shown.join(", ")), rule);
                 self.sent.push((to, delta));
                 self.deliver(self.sent.len() - 1)

@@ -84,8 +84,8 @@ fn changes_of_many_nodes_arrive_in_parts() {
             .get("a")
             .and_then(|state| state.key_values.get("x").cloned()),
         Some("new".to_owned()),
-        "A copy must not skip any change (1.3). Setting a deleted key again removes its tombstone, so a purge \
-         must not affect that key. (1.4)",
+        "A copy must not skip any change. Setting a deleted key again removes the key's tombstone, so a purge \
+         must not affect that key. (1.3, 1.4)",
     );
     copies_catch_up("present keys", false);
     overlaps::of_keys(Demand::Result);

@@ -40,18 +40,17 @@ impl Nodes {
     fn show_node(&self, node: usize, view: &mut View) {
         let members = now(self.nodes[node].members());
         let name = format!("{}.members()", NAMES[node]);
-        let rule = "A node keeps the newest record of each other member. The record with the greater generation \
-                    is newer, and the heartbeat breaks a tie. A node's own heartbeat rises by 1 with each \
-                    `announce` and with each round. (1.5, 1.7)";
+        let rule = "For each other member, a node keeps the record with the greatest (generation, heartbeat). \
+                    Each `announce` and each round raises the node's own heartbeat by 1. (1.5, 1.7)";
         view.text(name, show(&members), rule);
         if self.shows_states {
             let states: BTreeMap<_, _> = members
                 .iter()
                 .map(|member| (&member.id, &member.state))
                 .collect();
-            let rule = "A newer record makes a member `Alive`, whatever state the sender gave it. After 10 \
-                        rounds without a newer record, the member becomes `Suspect`. After 30 such rounds, it \
-                        becomes `Dead`. (1.7)";
+            let rule = "A member is `Alive` when a newer record of it arrives, whatever `state` that record has. \
+                        The member is `Suspect` after 10 rounds without a newer record, and `Dead` after 30. \
+                        (1.7)";
             view.equal(
                 format!("the `state` of each of {}.members()", NAMES[node]),
                 states,

@@ -165,8 +165,8 @@ pub(super) fn of_members(demand: Demand) {
                 ),
                 found,
                 expected,
-                "Every `announce` and every round must raise the heartbeat by 1. A node must keep the newest \
-                 record of each member. Both rules hold even if calls overlap. (1.5, 1.7)",
+                "Even if calls overlap, every `announce` and every round must raise the heartbeat by 1, and a \
+                 node must keep the newest record of each member. (1.5, 1.7)",
             );
         }
     }

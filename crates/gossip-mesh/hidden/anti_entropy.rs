@@ -105,7 +105,7 @@ fn only_bad_news_of_a_list_are_passed_on() {
          and m12 are Alive",
         ["m3 Suspect@0", "m11 Alive@0", "m12 Alive@0"].map(|news| said.contains(&news.to_string())),
         [true, false, false],
-        "When a member receives a member list, it passes on only the claims that are not `Alive`. Otherwise \
-         every newcomer would repeat the whole list to everyone. (1.11)",
+        "Of the claims in a received `Sync`, a member passes on only those that are not `Alive`. This keeps \
+         newcomers from repeating the whole list to everyone. (1.11)",
     );
 }

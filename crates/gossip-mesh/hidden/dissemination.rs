@@ -172,8 +172,7 @@ fn a_tick_contacts_a_few_random_members() {
         ),
         receivers.len() >= 15,
         true,
-        "Each tick sends news to the member that it pings. It also sends news to other live members, which it \
-         must choose at random. (1.9)",
+        "Each tick sends news to the pinged member and to other live members. Those other members must be chosen at random. (1.9)",
     );
 }
 
@@ -395,8 +394,8 @@ fn a_suspect_hears_of_its_suspicion() {
             ),
             told.any(|update| is_news(update, &news)),
             true,
-            "If a member is not `Alive` in your list, you must send it that claim along with every `Ping` and \
-             every `Ack`. A member can refute only a claim that it has heard. (1.9)",
+            "If m1 lists m3 as anything but `Alive`, m1 must tell m3 so along with every `Ping` and every `Ack`. \
+             m3 can refute only a claim that it has heard. (1.9)",
         );
     }
     let config = GossipConfig {

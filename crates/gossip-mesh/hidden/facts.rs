@@ -138,8 +138,9 @@ impl Step<'_> {
                 "An Ack ends a probe only if it has the seq of the Ping and is from the member that was pinged. (1.4)"
             }
             (Topic::IndirectProbes, _) => {
-                "A member becomes Suspect if its probe is still open when indirect_timeout_<id> fires. If there \
-                 is no helper to ask, it already becomes Suspect when probe_timeout_<id> fires. (1.5)"
+                "A pinged member becomes Suspect if no Ack has arrived when indirect_timeout_<id> fires. If m1 \
+                 has no other Alive member to send a PingReq to, the deadline is probe_timeout_<id> instead. \
+                 (1.5)"
             }
             (Topic::Suspicion, Input::Timer(name)) if name.starts_with("reap_") => {
                 "When reap_<id> fires, the member is removed if, and only if, it is still Dead or Left. (1.6)"
@@ -155,14 +156,12 @@ impl Step<'_> {
                 "Only claims and timers change a record. An Ack ends a probe, but never a suspicion. (1.6)"
             }
             (Topic::Precedence, _) => {
-                "The claim with the greater incarnation wins. At equal incarnations, the later state in the \
-                 order Alive < Suspect < Dead < Left wins. If the winning claim has an address or metadata, they \
-                 replace the old ones. (1.7)"
+                "The claim with the greater incarnation wins, and Alive < Suspect < Dead < Left breaks a tie. \
+                 Any address or metadata in the winning claim replaces the old value. (1.7)"
             }
             (Topic::Refutation, _) => {
-                "m1 must refute a claim about itself that it did not make, by setting its own incarnation to the \
-                 claim's incarnation + 1. The exception is a claim whose incarnation is smaller than m1's, which \
-                 changes nothing. (1.8)"
+                "When m1 hears a claim about itself that it did not make, m1 must set its incarnation to the \
+                 claim's incarnation + 1. A claim with a smaller incarnation than m1's changes nothing. (1.8)"
             }
             (Topic::Leaving, Input::Leave) => {
                 "`leave` must make m1 Left in its own list, and report that change. (1.10)"
@@ -253,8 +252,8 @@ impl Step<'_> {
         let pinged: Vec<u16> = self.outputs.pinged().collect();
         ensure!(
             pinged.len() == due.len().min(1) && pinged.iter().all(|to| due.contains(to)),
-            "m1 pings the ports {pinged:?}, expected {}. Each tick must ping one live member that has no open \
-             probe (1.4). The probes of {open:?} are open.",
+            "m1 pings the ports {pinged:?}, expected {}. The probes of {open:?} are still open. Each tick must \
+             ping one live member that has no open probe. (1.4)",
             match due.is_empty() {
                 true => "none".to_owned(),
                 false => format!("one of {due:?}"),
@@ -330,9 +329,9 @@ impl Step<'_> {
                 self.fields_of_pings()
             }
             Input::Ack { .. } => self.acks(
-                "A helper sends an Ack only when the target answers the helper's Ping. That Ack has the seq of \
-                 the PingReq, and its `from` is the target. The helper must remember each PingReq for at least \
-                 one tick. (1.5)",
+                "After a PingReq, m1 must send the requester an Ack only when the target answers m1's Ping, with \
+                 the PingReq's seq and the target as `from`. m1 must remember each PingReq for at least one \
+                 tick. (1.5)",
             ),
             _ => Ok(false),
         }
@@ -441,8 +440,8 @@ impl Step<'_> {
         let tells_only_sender = self.outputs.gossips().all(|(to, _)| to == *from);
         ensure!(
             !is_settled || told.is_empty() || claim.state != Word::Alive && tells_only_sender,
-            "m1 spreads {told:?} again, although it made this claim itself or has already refuted it. m1 may \
-             answer an outdated accusation, but it must send that answer only to the accusation's sender. (1.8)"
+            "m1 spreads {told:?} again, although the claim that it received is its own or is already refuted. m1 \
+             may answer an outdated accusation, but only to the member that sent it. (1.8)"
         );
         Ok(false)
     }
@@ -480,8 +479,9 @@ impl Step<'_> {
         if let Some(record) = self.state.get(&id).filter(|it| it.state != Word::Alive) {
             ensure!(
                 told.iter().any(|claim| claim.id == id),
-                "along with its {message} to {id}, m1 sends {told:?}, expected `{record:?}` too. If a member is \
-                 not Alive in m1's list, m1 must send it that claim along with every Ping and every Ack. (1.9)"
+                "along with its {message} to {id}, m1 sends {told:?}, expected `{record:?}` too. If m1 lists a \
+                 member as anything but Alive, m1 must tell that member so along with every Ping and every Ack. \
+                 (1.9)"
             );
         }
         // A member that is alone may keep its news.
@@ -579,8 +579,8 @@ impl Step<'_> {
         for claim in self.outputs.gossips().flat_map(|(_, claims)| claims) {
             ensure!(
                 claim.id != "m1" || claim.state != Word::Alive,
-                "m1 sends `{claim:?}` after it has left. Once m1 has left, its Left update replaces all older \
-                 updates about m1. A member that has left must not refute any claim. (1.9, 1.10)"
+                "m1 sends `{claim:?}` after it has left. After `leave`, m1 must never send an Alive about \
+                 itself, neither as older news nor to refute a claim. (1.9, 1.10)"
             );
         }
         match self.input {

@@ -136,7 +136,7 @@ fn an_answer_by_any_way_ends_the_probe() {
         ),
         lost,
         None,
-        "A helper must remember every request for at least one tick, and pass the target's answer on to each \
+        "A member must remember every `PingReq` for at least one tick, and pass the target's `Ack` on to each \
          member that asked. (1.5)",
     );
 }
@@ -205,8 +205,8 @@ fn a_helper_never_answers_for_a_silent_member() {
         "The Acks that m1 sends in the tick after m4 asked about m5 and m3, which do not answer",
         acks(&ticks_answered(&mut node, 1)),
         vec![],
-        "A helper may send an `Ack` only after the target has answered the `Ping` for this request. It is not \
-         enough that the target is `Alive` in the helper's list. (1.5)",
+        "A member that gets a `PingReq` may send an `Ack` only after the target has answered the `Ping` for this \
+         request, even if the target is listed as `Alive`. (1.5)",
     );
 }
 

@@ -559,9 +559,8 @@ impl World {
             };
             if ticks == NEWS_TICKS {
                 return Err(End::BrokenRule(format!(
-                    "m1 has never sent `{news:?}`. m1 must pass on every change to its list, whether it heard of \
-                     the change or found it out itself. The only exception is an Alive that came in a Sync. \
-                     (1.9, 1.11)"
+                    "m1 has never sent `{news:?}`. m1 must pass on every change to its member list, except an \
+                     Alive that came in a Sync. (1.9, 1.11)"
                 )));
             }
             self.tick()?;

@@ -115,8 +115,7 @@ fn members_ping_in_different_orders() {
         &format!("Whether m30 and m31 ping 20 members in the same order ({one:?})"),
         one == other,
         false,
-        "Different members must ping their peers in different orders. Otherwise all members would ping the same \
-         peer at once. (1.4)",
+        "Different members must ping their peers in different orders, so that they do not all ping the same peer at once. (1.4)",
     );
 }
 

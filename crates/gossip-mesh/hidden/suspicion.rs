@@ -21,8 +21,8 @@ fn a_suspicion_that_runs_out_is_death() {
             ),
             belief(&node, n),
             "Suspect@0".to_string(),
-            "A member becomes `Suspect` after either a failed probe or a `Suspect` claim. It must not be \
-             declared `Dead` before its suspicion timer fires. (1.6)",
+            "A failed probe or a `Suspect` claim makes a member `Suspect`. The member must not be declared \
+             `Dead` before `suspicion_<id>` fires. (1.6)",
         );
         let actions = node.handle_timer(&format!("suspicion_m{n}"));
         check_eq(
@@ -128,8 +128,8 @@ fn every_suspect_has_its_whole_time() {
         "The states that timers gave to m2 and m3 in 2,000 s of random claims and lost answers",
         history.verdicts(),
         vec!["Dead", "Suspect", "not in the list"],
-        "Timers must keep working throughout a long run. A failed probe makes its target `Suspect`. A suspect \
-         becomes `Dead` when its suspicion times out. A dead member is removed after `dead_retention`. (1.5, 1.6)",
+        "Even in a long run, timers must make a silent member `Suspect`, then make it `Dead`, and finally remove \
+         it from the list. (1.5, 1.6)",
     );
 }
 
