@@ -244,9 +244,8 @@ async fn a_server_that_says_unavailable_is_skipped_and_a_slow_one_is_not() {
             &format!("how many of two servers get the next 10 channels, after one {end}"),
             shares(&client, 10).len(),
             wanted,
-            "The client must skip a server for one second after it answers `Unavailable`. Any other answer from \
-             that server ends the skipping early. A call that reaches its deadline without an answer does not \
-             change whether the server is skipped. (1.9)",
+            "The client must skip a server that answers `Unavailable`, until one second has passed or the server \
+             gives a different answer. A call that times out does not count as an answer. (1.9)",
         );
     }
     let client = fleet.client(Strategy::RoundRobin);
@@ -357,9 +356,8 @@ async fn settings_without_a_server_are_refused() {
             matches!(refused, Some(ClientError::ConnectionFailed(_))),
             &shown,
             &refused,
-            "ConnectionFailed. `connect` needs at least one endpoint. Each endpoint must be a URI with a scheme. \
-             If there are weights, each endpoint must have exactly one. At least one weight must be above 0. \
-             (1.9)",
+            "ConnectionFailed. `connect` needs one or more endpoints, each a URI with a scheme. \
+             `WeightedRoundRobin` needs one weight per endpoint, and the weights must not all be 0. (1.9)",
         );
     }
 }

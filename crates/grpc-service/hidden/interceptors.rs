@@ -129,9 +129,8 @@ async fn requests_pass_in_order_and_responses_in_reverse() {
          c.intercept_response, b.intercept_response, a.intercept_response, \
          c.call_ended(Ok), b.call_ended(Ok), a.call_ended(Ok)"
             .to_string(),
-        "The server calls `intercept_request` on the interceptors in the order in which they were added. It then \
-         calls `intercept_response` on them in reverse order. Finally, it calls `call_ended` on them, also in \
-         reverse order. (1.4)",
+        "The server must call `intercept_request` in the order in which the interceptors were added. \
+         `intercept_response` and then `call_ended` follow, each in reverse order. (1.4)",
     )
     .await;
 }
@@ -270,8 +269,8 @@ async fn only_successful_responses_pass_the_interceptors() {
         "whether a sees the response that b has refused",
         calls(&log).contains("a.intercept_response"),
         false,
-        "The server calls `intercept_response` only for a successful response. Once an interceptor has replaced \
-         the response with an error, the server must not call it on the remaining interceptors. (1.4)",
+        "Once an interceptor has replaced the response with an error, the server must not call \
+         `intercept_response` on the remaining interceptors. (1.4)",
     );
     log.lock().unwrap().clear();
     let missing = GetTaskRequest {
@@ -289,8 +288,8 @@ async fn only_successful_responses_pass_the_interceptors() {
         || calls(&log),
         "a.intercept_request, b.intercept_request, b.call_ended(NotFound), a.call_ended(NotFound)"
             .to_string(),
-        "When the handler fails, the server must not call `intercept_response`. It must still call `call_ended` \
-         with the final code, starting with the interceptor that was added last. (1.4)",
+        "When the handler fails, the server must skip `intercept_response`. The server must still call \
+         `call_ended` with the final code, starting with the interceptor that was added last. (1.4)",
     )
     .await;
 }

@@ -283,8 +283,8 @@ async fn a_larger_limit_holds_too() {
         "a message of 5,000,000 bytes, limit 6,000,000, where the other limits are as large as possible",
         code(&client.create_task(request).await),
         Code::Ok,
-        "The server must accept messages up to `max_message_size`, even above tonic's default limit of 4 MiB. It \
-         must also work when its other limits are set to the largest possible values. (1.6)",
+        "The server must accept messages up to `max_message_size`, even above tonic's default limit of 4 MiB, \
+         and even if the other limits have their largest values. (1.6)",
     );
 }
 

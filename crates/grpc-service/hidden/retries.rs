@@ -218,8 +218,8 @@ async fn pauses_grow_up_to_the_longest() {
         "the pauses in ms, with `max_retries` 6, `initial_backoff_ms` 100, a multiplier of 2 and `max_backoff_ms` 1,000",
         pauses,
         vec![100, 200, 400, 800, 1_000, 1_000],
-        "The client pauses before each retry. The first pause lasts `initial_backoff_ms`. Each later pause is \
-         the previous pause times `backoff_multiplier`. No pause is longer than `max_backoff_ms`. (1.10)",
+        "The first pause lasts `initial_backoff_ms`. Each later pause is the previous pause times \
+         `backoff_multiplier`, up to `max_backoff_ms`. (1.10)",
     );
     for (initial, multiplier, longest) in [(1_000, 1.5, 90_000), (0, 2.0, 1_000), (500, 1.0, 1_000)]
     {

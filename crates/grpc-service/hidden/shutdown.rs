@@ -177,8 +177,8 @@ async fn a_stream_lives_on_for_the_time_of_a_call() {
         got.0 < ms(12_500) && got.1 == 0,
         "the duration of a shutdown with an unread stream, and the number of handlers left running",
         &got,
-        "at most 11 s and no handlers. The server lets calls in flight continue for up to `request_timeout_ms`. \
-         After that, it must stop within one second. (1.8)",
+        "at most 11 s and no handlers. A shutdown waits up to `request_timeout_ms` for running calls, and must \
+         then end them within one second. (1.8)",
     );
 }
 

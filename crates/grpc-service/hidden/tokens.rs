@@ -137,9 +137,8 @@ async fn the_code_tells_an_unknown_caller_from_a_weak_one() {
             &format!("a call with the authorization {authorization:?}"),
             code(&call_with(&server, authorization).await),
             wanted,
-            "If the validator returns `InsufficientPermissions`, the call must fail with `PermissionDenied`. \
-             Every other authentication failure must give `Unauthenticated`. That includes a missing token, an \
-             invalid token and expired claims. (1.4)",
+            "A call with a missing, malformed, invalid or expired token must fail with `Unauthenticated`. Only \
+             the validator's error `InsufficientPermissions` becomes `PermissionDenied`. (1.4)",
         );
     }
 }
@@ -160,8 +159,8 @@ async fn the_handler_knows_its_caller_and_its_path() {
                 Some("alice: admin,user"),
                 Some("/taskservice.TaskService/CreateTask"),
             ),
-            "The handler must find the `Claims` and the `MethodPath` in the request's extensions. The word \
-             `Bearer` may be written in any case. (1.4)",
+            "The request that reaches the handler must have the `Claims` and the `MethodPath` in its extensions. \
+             The word `Bearer` is case-insensitive. (1.4)",
         );
     }
 }
@@ -209,7 +208,7 @@ async fn an_interceptor_can_judge_by_path_and_claims() {
         "CreateTask and GetTask, where only CreateTask needs a role that the caller lacks",
         (code(&refused), code(&passed)),
         (Code::PermissionDenied, Code::Ok),
-        "An interceptor must find the `MethodPath` in the request's extensions. If an earlier interceptor has \
-         added `Claims`, they must be there too. (1.4)",
+        "The request that reaches an interceptor must have the `MethodPath` in its extensions, along with any \
+         `Claims` that an earlier interceptor added. (1.4)",
     );
 }

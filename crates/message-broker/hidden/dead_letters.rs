@@ -88,8 +88,8 @@ fn a_message_that_fails_too_often_is_kept_as_a_dead_letter() {
         bench.expect(
             Poll("c", 10),
             expected,
-            "Messages in a dead letter topic can fail too. The broker redelivers such a message until it has \
-             failed three times in that topic, and then skips it. (1.11)",
+            "`max_delivery_attempts`, here 3, applies in a dead letter topic too. The broker must redeliver a \
+             message after the first two nacks, and skip it after the third. (1.11)",
         );
     }
 }
@@ -150,9 +150,8 @@ fn a_limit_of_zero_gives_nothing_up() {
     }
 }
 
-const RULE: &str = "A message fails when it is nacked. The first message in flight in a partition also fails if it times out or \
-     if its consumer dies. After two failures in a group, the broker copies the message to the dead letter topic \
-     and skips it. (1.11)";
+const RULE: &str = "A message fails when it is nacked, and when it times out as the partition's first unacknowledged delivery. \
+     After 2 failures in a group, the broker skips the message and copies it to the dead letter topic. (1.11)";
 
 #[test]
 fn nacks_and_timeouts_make_the_dead_letters_of_the_reference() {
@@ -189,7 +188,12 @@ fn deaths_make_the_dead_letters_of_the_reference() {
     progress::compare(
         "dead_letters::deaths_make_the_dead_letters_of_the_reference",
         200,
-        Scene::new(settings, RULE),
+        Scene::new(
+            settings,
+            "A message fails when it is nacked, and when its consumer dies while it is the partition's first \
+             unacknowledged delivery. After 2 failures in a group, the broker skips the message and copies it to \
+             the dead letter topic. (1.11)",
+        ),
         || {
             vec![
                 progress::publish(2),
@@ -230,9 +234,9 @@ fn failures_and_dead_letters_are_remembered_however_many_there_are() {
                 stored.unwrap_or(0),
                 if failures == limit { count } else { 0 },
                 &format!(
-                    "The broker copies a message to the dead letter topic after `max_delivery_attempts` \
-                     failures, here {limit}. Failures in earlier generations count too. Here, the name of the \
-                     dead letter topic ends in `-failed`. (1.11)"
+                    "The broker must copy a message to the dead letter topic, here t-failed, once the message \
+                     has failed `max_delivery_attempts` times, here {limit}. Failures before a rebalance count \
+                     too. (1.11)"
                 ),
             );
         }

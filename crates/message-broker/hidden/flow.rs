@@ -23,9 +23,8 @@ const OTHER: Consumer = Consumer {
 };
 /// Three partitions, of one consumer.
 const PLACES: [Place; 3] = [Place("t", 0), Place("t", 1), Place("u", 0)];
-const RULE: &str = "A poll delivers as many waiting messages as it can, up to `max_messages`. A consumer may have at most \
-     `max_unacked_messages` in flight, here 5. If it already has that many, the poll returns `TooManyUnacked`. \
-     (1.10)";
+const RULE: &str = "A poll delivers as many messages as `max_messages` and `max_unacked_messages` (here 5) allow. If the \
+     consumer already has 5 unacknowledged messages, the poll returns `TooManyUnacked`. (1.10)";
 
 #[derive(Clone)]
 enum Call {

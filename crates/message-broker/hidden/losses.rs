@@ -49,8 +49,8 @@ fn a_long_backlog_is_kept_and_delivered_again() {
         check_delivered(
             &mut bench,
             0..count + 1,
-            "The broker must redeliver every unacknowledged message, however many or old they are. Only \
-             `cleanup_expired` drops messages. (1.9, 1.12)",
+            "The broker must redeliver every unacknowledged message, however many there are and however old they \
+             are. Only `cleanup_expired` drops messages. (1.9, 1.12)",
         );
     }
 }
@@ -123,9 +123,8 @@ fn a_new_topic_of_an_old_name_loses_nothing() {
         check_delivered(
             &mut bench,
             0..4,
-            "When a topic is deleted, the broker forgets its message ids, its offsets, and which messages were \
-             dead letters. A new topic with the same name must therefore store and deliver messages with those \
-             ids again. (1.3)",
+            "The broker must forget everything about a deleted topic. A new topic with the same name must \
+             deliver all of its messages, even if their ids or offsets were used before. (1.3)",
         );
     }
 }
@@ -229,8 +228,8 @@ fn a_message_that_is_given_up_is_stored_whatever_its_size_and_id() {
             "whether the nacked message was redelivered or added to t.dlq",
             is_back || is_stored,
             true,
-            "The broker must always store a dead letter. The size limit and the check for duplicate ids do not \
-             apply to it. If the dead letter topic was deleted, the broker creates it again. (1.11)"
+            "The broker must store a dead letter even if the message is too large, its id is a duplicate, or the \
+             dead letter topic has to be created again. (1.11)"
         );
         bench.attempt(Delete("t.dlq"));
     }

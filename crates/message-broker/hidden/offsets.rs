@@ -139,14 +139,12 @@ fn a_place_that_does_not_exist_is_named() {
 
 #[test]
 fn every_report_is_answered_and_committed_as_by_the_reference() {
-    let rule = "`acknowledge` takes the offset of the last finished message. `commit_offsets` takes the offset \
-                of the next message to read. Both calls also commit all earlier messages. The committed offset \
-                never decreases. (1.8)";
+    let rule = "A group resumes at its committed offset, which never decreases. Acknowledging offset n raises \
+                the committed offset to n + 1, and committing offset n raises it to n. (1.8)";
     let scene = Scene {
         answers: Some(
-            "An acknowledgement or commit that is late or repeated returns `Ok`. The broker must refuse the call \
-             if the message was not delivered. It must also refuse the call if the consumer does not own the \
-             partition. (1.7, 1.8)",
+            "A consumer may acknowledge or commit only messages that were delivered, and only in a partition \
+             that the consumer owns. Such a call returns `Ok` even if it is late or repeated. (1.7, 1.8)",
         ),
         committed: Some(rule),
         ..Scene::new(config(), rule)

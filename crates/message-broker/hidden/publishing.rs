@@ -251,9 +251,8 @@ impl World {
                 rule,
             );
         } else {
-            let rule = "A message goes to the partition given by its key's FNV-1a hash, modulo the number of \
-                        partitions. If a message with the same id is already stored, the publish returns the \
-                        partition of that message. (1.4)";
+            let rule = "A new message goes to the partition given by its key's FNV-1a hash, modulo the number of \
+                        partitions. Publishing an id again returns the partition of the first copy. (1.4)";
             view.equal("`partition` of the result", partition, rule);
         }
     }
@@ -290,9 +289,9 @@ impl World {
 
 impl Side<Action> for World {
     fn apply(&mut self, action: &Action, view: &mut View) {
-        let limits = "The broker must refuse a message that exceeds the size limit. Key, payload and headers all \
-                      count towards the size. The limit is 10 for the topic `small` and 100 for the topic \
-                      `large`. A topic without its own limit uses the broker's, here 40. (1.4)";
+        let limits = "The broker must refuse a message whose key, payload and headers together exceed the \
+                      topic's size limit. The limit is 10 bytes for `small`, 100 for `large`, and the broker's \
+                      40 for other topics. (1.4)";
         match action {
             Action::Publish(topic, draft) => {
                 let message = self.message(draft);
@@ -306,7 +305,10 @@ impl Side<Action> for World {
                 let drafts = drafts.iter();
                 let batch: Vec<Message> = drafts.map(|it| self.message(it)).collect();
                 let stored = self.broker.publish_batch(topic, batch);
-                view.text("the result", text_of(stored.clone().map(drop)), limits);
+                let rule = "The broker must refuse the whole batch if one message (key, payload and headers \
+                            together) exceeds the topic's size limit. The limit is 10 bytes for `small`, 100 for \
+                            `large`, and the broker's 40 for other topics. (1.4)";
+                view.text("the result", text_of(stored.clone().map(drop)), rule);
                 for (id, partition, offset) in stored.unwrap_or_default() {
                     let rule = "`publish_batch` must return one result for each message of the batch, in the same order. (1.4)";
                     view.equal("`message_id` of a result", id, rule);

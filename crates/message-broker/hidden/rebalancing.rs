@@ -167,9 +167,8 @@ impl World {
         let mut shares = Vec::new();
         for name in NAMES {
             let assigned = self.broker.assignment(consumer(name));
-            let rule = "A consumer stops being a member when it leaves. It also stops being a member when it has \
-                        made no call for `session_timeout_ms`, here 300. Every call restarts that timer, even a \
-                        call that is refused. (1.6)";
+            let rule = "A consumer is a member until it leaves or makes no call for `session_timeout_ms`, here \
+                        300. Even a refused call counts as a call. (1.6)";
             view.equal(
                 format!("whether assignment() knows {name} as a member"),
                 assigned.is_ok(),

@@ -115,13 +115,13 @@ fn a_manual_clock_moves_only_when_it_is_told_to() {
 
 #[test]
 fn what_comes_back_is_what_the_reference_delivers_again() {
-    let rule = "When a message is nacked or times out, the broker redelivers it and all later messages of its \
-                partition. The timeout is `ack_timeout_ms`, here 100. It counts from the latest delivery of the \
-                partition's oldest unacknowledged message. (1.9)";
+    let rule = "The broker redelivers a partition from a nacked message onwards. The broker also redelivers from \
+                the oldest unacknowledged message once `ack_timeout_ms`, here 100, has passed since that message \
+                was last delivered. (1.9)";
     let scene = Scene {
         answers: Some(
-            "A consumer may nack a message only while it is in flight. It may acknowledge or commit a message \
-             only after the message was delivered. A late acknowledgement returns `Ok`. (1.8, 1.9)",
+            "A nack is valid only for a message that is in flight (delivered and awaiting acknowledgement). An \
+             acknowledgement or commit is valid for any delivered message, even after a timeout. (1.8, 1.9)",
         ),
         ..Scene::new(settings(), rule)
     };

@@ -89,9 +89,9 @@ fn every_group_goes_on_at_the_first_message_that_is_kept() {
 fn what_is_dropped_and_what_comes_next_is_as_for_the_reference() {
     let scene = Scene {
         stored: Some(
-            "A cleanup drops the messages that are older than the retention time. Here, that time is 1,900 ms \
-             for topic u and 500 ms otherwise. The broker forgets the ids of dropped messages, but never reuses \
-             their offsets. (1.12)",
+            "`cleanup_expired` drops the messages that are older than `retention_ms` (1,900 for topic u, 500 for \
+             other topics). The id of a dropped message can be published again, but its offset is never reused. \
+             (1.12)",
         ),
         ..Scene::new(
             keeping(500),
@@ -152,8 +152,8 @@ fn one_cleanup_drops_all_that_is_too_old_with_its_ids() {
                 stats.total_messages, stats.messages_per_topic
             ),
             format!("{count}, 1, {{\"t\": 1}}"),
-            "A cleanup forgets the ids of the messages that it drops, and their offsets are never reused. \
-             `stats` counts only messages that are kept. (1.3, 1.12)",
+            "After a message is dropped, publishing its id again stores a new message at a new offset. `stats` \
+             does not count dropped messages. (1.3, 1.12)",
         );
     }
 }

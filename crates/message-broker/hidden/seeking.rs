@@ -103,17 +103,17 @@ fn what_is_read_again_after_a_seek_back_is_acknowledged_like_anything_else() {
 
 #[test]
 fn every_seek_ends_where_that_of_the_reference_ends() {
-    let rule = "After a seek to an offset, the message at that offset is delivered next, and no earlier delivery \
-                from that partition is still in flight. (1.13)";
+    let rule = "After a seek, the next poll continues at the offset of the seek. Messages that the partition \
+                delivered before the seek no longer time out. (1.13)";
     let settings = BrokerConfig {
         ack_timeout_ms: 100,
         ..config()
     };
     let scene = Scene {
         answers: Some(
-            "A seek may go either to a message that is kept or to the end of the partition. After the seek, no \
-             message of that partition is in flight. The owner may then commit the offset of the seek. It may \
-             also acknowledge messages that it reads again. (1.8, 1.13)",
+            "A seek may go only to a stored message or to the end of the partition, and it cancels the \
+             partition's unacknowledged deliveries. The owner may then commit the new position, and acknowledge \
+             messages that it reads again. (1.8, 1.13)",
         ),
         committed: Some(
             "A seek does not change the committed offset. Only a later commit or acknowledgement does. (1.13)",

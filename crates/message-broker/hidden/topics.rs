@@ -181,8 +181,8 @@ impl Side<Change> for World {
                 let joined = broker.join(by, &[topic], DeliverySemantics::AtMostOnce);
                 let polled = joined.and_then(|()| broker.poll(by, 10_000));
                 let shown = polled.map_or_else(str::to_owned, |polled| offsets_of(&polled));
-                let rule = "A group continues where it left off in a topic. Deleting the topic removes its \
-                            messages and everything that groups have stored about it. (1.3)";
+                let rule = "A group continues where it left off in a topic. If the topic is deleted and created \
+                            again, the group starts at offset 0 of the new topic. (1.3)";
                 view.text("the result of poll()", shown, rule);
                 if leaves {
                     let _ = broker.leave(by);
@@ -200,9 +200,8 @@ impl Side<Change> for World {
             partitions,
             rule,
         );
-        let rule = "`stats` counts the topics and partitions that exist now. It counts every message that is \
-                    kept, whether or not it was read. It counts every group that a consumer has ever joined. \
-                    (1.3)";
+        let rule = "`stats` counts the existing topics and partitions, all stored messages (read or not), and \
+                    every group that a consumer has ever joined. (1.3)";
         view.equal("stats()", broker.stats(), rule);
     }
 }

@@ -197,8 +197,8 @@ async fn an_entry_is_claimed_when_it_is_idle_for_long_enough_and_not_before() {
         "the payload and `redelivered` from a `next` that is already waiting when the entry has been pending for CLAIM_AFTER",
         claimed,
         Some(("1".into(), true)),
-        "While `next` waits, it must check at least once a second for entries that it can claim. It must mark a \
-         claimed entry as `redelivered`. (1.9)",
+        "While `next` waits, the subscriber must look at least once a second for entries that have been pending \
+         for `CLAIM_AFTER`. `next` must return such an entry with `redelivered` set. (1.9)",
     );
 }
 

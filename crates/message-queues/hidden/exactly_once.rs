@@ -177,14 +177,16 @@ async fn of_two_workers_with_the_same_input_one_publishes() {
         vec!["fast".into()],
         "When two workers forward the same input at the same time, only one output may be published. (1.11)",
     );
-    let rule = "When two workers forward the same input at the same time, the one that finishes first publishes \
-                and gets `true`. The other gets `false`. (1.11)";
+    let rule = "When two workers forward the same input at the same time, `forward` must return `true` for the \
+                worker that finishes first. (1.11)";
     check_ok(
         "forward of a claimed input, while the first worker's XADD is delayed",
         won,
         true,
         rule,
     );
+    let rule = "If another worker has forwarded the same input in the meantime, `forward` must publish nothing \
+                and return `false`. (1.11)";
     check_ok(
         "forward of the first worker, after the second has published",
         lost,
@@ -342,14 +344,16 @@ async fn two_groups_forward_the_same_entry_at_once() {
     publish(&queue, &["new"]).await;
     broker.release();
     let second = soon("forward to return", call).await;
-    let rule = "Each group has its own pending entries, so `forward` must succeed once in each group. A \
-                `forward` for another group or another entry must not make this call fail. (1.11)";
+    let rule = "Each group has its own pending entries, so `forward` must return `true` even while another group \
+                forwards the same entry. (1.11)";
     check_ok(
         "forward while another group forwards the same entry",
         first,
         true,
         rule,
     );
+    let rule = "`forward` must return `true` if its input is still pending in its own group. Simultaneous calls \
+                for other groups or other entries must not make it fail. (1.11)";
     check_ok(
         "forward during which another group has forwarded the same entry, and its own group another",
         second,
@@ -392,8 +396,8 @@ async fn a_failed_forward_does_not_affect_the_next_input() {
         "forward of a new input, after another worker has forwarded the one that failed",
         forwarded,
         true,
-        "The input is pending, so `forward` must return `true`, even if another worker has claimed the input. A \
-         `WATCH` left over from an earlier failed call must not make this call fail. (1.11)",
+        "The new input is pending (not yet acknowledged), so `forward` must return `true`. A Redis `WATCH` left \
+         over from the failed call must not abort this call. (1.11)",
     );
 }
 

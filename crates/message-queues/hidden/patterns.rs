@@ -220,8 +220,8 @@ async fn a_new_group_of_kafka_or_redis_starts_at_the_oldest_message() {
             "the first message of a new group",
             text(&message).as_str(),
             "old",
-            "A new group must start at the oldest stored message. This applies to Redis, and to Kafka when \
-             `auto_offset_reset` is `earliest`. (1.8)",
+            "A new group must start at the oldest stored message, both on Redis and on Kafka with \
+             `auto_offset_reset` set to `earliest`. (1.8)",
         );
         check(
             key.is_none() || message.key == key,
