@@ -374,8 +374,8 @@ fn the_spans_of_an_exporter_itself_are_not_exported() {
         "the exported spans and the counts, with an exporter that ends nested spans in each call, and panics in the first",
         (fixture.probes[0].names(), fixture.stats()),
         (names(0..2), vec![stats(0, 1, 1, 0)]),
-        "A span that ends on an exporter's thread must be neither exported nor counted. This also holds while \
-         that thread has entered another span, and after an export has panicked. (1.6)",
+        "A span that ends on an exporter's thread must be neither exported nor counted, even if that thread has \
+         entered another span or an earlier export has panicked. (1.6)",
     );
     check_eq(
         "the counts of another provider, whose span has ended inside that exporter",

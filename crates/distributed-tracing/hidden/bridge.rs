@@ -271,15 +271,15 @@ fn events_belong_to_their_span_and_errors_set_its_status() {
             .collect();
         format!("{:?}: {}", span.status, events.join(", "))
     };
-    let rule = "An event must be added to the span that `event_span` returns for it. The event's `message` field \
-                becomes its name, and its other fields become its attributes. Only an event of level `ERROR` \
-                sets the span's status. (1.5)";
+    let rule = "An event belongs to the span that `event_span` returns for the event. An event below level \
+                `ERROR` must not change that span's status. (1.5)";
     let expected = r#"Error("card 7 refused"): card 7 refused{"attempt": "1"}, giving up{}"#;
     check_text(
         "the status and events of `payment`",
         summary("payment").as_str(),
         expected,
-        rule,
+        "An event's `message` field becomes its name, and the other fields become its attributes. An \
+                 `ERROR` event also sets the status of the event's span to `Error`. (1.5)",
     );
     let expected = r#"Unset: slow{}, {"items": "2"}"#;
     check_text(
@@ -640,7 +640,7 @@ fn spans_of_both_kinds_may_be_left_in_any_order_at_any_depth() {
             parents == [expected; 2],
             "the parents of a new `Tracer` span and a new `tracing` span, with {} open guards, after {:?}: got \
              {parents:?}, expected {expected:?}. Spans 0 and 1 come from the `Tracer`, and 2 and 3 from \
-             `tracing`. The parent must be the span that was entered last and has not been left. (1.3, 1.5)",
+             `tracing`. The parent must be the most recently entered span whose guard is still open. (1.3, 1.5)",
             entered.len(),
             &calls[calls.len().saturating_sub(12)..]
         );

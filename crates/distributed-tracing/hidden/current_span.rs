@@ -240,12 +240,12 @@ fn parents_and_current_spans_agree_with_the_reference() {
         testbed::lockstep_with(calls, |_, expected, found| {
             let (right, shown) = lines.next().unwrap();
             for (view, (started, current)) in [(expected, right), (found, shown)] {
-                let rule = "A child inherits its parent's trace id, flags and state. `start` uses the current \
-                            span as the parent. If there is no current span, `start` begins a new, sampled \
-                            trace. `start_with_context` uses the given context as the parent. (1.3)";
+                let rule = "A new span inherits the trace id, flags and state of its parent, which is the \
+                            current span unless `start_with_context` names another. A span without a parent \
+                            begins a new, sampled trace. (1.3)";
                 view.text("the new span", started, rule);
-                let rule = "The current span is the one that was entered last and has not been left. Guards may be \
-                     dropped in any order. (1.3)";
+                let rule = "The current span is the most recently entered span whose guard has not been dropped. \
+                            Guards may be dropped in any order. (1.3)";
                 view.text("the current span", current, rule);
             }
             testbed::Step::Compare

@@ -79,16 +79,16 @@ async fn shutdown_delivers_the_totals_of_each_meter() {
             "Calls of `meter` with equal names must return the same meter, even on different threads. (1.11)",
         );
     }
-    let rule = "`shutdown` must export each counter's total as a monotonic sum. The export must carry the \
-                meter's name and the service's name. `shutdown` returns `Ok` once the collector has confirmed \
-                the export. (1.11)";
+    let rule =
+        "`shutdown` must return `Ok` once the collector has confirmed the last export. (1.11)";
     check_eq("`shutdown`", shutdown(&provider, HOUR), Ok(()), rule);
     let totals = ["checkout", "stock"].map(|meter| total(&collector, meter, "calls"));
     check_eq(
         "the totals of two meters at the collector",
         totals,
         [Some(5), Some((1 << 53) + 1)],
-        rule,
+        "`shutdown` must export each counter's exact total as a monotonic sum, under the name of the \
+                 counter's meter. (1.11)",
     );
     let service = collector
         .metric("stock", "calls")
@@ -97,7 +97,7 @@ async fn shutdown_delivers_the_totals_of_each_meter() {
         "the service name at the collector",
         service.as_deref(),
         Some("shop"),
-        rule,
+        "Every export of metrics must carry the name of the service. (1.11)",
     );
 
     provider.meter("checkout").counter("calls").add(1).await;

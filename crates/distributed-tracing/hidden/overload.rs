@@ -166,9 +166,9 @@ fn each_exporter_has_each_span_in_exactly_one_count() {
             &format!("the sum of the counts of each of four exporters {when}, in {counts:?}"),
             counts.iter().map(sum).collect(),
             vec![ended; 4],
-            "Every sampled span that has ended must be counted in exactly one of `pending`, `exported`, `failed` \
-             and `dropped`. This also holds for failed spans, large spans and spans with extra flags. A \
-             `tracing` span counts even if it was never entered or ended during a panic. (1.7)",
+            "For each exporter, every sampled span that has ended must be counted in exactly one of `pending`, \
+             `exported`, `failed` and `dropped`. This includes spans that are large, have extra flags, were \
+             never entered, or ended in a panic. (1.7)",
         );
     };
     fixture.end_spans(0..26);

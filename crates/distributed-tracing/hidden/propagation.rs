@@ -140,9 +140,9 @@ fn only_a_well_formed_traceparent_is_extracted() {
     );
     for header in refused {
         let found = extract(&[("traceparent", &header)]);
-        let rule = "`extract` must reject a malformed `traceparent` header. The first four fields must have 2, \
-                    32, 16 and 2 hexadecimal digits. The ids must be lower-case and not all zeros. The version \
-                    must not be ff. A header of version 00 must not have a fifth field. (1.4)";
+        let rule = "`extract` must reject a `traceparent` unless it starts with fields of 2, 32, 16 and 2 \
+                    hexadecimal digits. Upper-case ids, all-zero ids, version ff, and a fifth field in version \
+                    00 are invalid too. (1.4)";
         check_text(
             &format!("`extract` of {header:?}"),
             found.as_str(),

@@ -26,8 +26,8 @@ impl Caller {
             &action,
             actual,
             expected,
-            "The first `next` must return the list of passing instances. Each later `next` must wait until that \
-             list has changed, and return the new list. During an outage, `next` keeps waiting. (1.9)",
+            "`next` returns the list of passing instances on the first call, and after that only when the list \
+             has changed. While Consul is unreachable, `next` keeps waiting. (1.9)",
         );
     }
 }
@@ -63,8 +63,8 @@ async fn a_watch_never_reports_a_failing_instance() {
         "`next` after the check of `a` has failed",
         list.map(ids),
         Ok(vec!["b".into()]),
-        "A watch must report an instance only if all of its checks are `passing`. All checks of the instance's \
-         node must be `passing` too. (1.8)",
+        "A watch must list an instance only if all checks are `passing`, both the instance's own and those of \
+         the Consul node that it runs on. (1.8)",
     );
     for (status, expected) in [("warning", vec![]), ("passing", vec!["b".to_owned()])] {
         network.set_once("/v1/health/service/web", Mode::Down);
@@ -88,8 +88,8 @@ async fn a_watch_never_reports_a_failing_instance() {
             &action,
             list,
             expected,
-            "A watch must report an instance only if all of its checks are `passing`. All checks of the \
-             instance's node must be `passing` too. (1.8)",
+            "A watch must list an instance only if all checks are `passing`, both the instance's own and those of \
+         the Consul node that it runs on. (1.8)",
         );
     }
 }
@@ -298,7 +298,8 @@ async fn a_refusal_is_reported_and_the_watch_goes_on() {
         "`next` after the refusal",
         list.map(ids),
         Ok(vec!["a".into()]),
-        "A watch must continue after a refusal, so `next` must return the list once Consul answers again. (1.9)",
+        "A watch must continue after Consul has refused a request, so `next` must return the list once Consul \
+         accepts requests again. (1.9)",
     );
     for status in [403, 404, 429] {
         network.set_once("/v1/health/service/web", Mode::Status(status));

@@ -241,7 +241,8 @@ async fn the_third_endpoint_answers_when_two_fail() {
             &action,
             value,
             Ok(Some("value".into())),
-            "After an outage of one endpoint, a call must try the next one, and each endpoint gets the whole timeout. (1.5)",
+            "When one endpoint is down or does not answer, a call must try the next endpoint. Each endpoint gets \
+             the whole timeout. (1.5)",
         );
         for (failing, works) in [(C, B), (B, A)] {
             network.set(failing, mode);
@@ -327,7 +328,8 @@ async fn a_refusal_is_final_and_each_endpoint_is_tried_once() {
         "the number of requests to the second endpoint, after the first answered 403",
         network.requests(B),
         0,
-        "A refusal is final, so the call must not try another endpoint. (1.5)",
+        "When an endpoint refuses a request, as with status 403, that answer is final. The call must not try \
+         another endpoint. (1.5)",
     );
 
     network.set(A, Mode::Down);
@@ -369,7 +371,7 @@ async fn a_refusal_is_final_and_each_endpoint_is_tried_once() {
         "the number of further requests to the second endpoint after `LeaseNotFound`",
         network.requests(B) - 1,
         0,
-        "`LeaseNotFound` is a refusal and therefore final, so the call must not try another endpoint. (1.5)",
+        "`LeaseNotFound` is a final answer from etcd, so the call must not try another endpoint. (1.5)",
     );
 
     let (_, _, client) = cluster(&[]);
@@ -398,7 +400,7 @@ async fn calls_begin_at_an_endpoint_that_has_refused() {
         "the numbers of requests that two calls make to an endpoint that hangs and to one that answers 403",
         [network.requests(A), network.requests(B)],
         [1, 2],
-        "A call must begin at the endpoint that last responded, even if that response was a refusal. The second \
-         call therefore skips the endpoint that hangs. (1.5)",
+        "A call must begin at the endpoint that last responded, even if that endpoint refused the request. The \
+         second call therefore skips the endpoint that hangs. (1.5)",
     );
 }

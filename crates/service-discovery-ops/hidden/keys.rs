@@ -159,10 +159,15 @@ async fn each_call_with_an_expired_lease_says_so() {
     sleep(secs(6)).await;
     let (gone, rule) = (
         Err(EtcdError::LeaseNotFound),
-        "A call with an expired lease must fail with `LeaseNotFound`. For a keep-alive, etcd signals an expired \
-         lease by leaving `TTL` out of its answer. For other calls, etcd answers 404. (1.4)",
+        "When etcd answers 404 because the lease has expired, the call must fail with `LeaseNotFound`. (1.4)",
     );
-    check_eq("`keep_alive`", &client.keep_alive(lease).await, &gone, rule);
+    check_eq(
+        "`keep_alive`",
+        &client.keep_alive(lease).await,
+        &gone,
+        "`keep_alive` must fail with `LeaseNotFound` if the lease has expired. etcd signals this by \
+                 leaving `TTL` out of its answer. (1.4)",
+    );
     check_eq(
         "`put_with_lease`",
         &client.put_with_lease("k", "v", lease).await,

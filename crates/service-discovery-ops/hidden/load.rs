@@ -219,8 +219,8 @@ async fn a_watch_of_etcd_keeps_a_connection_that_works() {
         "the number of connections opened by a watch with a change every 29 s",
         network.requests("/v3/watch"),
         1,
-        "A watch must not replace a connection that still works. It reconnects once it has received no line from \
-         etcd for 30 s. Each line restarts that timer. (1.7, 1.12)",
+        "A watch must keep its connection as long as etcd sends a line at least every 30 s. The watch may \
+         reconnect only after 30 s of silence. (1.7, 1.12)",
     );
 }
 

@@ -208,9 +208,8 @@ async fn a_key_exists_while_it_is_wanted_whichever_request_fails() {
                     &action,
                     [etcd.has(KEY_ONE), etcd.has("/services/web/10.0.0.1:8080")],
                     [is_wanted, true],
-                    "An instance must be registered only between a successful `register` and its `deregister`, \
-                     and must stay registered for all of that time. This holds whichever request to etcd fails. \
-                     Other instances must not be affected. (1.6)",
+                    "An instance's key must exist from a successful `register` until `deregister`, and at no \
+                     other time. A failed request to etcd must not change this for any instance. (1.6)",
                 );
             }
         }
@@ -650,7 +649,7 @@ async fn a_renewal_on_another_thread_leaves_no_key_behind() {
         "the keys without a lease, after `deregister` ran at the same time as a renewal on another thread",
         etcd.keys(""),
         vec![],
-        "A renewal must never put the key without a lease, even if `deregister` runs at the same time. Note that \
-         an aborted task keeps running until it next waits at an `.await`. (1.6)",
+        "A renewal must never put the key without a lease, even if `deregister` runs at the same time. Aborting \
+         the renewal task is not enough, since the task runs on until it waits at an `.await`. (1.6)",
     );
 }

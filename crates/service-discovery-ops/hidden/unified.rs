@@ -201,8 +201,7 @@ async fn a_report_tells_a_failure_from_a_service_without_instances() {
         backends(Mode::Up, Mode::Up, true).await,
         UnifiedDiscovery::new(),
     ] {
-        let rule = "An unknown service is not an error. A backend that is not configured is not an error either. \
-                    In both cases, the report is empty. (1.11)";
+        let rule = "If no configured backend knows the service, the report must have no addresses and no errors. (1.11)";
         check_eq(
             "`report` of an unknown service",
             discovery.report("api").await,

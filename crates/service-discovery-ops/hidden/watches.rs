@@ -55,9 +55,8 @@ async fn expect_events(watch: &mut WatchStream, situation: &str, expected: &[Wat
         let action = format!("event {} within 3 s, when {situation}", number + 1);
         let rule = match event {
             Some(WatchEvent::Snapshot(_)) => {
-                "A watch must begin with a `Snapshot`. It must report a new `Snapshot` if etcd has compacted \
-                 changes that the watch still needs. It must also report a new one if etcd was restored from a \
-                 backup. (1.7)"
+                "A watch must report a `Snapshot` of its keys at the start, and again whenever it cannot resume \
+                 because etcd was compacted or restored from a backup. (1.7)"
             }
             _ => {
                 "After its snapshot, a watch must report each change of its keys exactly once, in order, and nothing else. (1.7)"
@@ -534,9 +533,8 @@ async fn a_copy_of_the_keys_is_right_after_a_restore() {
             &action,
             copy.follow(&mut watch).await,
             etcd.pairs("/w/"),
-            "If etcd's revision is lower than the revision of the watch's last event, etcd was restored from a \
-             backup. The watch must then report a new `Snapshot`, even if reading that snapshot succeeds only \
-             much later. (1.7)",
+            "When etcd's revision falls below that of the watch's last event, etcd was restored from a backup. \
+             The watch must then report a new `Snapshot`, however long reading it takes. (1.7)",
         );
         etcd.put("/w/next", "new");
         check_eq(

@@ -147,9 +147,9 @@ async fn a_target_that_hangs_costs_its_timeout_and_delays_no_other() {
         tokio::time::sleep_until(start + time).await;
         for (id, (what, _, expected)) in cases.iter().enumerate() {
             let done = format!("the status of a service with {what}, after {time:?}");
-            let rule = "A probe fails if it takes longer than its timeout. A slow check must not delay other \
-                        checks. A check is `Warning` after one failure and `Critical` after two in a row. A \
-                        service has the worst status among its checks. (1.9)";
+            let rule = "A service has the worst status among its checks, which run independently. A check is \
+                        `Warning` after one failure and `Critical` after two in a row, and a timeout counts as a \
+                        failure. (1.9)";
             check_eq(
                 &done,
                 status(&registry, &id.to_string()).await,

@@ -209,9 +209,8 @@ impl Caller {
                  the given tags. If a status is given, it returns only the instances with that status. (1.8, 1.9)"
             }
             Call::Heartbeat(_) => {
-                "A service's lease can be renewed until it ends. The lease ends when it expires, when the \
-                 service is replaced, or when the service is deregistered. Renewing it after that fails with \
-                 `LeaseExpired`. (1.7, 1.8)"
+                "Renewing a service's lease succeeds until the lease expires or the service is replaced or \
+                 deregistered. After that, `lease_keepalive` fails with `LeaseExpired`. (1.7, 1.8)"
             }
             _ => {
                 "Each registration, replacement or deregistration of a service raises the revision by exactly \
@@ -227,9 +226,8 @@ impl Caller {
             view.text(
                 done,
                 found,
-                "`discover` must return the instances with this name and namespace. An instance's status is the \
-                 worst status among its checks. `Critical` instances are left out, unless all instances are \
-                 `Critical`. (1.8, 1.9)",
+                "`discover` returns the instances with this name and namespace, each with the worst status among \
+                 its checks. `Critical` instances are left out, unless all instances are `Critical`. (1.8, 1.9)",
             );
         }
         for (registration, lease) in self.leases.iter().enumerate() {
@@ -240,10 +238,9 @@ impl Caller {
             view.equal(
                 name,
                 lives,
-                "A service's lease ends when it expires, when the service is replaced, or when the service is \
-                 deregistered. The lease's TTL is three times the longest timeout among the service's `Ttl` \
-                 checks. Without a `Ttl` check, the TTL is three times `health_check_interval_secs`, which is 14 \
-                 here. (1.8)",
+                "A service's lease is alive until the service is replaced, is deregistered, or goes a whole TTL \
+                 without a heartbeat. The TTL is three times the longest `Ttl` timeout, or 42 s here for a \
+                 service without a `Ttl` check. (1.8)",
             );
         }
         let options = GetOptions {

@@ -336,24 +336,23 @@ impl Caller {
         });
         let result_rule = match (self.topic, call) {
             (Topic::Keys, Call::Op(Op::Get { .. })) => {
-                "`get` must return the matching keys as they were last written, and must respect its \
-                 `GetOptions`. A `get` of a single absent key fails with `KeyNotFound`. A `get` of a prefix that \
-                 matches no key returns an empty response. (1.2, 1.3)"
+                "`get` must return the matching keys as they were last written, following its `GetOptions`. If \
+                 no key matches, `get` fails with `KeyNotFound`, unless `prefix` is set. (1.2, 1.3)"
             }
             (Topic::Keys, _) => {
-                "Each write raises the revision by one. Every key that is written gets the new revision as its \
-                 `mod_revision`. A call that changes nothing leaves the revision as it is, and returns it. (1.2, \
-                 1.3)"
+                "A call that changes keys raises the revision by one, and a call that changes nothing does not. \
+                 The response holds the revision after the call, and any previous values as they were before the \
+                 call. (1.2, 1.3)"
             }
             (Topic::History, Call::Op(Op::Get { .. }) | Call::Compact(_)) => {
-                "`get` at a revision returns the keys as they were right after that revision. `get` and \
-                 `compact` fail with `RevisionCompacted` for a revision before the last compaction. They fail \
-                 with `Internal` for a revision that does not exist yet. (1.4)"
+                "`get` at revision r returns the keys as they were right after r. In `get` and `compact`, a \
+                 revision older than the last compaction gives `RevisionCompacted`, and a future revision gives \
+                 `Internal`. (1.4)"
             }
             (Topic::Transactions, Call::Txn { .. }) => {
-                "A transaction runs its `success` operations if all comparisons hold, and its `failure` \
-                 operations otherwise. The operations run in order, and all their writes share one revision. If \
-                 one operation is refused, the whole transaction is refused. (1.5)"
+                "A transaction runs `success` if all comparisons hold, and `failure` if any does not. The \
+                 operations run in order in one revision, and one refused operation makes the whole transaction \
+                 fail. (1.5)"
             }
             (Topic::Watches, Call::Watch { .. }) => {
                 "A watch may start at any revision from the last compaction on, even a future one. An earlier \
@@ -363,8 +362,8 @@ impl Caller {
                 Topic::Leases,
                 Call::Revoke(_) | Call::KeepAlive(_) | Call::Grant(_) | Call::Op(Op::Put { .. }),
             ) => {
-                "Calls with a live lease succeed. Calls fail with `LeaseExpired` if the lease has ended, and \
-                 with `LeaseNotFound` if it was never granted. (1.7)"
+                "`lease_grant` returns a new id, which calls may use until the lease ends. An ended lease gives \
+                 `LeaseExpired`, and an id that was never granted gives `LeaseNotFound`. (1.7)"
             }
             _ => "",
         };
@@ -377,23 +376,25 @@ impl Caller {
                 view.text("the list of all keys", self.all_keys("", true).await, rule);
             }
             Topic::Leases => {
-                let rule = "A key belongs to the lease of its last `put`. When a lease ends, all of its keys \
-                            must be deleted in one revision. (1.7)";
+                let rule = "A key belongs to the lease that its last `put` named. When a lease ends, exactly the \
+                            keys that belong to that lease must be deleted. (1.7)";
                 view.text("the list of all keys", self.all_keys("", true).await, rule);
                 let revision = self.registry.current_revision().await;
-                view.equal("the current revision", revision, rule);
+                view.equal("the current revision", revision, "Each write raises the revision by one. When a lease ends, deleting all of its keys counts as a \
+                 single write. (1.3, 1.7)");
                 for (grant, id) in self.leases.iter().enumerate() {
                     let lease = self.registry.lease_info(*id).await;
                     let name = format!("`lease_info` of grant {grant}");
-                    let rule = "A lease ends when it is revoked or when it expires. It expires `granted_ttl` \
-                                after its grant or its last keep-alive. `ttl` is the time that is left until \
-                                then. (1.7)";
+                    let rule = "`lease_info` succeeds only while the lease is alive. A lease ends when it is \
+                                revoked, or when `granted_ttl` has passed since the grant or the last \
+                                keep-alive. (1.7)";
                     let found = if lease.is_ok() { "Ok" } else { "an error" };
                     view.text(&name, found.to_owned(), rule);
                     let Ok(mut lease) = lease else { continue };
                     // It may end a second late.
                     let left = lease.ttl.as_secs_f64();
-                    view.near(format!("`ttl` in {name}, in seconds,"), left, 1.1, rule);
+                    view.near(format!("`ttl` in {name}, in seconds,"), left, 1.1, "`ttl` is the time left until the lease expires, which happens `granted_ttl` after the grant or \
+                 the last keep-alive. (1.7)");
                     lease.keys.sort_unstable();
                     let rule = "`lease_info` must list exactly the existing keys whose last `put` named this lease. (1.7)";
                     view.equal(format!("`keys` in {name}"), lease.keys, rule);

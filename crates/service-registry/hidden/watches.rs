@@ -239,8 +239,8 @@ async fn a_long_history_is_delivered_whole() {
         done,
         got,
         101,
-        "Responses for revisions that were written before the watch began do not count towards \
-         `event_buffer_size`. The watcher must get all of them, and must not end. (1.6)",
+        "A watcher must get all the requested changes from before the watch began. These older changes do not \
+         count towards the limit `event_buffer_size`. (1.6)",
     );
     for number in 0..50 {
         put(&registry, &format!("key{number}"), "0").await;

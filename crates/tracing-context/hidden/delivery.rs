@@ -55,8 +55,8 @@ fn all_spans_are_exported_and_none_twice() {
                 ),
                 backend.names().len(),
                 spans.saturating_sub(counted),
-                "A flush must export every span that has ended, provided that the buffer had room and the \
-                 backend is up. The same holds when the tracer is shut down or dropped. (1.12)",
+                "Flushing, shutting down or dropping the tracer must export every span that has ended, as long \
+                 as the buffer had room and the exporter works. (1.12)",
             );
         }
     }

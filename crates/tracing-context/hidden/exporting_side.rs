@@ -187,7 +187,7 @@ impl Side<Call> for Service {
                 let kept = self.backend.state().taken.len() - before;
                 let (least, most) = (buffer - batch, buffer + batch);
 
-                let rule = "During an outage, the tracer must keep `max_buffer` spans, give or take one batch, \
+                let rule = "While exports fail, the tracer must keep `max_buffer` spans, give or take one batch, \
                             and drop the rest. (1.13)";
                 let shown = match (least..=most).contains(&kept) {
                     true => format!("{least} to {most}"),

@@ -50,8 +50,8 @@ impl Side<Call> for Service {
                 sent.trace_state = state.clone();
                 W3CTraceContextPropagator.inject(&sent, &mut headers);
                 let name = "what the next service reads, as (trace id, span id, flags, state),";
-                let rule = "The next service must read exactly the context that was injected (1.6), except that a \
-                     malformed state must not be sent. (1.8)";
+                let rule = "The next service must read exactly the context that was injected. The only exception \
+                            is a malformed `trace_state`, which `inject` must not send. (1.6, 1.8)";
                 view.equal(name, arrives(&headers), rule);
             }
             Call::Extract(fields) => {
@@ -67,10 +67,9 @@ impl Side<Call> for Service {
                     (ids, read.flags.bits(), state)
                 });
                 let name = "extract(), as ((trace id, span id), flags, state),";
-                let rule = "Header names are case-insensitive. If there are two `traceparent` headers, `extract` \
-                            returns no context. Several `tracestate` headers are joined into one list. If a \
-                            member of that list is malformed, `extract` drops the whole list but still returns \
-                            the context. (1.6)";
+                let rule = "`extract` needs exactly one valid `traceparent` header, and ignores the case of \
+                            header names. The state is all `tracestate` headers joined together, but is empty if \
+                            any member is malformed. (1.6)";
                 view.equal(name, read, rule);
             }
             Call::Compose(parts) => {

@@ -40,8 +40,8 @@ fn a_child_is_sampled_exactly_if_its_parent_is() {
                 grandchild.context().flags.is_sampled(),
             ),
             (sampled, sampled),
-            "A child span must take over its parent's sampling decision, whatever the sampler of the child's \
-             tracer would say. Otherwise the trace would have gaps. (1.10)",
+            "A child span must inherit its parent's sampling decision, whatever the child's sampler would say, \
+             so that the trace has no gaps. (1.10)",
         );
     }
 }

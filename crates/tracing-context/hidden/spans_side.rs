@@ -199,8 +199,8 @@ impl Service {
     }
 
     fn show(&self, what: &str, span: &Span, traced: bool, view: &mut View) {
-        let rule = "A span must record everything that was set on it. If the kind or an attribute is set more \
-                    than once, the last value counts. (1.9)";
+        let rule = "A span must keep the name, kind, status and attributes that it was given. If the kind or an \
+                    attribute is set more than once, the last value counts. (1.9)";
         let shown = (
             &span.name,
             span.kind,
@@ -218,13 +218,18 @@ impl Service {
             .map(|link| link.context.trace_id.0)
             .collect();
         links.sort_unstable();
-        view.equal(format!("the trace ids of the links of {what}"), links, rule);
+        view.equal(
+            format!("the trace ids of the links of {what}"),
+            links,
+            "A span must keep every link that was added to it. (1.9)",
+        );
         let events = span.events.iter();
         let events = events.map(|event| (&event.name, event.severity, sorted(&event.attributes)));
         view.equal(
             format!("the events of {what}"),
             events.collect::<Vec<_>>(),
-            rule,
+            "A span must keep its events in the order in which they were added, each with its name, severity \
+                 and attributes. (1.9)",
         );
         let parent = span.context.parent_span_id.map(|id| self.numbers.get(&id));
         let parent = match parent {
@@ -235,13 +240,14 @@ impl Service {
         view.text(
             format!("the parent of {what}"),
             parent,
-            "A span's parent is the span that was last given to `with_parent`. A span that was given none has no parent. (1.9)",
+            "A span's parent is the span that was last passed to `with_parent`. Without a call of `with_parent`, \
+             the span has no parent. (1.9)",
         );
         if !traced {
             return;
         }
-        let rule = "A span must read the tracer's clock when it starts, when an event is added, and when it \
-                    ends. Each timestamp must be the time read at that moment. (1.9)";
+        let rule = "A span's `start_time` is the time on the tracer's clock when the span starts. An event's \
+                    timestamp is the time on that clock when the event is added. (1.9)";
         let seconds = |time: SystemTime| time.duration_since(at(0)).ok();
         let events: Vec<_> = span
             .events
@@ -257,7 +263,7 @@ impl Service {
         let now = *self.clock.0.lock().unwrap();
         if now >= span.start_time {
             let end = span.end_time.and_then(seconds);
-            view.equal(format!("the end time of {what}, in seconds,"), end, rule);
+            view.equal(format!("the end time of {what}, in seconds,"), end, "A span's `end_time` must be the time on the tracer's clock when the span ends. (1.9)");
         } else {
             let rule = "A span's `end_time` must never be before its `start_time`, even if the clock was set back. (1.9)";
             let is_after = span.end_time >= Some(span.start_time);

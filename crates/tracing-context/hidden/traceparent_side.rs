@@ -40,7 +40,7 @@ impl Side<Call> for Contexts {
                 view.equal(
                     "bit 0x01 in bits() of with_sampled(true) and with_sampled(false)",
                     made,
-                    rule,
+                    "`with_sampled(true)` must set bit 0x01 of the flags, and `with_sampled(false)` must leave that bit clear. (1.4)",
                 );
             }
         }
@@ -65,9 +65,8 @@ fn read(header: &str, view: &mut View) {
         .as_ref()
         .map(|context| (trace_text(context.trace_id), span_text(context.span_id)));
     let name = "from_traceparent(), as (trace id, span id),";
-    let rule = "A `traceparent` header of version 00 has exactly four hexadecimal fields and 55 characters. In a \
-                later version, a dash and more text may follow the four fields. An id that is all zeros is \
-                invalid. Version ff is invalid too. (1.4)";
+    let rule = "A valid `traceparent` has four fields of 2, 32, 16 and 2 hexadecimal digits, no all-zero id, and \
+                a version other than ff. Only versions after 00 may add a dash and more text. (1.4)";
     view.equal(name, read, rule);
     let Some(context) = context else { return };
     let rule = "A `traceparent` header carries only the sender's own span id, so the context that is read from \
