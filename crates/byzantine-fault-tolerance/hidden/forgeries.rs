@@ -31,9 +31,8 @@ fn forged_votes(valid: &[Draft], total: u64) -> Vec<(String, Vec<Draft>)> {
 
 #[test]
 fn no_forged_vote_completes_a_quorum() {
-    let rule = "A backup answers a valid pre-prepare with a `Prepare`. After that, a vote counts only if it is \
-                authentic and has the same view, sequence number and digest as the pre-prepare. Each replica \
-                counts once. (1.3, 1.4)";
+    let rule = "A vote counts only if it is authentic and has the same view, sequence number and digest as the \
+                pre-prepare. Each replica counts once. (1.3, 1.4)";
     for (total, quorum) in GROUPS {
         let mut replica = PbftReplica::new(1, total as u32);
         let pre_prepare = Draft::new(Kind::PrePrepare, 0, 1, 0);
@@ -55,7 +54,7 @@ fn no_forged_vote_completes_a_quorum() {
             &testbed::in_setup("whether a backup prepares a valid pre-prepare"),
             is_prepared,
             true,
-            rule,
+            "A backup must answer a valid pre-prepare with a `Prepare`. (1.4)",
         );
         for (kind, end) in [(Kind::Prepare, quorum), (Kind::Commit, quorum + 1)] {
             let vote = |from| Draft::new(kind, 0, 1, from);
@@ -141,10 +140,9 @@ impl Start {
              with having seen the genuine view-changes",
             self.total
         );
-        let rule = "A replica enters a view only if the `NewView` is valid. A valid `NewView` holds view-changes \
-                    from a quorum. Each view-change must prove the checkpoint and the requests that it reports. \
-                    The `NewView` must also hold exactly the pre-prepares that follow from those view-changes. \
-                    (1.5)";
+        let rule = "A backup must reject a `NewView` unless the message holds view-changes from a quorum and \
+                    exactly the pre-prepares that follow from them. Each view-change must prove the checkpoint \
+                    and the requests that it reports. (1.5)";
         check_eq(
             &action,
             backups
@@ -166,9 +164,8 @@ fn no_forged_new_view_replaces_a_request() {
         &testbed::in_setup("whether a backup enters a view with a valid NewView"),
         enters,
         true,
-        "A backup must enter a later view when it gets a valid `NewView`. A valid `NewView` holds valid \
-         view-changes from a quorum. It also holds exactly the pre-prepares that follow from those view-changes. \
-         (1.5)",
+        "A backup must enter a later view when the `NewView` holds valid view-changes from a quorum and exactly \
+         the pre-prepares that follow from them. (1.5)",
     );
     for mut start in GROUPS.map(Start::new) {
         let total = start.total;

@@ -91,10 +91,19 @@ impl Side<Call> for OneReplica {
             )
         });
         let none = || "None".to_owned();
-        let rule = "A replica votes at most once in each phase of a view. It never votes in a phase or view \
-                    before that of its last vote. It votes only if the message has a valid certificate for its \
-                    phase. A proposal must also either extend the locked block or have a certificate from a \
-                    later view than the lock. (1.6)";
+        let rule = match call.opens.0 {
+            0 => {
+                "A replica votes for a `Prepare` only if the certificate is valid, and either the block extends \
+                 the locked block or the certificate is from a later view than the lock. The replica must not \
+                 have voted in this view or a later one. (1.6)"
+            }
+            3 => "A replica never votes for a `Decide`. (1.6)",
+            _ => {
+                "A replica votes for a `PreCommit` or `Commit` only if the message has a valid certificate of \
+                 the previous phase for the same view and block. Each vote must be in a later view or phase than \
+                 the replica's last vote. (1.6)"
+            }
+        };
         view.text(
             "the vote of replica 3 of 4",
             vote.unwrap_or_else(none),
@@ -109,8 +118,8 @@ impl Side<Call> for OneReplica {
         view.text("locked_qc()", shown(self.replica.locked_qc()), rule);
         let decided = self.replica.decided();
         let decided = decided.map_or_else(none, |node| format!("block {}", node[31]));
-        let rule = "A `Decide` counts only if it has a valid `Commit` certificate. `decided()` returns the block \
-                    of the `Decide` that counts and has the latest view. (1.6)";
+        let rule = "`decided()` returns the block of the `Decide` with the latest view, among those that had a \
+                    valid `Commit` certificate. (1.6)";
         view.text("decided()", decided, rule);
     }
 }

@@ -7,12 +7,12 @@ use testbed::{Side, View};
 
 use super::{Call, Defect, Prepared, Request, Wrong, prepared_request};
 
-const EXECUTION: &str = "`execute` returns committed requests in the order of their sequence numbers, and stops at a gap. It skips \
-     the null request. It also skips a request unless its timestamp is greater than that of the client's last \
-     executed request. (1.4)";
-const ENTERING: &str = "A valid `NewView` holds valid view-changes from a quorum. It also holds exactly the pre-prepares that \
-     follow from them. A replica enters that view if it is later than the current view, unless the replica has \
-     asked for an even later view. A backup then returns a `Prepare` for each of the pre-prepares. (1.5)";
+const EXECUTION: &str = "`execute` returns committed requests in the order of their sequence numbers, and stops \
+                         at the first number that is not committed. `execute` skips null requests, and requests \
+                         whose timestamp is not greater than that of the client's last executed request. (1.4)";
+const ENTERING: &str = "A backup accepts a `NewView` only if the message holds valid view-changes from a quorum \
+                        and exactly the pre-prepares that follow from them. If the backup may still enter that \
+                        view, it returns a `Prepare` for each pre-prepare. (1.5)";
 
 pub(in super::super) struct OneReplica {
     id: u64,
@@ -447,39 +447,37 @@ impl Side<Call> for OneReplica {
         let answers = self.answers(call);
         let rule = match call {
             Call::Start { .. } | Call::Request(_) => {
-                "Only the primary orders requests. It orders none during a view change. It gives a request the \
-                 next sequence number if the timestamp is new. A timestamp is new if it is greater than that of \
-                 every request of this client that was executed, or ordered in this view. (1.4)"
+                "Only the primary gives a request a sequence number, and never during a view change. The \
+                 request's timestamp must be greater than that of every request of this client that has been \
+                 executed or has a sequence number in this view. (1.4)"
             }
             Call::PrePrepare { .. } => {
-                "A backup answers only the first valid pre-prepare for a sequence number, and none during a view \
-                 change. A valid pre-prepare is authentic and is for the current view. Its digest matches its \
-                 request. Its sequence number is unused and lies between the water marks. (1.4, 1.5)"
+                "A backup sends a `Prepare` only for the first authentic pre-prepare of a sequence number in the \
+                 current view, and never during a view change. The digest must match the request, and the \
+                 sequence number must be unused and between the water marks. (1.4, 1.5)"
             }
             Call::Prepares { .. } => {
-                "A replica sends one `Commit` when a request is prepared. A request is prepared when the replica \
-                 has its pre-prepare and matching, authentic prepares from at least (quorum - 1) backups. A \
-                 replica sends no `Commit` during a view change. (1.4, 1.5)"
+                "A replica sends one `Commit` once it has a request's pre-prepare and matching, authentic \
+                 prepares from (quorum - 1) backups. A replica sends no `Commit` during a view change. (1.4, 1.5)"
             }
             Call::Commits { .. } | Call::Commit { .. } => {
-                "A request is committed once it is prepared and a quorum has sent matching, authentic commits. \
-                 It is prepared when the replica has its pre-prepare and matching prepares from (quorum - 1) \
-                 backups. (1.4)"
+                "A request is committed once the replica has the pre-prepare, matching prepares from (quorum - \
+                 1) backups, and matching commits from a quorum. Only authentic messages count. (1.4)"
             }
             Call::Execute => EXECUTION,
             Call::Checkpoint { .. } => {
                 "A checkpoint is stable once a quorum has sent matching checkpoints. That quorum must include this replica. (1.4)"
             }
             Call::StartViewChange(_) => {
-                "A replica asks for a view only if that view is later than its current view and later than every \
-                 view it has asked for. Its `ViewChange` must prove its last stable checkpoint. It must also \
-                 prove every request that the replica has prepared after that checkpoint. (1.5)"
+                "A replica sends a `ViewChange` only for a view later than every view that it has entered or \
+                 asked for. The message must prove the last stable checkpoint and every request prepared after \
+                 that checkpoint. (1.5)"
             }
             Call::ViewChanges { .. } => {
-                "A replica joins a view change when more than f other replicas have sent valid view-changes for \
-                 later views. The new primary sends `NewView` once it has view-changes from a quorum. At each \
-                 sequence number, the `NewView` repeats the request that was prepared in the latest view. If \
-                 none was prepared there, it uses the null request. (1.5)"
+                "A replica sends its own `ViewChange` once more than f other replicas have sent valid ones for \
+                 later views. With view-changes from a quorum, the new primary sends a `NewView`, which gives \
+                 each sequence number the most recently prepared request, or the null request if none was \
+                 prepared. (1.5)"
             }
             Call::NewView { .. } => ENTERING,
         };
@@ -488,7 +486,9 @@ impl Side<Call> for OneReplica {
             list(&answers),
             rule,
         );
-        view.equal("view()", self.replica.view(), ENTERING);
+        let rule = "A replica changes its view only when it gets a valid `NewView`. The new view must be later \
+                    than the current view, and not before any view that the replica has asked for. (1.5)";
+        view.equal("view()", self.replica.view(), rule);
         view.equal(
             "is_primary()",
             self.replica.is_primary(),

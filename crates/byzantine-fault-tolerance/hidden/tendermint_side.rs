@@ -118,9 +118,9 @@ impl Side<Call> for OneReplica {
     fn apply(&mut self, call: &Call, view: &mut View) {
         let rule = match call {
             Call::Proposal(..) => {
-                "In phase `Propose`, a replica prevotes the proposed value. If its lock forbids that value, it \
-                 prevotes nil instead. If the proposal names a `valid_round`, the replica sends nothing until it \
-                 has a quorum of prevotes for the value from that round. (1.7)"
+                "In phase `Propose`, a replica prevotes the proposed value, or nil if the replica's lock forbids \
+                 that value. A proposal with a `valid_round` gets no prevote until the replica has a quorum of \
+                 prevotes for the value from that earlier round. (1.7)"
             }
             Call::Votes { .. } => {
                 "After its own prevote, a replica precommits whatever a quorum has prevoted in the current \

@@ -47,9 +47,8 @@ async fn the_metrics_show_role_leader_and_log() {
             rule,
         );
     }
-    let rule = "The metrics report the node's own role, term, leader and log. A node with an empty storage is a \
-                follower, and its term and indexes are 0. An entry that no majority has stored counts in \
-                `last_log_index`, but not in `last_applied`. (1.2, 1.9)";
+    let rule = "A node that starts with an empty storage is a follower and knows no leader. Its term and its \
+                indexes are 0. (1.2, 1.9)";
     cluster.start(4).await;
     settle().await;
     let new = cluster.node(4).metrics();
@@ -76,8 +75,10 @@ async fn the_metrics_show_role_leader_and_log() {
         "(last_log_index, last_applied) after a write without a majority",
         (old.last_log_index, old.last_applied),
         (all.last_log_index + 1, all.last_applied),
-        rule,
+        "An entry that no majority has stored counts in the leader's `last_log_index`, but not in `last_applied`. (1.9)",
     );
+    let rule = "A node's metrics report that node's own role, term and leader, even when the node is cut off \
+                from the others. (1.9)";
     let found = (
         other.state,
         other.current_term > all.current_term,

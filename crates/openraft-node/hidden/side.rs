@@ -257,9 +257,11 @@ impl Side<LogCall> for Log {
             .runtime
             .block_on(self.storage.get_log_state())
             .expect("the disk works");
-        let rule = "`get_log_state` returns the last purged `LogId` and the last `LogId` of the log. If no \
-                    entries are left, both are the last purged one. (1.3)";
+        let rule = "In the result of `get_log_state`, `last_purged_log_id` is the `LogId` up to which the log \
+                    was last purged, or `None` before the first purge. (1.3)";
         view.text("last_purged_log_id", place(state.last_purged_log_id), rule);
+        let rule = "In the result of `get_log_state`, `last_log_id` is the `LogId` of the last entry. If no \
+                    entries are left, `last_log_id` equals `last_purged_log_id`. (1.3)";
         view.text("last_log_id", place(state.last_log_id), rule);
         let rule = "`try_get_log_entries` returns exactly those entries in the range that were appended, and \
                     have been neither truncated nor purged. (1.3)";
@@ -308,13 +310,14 @@ impl Side<LogCall> for Log {
                 .entries
                 .iter()
                 .all(|(&index, &term)| found.contains(&(index, term)));
-        let rule = "Everything that the storage reports as stored must be on its disk. A crash at any moment \
-                    must leave a log without a hole. (1.3)";
+        let rule = "Every entry that the storage reports as stored must already be on the disk, so that a crash \
+                    cannot lose the entry. (1.3)";
         view.holds("the disk has all entries that were stored", has_all, rule);
         let vote = self
             .runtime
             .block_on(opened.clone().read_vote())
             .expect("the disk works");
+        let rule = "`save_vote` must write the vote to disk before it returns, so that a crash cannot lose the vote. (1.3)";
         view.holds("the disk has the last vote", vote == self.vote, rule);
         let found = self
             .runtime
@@ -445,18 +448,17 @@ impl Side<StateCall> for State {
     fn apply(&mut self, call: &StateCall, view: &mut View) {
         let runtime = self.runtime.handle().clone();
         let _entered = runtime.enter();
-        let rule = "A snapshot holds the keys and values, the id of the last applied entry, and the members. It \
-                    must be on the disk before `build_snapshot` or `install_snapshot` returns. Installing a \
-                    snapshot replaces the whole state. (1.4)";
+        let rule = "`build_snapshot` must write the whole snapshot to disk before it returns: the keys and \
+                    values, the `LogId` of the last applied entry, and the members. (1.4)";
         match call {
             StateCall::Apply(ops) => {
                 let responses = self.apply_all(ops);
                 view.equal(
                     "the responses",
                     responses,
-                    "`apply` returns one response for each entry, in order. A request with an empty key gives \
-                     `Error`. Any other `Delete` gives `Value` with the removed value. All other entries give \
-                     `Ok`. (1.4)",
+                    "`apply` returns one response for each entry, in order. The response is `Error` for a \
+                     request with an empty key, `Value` with the removed value for a valid `Delete`, and `Ok` \
+                     for every other entry. (1.4)",
                 );
             }
             StateCall::Snapshot(meanwhile) => {
@@ -516,13 +518,15 @@ impl Side<StateCall> for State {
                 view.holds(
                     "the receiver and its clones have the state of the sender",
                     self.see(&receiver) == sent && self.see(&clone) == sent,
-                    rule,
+                    "`install_snapshot` replaces the values, the last applied `LogId` and the members with those \
+                     of the snapshot. Every clone of the state machine must see the new state. (1.4)",
                 );
                 let found = self.see(&open(&disk.after_crash()));
                 view.holds(
                     "the receiver's disk has the installed snapshot",
                     found == sent,
-                    rule,
+                    "`install_snapshot` must write the snapshot to disk before it returns, so that a restart \
+                     finds the installed state. (1.4)",
                 );
                 for mut machine in [clone, open(&disk.after_crash())] {
                     let current = self
@@ -538,7 +542,8 @@ impl Side<StateCall> for State {
                     view.holds(
                         "the receiver can pass the snapshot on with `get_current_snapshot`, even after a restart",
                         is_installed && self.see(&third) == sent,
-                        rule
+                        "`get_current_snapshot` must return the newest snapshot, even if that snapshot was \
+                         installed from another node and the receiver has restarted since. (1.4)"
                     );
                 }
                 (self.disk, self.machine) = (disk, receiver);

@@ -123,9 +123,8 @@ fn show<T: std::fmt::Debug>(
         error.map_or("Ok".to_owned(), |(kind, _, quorum)| {
             format!("{kind}(_, {quorum})")
         }),
-        "`write` and `read` succeed if a quorum of the nodes answers. Otherwise `write` fails with \
-         `WriteQuorum`, and `read` fails with `ReadQuorum`. The second number in the error is the size of the \
-         quorum. (1.2)",
+        "`write` and `read` succeed if a quorum of the nodes answers. Without a quorum, `write` returns \
+         `WriteQuorum` and `read` returns `ReadQuorum`, with the size of the quorum as the second number. (1.2)",
     );
     if let Some((_, count, _)) = error {
         // It may fail as soon as no quorum is possible.

@@ -454,9 +454,8 @@ impl<N> Side<N> {
         let path = format!("/orders/{id}{query}");
         let (status, answer) = self.ask(node, Method::GET, &path, "").await;
         if is_certain {
-            let rule = "A read answers 200 with the order if it finds the order. It answers 404 if the order \
-                        certainly does not exist. It answers 503 if too few nodes reply to be sure. An invalid \
-                        id gets 4xx. (1.6)";
+            let rule = "A read of an order gets 200 if the order is found, 404 if the order certainly does not \
+                        exist, and 503 if too few nodes reply to be sure. An invalid id gets 4xx. (1.6)";
             view.text(
                 format!("the status of GET {order:?}{query} at node {node}"),
                 status.clone(),
@@ -492,9 +491,8 @@ impl<N> Side<N> {
             .find(|known| known.id.to_string() == id);
         let is_back = self.healed.is_some_and(|healed| healed.elapsed() < SETTLED);
         if !is_back && found.is_some_and(|found| found.changed.elapsed() > SETTLED) {
-            let rule = "A status only moves forward in this list: `Pending`, `Failed`, `Cancelled`, `Filled`. Of \
-                        the statuses that were set, every node must show the one that is furthest along the list \
-                        after 1 s. (1.4)";
+            let rule = "A status only moves forward in the order `Pending`, `Failed`, `Cancelled`, `Filled`. \
+                        After 1 s, every node must show the furthest status that was set. (1.4)";
             view.equal("`status`", Shown(&order["status"]), rule);
         } else {
             view.open("`status`");
@@ -524,9 +522,8 @@ impl<N> Side<N> {
         let path = format!("/orders/{id}/status");
         let (status, answer) = self.ask(node, Method::PUT, &path, body).await;
         let name = format!("the status of PUT {order:?}/status {body} at node {node}");
-        let rule = "Setting a status answers 200 if the order exists and two nodes can store the change. It \
-                    answers 503 if too few nodes can be reached. An invalid request or an unknown order gets \
-                    4xx. (1.6)";
+        let rule = "A request to set a status gets 200 if two nodes can store the change, and 503 if too few \
+                    nodes can be reached. An invalid request or an unknown order gets 4xx. (1.6)";
         view.text(name, status.clone(), rule);
         if status == "200" {
             self.show_order(&id, &answer, view);
@@ -571,9 +568,8 @@ impl<N> Side<N> {
     async fn get_prices(&self, node: usize, symbol: &'static str, view: &mut View) {
         let path = format!("/prices/{symbol}");
         let (status, answer) = self.ask(node, Method::GET, &path, "").await;
-        let rule = "A read of a price asks a majority of the nodes. It lists the prices that no later price has \
-                    replaced. It answers 404 if the symbol has no price. It answers 503 if no majority replies. \
-                    (1.6, 1.7)";
+        let rule = "A read of a price gets 503 unless a majority of the nodes replies. With a majority, the read \
+                    gets 200 if the symbol has a price, and 404 if the symbol has none. (1.6, 1.7)";
         let name = format!("the status of GET {path} at node {node}");
         // A price that was refused may be there or not.
         if self.in_doubt.contains(symbol) {
@@ -592,7 +588,7 @@ impl<N> Side<N> {
         view.equal(
             format!("the prices of GET {path} at node {node}"),
             prices,
-            rule,
+            "A read of a price asks a majority of the nodes, and lists every price that no later price has replaced. (1.6, 1.7)",
         );
         if !self.without_version.contains(symbol) {
             let version = updates.iter().map(|update| update.version).max();

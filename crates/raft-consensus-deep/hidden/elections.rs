@@ -298,8 +298,8 @@ fn a_member_follows_a_newer_term_and_refuses_an_older_one() {
                 &action,
                 found,
                 (RaftState::Follower, term, 0),
-                "A member becomes a follower when it sees a newer term. It also becomes a follower when it hears \
-                 from the leader of its current term. A follower accepts no commands. (1.3, 1.4)",
+                "A member becomes a follower when it sees a newer term or hears from the leader of its current \
+                 term. On a follower, `propose` returns no effects. (1.3, 1.4)",
             );
         }
     }

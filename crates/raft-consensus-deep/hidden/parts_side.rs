@@ -57,9 +57,9 @@ impl Side<Vote> for RaftElection {
                     last_log_index: last.0,
                     last_log_term: last.1,
                 });
-                let rule = "A member votes at most once in a term. It refuses a candidate whose term is older \
-                            than the member's. It also refuses a candidate whose log is behind the member's. \
-                            (1.4)";
+                let rule = "A member votes for at most one candidate in a term. The candidate's term must not be \
+                            older than the member's term, and the candidate's log must not be behind the \
+                            member's log. (1.4)";
                 match is_repeated {
                     true => view.open("vote_granted"),
                     false => view.equal("vote_granted", response.vote_granted, rule),
@@ -88,8 +88,23 @@ impl Side<Vote> for RaftElection {
                 );
             }
         }
-        let rule = "A member becomes a candidate when it starts an election. It becomes the leader when a quorum \
-                    has voted for it. It becomes a follower when it sees a newer term. (1.4)";
+        let rule = match call {
+            Vote::Start => {
+                "A member that starts an election becomes a candidate, and becomes the leader as soon as the \
+                 votes for it form a quorum. (1.4)"
+            }
+            Vote::Request { .. } => {
+                "A request for a vote makes the member a follower if the request has a newer term. Any other \
+                 request leaves `state` unchanged. (1.4)"
+            }
+            Vote::Response { .. } => {
+                "A candidate becomes the leader when a quorum has voted for it in its current term. A response \
+                 with a newer term makes any member a follower. (1.4)"
+            }
+            _ => {
+                "A member starts as a follower. Only an election or a message changes `state`. (1.4)"
+            }
+        };
         view.equal("state", self.state, rule);
         view.equal(
             "current_term",
@@ -159,9 +174,9 @@ impl Storage {
             .term_at(previous)
             .is_some_and(|held| held != request.prev_log_term);
         let response = self.log.handle_append_entries(&request, self.term);
-        let rule = "A follower refuses a request from an older term. Otherwise it accepts the entries only if \
-                    its log has an entry with the term `prev_log_term` at `prev_log_index`. An entry that the \
-                    snapshot covers always matches. (1.5, 1.7)";
+        let rule = "A follower accepts a request unless the request is from an older term or the logs do not \
+                    match. The logs match if the follower's entry at `prev_log_index` has the term \
+                    `prev_log_term` or is covered by the snapshot. (1.5, 1.7)";
         view.equal("success", response.success, rule);
         view.equal(
             "the term of the answer",
@@ -181,9 +196,9 @@ impl Storage {
                 last.min(previous.saturating_sub(1))
             );
             let shown = if fits { allowed } else { format!("{next:?}") };
-            let rule = "In a refusal, `match_index` is the next `prev_log_index` for the leader to try. It must \
-                        be smaller than the refused `prev_log_index`. It must also lie between the follower's \
-                        `commit_index` and the end of its log, inclusive. (1.5)";
+            let rule = "In a refusal, `match_index` tells the leader which `prev_log_index` to try next. That \
+                        index must be below the refused one, at least the follower's `commit_index`, and at most \
+                        the follower's last index. (1.5)";
             view.text("match_index of the refusal", shown, rule);
             self.has_removed_conflict = fits && conflicts && self.log.last_index() + 1 == previous;
         }
@@ -245,10 +260,18 @@ impl Side<Store> for Storage {
                 "`create_snapshot` replaces exactly the applied entries with a snapshot. It does nothing if the \
                  log holds no applied entries, or fewer than `threshold`. (1.7)"
             }
+            Store::Install { .. } => {
+                "Installing a snapshot removes the entries that the snapshot covers. Later entries stay only if \
+                 the log contains the snapshot's last entry. (1.7)"
+            }
+            Store::Receive { .. } => {
+                "A follower that accepts a request appends the entries that it lacks. The follower removes \
+                 entries only from the first index at which its own entry and the new entry have different \
+                 terms. (1.5)"
+            }
             _ => {
-                "When a new entry conflicts with an entry in the log, the follower removes the old entry and all \
-                 later ones. Installing a snapshot removes the entries that it covers. The entries after the \
-                 snapshot stay only if the log has the snapshot's last entry. (1.5, 1.7)"
+                "`append` adds one entry at the end of the log. Entries are removed only by a conflict with the \
+                 leader's log or by a snapshot that replaces them. (1.5, 1.7)"
             }
         };
         view.equal(
@@ -257,9 +280,20 @@ impl Side<Store> for Storage {
             rule,
         );
         let known = (log.commit_index, log.last_applied);
-        let rule = "A follower raises `commit_index` to `leader_commit`, but not beyond the request's last \
-                    entry. Installing a snapshot sets both `commit_index` and `last_applied` to the snapshot's \
-                    last index. Neither field ever decreases. (1.5, 1.7)";
+        let rule = match call {
+            Store::Install { .. } => {
+                "Installing a snapshot raises both `commit_index` and `last_applied` to the snapshot's last \
+                 index. A refused snapshot changes neither field. (1.7)"
+            }
+            Store::Receive { .. } => {
+                "A follower that accepts a request raises `commit_index` to `leader_commit`, but not beyond the \
+                 request's last entry. `commit_index` never decreases. (1.5)"
+            }
+            _ => {
+                "The log changes `commit_index` and `last_applied` only when it accepts a leader's request or \
+                 installs a snapshot. (1.5, 1.7)"
+            }
+        };
         view.equal("commit_index and last_applied", known, rule);
         let range = (log.first_index(), log.last_index());
         let rule = "`first_index()` is the index right after the snapshot, or 1 without one. `last_index()` is \
@@ -297,8 +331,8 @@ fn sorted(ids: &HashSet<u64>) -> BTreeSet<u64> {
 
 impl Side<Change> for MembershipManager {
     fn apply(&mut self, call: &Change, view: &mut View) {
-        let starts = "A change is refused while another change is in progress. It is also refused if the new set \
-                      of members is empty or equals the current set. Any other change is accepted. (1.9)";
+        let starts = "A membership change starts only if no other change is in progress. The new set of members \
+                      must not be empty, and must differ from the current set. (1.9)";
         match call {
             Change::Add(id) => {
                 let started = self.start_change(ConfigChange::AddServer(*id));
@@ -314,9 +348,8 @@ impl Side<Change> for MembershipManager {
             }
             Change::Commit => self.commit_change(),
             Change::Count { votes, matched } => {
-                let rule = "A quorum needs a majority of `current_config`. During a change, it also needs a \
-                            majority of `pending_config`. `committed_index` is the highest index that a quorum \
-                            has stored. (1.9)";
+                let rule = "A quorum needs a majority of `current_config`. During a membership change, a quorum \
+                            also needs a majority of `pending_config`. (1.9)";
                 let votes = votes.iter().copied().collect();
                 let name = format!(
                     "has_quorum() of the members {:?}",
@@ -328,6 +361,9 @@ impl Side<Change> for MembershipManager {
                     "committed_index() of the members {:?}",
                     sorted(&self.current_config)
                 );
+                let rule = "`committed_index` returns the highest index that a majority of `current_config` has \
+                            stored. During a membership change, a majority of `pending_config` must have stored \
+                            that index too. (1.9)";
                 view.equal(name, self.committed_index(&matched), rule);
             }
         }

@@ -74,15 +74,15 @@ fn a_restarted_member_has_its_vote_and_its_term() {
             }
         }
     };
-    let rule = "A member grants its vote to the first candidate of a term whose log is not behind. It must write \
-                that vote to disk. It must refuse other candidates of that term, even after a restart. (1.6)";
+    let rule = "A member must write its term and its vote to disk, so that it refuses every other candidate of \
+                that term even after a restart. (1.6)";
     testbed::check_eq(
         &testbed::in_setup(
             "term and vote_granted when server 1 asks server 3 for a vote in term 7",
         ),
         ask(1),
         (7, true),
-        rule,
+        "A member that has not yet voted in a term grants its vote to a candidate whose log is not behind the member's log. (1.4)",
     );
     testbed::check_eq(
         "term and vote_granted when server 3 has voted for server 1 in term 7, restarts, and is asked by server 2",

@@ -145,8 +145,8 @@ async fn look<N: Subject>(configuration: &Configuration, view: &mut View) {
         max_lag_bytes: 0,
     };
     let made = N::open(&settings, Arc::new(Peers::new(&settings, &[]).await)).await;
-    let rule = "A configuration must be rejected if `node_id` is not among its nodes. It must also be rejected \
-                if an id appears twice, or if the election timeout is shorter than the heartbeat interval. (1.13)";
+    let rule = "`with_client()` accepts a configuration only if `node_id` is among the nodes, no id appears \
+                twice, and the election timeout is at least the heartbeat interval. (1.13)";
     view.equal("whether with_client() succeeds", made.is_ok(), rule);
     let Ok(node) = made else { return };
     let role = node.shows().await.role;

@@ -419,9 +419,8 @@ impl<N: Subject> Side<N> {
         let is_ok = written.outcome.is_ok();
         // The handout does not say what `wait_for_sync` does on a replica, or for the empty log.
         let is_open = act == Act::WaitForSync && (!written.was_elected || written.was_empty);
-        let rule = "A call that waits for replicas may return `Ok` only when enough voting replicas hold the \
-                    record. `wait_for_sync` and `Synchronous` writes need all voting replicas. Other writes that \
-                    wait need one. (1.5)";
+        let rule = "`wait_for_sync` and `Synchronous` writes may return `Ok` only when all voting replicas hold \
+                    the record. Any other write that waits needs one voting replica to hold the record. (1.5)";
         let is_held = is_open || !is_ok || written.holders >= needed;
         let statement =
             format!("if the call returns Ok, {needed} of the voting replicas hold the record");
@@ -444,10 +443,9 @@ impl<N: Subject> Side<N> {
         if is_open || is_race {
             view.open(name);
         } else {
-            let rule = "A call that waits for replicas returns `Ok` once enough of them have acknowledged the \
-                        record. Acknowledgements from before this primary's election do not count. The call \
-                        returns `NotPrimary` if the node is not the primary or loses its majority. Otherwise it \
-                        returns `SyncTimeout`. (1.5, 1.9)";
+            let rule = "A call that waits returns `Ok` once enough replicas have acknowledged the record since \
+                        this primary's election, and `SyncTimeout` if too few do so in time. A node that is not \
+                        the primary, or that loses its majority, returns `NotPrimary`. (1.5, 1.9)";
             view.text(name, outcome, rule);
         }
     }
@@ -463,9 +461,9 @@ impl<N: Subject> Side<N> {
         for known in self.known().into_iter().filter(|known| is_known(&known.id)) {
             let id = known.id;
             if self.topic == Topic::Lags {
-                let rule = "`lag_bytes` counts the bytes of data in this node's log after the other node's \
-                            `applied_lsn`. A node that answers gets the whole log, so its lag returns to 0. \
-                            (1.6, 1.11)";
+                let rule = "A replica's `lag_bytes` is the number of data bytes in the primary's log after that \
+                            replica's `applied_lsn`. The primary must send every reachable replica the whole \
+                            log, which brings the lag to 0. (1.6, 1.11)";
                 view.equal(format!("lag_bytes of node {id}"), known.lag_bytes, rule);
             } else if let Some(&since) = self.behind_since.get(&id) {
                 let name = format!(
@@ -515,7 +513,8 @@ impl<N: Subject> Side<N> {
         match self.topic {
             Topic::Quorum => {
                 let rule = "A primary must step down when it has not heard from a majority of the voters for \
-                            `election_timeout`. When a majority answers again, it is elected again. (1.8, 1.9)";
+                            `election_timeout`. The node must be elected again once a majority answers. (1.8, \
+                            1.9)";
                 let role = format!("({}, {})", shown.role, shown.is_elected);
                 view.text("(role(), is_confirmed())", role, rule);
                 if !had_majority && !self.has_majority() {

@@ -39,9 +39,9 @@ fn make<N: Subject>(world: &World<N>, act: &Act, focus: Focus, view: &mut View) 
             view.text("(role(), is_confirmed(), epoch())", state, act.rule());
             let question = heartbeat(OBSERVER, NodeRole::Observer, 0, (0, 0));
             let reply = node.heartbeat(question).await;
-            let rule = "A heartbeat reports the epoch and LSN of the last entry in the log. Until a primary is \
-                        elected, its heartbeats leave out the records that it has accepted. Once it is elected, \
-                        those records belong to the new epoch. (1.3, 1.4)";
+            let rule = "A heartbeat reports the epoch and LSN of the last log entry. Records that a node \
+                        accepted as an unconfirmed primary count only once the node is elected, and then have \
+                        the epoch of that election. (1.3, 1.4)";
             let end = (reply.last_epoch.0, reply.response.applied_lsn.0);
             view.equal("(last_epoch, applied_lsn) in heartbeats", end, rule);
         }
@@ -91,10 +91,9 @@ async fn call<N: Subject>(world: &World<N>, act: &Act, focus: Focus, view: &mut 
         Act::Ballot(request) => {
             let reply = node.ballot(request.clone()).await;
             let name = "`granted` of the answer";
-            let rule = "A voter refuses a ballot in four cases. (a) The voter knows a living primary. (b) The \
-                        ballot's epoch is older than the voter's. (c) The voter has already voted or followed a \
-                        primary in that epoch. (d) The candidate's log is behind the voter's. Otherwise it \
-                        grants the vote. (1.7)";
+            let rule = "A voter grants its vote only if it knows no living primary and the candidate's log is \
+                        not behind the voter's log. The ballot's epoch must not be older than the voter's epoch, \
+                        and the voter must not have voted or followed a primary in the ballot's epoch. (1.7)";
             match topic {
                 // Only a vote that the reference refuses breaks the essential rule.
                 Topic::ForbiddenVotes if reply.granted == focus.is_reference => view.open(name),
@@ -109,9 +108,9 @@ async fn call<N: Subject>(world: &World<N>, act: &Act, focus: Focus, view: &mut 
         Act::Vote(candidate, lsn) => {
             let granted = node.vote_for(*candidate, *lsn).await;
             if topic == Topic::Votes {
-                let rule = "`vote()` follows the same rules as `on_ballot`. It treats the request as a ballot \
-                            for the next epoch. It assumes that the candidate's last entry has the same epoch as \
-                            the voter's last entry. (1.7)";
+                let rule = "`vote()` must decide as `on_ballot` would for a ballot in the next epoch. `vote()` \
+                            assumes that the last entries of the candidate and the voter have the same epoch. \
+                            (1.7)";
                 view.equal("the result of vote()", granted, rule);
             }
         }
@@ -120,8 +119,8 @@ async fn call<N: Subject>(world: &World<N>, act: &Act, focus: Focus, view: &mut 
             let outcome = node.elect().await.map(or_living);
             if topic == Topic::Elections {
                 let rule = "If this node or a node that answers knows a living primary, `start_election()` \
-                            returns that primary. Otherwise it returns this node's id if a majority answers and \
-                            votes for it. Without such a majority, it returns `NoQuorum`. (1.7)";
+                            returns that primary. If none is known, the call returns this node's id when a \
+                            majority votes for this node, and `NoQuorum` when no majority does. (1.7)";
                 view.text("the result of start_election()", result_text(outcome), rule);
                 let shown = node.shows().await;
                 view.equal("epoch()", shown.epoch, act.rule());
@@ -137,21 +136,26 @@ async fn call<N: Subject>(world: &World<N>, act: &Act, focus: Focus, view: &mut 
             let outcome = node.fail_over().await.map(or_living);
             let nominated = peers.take_nominated();
             if topic == Topic::Failover {
-                let rule = "`auto_failover()` picks a candidate only if a majority answers and no node knows a \
-                            living primary. It picks the best of the voters that answered, including this node. \
-                            Voters are ranked by the epoch of their last entry, then by LSN, then by priority. \
-                            If the best voter is another node, this node must nominate it. (1.7, 1.8)";
+                let rule = "If a majority answers and no node knows a living primary, `auto_failover()` picks \
+                            the best voter, and calls `nominate()` if that voter is another node. Voters are \
+                            ranked by the epoch of their last entry, then by LSN, then by priority. (1.7, 1.8)";
                 view.equal("the list of nodes that got nominate()", nominated, rule);
+                let rule = "`auto_failover()` returns the living primary if one is known. If none is known, the \
+                            call needs a majority to elect the best voter, ranked by the epoch of the last \
+                            entry, then by LSN, then by priority. (1.7, 1.8)";
                 view.text("the result of auto_failover()", result_text(outcome), rule);
+                let rule = "`auto_failover()` makes this node `Primary` only if this node is the best voter that \
+                            answers and a majority votes for it. A primary that learns of a newer epoch steps \
+                            down. (1.4, 1.7, 1.8)";
                 view.text("role()", node.shows().await.role, rule);
             }
         }
         Act::Promote => {
             let outcome = node.make_primary().await.map(|()| "()".to_owned());
             if topic == Topic::Primaries {
-                let rule = "`promote()` returns `SplitBrain` if this node or a node that answers knows another \
-                            living primary. It returns `NoQuorum` if this node stands for election and loses. \
-                            Otherwise it returns `Ok`. (1.4, 1.7)";
+                let rule = "`promote()` returns `Ok` except in two cases. It returns `SplitBrain` if this node \
+                            or a node that answers knows another living primary, and `NoQuorum` if this node \
+                            stands for election and loses. (1.4, 1.7)";
                 view.text("the result of promote()", result_text(outcome), rule);
             }
         }
@@ -177,9 +181,9 @@ async fn send_append(node: &impl Subject, request: &AppendRequest, topic: Topic,
     let is_old = node.shows().await.epoch > request.epoch.0;
     let reply = node.append(request.clone()).await;
     if matches!(topic, Topic::Log | Topic::Answers) {
-        let rule = "A node accepts an append only if all three of these hold. (a) The append's epoch is not \
-                    older than the node's. (b) The node's log has an entry with the epoch `prev_epoch` at \
-                    `prev_lsn`. (c) The new entries leave no gap. (1.4, 1.6)";
+        let rule = "A node accepts an append only if the append's epoch is not older than the node's epoch. The \
+                    node's entry at `prev_lsn` must have the epoch `prev_epoch`, and the new entries must follow \
+                    without a gap. (1.4, 1.6)";
         view.equal("`accepted` of the answer", reply.accepted, rule);
     }
     if topic == Topic::Log {
@@ -190,9 +194,9 @@ async fn send_append(node: &impl Subject, request: &AppendRequest, topic: Topic,
             log.truncate(request.prev_lsn.0.saturating_sub(1) as usize);
             name = "the log before prev_lsn";
         }
-        let rule = "A replica compares each new entry with its own entry at the same LSN. At the first LSN where \
-                    the epochs differ, it truncates its log and appends the new entries. If no epochs differ, it \
-                    removes nothing. (1.4)";
+        let rule = "A replica that accepts an append stores the entries that it lacks. The replica removes \
+                    entries only from the first LSN at which its own entry and the new entry have different \
+                    epochs. (1.4)";
         view.equal(name, log, rule);
     } else if topic == Topic::Answers && reply.accepted {
         let rule = "When a node accepts an append, the `lsn` in its answer is `prev_lsn` plus the number of \
@@ -218,9 +222,8 @@ async fn send_heartbeat(
     let is_old = node.shows().await.epoch > request.epoch.0;
     let reply = node.heartbeat(request.clone()).await;
     if focus.topic == Topic::Primaries && focus.is_clear {
-        let rule = "If the node is the elected primary, `primary` is its own id. Otherwise `primary` names a \
-                    primary that the node heard from less than `election_timeout` ago. A heartbeat from an older \
-                    epoch does not count. (1.4)";
+        let rule = "An elected primary puts its own id in `primary`. Any other node names the primary that it \
+                    heard from less than `election_timeout` ago, ignoring messages from older epochs. (1.4)";
         view.equal("`primary` of the answer", reply.primary, rule);
     }
     if focus.topic != Topic::Heartbeats {

@@ -87,8 +87,7 @@ impl Act {
             }
             Act::Promote => {
                 "`promote()` holds an election unless a living primary is known. If too few nodes answer, the \
-                 node still becomes `Primary`. In that case `is_confirmed()` is false, and no new epoch starts. \
-                 (1.4, 1.7)"
+                 node becomes `Primary` without a new epoch, and `is_confirmed()` is false. (1.4, 1.7)"
             }
             Act::Demote => {
                 "`demote()` makes a primary a replica and sends heartbeats. If an answer carries a newer epoch, \
