@@ -50,6 +50,7 @@ fn stdout(command: &mut Command, code: i32) -> String {
 /// Fills the exercise's `folder` in a workspace with the reference solution, and applies the mutant.
 fn write_adas_solution(folder: &Path) {
     let sources = folder.join("src");
+    fs::remove_dir_all(&sources).unwrap();
     stdout(xtask(&["write-solution", "vector-clock"]).arg(&sources), 0);
     let solution = fs::read_to_string(sources.join("lib.rs")).unwrap();
     let public_tests = "#[cfg(test)]\n#[path = \"../public/mod.rs\"]\nmod public;\n";
