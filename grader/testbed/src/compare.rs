@@ -424,21 +424,6 @@ mod tests {
     }
 
     #[test]
-    fn calls_that_play_no_part_are_not_shown() {
-        let failure = catch_unwind(|| {
-            compare(
-                "counters",
-                1,
-                || Just(vec![0, 200, 0, 0, 50, 7]),
-                |calls| lockstep(calls, &mut Counter::new(u32::MAX), &mut Counter::new(249)),
-            );
-        });
-        let message = text_of(&*failure.unwrap_err()).to_owned();
-        let expected = "after these calls:\n  200\n  50\nvalue\n";
-        assert!(message.starts_with(expected), "{message}");
-    }
-
-    #[test]
     fn an_empty_text_is_called_empty() {
         let differs = lockstep_with(&[()], |(), right, found| {
             right.text("the list of sleepers", String::new(), "it wakes (1.5)");

@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use proptest::test_runner::{Config, TestError};
 use spacetime::failure::{Kind, Record};
@@ -34,21 +34,12 @@ const THREAD_NAME: &str = "comparison";
 const SHRINK_ATTEMPTS: u32 = 4_000;
 /// How long it may take to look for them, in milliseconds: a test has a time limit.
 const SHRINK_TIME: u32 = 4_000;
-/// How long it may then take to remove the calls that play no part in the failure.
-const REMOVAL_TIME: Duration = Duration::from_millis(250);
-/// In the description of a run for `replay`, this precedes the indices of the calls that the report lists.
-const NEEDED: char = '|';
 
 /// A list of calls of any type.
 pub(super) trait Calls: Any + Debug + Send {
     fn texts(&self) -> Vec<String>;
     fn count(&self) -> usize;
-    /// Returns the calls at these `indices`.
-    fn select(&self, indices: &[usize]) -> Box<dyn Calls>;
-
-    fn prefix(&self, count: usize) -> Box<dyn Calls> {
-        self.select(&Vec::from_iter(0..count))
-    }
+    fn prefix(&self, count: usize) -> Box<dyn Calls>;
 }
 
 impl<C: Clone + Debug + Send + 'static> Calls for Vec<C> {
@@ -64,12 +55,8 @@ impl<C: Clone + Debug + Send + 'static> Calls for Vec<C> {
         self.len()
     }
 
-    fn select(&self, indices: &[usize]) -> Box<dyn Calls> {
-        let mut calls = Vec::new();
-        for index in indices {
-            calls.push(self[*index].clone());
-        }
-        Box::new(calls)
+    fn prefix(&self, count: usize) -> Box<dyn Calls> {
+        Box::new(self[..count].to_vec())
     }
 }
 
@@ -173,16 +160,11 @@ fn config(sequences: u32) -> Config {
 impl Comparison {
     /// Makes the calls of one run alone, on this thread.
     fn failure_of_run(self, sequences: u32, seed: Seed, run: &str) -> Option<String> {
-        let (run, needed) = run.split_once(NEEDED).unwrap_or((run, ""));
         let mut calls = None;
         (self.calls)(&mut |strategy| {
             calls = cases::value_of_run(config(sequences), seed, strategy, run);
         });
-        let mut calls = calls?;
-        let needed = Vec::from_iter(needed.split(' ').filter_map(|index| index.parse().ok()));
-        if !needed.is_empty() && needed.iter().all(|index| *index < calls.count()) {
-            calls = calls.select(&needed);
-        }
+        let calls = calls?;
         coverage::treat_panics_as_differences();
         rerun::before_call("the test", "begins the shortest failing run");
         SHOWN.set(calls.texts());
@@ -219,12 +201,7 @@ impl Comparison {
             return Some(record.to_string());
         }
         record.note += cases::note_on_unusual_values();
-        let needed = needed_calls(&*calls, &message, &check);
-        rerun::extend_run(&|| {
-            let indices = Vec::from_iter(needed.iter().map(usize::to_string));
-            format!("{NEEDED}{}", indices.join(" "))
-        });
-        calls = calls.select(&needed);
+        calls = up_to_the_difference(&*calls, &message, &check);
         record.calls = calls.texts();
         // Once more, so that the last panic and the last prints are those of this run.
         let announced = rerun::with_announcements(&mut || {
@@ -248,29 +225,20 @@ impl Comparison {
     }
 }
 
-/// Returns the indices of the `calls` that are needed to fail with the same `message`.
-///
-/// proptest leaves calls that play no part, because a strategy may have a minimum length, and because it stops removing
-/// calls before it simplifies them. [`Difference::after`] does not say where to cut, since a test may make several steps
-/// of one call.
-fn needed_calls(
+/// The shortest beginning of `calls` that fails with the same `message`. Shrinking keeps later calls where the strategy
+/// has a least length. [`Difference::after`] does not say where to cut, since a test may make several steps of one call.
+fn up_to_the_difference(
     calls: &dyn Calls,
     message: &str,
     check: &dyn Fn(Box<dyn Calls>) -> Result<(), String>,
-) -> Vec<usize> {
-    let fails_alike = |calls| {
-        // A test may rely on the minimum length, and panic without it.
-        let outcome = catch_unwind(AssertUnwindSafe(|| check(calls)));
-        matches!(outcome, Ok(Err(found)) if found == message)
-    };
+) -> Box<dyn Calls> {
     let counts: Vec<usize> = (1..calls.count()).collect();
-    let too_few = counts.partition_point(|&count| !fails_alike(calls.prefix(count)));
-    let up_to_the_failure = Vec::from_iter(0..calls.count().min(too_few + 1));
-    let began = Instant::now();
-    shrink::minimise(up_to_the_failure, &mut |kept| {
-        (began.elapsed() < REMOVAL_TIME)
-            .then(|| !kept.is_empty() && fails_alike(calls.select(kept)))
-    })
+    let too_few = counts.partition_point(|&count| {
+        // A test may rely on the least length.
+        let outcome = catch_unwind(AssertUnwindSafe(|| check(calls.prefix(count))));
+        !matches!(outcome, Ok(Err(found)) if found == message)
+    });
+    calls.prefix(calls.count().min(too_few + 1))
 }
 
 thread_local! {
