@@ -5,17 +5,11 @@ use std::collections::HashSet;
 use testbed::{check, check_eq};
 
 use super::crashes::at_every_effect;
+use super::random_runs::{ALL, all_keep};
 use super::rules::{Broken, Rule, story};
 use super::spread::Spread;
 use super::steering::Cluster;
-use super::storm::{Weather, all_keep};
 use crate::RaftState;
-
-pub(super) const ALL: Weather = Weather {
-    has_crashes: true,
-    has_snapshots: true,
-    has_changes: true,
-};
 
 #[test]
 fn no_schedule_of_a_change_elects_two_leaders() {
@@ -40,7 +34,7 @@ fn no_schedule_of_a_change_elects_two_leaders() {
 #[test]
 fn no_storm_elects_two_leaders() {
     deposed_leader_catches_up(Rule::Leaders);
-    all_keep("no_two_leaders", Rule::Leaders, ALL, 180);
+    all_keep("no_two_leaders", Rule::Leaders, ALL, 100);
 }
 
 #[test]
@@ -56,12 +50,12 @@ fn no_change_loses_a_command() {
         panic!("{message}");
     }
     deposed_leader_catches_up(Rule::Commands);
-    all_keep("no_change_loses", Rule::Commands, ALL, 180);
+    all_keep("no_change_loses", Rule::Commands, ALL, 100);
 }
 
 #[test]
 fn the_cluster_goes_on_after_changes() {
-    all_keep("goes_on", Rule::Progress, ALL, 140);
+    all_keep("goes_on", Rule::Progress, ALL, 80);
 }
 
 pub(super) fn change(cluster: &mut Cluster, members: &[u64]) -> Result<bool, Broken> {

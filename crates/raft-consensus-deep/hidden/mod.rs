@@ -8,6 +8,7 @@ mod elections;
 mod labels;
 mod parts;
 mod quorums;
+mod random_runs;
 mod removed;
 mod replication;
 mod restart;
@@ -16,7 +17,6 @@ mod server;
 mod snapshots;
 mod spread;
 mod steering;
-mod storm;
 mod transfer;
 // end generated
 

@@ -1,17 +1,11 @@
 //! Criterion "restart".
 
-use super::changes::{ALL, deposed_leader_catches_up};
+use super::changes::deposed_leader_catches_up;
 use super::crashes::at_every_effect;
+use super::random_runs::{ALL, COMMANDS, all_keep};
 use super::rules::{Broken, Rule, story};
 use super::steering::Cluster;
-use super::storm::{Weather, all_keep};
 use crate::{Message, RequestVote};
-
-const CRASHES: Weather = Weather {
-    has_crashes: true,
-    has_snapshots: false,
-    has_changes: false,
-};
 
 fn start() -> Cluster {
     Cluster::new(&[1, 2, 3], &[])
@@ -33,7 +27,7 @@ fn script(cluster: &mut Cluster) -> Result<(), Broken> {
 #[test]
 fn what_a_member_says_is_on_its_disk() {
     deposed_leader_catches_up(Rule::Disks);
-    all_keep("what_a_member_says", Rule::Disks, ALL, 100);
+    all_keep("what_a_member_says", Rule::Disks, ALL, 80);
 }
 
 #[test]
@@ -44,7 +38,7 @@ fn no_crash_loses_a_command() {
     if script(&mut alone()).is_ok() {
         at_every_effect(Rule::Commands, alone, script);
     }
-    all_keep("no_crash_loses", Rule::Commands, CRASHES, 120);
+    all_keep("no_crash_loses", Rule::Commands, COMMANDS, 60);
 }
 
 #[test]

@@ -8,14 +8,23 @@ use crate::{Disk, MembershipManager, Message, RaftMember, RaftState};
 /// Which rule a test is about. If another one breaks, the run ends without a verdict.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Rule {
-    /// No term has two leaders.
     Leaders,
-    /// What a member says is on its disk.
     Disks,
-    /// All state machines get the same commands in the same order.
     Commands,
-    /// With a reliable network, the cluster soon applies a new command.
     Progress,
+}
+
+impl Rule {
+    pub(super) fn sentence(self) -> &'static str {
+        match self {
+            Self::Leaders => "no term has two leaders",
+            Self::Disks => "what a member tells others is on its disk",
+            Self::Commands => {
+                "all state machines get the same committed commands in the same order"
+            }
+            Self::Progress => "once the faults end, the cluster soon applies a new command",
+        }
+    }
 }
 
 /// What went wrong, and the rule that it breaks.

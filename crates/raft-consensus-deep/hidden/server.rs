@@ -9,7 +9,7 @@ use testbed::{Boot, Effects, Process, ms};
 use super::disk::{log_end, machine, not_on_disk, number, save};
 use super::labels::{Wire, describe, label, news};
 use super::rules::{Broken, History, Rule};
-use crate::{Disk, Effect, Message, RaftMember, Write};
+use crate::{Disk, Effect, MembershipManager, Message, RaftMember, RaftState, Write};
 
 /// What the servers share with the test.
 #[derive(Default)]
@@ -18,12 +18,14 @@ pub(super) struct Shared {
     /// This rule is checked at its causes, long before a client would see the damage.
     pub(super) focus: Option<Rule>,
     pub(super) broken: Option<Broken>,
-    /// After so many more effects the server that has the next one crashes, and restarts at once.
+    /// After this many more effects the server that has the next one crashes, and restarts at once.
     pub(super) crash_after: Option<usize>,
     /// The last crash that `crash_after` has caused.
     pub(super) crash: String,
     /// All effects so far.
     pub(super) effects: usize,
+    /// Whether the member returned any effect in the last step.
+    pub(super) had_effects: bool,
 }
 
 #[derive(Debug, Clone)]
@@ -31,6 +33,8 @@ pub(super) enum Input {
     Propose(u32),
     Snapshot,
     Change(Vec<u64>),
+    /// The member's clock runs ahead to its next election or heartbeat.
+    Timeout,
 }
 
 pub(super) struct Server {
@@ -38,9 +42,10 @@ pub(super) struct Server {
     pub(super) disk: Disk,
     /// The state machine: all commands in their order.
     pub(super) machine: Vec<u32>,
-    /// What the last tick has returned. Only a tick with effects fires the timer, and so appears in a picture.
+    /// The effects of a tick that the test has made. Such a tick fires the timer only if it has effects.
     pub(super) due: Vec<Effect>,
-    pub(super) had_effects: bool,
+    /// A leader's term, commit index and configuration before its last step, if the test checks what leaders commit.
+    pub(super) before_step: Option<(u64, u64, MembershipManager)>,
     pub(super) has_crashed: bool,
     /// A refusal may remove a conflicting entry, for which there is no `Write`.
     may_differ_from_disk: bool,
@@ -69,7 +74,7 @@ impl Server {
                 .map_or(Vec::new(), |it| machine(&it.data)),
             disk,
             due: Vec::new(),
-            had_effects: false,
+            before_step: None,
             has_crashed: false,
             may_differ_from_disk: false,
             offered: None,
@@ -77,19 +82,40 @@ impl Server {
         }
     }
 
-    fn drive(&mut self, effects: Vec<Effect>, fx: &mut Effects<Self>) {
+    /// Makes a call on the member, and carries out its effects.
+    fn drive(&mut self, fx: &mut Effects<Self>, call: impl FnOnce(&mut RaftMember) -> Vec<Effect>) {
+        let shared = self.shared.clone();
+        let shared = &mut *shared.borrow_mut();
+        let member = &mut self.member;
+        if shared.focus == Some(Rule::Commands) && member.state() == RaftState::Leader {
+            self.before_step = Some((
+                member.current_term(),
+                member.commit_index(),
+                member.members().clone(),
+            ));
+        }
+        let mut effects = call(member);
+        // A broadcast may follow the order of a `HashSet`. Sorting it makes a run repeatable, so that it can be shrunk.
+        let receiver = |effect: &Effect| match effect {
+            Effect::Send { to, .. } => Some(*to),
+            _ => None,
+        };
+        for sends in effects.chunk_by_mut(|a, b| receiver(a).and(receiver(b)).is_some()) {
+            sends.sort_by_key(receiver);
+        }
         fx.note(|| {
             let role = format!(
                 "{:?} term {}",
                 self.member.state(),
                 self.member.current_term()
             );
-            let news = effects.iter().rev().filter_map(news);
+            let performed = effects
+                .iter()
+                .take(shared.crash_after.unwrap_or(usize::MAX));
+            let news = performed.rev().filter_map(news);
             Vec::from_iter(news.chain([role.to_lowercase()])).join(", ")
         });
-        self.had_effects = !effects.is_empty();
-        let shared = self.shared.clone();
-        let shared = &mut *shared.borrow_mut();
+        shared.had_effects = !effects.is_empty();
         shared.broken = self.perform_all(effects, shared, fx).err();
         self.offered = None;
     }
@@ -101,7 +127,11 @@ impl Server {
         fx: &mut Effects<Self>,
     ) -> Result<(), Broken> {
         let id = fx.id();
-        shared.history.check_leader(id, &self.member)?;
+        // A sole member wins in one step. If it crashes before it writes that term, it has never led.
+        let crashes = shared.crash_after.is_some_and(|left| left < effects.len());
+        if !crashes || self.disk.current_term == self.member.current_term() {
+            shared.history.check_leader(id, &self.member)?;
+        }
         for effect in effects {
             if shared.crash_after == Some(0) {
                 shared.crash_after = None;
@@ -198,6 +228,14 @@ impl Server {
     }
 }
 
+/// Ticks up to `max` times, and stops at the first tick that has effects.
+fn tick(member: &mut RaftMember, max: usize) -> Vec<Effect> {
+    let mut ticks = (0..max).map(|_| member.tick());
+    ticks
+        .find(|effects| !effects.is_empty())
+        .unwrap_or_default()
+}
+
 impl Process for Server {
     type Message = Wire;
     type Timer = ();
@@ -205,13 +243,17 @@ impl Process for Server {
     type Durable = Option<Disk>;
 
     fn on_start(&mut self, fx: &mut Effects<Self>) {
-        fx.set_timer((), ms(10));
+        fx.set_timer((), ms(50));
     }
 
+    /// On the world's own clock, one timer stands for five ticks. That keeps idle steps out of the pictures.
     fn on_timer(&mut self, (): (), fx: &mut Effects<Self>) {
-        fx.set_timer((), ms(10));
-        let effects = std::mem::take(&mut self.due);
-        self.drive(effects, fx);
+        fx.set_timer((), ms(50));
+        let due = std::mem::take(&mut self.due);
+        self.drive(
+            fx,
+            |member| if due.is_empty() { tick(member, 5) } else { due },
+        );
     }
 
     fn on_message(&mut self, from: u64, Wire(message): Wire, fx: &mut Effects<Self>) {
@@ -235,23 +277,17 @@ impl Process for Server {
             )),
             _ => None,
         };
-        let effects = self.member.receive(from, message);
-        self.drive(effects, fx);
+        self.drive(fx, |member| member.receive(from, message));
     }
 
     fn on_input(&mut self, input: Input, fx: &mut Effects<Self>) {
-        let effects = match input {
-            Input::Propose(command) => self.member.propose(command.to_le_bytes().to_vec()),
-            Input::Change(members) => self.member.change_members(members.into_iter().collect()),
-            Input::Snapshot => {
-                let data = self
-                    .machine
-                    .iter()
-                    .flat_map(|command| command.to_le_bytes());
-                self.member.take_snapshot(data.collect())
-            }
-        };
-        self.drive(effects, fx);
+        let data = Vec::from_iter(self.machine.iter().flat_map(|it| it.to_le_bytes()));
+        self.drive(fx, |member| match input {
+            Input::Propose(command) => member.propose(command.to_le_bytes().to_vec()),
+            Input::Change(members) => member.change_members(members.into_iter().collect()),
+            Input::Snapshot => member.take_snapshot(data),
+            Input::Timeout => tick(member, 30),
+        });
     }
 
     fn persist(self) -> Option<Disk> {

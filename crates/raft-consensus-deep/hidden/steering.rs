@@ -2,7 +2,9 @@
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
+use std::ops::DerefMut;
 use std::rc::Rc;
+use std::time::Duration;
 
 use testbed::{Check, Envelope, Process, World};
 
@@ -15,8 +17,9 @@ use crate::{MembershipManager, Message, RaftState};
 /// How many ticks a cluster has to elect a leader, and to apply a command: 6 s. Split votes cost some of them.
 const PATIENCE: usize = 600;
 
-pub(super) struct Cluster {
-    pub(super) world: World<Server>,
+/// The servers in a world. A test owns the world, except in random runs, which borrow it from the simulator.
+pub(super) struct Cluster<W = Box<World<Server>>> {
+    pub(super) world: W,
     pub(super) shared: Rc<RefCell<Shared>>,
     /// Sent and not yet delivered, the oldest first.
     pub(super) messages: VecDeque<Envelope<Wire>>,
@@ -42,8 +45,14 @@ impl Cluster {
     /// `members` found a cluster; `others` are servers that may join. Together they are numbered from 1.
     pub(super) fn new(members: &[u64], others: &[u64]) -> Self {
         let shared = Rc::default();
+        Self::in_world(Box::new(servers(members, others, &shared).steer(0)), shared)
+    }
+}
+
+impl<W: DerefMut<Target = World<Server>>> Cluster<W> {
+    pub(super) fn in_world(world: W, shared: Rc<RefCell<Shared>>) -> Self {
         Self {
-            world: servers(members, others, &shared).steer(0),
+            world,
             shared,
             messages: VecDeque::new(),
             last_command: 0,
@@ -54,37 +63,55 @@ impl Cluster {
         self.world.node(id)
     }
 
-    /// One step of a server. Returns whether the member has returned any effect.
-    fn step(
+    /// Makes one step of the world, and checks the rules. A server that crashes in the step restarts at once.
+    fn checked<T>(
         &mut self,
-        id: u64,
-        step: &dyn Fn(&mut World<Server>) -> Check,
-    ) -> Result<bool, Broken> {
+        step: impl FnOnce(&mut World<Server>) -> Check<T>,
+    ) -> Result<T, Broken> {
         self.shared.borrow_mut().history.step = self.world.steps() + 1;
-        let member = &self.node(id).member;
-        let is_watched = self.shared.borrow().focus == Some(Rule::Commands)
-            && member.state() == RaftState::Leader;
-        let before = is_watched.then(|| {
-            (
-                member.current_term(),
-                member.commit_index(),
-                member.members().clone(),
-            )
-        });
-        step(&mut self.world).map_err(|endless| (Rule::Progress, endless.to_string()))?;
+        let value =
+            step(&mut self.world).map_err(|endless| (Rule::Progress, endless.to_string()))?;
         if let Some(broken) = self.shared.borrow_mut().broken.take() {
             return Err(broken);
         }
-        let had_effects = self.node(id).had_effects;
+        if let Some(id) = self.world.last_stepped().filter(|id| self.world.is_up(*id)) {
+            if self.node(id).has_crashed {
+                self.restart(id);
+            } else if let Some(before) = self.world.node_mut(id).before_step.take() {
+                self.check_commit(id, before)?;
+            }
+        }
+        Ok(value)
+    }
+
+    /// Makes one step of a server, and takes its messages out of the network. Returns whether the step had any effect.
+    fn step(&mut self, step: impl FnOnce(&mut World<Server>) -> Check) -> Result<bool, Broken> {
+        self.checked(step)?;
+        let had_effects = self.shared.borrow().had_effects;
         if had_effects {
             self.messages.extend(self.world.take_messages());
         }
-        if self.node(id).has_crashed {
-            self.restart(id);
-        } else if let Some(before) = before {
-            self.check_commit(id, before)?;
-        }
         Ok(had_effects)
+    }
+
+    /// Hands `input` to a server, and leaves its messages to the world's network.
+    pub(super) fn input(&mut self, id: u64, input: Input) -> Result<(), Broken> {
+        self.checked(|world| world.input(id, input))
+    }
+
+    /// Lets the world's own clock and network run for this time.
+    pub(super) fn run_for(&mut self, time: Duration) -> Result<(), Broken> {
+        let end = self.world.now() + time;
+        while self.checked(|world| world.step_until(end))? {}
+        Ok(())
+    }
+
+    /// Ends the world's faults, and takes the messages that are still in flight, so that the test can steer from here on.
+    pub(super) fn end_faults(&mut self) -> Result<(), Broken> {
+        self.shared.borrow_mut().crash_after = None;
+        self.checked(World::calm)?;
+        self.messages.extend(self.world.take_messages());
+        Ok(())
     }
 
     /// What a leader has committed in its last step is on the disks of a quorum, before or after a change in that step.
@@ -95,7 +122,10 @@ impl Cluster {
     ) -> Result<(), Broken> {
         let leader = &self.node(id).member;
         let index = leader.commit_index();
-        let has_it = |id| has_entry(&self.node(id).disk, (term, index));
+        let has_it = |id| match self.world.durable(id) {
+            Some(Some(disk)) => has_entry(disk, (term, index)),
+            _ => has_entry(&self.node(id).disk, (term, index)),
+        };
         if leader.current_term() != term
             || index <= committed
             || is_quorum(&members, &has_it)
@@ -119,43 +149,40 @@ impl Cluster {
     }
 
     pub(super) fn take_snapshot(&mut self, id: u64) -> Result<bool, Broken> {
-        self.step(id, &|world| world.input(id, Input::Snapshot))
+        self.step(|world| world.input(id, Input::Snapshot))
     }
 
     pub(super) fn change_members(&mut self, id: u64, members: &[u64]) -> Result<bool, Broken> {
-        self.step(id, &|world| {
-            world.input(id, Input::Change(members.to_vec()))
-        })
+        self.step(|world| world.input(id, Input::Change(members.to_vec())))
+    }
+
+    pub(super) fn next_command(&mut self) -> u32 {
+        self.last_command += 1;
+        self.last_command
     }
 
     /// Proposes the next command, and returns it if the member takes it.
     pub(super) fn propose(&mut self, id: u64) -> Result<Option<u32>, Broken> {
-        self.last_command += 1;
-        let command = self.last_command;
-        let taken = self.step(id, &|world| world.input(id, Input::Propose(command)))?;
+        let command = self.next_command();
+        let taken = self.step(|world| world.input(id, Input::Propose(command)))?;
         Ok(taken.then_some(command))
     }
 
     pub(super) fn deliver(&mut self, message: Envelope<Wire>) -> Result<(), Broken> {
-        self.step(message.link().1, &|world| world.deliver(&message))
-            .map(drop)
+        self.step(|world| world.deliver(&message)).map(drop)
     }
 
     /// Delivers a message that the test has written.
     pub(super) fn inject(&mut self, from: u64, to: u64, message: Message) -> Result<(), Broken> {
-        self.step(to, &|world| {
-            world.call(to, |server, fx| {
-                server.on_message(from, Wire(message.clone()), fx)
-            })
-        })
-        .map(drop)
+        self.step(|world| world.call(to, |server, fx| server.on_message(from, Wire(message), fx)))
+            .map(drop)
     }
 
     pub(super) fn tick_at(&mut self, id: u64) -> Result<(), Broken> {
         let server = self.world.node_mut(id);
         server.due = server.member.tick();
         if !server.due.is_empty() {
-            self.step(id, &|world| world.fire_timer(id, &()))?;
+            self.step(|world| world.fire_timer(id, &()))?;
         }
         Ok(())
     }
@@ -187,7 +214,7 @@ impl Cluster {
 
     /// All messages between `connected` servers arrive, also those that follow, and the others are lost.
     pub(super) fn exchange(&mut self, connected: &[u64]) -> Result<(), Broken> {
-        for _ in 0..MOST_MESSAGES {
+        for _ in 0..MAX_MESSAGES {
             let Some(message) = self.messages.pop_front() else {
                 return Ok(());
             };
@@ -195,8 +222,8 @@ impl Cluster {
                 self.deliver(message)?;
             }
         }
-        let message = format!("the members still answer each other after {MOST_MESSAGES} messages");
-        Err((Rule::Progress, message))
+        let message = format!("the members still answer each other after {MAX_MESSAGES} messages");
+        Err((Rule::Progress, testbed::no_progress(message)))
     }
 
     pub(super) fn ids(&self) -> Vec<u64> {
@@ -314,4 +341,4 @@ impl Cluster {
 }
 
 /// More messages in one exchange mean that it never ends.
-const MOST_MESSAGES: usize = 5_000;
+const MAX_MESSAGES: usize = 5_000;

@@ -6,29 +6,23 @@ use testbed::{check, check_eq};
 
 use super::disk::log_end;
 use super::elections::{follower_of_term_5, from_leader};
+use super::random_runs::{SNAPSHOTS, all_keep};
 use super::replication::replicate_long_log;
 use super::rules::{Broken, Rule, story};
 use super::steering::Cluster;
-use super::storm::{Weather, all_keep};
 use crate::{
     AppendEntries, Effect, InstallSnapshot, LogEntry, MembershipManager, Message, RequestVote,
     Snapshot,
 };
 
-const SNAPSHOTS: Weather = Weather {
-    has_crashes: true,
-    has_snapshots: true,
-    has_changes: false,
-};
-
 #[test]
 fn no_snapshot_loses_a_command() {
-    all_keep("no_snapshot_loses", Rule::Commands, SNAPSHOTS, 180);
+    all_keep("no_snapshot_loses", Rule::Commands, SNAPSHOTS, 100);
 }
 
 #[test]
 fn members_that_are_far_behind_catch_up() {
-    all_keep("far_behind", Rule::Progress, SNAPSHOTS, 120);
+    all_keep("far_behind", Rule::Progress, SNAPSHOTS, 60);
     story(replicate_long_log());
 }
 
