@@ -166,6 +166,10 @@ impl fmt::Display for Millis {
     }
 }
 
+pub(crate) fn is_or_are(nodes: &[NodeId]) -> &'static str {
+    if nodes.len() == 1 { "is" } else { "are" }
+}
+
 impl fmt::Display for Event {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:>6}. {:>14}  ", self.step, Millis(self.at).to_string())?;
@@ -215,7 +219,7 @@ impl fmt::Display for What {
                 from,
                 to,
                 both_ways: true,
-            } => write!(f, "{from:?} and {to:?} are cut off"),
+            } => write!(f, "{from:?} {} cut off from {to:?}", is_or_are(from)),
             What::Cut {
                 from,
                 to,
@@ -223,7 +227,7 @@ impl fmt::Display for What {
             } => write!(f, "{from:?} cannot reach {to:?}"),
             What::Mended { to } => write!(f, "reaches {to} again"),
             What::Healed => f.write_str("all links are restored"),
-            What::CutEnded { planned } => write!(f, "the cut of planned fault {planned} ends"),
+            What::CutEnded { planned } => write!(f, "cut {planned} ends"),
             What::Held { to } => write!(f, "messages to {to} are held back"),
             What::Released { to } => write!(f, "messages to {to} are released"),
             What::Paused => f.write_str("is paused"),
@@ -323,7 +327,7 @@ mod tests {
                 },
             )
         };
-        assert!(cut(true).ends_with("[1, 2] and [3] are cut off"));
+        assert!(cut(true).ends_with("[1, 2] are cut off from [3]"));
         assert!(cut(false).ends_with("[1, 2] cannot reach [3]"));
         assert!(told(2, What::Started { restarts: 0 }).ends_with("node 2: starts"));
         assert!(told(2, What::Started { restarts: 2 }).ends_with("node 2: restarts (no. 2)"));

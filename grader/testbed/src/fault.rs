@@ -3,7 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use crate::event::Millis;
+use crate::event::{Millis, is_or_are};
 use crate::message_fault::MessageFault;
 use crate::process::NodeId;
 
@@ -147,7 +147,9 @@ impl fmt::Display for PlannedFault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.kind {
             FaultKind::Crash(node) => write!(f, "node {node} is down")?,
-            FaultKind::Partition(side) => write!(f, "{side:?} are cut off from the others")?,
+            FaultKind::Partition(side) => {
+                write!(f, "{side:?} {} cut off from the others", is_or_are(side))?
+            }
             FaultKind::Cut(from, to) => write!(f, "{from} cannot reach {to}")?,
             FaultKind::Pause(node) => write!(f, "node {node} is paused")?,
             FaultKind::Skew(node, ms) => write!(f, "the clock of node {node} is off by {ms:+} ms")?,
@@ -162,17 +164,11 @@ impl fmt::Display for PlannedFault {
                 return f.write_str(&fault.describe(self.begins, self.ends));
             }
         }
-        let Self {
-            index,
-            begins,
-            ends,
-            ..
-        } = self;
-        write!(
-            f,
-            " from {} to {} (planned fault {index})",
-            Millis(*begins),
-            Millis(*ends)
-        )
+        write!(f, " from {} to {}", Millis(self.begins), Millis(self.ends))?;
+        // Only a cut needs a number, by which the diagram says which cut ends.
+        match self.kind {
+            FaultKind::Partition(_) | FaultKind::Cut(..) => write!(f, " (cut {})", self.index),
+            _ => Ok(()),
+        }
     }
 }

@@ -4,6 +4,9 @@ use std::time::Duration;
 
 use crate::time::{micros, ms};
 
+/// How long a message of a [`Sim`](crate::sim::Sim) takes if no fault strikes it.
+pub(crate) const LATENCY: Duration = Duration::from_millis(2);
+
 /// What a link does to the messages that cross it.
 ///
 /// Without more: a delay of 1 to 10 ms, uniform, so that messages overtake each other, and no

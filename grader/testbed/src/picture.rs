@@ -14,6 +14,8 @@ use crate::process::NodeId;
 pub(crate) const ROWS_MAX: usize = 22;
 /// So many faults are named before a row, the last ones.
 pub(crate) const FAULTS_MAX: usize = 3;
+/// The diagram of a `Sim` adds at most this many messages that left a node's facts unchanged.
+const MAX_OTHER_MESSAGES: usize = 3;
 
 struct Step<'a> {
     node: NodeId,
@@ -27,8 +29,9 @@ struct Step<'a> {
 type Steps<'a> = BTreeMap<u64, Step<'a>>;
 
 /// The picture of a run in which a rule about the steps `marks` was broken. None if there are none, since time broke it.
-pub(crate) fn of(schedule: &[Event], marks: &[u64]) -> Option<Run> {
+pub(crate) fn of(schedule: &[Event], marks: &[u64], is_sim: bool) -> Option<Run> {
     let steps = steps(schedule);
+    let select = if is_sim { select_changes } else { select };
     let kept: Vec<u64> = select(&steps, marks).into_iter().collect();
     let first = *kept.first()?;
     let mut after = first;
@@ -47,7 +50,7 @@ pub(crate) fn of(schedule: &[Event], marks: &[u64]) -> Option<Run> {
             cause: step.cause.clone(),
             state: step.state.map(str::to_owned),
             is_marked: marks.contains(&number),
-            faults: faults(schedule, after..number),
+            faults: faults(schedule, after..number, is_sim),
         });
         after = number;
     }
@@ -137,6 +140,35 @@ fn select(steps: &Steps<'_>, marks: &[u64]) -> BTreeSet<u64> {
     if all.len() > ROWS_MAX { kept } else { all }
 }
 
+/// Selects the marked steps and the messages that led to them. The spare rows go to the latest steps that changed the facts
+/// of the same nodes, in equal shares, and then to the last other messages that the marked nodes received.
+fn select_changes(steps: &Steps<'_>, marks: &[u64]) -> BTreeSet<u64> {
+    let marked = Vec::from_iter(steps.iter().filter(|(number, _)| marks.contains(number)));
+    let mut chains = BTreeSet::new();
+    for &(&mark, step) in &marked {
+        follow(steps, &mut chains, mark);
+        // The step that set a timer matters, unless it is only the previous tick.
+        let is_no_tick = |by: &u64| steps.get(by).is_some_and(|by| by.cause != step.cause);
+        let origin = step.caused_by.filter(is_no_tick);
+        follow(steps, &mut chains, origin.unwrap_or(mark));
+    }
+    let mut kept = BTreeSet::from_iter(chains.into_iter().rev().take(ROWS_MAX / 2));
+    kept.extend(marked.iter().map(|(number, _)| *number));
+    let mut spare = Vec::new();
+    for node in BTreeSet::from_iter(kept.iter().map(|number| steps[number].node)) {
+        let latest = steps.iter().rev();
+        let own = latest.filter(|(number, step)| step.node == node && !kept.contains(number));
+        let (changes, mut others): (Vec<_>, Vec<_>) = own.partition(|it| it.1.state.is_some());
+        spare.extend((0..).zip(changes.into_iter().filter(|it| it.1.cause != "starts")));
+        others.retain(|it| it.1.from.is_some() && marked.iter().any(|it| it.1.node == node));
+        spare.extend((ROWS_MAX..ROWS_MAX + MAX_OTHER_MESSAGES).zip(others));
+    }
+    spare.sort_by_key(|(rank, _)| *rank);
+    spare.truncate(ROWS_MAX.saturating_sub(kept.len()));
+    kept.extend(spare.into_iter().map(|(_, (number, _))| number));
+    kept
+}
+
 /// Keeps a step, the one that sent its message, and so on, back to one that no message caused.
 fn follow(steps: &Steps<'_>, kept: &mut BTreeSet<u64>, mut number: u64) {
     while let Some(step) = steps.get(&number)
@@ -181,15 +213,16 @@ fn between(steps: &Steps<'_>, kept: &BTreeSet<u64>, node: NodeId) -> Vec<u64> {
 }
 
 /// The faults that struck from one step to another, in words.
-fn faults(schedule: &[Event], steps: std::ops::Range<u64>) -> Vec<String> {
+fn faults(schedule: &[Event], steps: std::ops::Range<u64>, is_sim: bool) -> Vec<String> {
     let told = schedule.iter().filter(|event| steps.contains(&event.step));
-    let mut told: Vec<String> = told.filter_map(fault).collect();
+    let brief = if is_sim { str::to_owned } else { brief };
+    let mut told: Vec<String> = told.filter_map(|event| fault(event, brief)).collect();
     let spare = told.len().saturating_sub(FAULTS_MAX);
     told.drain(..spare);
     told
 }
 
-fn fault(event: &Event) -> Option<String> {
+fn fault(event: &Event, brief: fn(&str) -> String) -> Option<String> {
     let node = event.node;
     match &event.what {
         What::Lost {

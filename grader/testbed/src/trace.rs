@@ -21,11 +21,13 @@ pub(crate) struct Trace {
     pub(crate) choices: Vec<(u32, String)>,
     /// The steps that the broken rule is about.
     pub(crate) marks: Vec<u64>,
+    /// A [`Sim`](crate::sim::Sim) keeps ten times as many events, because the cause of a stall is long before its end.
+    pub(crate) is_sim: bool,
 }
 
 impl Trace {
     pub(crate) fn tell(&mut self, event: Event) {
-        if self.events.len() == EVENTS_MAX {
+        if self.events.len() == EVENTS_MAX * if self.is_sim { 10 } else { 1 } {
             self.events.pop_front();
             self.forgotten += 1;
         }

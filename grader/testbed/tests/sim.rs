@@ -58,6 +58,10 @@ impl Service for Node {
     fn on_timer(&mut self, (id, response): Self::Timer, io: &mut Io<'_, Self>) {
         io.respond(id, response);
     }
+
+    fn facts(&self) -> Vec<(&'static str, String)> {
+        vec![("writes", self.writes.len().to_string())]
+    }
 }
 
 fn register(mistake: Mistake) -> Sim<Node> {
@@ -76,7 +80,7 @@ fn register(mistake: Mistake) -> Sim<Node> {
 }
 
 /// Returns the failure that the search finds, after checking that its seed repeats it.
-fn failure(sim: &Sim<Node>, search: Search) -> Failure {
+fn failure<S: Service>(sim: &Sim<S>, search: Search) -> Failure {
     let mut failure = *sim
         .search(search)
         .expect_err("the search must find the mistake");
@@ -118,7 +122,10 @@ fn an_old_copy_is_found_and_shrunk_to_two_writes_and_a_read() {
         failure.faults.len() <= 2,
         "expected the copy and at most one other fault"
     );
-    assert!(failure.to_string().contains("arrive again at"));
+    let report = failure.to_string();
+    assert!(report.contains("arrive again at"));
+    // The diagram shows the step that applies the copy, and does not shorten `Some(7)` to `Some, 7`.
+    assert!(report.contains("writes 3") && !report.contains("Some, "));
 }
 
 #[test]
@@ -141,6 +148,10 @@ fn a_retry_without_a_response_is_a_stall() {
         .retry_after(ms(100));
     let report = failure(&sim, Search::Runs(1_000)).to_string();
     assert!(report.starts_with("no progress: every request is answered"));
+    let (earlier, retries) = report.split_once("like these repeat").unwrap();
+    assert!(earlier.contains("ms, node 1: writes 1\n"));
+    assert_eq!(retries.matches("a client submits").count(), 1);
+    assert!(retries.contains("gets no response"));
 }
 
 #[test]
@@ -166,15 +177,15 @@ fn a_goal_that_never_comes_true_is_reported_with_its_reason() {
         "{}",
         failure.message
     );
+    assert!(!failure.to_string().contains("gets no response"));
 }
 
 #[test]
 fn a_panic_is_reported_as_the_nodes_and_needs_a_restart() {
     let sim = register(Mistake::PanicsAfterRestart);
-    assert_eq!(
-        failure(&sim, Search::Runs(1_000)).message,
-        "the node panics: restarted"
-    );
+    let failure = failure(&sim, Search::Runs(1_000));
+    assert_eq!(failure.message, "the node panics: restarted");
+    assert!(format!("{failure}").contains("node 1 before this step: writes 0"));
     sim.crash_stop(3).search(Search::Runs(200)).unwrap();
 }
 
@@ -279,4 +290,18 @@ fn liveness_allows_for_slow_retries_and_for_a_goal_that_holds_only_between_timer
             }
         });
     sim.search(Search::Runs(5)).unwrap();
+}
+
+#[test]
+fn the_diagram_skips_idle_ticks_even_if_they_fill_a_very_long_run() {
+    let sim = Sim::new(1, |_| Periodic { is_busy: false }).faults([]);
+    let sim = sim.duration(ms(900_000)).max_requests(1).request(|_, _| ());
+    let mut ticks = 0;
+    let sim = sim.invariant("a request is recent", move |view| {
+        ticks += view.history().len().min(1);
+        (ticks < 25_000).then_some(()).ok_or(String::new())
+    });
+    let report = failure(&sim, Search::Runs(50)).to_string();
+    assert!(report.contains("at 1: a client: #") && report.contains("\n2 of "));
+    assert!(report.contains("steps are shown."));
 }

@@ -13,13 +13,12 @@ use crate::failure::{Broken, Check};
 use crate::fault::PlannedFault;
 use crate::fault_mix::FaultMix;
 use crate::injection::{Fault, log_uniform};
-use crate::network::Network;
+use crate::network::{LATENCY, Network};
 use crate::process::NodeId;
 use crate::random::Random;
-use crate::time::{micros, ms};
+use crate::time::micros;
 use crate::world::World;
 
-pub(super) const LATENCY: Duration = ms(2);
 const MAX_STEPS: u64 = 1_000_000;
 const ANSWERED: &str = "every request is answered once the faults have ended";
 
@@ -130,6 +129,9 @@ impl<S: Service> Sim<S> {
 
     pub(super) fn run(&self, world: &mut World<Hosted<S>>, faults: &Faults) -> Check {
         let history = self.watch(world);
+        if let Some(trace) = &mut world.engine.trace {
+            trace.is_sim = true;
+        }
         world.network(
             Network::new()
                 .delay(LATENCY, LATENCY)
@@ -170,8 +172,12 @@ impl<S: Service> Sim<S> {
         });
         let outcome = self.finish(world, &mut requests, &history, end);
         if let Some(trace) = &mut world.engine.trace {
-            for ((_, line), planned) in trace.choices.iter_mut().zip(&requests) {
-                let history = history.borrow();
+            let history = history.borrow();
+            // Some services never respond, and then a missing response means nothing.
+            let has_response = history.iter().any(|it| it.response.is_some());
+            let responds = has_response || self.retry_after.is_some();
+            let lines = trace.choices.iter_mut().filter(|_| responds);
+            for ((_, line), planned) in lines.zip(&requests) {
                 let operation = history.iter().find(|it| it.id == planned.request.0);
                 *line = match operation.and_then(|it| it.response.as_ref()) {
                     Some(response) => format!("{} returns {response:?}", planned.description),

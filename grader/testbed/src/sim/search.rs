@@ -8,13 +8,14 @@ use std::sync::Once;
 use std::time::{Duration, Instant};
 
 use super::Sim;
-use super::run::{Faults, LATENCY};
+use super::run::Faults;
 use super::service::{Hosted, Service};
 use crate::cluster::{BeforeFailure, Explored};
 use crate::failure::{Failure, Origin};
 use crate::fault::{FaultKind, PlannedFault};
 use crate::injection::Fault;
 use crate::message_fault::{Effect, MessageFault, Route, Share};
+use crate::network::LATENCY;
 use crate::random::Random;
 use crate::seed::seed_for;
 use crate::world::Delivery;

@@ -36,7 +36,7 @@ fn the_steps_that_led_to_the_marked_ones_are_drawn() {
 broken: one leads
   1 and 3 both lead
 node   1   3
-       │   │   [1] and [2] are cut off
+       │   │   [1] is cut off from [2]
     4. ○   │   at 1: a timer
     5. │   ○   at 3: a timer
     6. ○◀──│   3 to 1: Ask, term: 1

@@ -191,10 +191,6 @@ fn planned_faults_are_shrunk_and_told() {
         text.contains(&format!("  - node {node} is down from ")),
         "{text}"
     );
-    assert!(
-        text.contains(&format!("(planned fault {})", planned.index)),
-        "{text}"
-    );
 }
 
 #[test]
@@ -227,14 +223,14 @@ fn every_kind_of_fault_has_words() {
         })
         .to_string()
     };
-    let when = " from 1.000 ms to 2.000 ms (planned fault 3)";
+    let when = " from 1.000 ms to 2.000 ms";
     assert_eq!(
         words(FaultKind::Pause(2)),
         format!("node 2 is paused{when}")
     );
     assert_eq!(
         words(FaultKind::Cut(1, 2)),
-        format!("1 cannot reach 2{when}")
+        format!("1 cannot reach 2{when} (cut 3)")
     );
     assert_eq!(
         words(FaultKind::Skew(1, 5)),
@@ -245,8 +241,8 @@ fn every_kind_of_fault_has_words() {
         format!("the clock of node 1 drifts by -5 ppm{when}")
     );
     assert_eq!(
-        words(FaultKind::Partition(vec![1, 2])),
-        format!("[1, 2] are cut off from the others{when}")
+        words(FaultKind::Partition(vec![2])),
+        format!("[2] is cut off from the others{when} (cut 3)")
     );
     let (from, to, message) = (1, 2, "Ack".to_string());
     let copied = Fault::Duplicated {
