@@ -2,7 +2,7 @@
 
 use testbed::Bounds;
 
-use super::cluster::{every_order, storms};
+use super::cluster::{every_order, random_runs};
 use super::members::agree;
 use super::observed::Topic;
 use super::simulation::node::Wire;
@@ -46,13 +46,13 @@ fn no_heartbeat_frees_a_vote_for_a_second_leader() {
 #[test]
 fn four_members_never_elect_two_leaders_in_a_term() {
     let test = "four_members_never_elect_two_leaders_in_a_term";
-    storms(test, 4, 150, &ELECTION_SAFETY);
+    random_runs(test, 4, 150, &ELECTION_SAFETY);
 }
 
 #[test]
 fn five_members_never_elect_two_leaders_in_a_term() {
     let test = "five_members_never_elect_two_leaders_in_a_term";
-    storms(test, 5, 150, &ELECTION_SAFETY);
+    random_runs(test, 5, 150, &ELECTION_SAFETY);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 
 use testbed::Bounds;
 
-use super::cluster::{every_order, first_leads_with_an_entry, storms};
+use super::cluster::{every_order, first_leads_with_an_entry, random_runs};
 use super::members::agree;
 use super::observed::Topic;
 use super::simulation::properties::LEADER_COMPLETENESS;
@@ -22,13 +22,13 @@ fn no_order_of_events_elects_a_leader_without_what_was_committed() {
 #[test]
 fn the_leaders_of_four_members_have_all_that_was_committed() {
     let test = "the_leaders_of_four_members_have_all_that_was_committed";
-    storms(test, 4, 150, &LEADER_COMPLETENESS);
+    random_runs(test, 4, 150, &LEADER_COMPLETENESS);
 }
 
 #[test]
 fn the_leaders_of_five_members_have_all_that_was_committed() {
     let test = "the_leaders_of_five_members_have_all_that_was_committed";
-    storms(test, 5, 150, &LEADER_COMPLETENESS);
+    random_runs(test, 5, 150, &LEADER_COMPLETENESS);
 }
 
 #[test]

@@ -1,14 +1,14 @@
 //! Criterion "state machine safety" (Figure 3): no two members apply different commands at one
 //! index.
 
-use super::cluster::storms;
+use super::cluster::random_runs;
 use super::members::agree;
 use super::observed::Topic;
 use super::simulation::properties::STATE_MACHINE_SAFETY;
 
 #[test]
 fn four_members_apply_one_sequence() {
-    storms(
+    random_runs(
         "four_members_apply_one_sequence",
         4,
         150,
@@ -18,7 +18,7 @@ fn four_members_apply_one_sequence() {
 
 #[test]
 fn five_members_apply_one_sequence() {
-    storms(
+    random_runs(
         "five_members_apply_one_sequence",
         5,
         150,

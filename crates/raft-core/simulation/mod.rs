@@ -2,4 +2,4 @@
 
 pub(crate) mod node;
 pub(crate) mod properties;
-pub(crate) mod storm;
+pub(crate) mod random_run;

@@ -12,7 +12,7 @@ use crate::simulation::node::{self, Node, Wire};
 use crate::simulation::properties::{
     ELECTION_SAFETY, LEADER_COMPLETENESS, LOG_MATCHING, Property, STATE_MACHINE_SAFETY,
 };
-use crate::simulation::storm;
+use crate::simulation::random_run;
 
 const PROPERTIES: [&Property; 4] = [
     &ELECTION_SAFETY,
@@ -155,7 +155,7 @@ impl Playable for Node {
             Scenario::new(
                 format!("{size} members"),
                 node::cluster(size, size),
-                move |world| storm::scenario(world, property),
+                move |world| random_run::scenario(world, property),
             )
         };
         PROPERTIES

@@ -12,7 +12,7 @@ use simulation::node::{Node, cluster};
 use simulation::properties::{
     ELECTION_SAFETY, LEADER_COMPLETENESS, LOG_MATCHING, STATE_MACHINE_SAFETY,
 };
-use simulation::storm::followed;
+use simulation::random_run::followed;
 
 /// Draws the shortest and the longest election timeout, and the heartbeat interval.
 fn timing(random: &mut Random) -> (u64, u64, u64) {

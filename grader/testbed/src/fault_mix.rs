@@ -2,7 +2,8 @@
 //!
 //! Independent faults at a steady rate rarely add up to the situations in which real bugs hide. So each run gets only a
 //! few faults, which tend to be long, and to begin and end at the same few moments. A duplication repeats old messages
-//! in a burst, long after they first arrived. `real-bugs/README.md` measures what each of these ideas contributes.
+//! in a burst, long after they first arrived. A third of the runs also have a noisy network, for the bugs that need a few
+//! neighbouring messages to swap places. `real-bugs/README.md` measures what each of these ideas contributes.
 
 use std::time::Duration;
 
@@ -79,10 +80,12 @@ impl FaultMix {
         self
     }
 
-    /// Draws only one or two faults, and aims them at one of the first messages of the window.
-    /// A loss or a delay begins with that message, and strikes its link, its sender or its receiver. Duplication strikes
-    /// all links, and its copies arrive at the end of the window. Use this at the start of a request if most links
-    /// are idle most of the time, since a fault on a random link would then rarely strike anything.
+    /// Draws only one or two faults, and starts each at one of the first messages of the window. Such faults find the
+    /// nodes that are at work, such as a leader, whereas a fault on a random link may strike nothing.
+    ///
+    /// - A loss or a delay strikes that message's link, its sender or its receiver.
+    /// - A partition cuts off its sender.
+    /// - Duplication strikes all links, and the copies arrive at the end of the window.
     ///
     /// ```
     /// use testbed::campaign::Fault;
@@ -184,6 +187,9 @@ impl FaultMix {
                 kind,
             });
         }
+        if !self.is_aimed && draw.random.below(3) == 0 {
+            faults.extend(draw.noise(now));
+        }
         faults.sort_by_key(|fault| fault.begins);
         faults
     }
@@ -260,7 +266,7 @@ impl Draw<'_> {
         let effect = match kind {
             Fault::Crash => return self.crash(node),
             Fault::Pause => return Some(FaultKind::Pause(node)),
-            Fault::Partition => return Some(self.partition(node)),
+            Fault::Partition if !self.mix.is_aimed => return Some(self.partition(node)),
             Fault::ClockJump => {
                 return Some(FaultKind::Skew(
                     node,
@@ -310,7 +316,25 @@ impl Draw<'_> {
         Some(FaultKind::Messages(MessageFault::new(route, share, effect)))
     }
 
-    /// Draws a loss, a delay or a duplication that takes its route from one of the first messages of the window.
+    /// Draws faults for the whole window that make every message a little late, and some very late or lost.
+    fn noise(&mut self, now: Duration) -> Vec<PlannedFault> {
+        let (short, long) = (self.span(0.002, 0.02), self.span(0.02, 0.15));
+        let mut noise = vec![
+            (Fault::Delay, Share::All, Effect::Jitter(short)),
+            (Fault::Delay, Share::OneIn(20), Effect::Jitter(long)),
+            (Fault::Loss, Share::OneIn(20), Effect::Lose),
+        ];
+        noise.retain(|(kind, ..)| self.mix.kinds.contains(kind));
+        let plan = |(_, share, effect)| PlannedFault {
+            index: 0,
+            begins: now,
+            ends: now + self.mix.window - long,
+            kind: FaultKind::Messages(MessageFault::new(Route::Any, share, effect)),
+        };
+        noise.into_iter().map(plan).collect()
+    }
+
+    /// Draws a fault of the network that takes its route from one of the first messages of the window.
     fn aimed_fault(&mut self, kind: Fault, ends: &mut Duration) -> FaultKind {
         let is_copy = kind == Fault::Duplication;
         *ends = match is_copy || self.random.below(3) > 0 {
@@ -318,7 +342,7 @@ impl Draw<'_> {
             false => self.span(0.1, 1.0),
         };
         let effect = match kind {
-            Fault::Loss => Effect::Lose,
+            Fault::Loss | Fault::Partition => Effect::Lose,
             _ => Effect::Burst {
                 at: *ends,
                 is_copy,
@@ -327,6 +351,7 @@ impl Draw<'_> {
         };
         let link = Route::FromTo(SENDER, RECEIVER);
         let (route, share) = match (kind, self.random.below(10)) {
+            (Fault::Partition, _) => (Route::FromOrTo(SENDER), Share::All),
             // Copies hold nothing up, so a run can afford many of them.
             (Fault::Duplication, 0..=5) => (Route::Any, Share::All),
             (Fault::Duplication, _) => (Route::Any, Share::OneIn(2)),

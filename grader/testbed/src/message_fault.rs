@@ -32,6 +32,7 @@ pub(crate) enum Route {
     Any,
     From(NodeId),
     To(NodeId),
+    FromOrTo(NodeId),
     FromTo(NodeId, NodeId),
     Between(NodeId, NodeId),
 }
@@ -81,6 +82,7 @@ impl MessageFault {
                 Route::Any => Route::Any,
                 Route::From(from) => Route::From(node(from)),
                 Route::To(to) => Route::To(node(to)),
+                Route::FromOrTo(one) => Route::FromOrTo(node(one)),
                 Route::FromTo(from, to) => Route::FromTo(node(from), node(to)),
                 Route::Between(one, other) => Route::Between(node(one), node(other)),
             };
@@ -94,6 +96,7 @@ impl MessageFault {
             Route::Any => true,
             Route::From(from) => link.0 == from,
             Route::To(to) => link.1 == to,
+            Route::FromOrTo(one) => link.0 == one || link.1 == one,
             Route::FromTo(from, to) => link == (from, to),
             Route::Between(one, other) => link == (one, other) || link == (other, one),
         };
@@ -115,6 +118,7 @@ impl MessageFault {
             Route::Any => String::new(),
             Route::From(from) => format!(" from {from}"),
             Route::To(to) => format!(" to {to}"),
+            Route::FromOrTo(one) => format!(" from and to {one}"),
             Route::FromTo(from, to) => format!(" from {from} to {to}"),
             Route::Between(one, other) => format!(" between {one} and {other}"),
         };

@@ -30,7 +30,7 @@ pub(super) fn example() -> Run {
             sent((3, 4), row(13, 2, vote, leader)),
         ],
     };
-    run.rows[0].faults = vec!["[1] and [2] are cut off".to_owned()];
+    run.rows[0].faults = vec!["[1] is cut off from [2]".to_owned()];
     for place in [3, 5] {
         run.rows[place].is_marked = true;
     }

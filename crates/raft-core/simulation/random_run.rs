@@ -1,6 +1,7 @@
-//! The faults that the cluster goes through.
+//! One run of the cluster under random faults.
 
-use testbed::{Check, Network, NodeId, World, ms};
+use testbed::campaign::Fault::{Loss, Partition};
+use testbed::{Check, FaultMix, Network, NodeId, World, ms};
 
 use super::node::Node;
 use super::properties::Property;
@@ -9,27 +10,26 @@ use crate::RaftState;
 /// A random history of faults, then a reliable network. The property must hold after every step.
 pub(crate) fn scenario(world: &mut World<Node>, property: &Property) -> Check {
     world.invariant(property.name, (property.rule)());
-    storm(world)?;
+    run_with_faults(world)?;
     recover(world, property)
 }
 
-/// Lost, duplicated, reordered and late messages; all kinds of partitions; commands to every leader.
-fn storm(world: &mut World<Node>) -> Check {
+/// Gives commands to every leader, while the network loses, repeats and delays messages, and cuts members off.
+fn run_with_faults(world: &mut World<Node>) -> Check {
     let mut command = 0;
     let bad = Network::new()
         .delay(ms(1), ms(20))
         .loss(0.15)
         .duplication(0.1);
     world.network(bad.stragglers(0.1, ms(200)));
-    for _ in 0..8 {
+    for window in [200, 300].repeat(4) {
         world.run_for(ms(150))?;
         propose(world, &mut command)?;
-        split(world);
+        // A leader sends half of all messages, so a fault that is aimed at a message often strikes the leader.
+        let faults = FaultMix::new(ms(window)).kinds([Partition, Partition, Partition, Loss]);
+        world.random_faults(&faults.aimed());
         world.run_for(ms(150))?;
         propose(world, &mut command)?;
-        if world.random_below(3) > 0 {
-            world.heal();
-        }
     }
     Ok(())
 }
@@ -45,32 +45,6 @@ fn propose(world: &mut World<Node>, command: &mut u32) -> Check {
         world.input(leader, *command)?;
     }
     Ok(())
-}
-
-/// Isolates the leader, or partitions the cluster into two random sides, in one or both directions.
-fn split(world: &mut World<Node>) {
-    let leader = world
-        .nodes()
-        .find(|(_, node)| node.raft.state() == RaftState::Leader);
-    let leader = leader.map_or(1, |(id, _)| id);
-    let kind = world.random_below(4);
-    if kind == 0 {
-        world.isolate(leader);
-        return;
-    }
-    let mut sides = (vec![], vec![]);
-    for id in world.ids() {
-        if world.random_below(2) == 0 {
-            sides.0.push(id)
-        } else {
-            sides.1.push(id)
-        }
-    }
-    if kind == 1 {
-        world.partition_one_way(&sides.0, &sides.1);
-    } else {
-        world.partition(&sides.0, &sides.1);
-    }
 }
 
 /// Makes the network reliable again: from now on there must be progress.
