@@ -2,11 +2,11 @@
 
 use super::simulation::layout::Layout;
 use super::simulation::plan::{FaultKind, Mix};
-use super::simulation::random::workload;
 use super::simulation::scenarios::{Stage, script};
+use super::simulation::workload::workload;
 use super::{
-    check, check_every_step, check_outages, check_random, draw, has_overlap, seed, standard,
-    unusual_layouts,
+    check, check_busy_outages, check_every_step, check_outages, check_random, draw, has_overlap,
+    seed, unusual_layouts,
 };
 
 #[test]
@@ -34,27 +34,9 @@ fn a_transaction_across_two_groups_survives_a_long_outage_at_any_step() {
     check_outages("two groups, outages", Stage::AcrossGroups);
 }
 
-/// Group 2 is cut off for so long that a pause which doubles ends too late. The client may crash meanwhile.
 #[test]
 fn a_transaction_ends_soon_after_an_outage_of_forty_seconds() {
-    let mut plans = Vec::new();
-    for start in [3, 7, 11, 15] {
-        for has_client in [true, false] {
-            let mut plan = standard("forty seconds");
-            plan.write(0, 1, &[0, 1]);
-            plan.add_fault(
-                start,
-                40_000,
-                FaultKind::Partition(vec![plan.layout.group(2)]),
-            );
-            if !has_client {
-                plan.add_fault(50, 0, FaultKind::Stop(plan.layout.client(1)));
-            }
-            plan.write(40_000, 2, &[1]);
-            plans.push(plan);
-        }
-    }
-    check(&plans);
+    check_busy_outages("forty seconds", Stage::AcrossGroups, 40);
 }
 
 #[test]

@@ -3,48 +3,21 @@
 use std::cell::Cell;
 
 use spacetime::measurement::tell_measurement;
-use testbed::ms;
+use testbed::{Random, ms};
 
+use super::simulation::availability;
 use super::simulation::costs::{
     self, CLEANUP, LONG_SILENCE, large_write, state_bytes, wait_until_idle,
 };
 use super::simulation::node::Node;
-use super::simulation::plan::{FaultKind, Plan, transaction};
+use super::simulation::outage::plan_with_outage;
+use super::simulation::plan::{Call, FaultKind, Plan, transaction};
 use super::simulation::run::Run;
 use super::simulation::scenarios::Stage;
 use super::simulation::sweep::sweep;
 use super::simulation::violation::{Outcome, Violation};
-use super::{check, check_with, random_plans, seed, standard};
-use crate::{CONTROLLER, GroupId, Key, Request};
-
-/// When the faults begin, in ms: the first requests have long been answered.
-const RESTED: u64 = 7_000;
-/// When the last urgent requests start, in ms after the faults began. By then, a lease or a cached owner would have expired.
-const LATE: u64 = 65_000;
-/// Longer than the urgent requests may take.
-const OUTAGE: u64 = LATE + 12_000;
-
-/// Shard 1 has moved to group 1, and client 1 knows that. Then the store rests.
-fn after_a_move(test: &str) -> Plan {
-    let mut plan = standard(test);
-    plan.write(0, 1, &[0, 1, 2]);
-    plan.move_shards(0, 1, &[(1, 1)]);
-    plan.write(0, 1, &[1]);
-    plan
-}
-
-fn stop(plan: &mut Plan, groups: &[GroupId]) {
-    for group in groups {
-        plan.add_fault(RESTED, OUTAGE, FaultKind::Crash(plan.layout.group(*group)));
-    }
-}
-
-/// Adds two writes that must finish during the outage: one soon after it has begun, and one near its end.
-fn write_urgently(plan: &mut Plan, client: u64, keys: &[Key]) {
-    for delay in [1_000, LATE] {
-        plan.write(RESTED + delay, client, keys).is_urgent = true;
-    }
-}
+use super::{check_seeded, check_with, random_plans, seed, standard};
+use crate::CONTROLLER;
 
 /// Returns random plans without the writes at their end, which could clear what the faults have left behind.
 fn unfinished_plans(
@@ -65,96 +38,26 @@ fn stops_a_client(plan: &Plan) -> bool {
     faults.any(|fault| matches!(fault.kind, FaultKind::Stop(_)))
 }
 
-/// Lets the store rest after a random run, and then stops every group that a write to one of the shards must not need.
-/// So the faults must have left nothing behind that only another group can clear.
-fn serves_alone(run: &mut Run<'_, Node>) -> Outcome {
-    run.complete()?;
-    let layout = run.layout.clone();
-    let shards = layout.setup.owners.len();
-    let shard = (run.world.seed() % shards as u64) as usize;
-    let Some(owner) = run.final_owner(shard) else {
-        return Ok(());
-    };
-    let has_moved = run.history.operations.iter().any(
-        |operation| matches!(&operation.request, Request::Move(targets) if targets.contains_key(&shard)),
-    );
-    run.run_for(ms(RESTED))?;
-    for group in layout.setup.groups.iter().chain([&CONTROLLER]) {
-        if *group != owner && (*group != CONTROLLER || !has_moved) {
-            let node = layout.group(*group);
-            let text = format!("{} crashes for good", layout.name(node));
-            run.notes.push((run.world.now(), text));
-            run.stop(node);
-        }
-    }
-    let keys = [shard as Key, (shard + shards) as Key];
-    (1..=layout.clients)
-        .try_for_each(|client| run.ask_urgently(client, transaction(&[], &[], &keys, "alone")))
-}
-
-/// Client 1 has followed its shard through two moves. Then all that was said about the first one arrives again.
-fn alone_after_stale_routes() -> Plan {
-    let mut plan = standard("old news");
-    for (at, group) in [(0, 2), (600, 3)] {
-        plan.move_shards(at, 1, &[(0, group)]);
-        plan.write(0, 1, &[0]);
-    }
-    plan.add_fault(0, 600, FaultKind::Echo(ms(1_300)));
-    stop(&mut plan, &[CONTROLLER, 1, 2]);
-    write_urgently(&mut plan, 1, &[0]);
-    plan
+/// Checks this many random outages, during which a move either is or is not under way.
+#[track_caller]
+fn check_availability(test: &str, count: usize, has_move: bool) {
+    let mut random = Random::of(test);
+    let plans = std::iter::repeat_with(|| plan_with_outage(random.next()));
+    let plans = plans.filter(|plan| plan.outage.blockers.iter().any(Call::is_move) == has_move);
+    check_seeded(&Vec::from_iter(plans.take(count)), &availability::check);
 }
 
 #[test]
 fn a_transaction_needs_only_its_own_groups() {
-    let mut alone = after_a_move("one group alone");
-    stop(&mut alone, &[CONTROLLER, 2, 3]);
-    write_urgently(&mut alone, 1, &[0, 1]);
-    write_urgently(&mut alone, 2, &[3]);
-
-    let mut separated = after_a_move("separated groups");
-    for from in separated.layout.servers() {
-        for to in separated.layout.servers().filter(|to| *to != from) {
-            separated.add_fault(RESTED, OUTAGE, FaultKind::Cut((from, to)));
-        }
-    }
-    separated.write(RESTED + 100, 4, &[3, 5]);
-    write_urgently(&mut separated, 1, &[0, 1]);
-    write_urgently(&mut separated, 2, &[2]);
-
-    // Client 2 knows only the first owner of shard 1, which is down.
-    let mut two_of_three = after_a_move("two of three groups");
-    stop(&mut two_of_three, &[2]);
-    two_of_three.write(RESTED + 100, 4, &[3, 4]);
-    write_urgently(&mut two_of_three, 1, &[0, 2]);
-    write_urgently(&mut two_of_three, 2, &[1, 5]);
-    check(&[alone, separated, two_of_three, alone_after_stale_routes()]);
-
-    for stage in [Stage::AcrossGroups, Stage::Both] {
-        // A crashed client may leave a transaction that is held up, and later ones may wait behind it.
-        let plans = unfinished_plans("alone", 60, stage, |plan| !stops_a_client(plan));
-        check_with(&plans, &serves_alone);
+    // The runs are split up because each search has a limit on its steps.
+    for test in ["own groups 1", "own groups 2", "own groups 3"] {
+        check_availability(test, 250, false);
     }
 }
 
 #[test]
 fn a_move_holds_up_only_the_shards_that_it_cannot_move() {
-    // Group 3 is down. The urgent requests are for shards that stay, and for one that moves between running groups.
-    let cases = [
-        (&[(0, 3)][..], [1, 3]),
-        (&[(2, 1)], [0, 1]),
-        (&[(0, 2), (2, 2)], [0, 4]),
-        (&[(0, 3), (4, 1)], [4, 3]),
-    ];
-    let plans = cases.map(|(targets, keys)| {
-        let mut plan = after_a_move("a move that waits");
-        stop(&mut plan, &[3]);
-        plan.move_shards(RESTED + 100, 3, targets);
-        write_urgently(&mut plan, 1, &keys[..1]);
-        write_urgently(&mut plan, 2, &keys[1..]);
-        plan
-    });
-    check(&plans);
+    check_availability("a move that waits", 250, true);
 }
 
 /// Lets the store clean up until `excess` has nothing to report, but no longer than it may.

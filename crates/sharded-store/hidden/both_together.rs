@@ -6,8 +6,8 @@ use super::simulation::plan::{FaultKind, Mix};
 use super::simulation::scenarios::{Stage, departure, script};
 use super::simulation::sweep::sweep;
 use super::{
-    check, check_every_step, check_outages, check_random, check_replicas, has_transaction_in_move,
-    is_move, seed, standard,
+    check, check_busy_outages, check_every_step, check_outages, check_random, check_replicas,
+    has_transaction_in_move, seed, standard,
 };
 
 #[test]
@@ -28,8 +28,9 @@ fn a_transaction_is_atomic_at_whatever_step_its_shards_move() {
 #[test]
 fn a_transaction_that_is_held_up_ends_after_its_shard_has_moved() {
     check_outages("both, outages", Stage::Both);
+    check_busy_outages("both, a minute", Stage::Both, 60);
     check_random("a held-up transaction", 400, Stage::Both, |plan| {
-        let last = plan.calls.iter().rfind(|call| is_move(call));
+        let last = plan.calls.iter().rfind(|call| call.is_move());
         plan.faults.iter().any(|fault| {
             matches!(fault.kind, FaultKind::Random(Mix::Obstacles))
                 && last.is_some_and(|call| fault.at < call.at)

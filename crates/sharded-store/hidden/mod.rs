@@ -23,10 +23,10 @@ use crate::Request;
 use simulation::layout::Layout;
 use simulation::node::{Host, Node};
 use simulation::plan::{Call, Plan};
-use simulation::random::random_plan;
+use simulation::random::{is_long, random_plan};
 use simulation::scenarios::{self, Stage};
 use simulation::search::{Judge, search};
-use simulation::sweep::{absences, echoes, outages, sweep};
+use simulation::sweep::{echoes, long_outages, outages, sweep};
 
 #[track_caller]
 fn check_with<P: Host>(plans: &[Plan], judge: Judge<'_, P>) {
@@ -47,13 +47,28 @@ fn check_every_step(plan: &Plan) {
     check(&echoes(plan));
 }
 
-/// Tries an outage of ten seconds at each step of a request, and then a client that is away while another does much work.
+/// Tries an outage of ten seconds at each step of a request, and then random runs with long faults.
 #[track_caller]
 fn check_outages(test: &str, stage: Stage) {
     for plan in scenarios::interruptions(stage, seed(test)) {
         check(&outages(&plan, scenarios::INTERRUPTED));
     }
-    check(&absences(stage, seed(test)));
+    let mut random = Random::of(test);
+    let seeds = std::iter::repeat_with(|| random.next()).filter(|seed| is_long(*seed));
+    let plans = Vec::from_iter(seeds.take(40).map(|seed| random_plan(stage, seed)));
+    check_seeded(&plans, &|run| run.finish_transactions());
+}
+
+/// Tries an outage of at least this many seconds at each step of a request, while another client keeps the store busy.
+#[track_caller]
+fn check_busy_outages(test: &str, stage: Stage, seconds: u64) {
+    for plan in scenarios::busy_periods(stage, seed(test)) {
+        check(&long_outages(
+            &plan,
+            scenarios::INTERRUPTED,
+            ms(1_000 * seconds),
+        ));
+    }
 }
 
 fn seed(test: &str) -> u64 {
@@ -92,10 +107,6 @@ fn check_random(test: &str, count: usize, stage: Stage, wanted: fn(&Plan) -> boo
     check_seeded(&plans, &|run| run.finish_transactions());
 }
 
-fn is_move(call: &Call) -> bool {
-    matches!(call.request, Request::Move(_))
-}
-
 /// Returns whether two calls that form a wanted `pair` come from different clients, and start within 60 ms of each other.
 fn has_overlap(plan: &Plan, pair: impl Fn(&Call, &Call) -> bool) -> bool {
     plan.calls.iter().any(|one| {
@@ -107,7 +118,7 @@ fn has_overlap(plan: &Plan, pair: impl Fn(&Call, &Call) -> bool) -> bool {
 /// Returns whether a transaction starts at about the same time as a move.
 fn has_transaction_in_move(plan: &Plan) -> bool {
     has_overlap(plan, |one, other| {
-        is_move(one) && matches!(other.request, Request::Transact { .. })
+        one.is_move() && matches!(other.request, Request::Transact { .. })
     })
 }
 

@@ -6,8 +6,8 @@ use super::simulation::plan::{Call, FaultKind, Plan};
 use super::simulation::scenarios::{Stage, departure, script};
 use super::simulation::sweep::sweep;
 use super::{
-    check, check_every_step, check_outages, check_random, check_seeded, has_overlap,
-    has_transaction_in_move, is_move, random_plans, seed, standard, unusual_layouts,
+    check, check_busy_outages, check_every_step, check_outages, check_random, check_seeded,
+    has_overlap, has_transaction_in_move, random_plans, seed, standard, unusual_layouts,
 };
 use crate::{CONTROLLER, Key, Request};
 
@@ -48,6 +48,7 @@ fn a_shard_that_leaves_and_returns_survives_a_fault_at_any_step() {
 #[test]
 fn a_move_survives_a_long_outage_at_any_step() {
     check_outages("a move, outages", Stage::Moves);
+    check_busy_outages("a move, a minute", Stage::Moves, 60);
 }
 
 #[test]
@@ -91,7 +92,7 @@ fn a_move_waits_for_a_stopped_group_and_needs_neither_its_client_nor_its_leaders
 #[test]
 fn competing_moves_take_effect_in_one_order() {
     check_random("competing moves", 250, Stage::Moves, |plan| {
-        has_overlap(plan, |one, other| is_move(one) && is_move(other))
+        has_overlap(plan, |one, other| one.is_move() && other.is_move())
     });
 }
 
@@ -124,7 +125,7 @@ fn a_deposed_controller_reports_no_old_owners() {
         deposed.is_some_and(|fault| {
             let period = fault.at..fault.at + fault.lasting;
             let mut calls = plan.calls.iter().filter(|call| period.contains(&call.at));
-            calls.any(is_move) && calls.any(is_question)
+            calls.any(Call::is_move) && calls.any(is_question)
         })
     });
 }

@@ -1,10 +1,10 @@
 //! Stage 1: the shards stay where they are, and each transaction is within one group.
 
-use super::simulation::plan::{FaultKind, Plan, transaction};
-use super::simulation::random::workload;
+use super::simulation::plan::{Plan, transaction};
 use super::simulation::scenarios::{Stage, script};
+use super::simulation::workload::workload;
 use super::{
-    check, check_every_step, check_outages, check_random, check_replicas, seed, standard,
+    check, check_busy_outages, check_every_step, check_outages, check_random, check_replicas, seed,
     unusual_layouts,
 };
 
@@ -39,21 +39,12 @@ fn one_group_survives_a_fault_at_any_step() {
 
 #[test]
 fn one_group_survives_random_faults() {
-    check_random("one group, random faults", 300, Stage::OneGroup, |_| true);
+    check_random("one group, random faults", 700, Stage::OneGroup, |_| true);
 }
 
 #[test]
 fn a_request_finishes_after_an_outage_of_a_minute() {
-    let base = standard("outage");
-    let (group, client) = (base.layout.group(1), base.layout.client(1));
-    let plans = [FaultKind::Crash(group), FaultKind::Cut((group, client))].map(|kind| {
-        let mut plan = base.clone();
-        plan.write(0, 1, &[0]);
-        plan.add_fault(50, 60_000, kind);
-        plan.update(100, 1, &[0, 3]);
-        plan
-    });
-    check(&plans);
+    check_busy_outages("one group, a minute", Stage::OneGroup, 60);
     check_outages("one group, outages", Stage::OneGroup);
 }
 

@@ -5,8 +5,8 @@ use testbed::Random;
 use super::member::RaftNode;
 use super::simulation::layout::Layout;
 use super::simulation::plan::{FaultKind, Mix, Plan};
-use super::simulation::random::workload;
 use super::simulation::scenarios::Stage;
+use super::simulation::workload::workload;
 use super::{check_with, draw};
 
 const SPAN: usize = 1_000;

@@ -26,6 +26,19 @@ pub(crate) struct Plan {
     pub(crate) has_jitter: bool,
     /// Whether the groups without a shard are switched off once the last move has been answered.
     pub(crate) retires_groups: bool,
+    pub(crate) outage: Outage,
+}
+
+/// What a test of availability does after the calls of a plan have finished and the store has rested. Its times count from
+/// the end of that rest.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub(crate) struct Outage {
+    /// The groups that stop and the links that break, in the order of their times. They never recover.
+    pub(crate) faults: Vec<Fault>,
+    /// Requests that start as the outage begins, and that it may hold up.
+    pub(crate) blockers: Vec<Call>,
+    /// Transactions that start later. Each is made only if the handout promises that it finishes during this outage.
+    pub(crate) probes: Vec<Call>,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -35,8 +48,15 @@ pub(crate) struct Call {
     pub(crate) client: ClientId,
     /// Its expected versions are relative: a run adds the versions that the client has seen last.
     pub(crate) request: Request,
-    /// Whether it must finish although the faults last.
-    pub(crate) is_urgent: bool,
+    /// Whether it is one of many calls that keep the store busy during the faults. Those that have not started when the
+    /// faults end are dropped, because the handout lets requests starve under endless load.
+    pub(crate) is_load: bool,
+}
+
+impl Call {
+    pub(crate) fn is_move(&self) -> bool {
+        matches!(self.request, Request::Move(_))
+    }
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -59,7 +79,7 @@ impl Fault {
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) enum FaultKind {
-    /// Testbed draws a few faults, which are all over when this one ends.
+    /// A window of time in which testbed injects a few random faults.
     Random(Mix),
     /// Strikes one message that is sent on the link at the time `at` or later.
     Message(Link, Target, Fate),
@@ -128,17 +148,17 @@ impl Plan {
             faults: Vec::new(),
             has_jitter: false,
             retires_groups: false,
+            outage: Outage::default(),
         }
     }
 
-    pub(crate) fn ask(&mut self, at: u64, client: ClientId, request: Request) -> &mut Call {
+    pub(crate) fn ask(&mut self, at: u64, client: ClientId, request: Request) {
         self.calls.push(Call {
             at: ms(at),
             client,
             request,
-            is_urgent: false,
+            is_load: false,
         });
-        self.calls.last_mut().expect("it was just added")
     }
 
     /// A value that no earlier call writes: `a` to `z`, then `a1` and so on.
@@ -150,17 +170,17 @@ impl Plan {
         }
     }
 
-    pub(crate) fn read(&mut self, at: u64, client: ClientId, keys: &[Key]) -> &mut Call {
-        self.ask(at, client, transaction(keys, &[], &[], ""))
+    pub(crate) fn read(&mut self, at: u64, client: ClientId, keys: &[Key]) {
+        self.ask(at, client, transaction(keys, &[], &[], ""));
     }
 
-    pub(crate) fn write(&mut self, at: u64, client: ClientId, keys: &[Key]) -> &mut Call {
-        self.ask(at, client, transaction(&[], &[], keys, &self.next_value()))
+    pub(crate) fn write(&mut self, at: u64, client: ClientId, keys: &[Key]) {
+        self.ask(at, client, transaction(&[], &[], keys, &self.next_value()));
     }
 
     /// Writes the keys, if they still have the versions that this client has seen last.
-    pub(crate) fn update(&mut self, at: u64, client: ClientId, keys: &[Key]) -> &mut Call {
-        self.ask(at, client, transaction(&[], keys, keys, &self.next_value()))
+    pub(crate) fn update(&mut self, at: u64, client: ClientId, keys: &[Key]) {
+        self.ask(at, client, transaction(&[], keys, keys, &self.next_value()));
     }
 
     pub(crate) fn move_shards(&mut self, at: u64, client: ClientId, targets: &[(Shard, GroupId)]) {

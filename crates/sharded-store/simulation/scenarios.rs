@@ -7,7 +7,7 @@ use testbed::ms;
 
 use super::layout::Layout;
 use super::plan::{Plan, transaction};
-use crate::{Key, Request};
+use crate::{GroupId, Key, Request, Shard};
 
 /// What the requests of a run may need.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -66,7 +66,7 @@ pub(crate) fn script(stage: Stage, seed: u64) -> Plan {
     plan
 }
 
-/// The time that the plans of [`interruptions`] leave for their first request.
+/// The time that the plans of [`interruptions`] and [`busy_periods`] leave for their first request.
 pub(crate) const INTERRUPTED: Range<Duration> = ms(100)..ms(400);
 
 /// Plans with one request for an outage to interrupt. Other clients then want its keys, at once and after five seconds.
@@ -91,6 +91,41 @@ pub(crate) fn interruptions(stage: Stage, seed: u64) -> Vec<Plan> {
             plan.move_shards(6_000, 3, &[(shard, 3)]);
             plan
         })),
+    }
+}
+
+/// Plans with one request for a very long outage to interrupt. Meanwhile client 2 makes hundreds of other requests, so a
+/// design that remembers only recent requests or moves forgets one that still matters.
+pub(crate) fn busy_periods(stage: Stage, seed: u64) -> Vec<Plan> {
+    // Client 2 writes the `keys` again and again, and makes the next of the `moves` after every tenth write.
+    let plan = |request, keys: &[Key], moves: &[(Shard, GroupId)]| {
+        let mut plan = Plan::new(Layout::standard(), seed);
+        plan.ask(INTERRUPTED.start.as_millis() as u64, 1, request);
+        let mut moves = moves.iter().cycle();
+        for _ in 0..60 {
+            (0..10).for_each(|_| plan.write(500, 2, keys));
+            if let Some(target) = moves.next() {
+                plan.move_shards(500, 2, &[*target]);
+            }
+        }
+        for call in &mut plan.calls[1..] {
+            call.is_load = true;
+        }
+        plan
+    };
+    let write = |keys: &[Key]| transaction(&[], &[], keys, "first");
+    let round_trip = &[(0, 3), (0, 2), (0, 1)];
+    match stage {
+        Stage::OneGroup => vec![plan(write(&[0]), &[6], &[])],
+        Stage::Moves => vec![
+            plan(write(&[0]), &[6], round_trip),
+            plan(Request::Move([(0, 2)].into()), &[2], &[(3, 3), (3, 1)]),
+        ],
+        Stage::AcrossGroups => vec![
+            plan(write(&[0, 1]), &[6], &[]),
+            plan(write(&[0, 1]), &[6, 7], &[]),
+        ],
+        Stage::Both => vec![plan(write(&[0, 1]), &[6, 7], round_trip)],
     }
 }
 

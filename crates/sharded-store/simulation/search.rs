@@ -19,8 +19,8 @@ use super::{drawn, stall};
 const STEPS_OF_A_SEARCH: u64 = 200_000;
 /// A report lists single messages in place of testbed's random faults if that adds no more than this many lines.
 const MAX_ADDED_LINES: usize = 4;
-/// A plan with more calls than this keeps them all, because shrinking them would take too long.
-const MAX_CALLS_TO_SHRINK: usize = 100;
+/// If random faults have struck more messages than this, finding those that matter would take too long.
+const MAX_STRUCK_MESSAGES: usize = 300;
 
 /// What makes a run, and decides whether it passes: [`Run::finish`], and perhaps more.
 pub(crate) type Judge<'a, P> = &'a dyn Fn(&mut Run<'_, P>) -> Outcome;
@@ -85,16 +85,18 @@ pub(crate) fn search<P: Host>(plans: &[Plan], judge: Judge<'_, P>) -> Result<(),
 
 /// Returns the smallest part of the plan that still fails, with the steps of its run. Returns `None` if the plan passes.
 fn shrink<P: Host>(plan: &Plan, judge: Judge<'_, P>) -> Option<(Failed, Box<Failure>)> {
-    // An urgent call is entitled to its answer only because of the calls before it.
-    let is_fixed = plan.calls.iter().any(|call| call.is_urgent);
     let last = RefCell::new(None);
     let outcome = P::cluster(&plan.layout).replay(plan.seed, |world| {
         let mut kept = plan.clone();
-        let mut keeps = || is_fixed || world.keeps(String::new);
+        let mut keeps = || world.keeps(String::new);
         // The shrinker removes the random faults of a window one by one, so the window itself stays.
         kept.faults.retain(|fault| fault.is_random() || keeps());
+        let keeps_load = keeps();
         kept.calls
-            .retain(|_| plan.calls.len() > MAX_CALLS_TO_SHRINK || keeps());
+            .retain(|call| if call.is_load { keeps_load } else { keeps() });
+        kept.outage.faults.retain(|_| keeps());
+        kept.outage.blockers.retain(|_| keeps());
+        kept.outage.probes.retain(|_| keeps());
         let failed = attempt(world, &kept, judge);
         let rule = failed.as_ref().map(|failed| failed.violation.rule);
         last.replace(failed);
@@ -118,7 +120,9 @@ fn explain<P: Host>(first: &Failed, judge: Judge<'_, P>) -> String {
     } else {
         // A random fault strikes many messages. A second round of shrinking finds out which of them matter.
         drawn::name_faults(&mut failed, &failure);
-        if let Some(single) = shrink(&drawn::message_by_message(&failed, &failure), judge)
+        let plan = drawn::message_by_message(&failed, &failure);
+        if plan.faults.len() <= MAX_STRUCK_MESSAGES
+            && let Some(single) = shrink(&plan, judge)
             && single.0.violation.rule == failed.violation.rule
             && single.0.plan.faults.len() <= failed.plan.faults.len() + MAX_ADDED_LINES
         {

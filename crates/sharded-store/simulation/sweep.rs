@@ -7,20 +7,14 @@ use std::time::Duration;
 
 use testbed::{Random, ms, rerun};
 
-use super::layout::Layout;
 use super::network::Sent;
 use super::node::{Host, Node};
 use super::plan::{Fate, Fault, FaultKind, Plan, Target};
 use super::run::Run;
-use super::scenarios::Stage;
-use crate::{Address, Key};
+use crate::Address;
 
 /// In ms. A request must finish within this time, so every timeout that a request waits for is shorter.
 const OUTAGE: u64 = 10_000;
-/// How long [`absences`] keeps a client or a copy of a message away. A long fault also raises the run's limit on steps.
-const ABSENCE: Duration = ms(60_000);
-/// How many writes another client makes in that time. A design that remembers only recent requests forgets the first one.
-const LATER_WRITES: u64 = 600;
 
 /// The plan itself, and then the plan with one more fault for each step of its run from `from` on.
 ///
@@ -93,38 +87,29 @@ pub(crate) fn outages(plan: &Plan, window: Range<Duration>) -> Vec<Plan> {
     in_random_order(plan, outages)
 }
 
-/// Returns plans in which a write of client 1 to these keys comes back after hundreds of later requests.
-///
-/// In the first plan, every early message arrives again a minute later. In each of the others, client 1 is cut off for a
-/// minute, starting at one of its messages. Meanwhile client 2 writes other keys of the same shards, and may move a shard.
-pub(crate) fn absences(stage: Stage, seed: u64) -> Vec<Plan> {
-    let keys: &[Key] = match stage {
-        Stage::OneGroup | Stage::Moves => &[0],
-        Stage::AcrossGroups | Stage::Both => &[0, 1],
-    };
-    let mut plan = Plan::new(Layout::standard(), seed);
-    plan.write(0, 1, keys);
-    let client = plan.layout.client(1);
-    let mut sent = calm_run(&plan);
-    // A cut at the very start would leave nothing to remember.
-    sent.retain(|sent| sent.at > ms(0) && (sent.link.0 == client || sent.link.1 == client));
-    sent.dedup_by_key(|sent| sent.at);
-
-    let shards = plan.layout.setup.owners.len() as Key;
-    let other_keys = Vec::from_iter(keys.iter().map(|key| key + shards));
-    for number in 0..LATER_WRITES {
-        plan.write(100, 2, &other_keys);
-        if stage.has_moves() && number % 25 == 24 {
-            plan.move_shards(100, 2, &[(0, 3 - number / 25 % 3)]);
+/// The plan with one very long outage for each message that it sends in the `window`. The message's link breaks for at least
+/// the time `lasting`. In one more plan, all these messages arrive again after that time.
+pub(crate) fn long_outages(plan: &Plan, window: Range<Duration>, lasting: Duration) -> Vec<Plan> {
+    let mut random = Random::from_seed(plan.seed);
+    let mut with_fault = |at, kind| {
+        // The length varies, so that the outages end at different points between two retries.
+        let lasting = lasting + ms(random.below(10_000) as u64);
+        let faults = vec![Fault { at, lasting, kind }];
+        Plan {
+            faults,
+            ..plan.clone()
         }
-    }
-    let with_fault = |at, lasting, kind| Plan {
-        faults: vec![Fault { at, lasting, kind }],
-        ..plan.clone()
     };
-    let echo = with_fault(ms(0), ms(150), FaultKind::Echo(ABSENCE));
-    let cut_off = |sent: &Sent| with_fault(sent.at, ABSENCE, FaultKind::Partition(vec![client]));
-    [echo].into_iter().chain(sent.iter().map(cut_off)).collect()
+    let mut sent = calm_run(plan);
+    sent.retain(|sent| window.contains(&sent.at) && sent.link.0 != sent.link.1);
+    let mut plans = Vec::from_iter(
+        sent.iter()
+            .map(|sent| with_fault(sent.at, FaultKind::Cut(sent.link))),
+    );
+    let mut echoing = plan.clone();
+    echoing.add_fault(0, window.end.as_millis() as u64, FaultKind::Echo(lasting));
+    plans.insert(0, echoing);
+    plans
 }
 
 /// The plan itself, and then the plan with each of these additions. The order is random, so that a search which ends

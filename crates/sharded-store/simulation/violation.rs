@@ -17,6 +17,8 @@ pub(crate) const OWNERS: &str = "`Move` and `Owners` must be linearizable: each 
     moment between its start and its answer. (1.5)";
 pub(crate) const AVAILABLE: &str = "A transaction must finish within ten seconds even while groups that do not own \
     its keys are down. If its keys are in one group and the client knows which, it must not need the controller either. (1.8)";
+pub(crate) const MOVES_HOLD_UP: &str = "A `Move` may hold up only the shards that it names and cannot move. Transactions \
+    on all other shards must finish within ten seconds. (1.8)";
 pub(crate) const IDLE: &str = "An idle store must stop proposing commands within five seconds after the last \
     answer and the last fault. (1.8)";
 
@@ -52,7 +54,7 @@ impl Violation {
 
     /// Returns whether a request got no answer in time.
     pub(crate) fn is_missing_answer(&self) -> bool {
-        [PROGRESS, AVAILABLE].contains(&self.rule)
+        [PROGRESS, AVAILABLE, MOVES_HOLD_UP].contains(&self.rule)
     }
 
     pub(crate) fn stall(rule: &'static str, text: String) -> Self {

@@ -12,11 +12,12 @@ use simulation::costs;
 use simulation::layout::Layout;
 use simulation::node::{Host, Input, Node};
 use simulation::plan::{Plan, transaction};
-use simulation::random::{random_plan, workload};
+use simulation::random::random_plan;
 use simulation::run::Run;
 use simulation::scenarios::Stage;
 use simulation::search::search;
 use simulation::violation::Outcome;
+use simulation::workload::workload;
 
 /// The environment variable with the number of runs with random faults, if not 400.
 const STORMS_VARIABLE: &str = "SPLITBRAIN_STORMS";

@@ -6,13 +6,14 @@ use std::process::ExitCode;
 use spacetime::measurement::HEADING;
 use testbed::{ms, rerun, seed_for};
 
-use crate::simulation::costs;
 use crate::simulation::node::Node;
+use crate::simulation::outage::plan_with_outage;
 use crate::simulation::plan::Plan;
 use crate::simulation::random::random_plan;
 use crate::simulation::scenarios::{self, Stage};
 use crate::simulation::search::{Judge, search};
 use crate::simulation::sweep::{echoes, outages, sweep};
+use crate::simulation::{availability, costs};
 
 /// How many runs with random faults are tried in each stage if no seed is given.
 const RANDOM_RUNS: u64 = 400;
@@ -47,6 +48,13 @@ fn run(name: &str, plans: &[Plan], judge: Judge<'_, Node>) -> Result<(), String>
     search(plans, judge).map_err(|(report, _)| format!("── fails in {name} ──\n{report}"))
 }
 
+/// Like [`run`], for plans that can be drawn again from their seed.
+fn run_seeded(name: &str, plans: &[Plan], judge: Judge<'_, Node>) -> Result<(), String> {
+    search(plans, judge).map_err(|(report, seed)| {
+        format!("── fails in {name} ──\n{report}\nseed {seed:#018x} brings this run back")
+    })
+}
+
 fn run_all(seeds: &[u64]) -> Result<String, String> {
     let (seed, finish): (u64, Judge<'_, Node>) = (seeds[0], &|run| run.finish());
     for (number, stage) in (1..).zip(Stage::ALL) {
@@ -59,10 +67,7 @@ fn run_all(seeds: &[u64]) -> Result<String, String> {
             run(&name("with a long outage"), &plans, finish)?;
         }
         let mut plans = Vec::from_iter(seeds.iter().map(|seed| random_plan(stage, *seed)));
-        search(&plans, finish).map_err(|(report, seed)| {
-            let name = name("with random faults");
-            format!("── fails in {name} ──\n{report}\nseed {seed:#018x} brings this run back")
-        })?;
+        run_seeded(&name("with random faults"), &plans, finish)?;
         plans.truncate(20);
         plans.iter_mut().for_each(|plan| plan.layout.encodes = true);
         run(&name("with two replicas of each group"), &plans, finish)?;
@@ -71,6 +76,8 @@ fn run_all(seeds: &[u64]) -> Result<String, String> {
             run(&name("with a group that is switched off"), &plans, finish)?;
         }
     }
+    let plans = Vec::from_iter(seeds.iter().map(|seed| plan_with_outage(*seed)));
+    run_seeded("stage 5, during an outage", &plans, &availability::check)?;
     let lines = RefCell::new(String::new());
     run("stage 5", &[costs::plan(seed)], &|run| {
         let mut text = String::new();

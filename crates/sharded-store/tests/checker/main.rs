@@ -22,6 +22,7 @@ mod sync;
 
 mod agreement;
 mod anomalies;
+mod outages;
 mod random_faults;
 mod stalls;
 

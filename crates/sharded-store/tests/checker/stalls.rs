@@ -4,6 +4,7 @@ use crate::simulation::layout::Layout;
 use crate::simulation::node::Node;
 use crate::simulation::plan::{FaultKind, Plan, transaction};
 use crate::simulation::search::search;
+use crate::simulation::violation::Violation;
 
 #[test]
 fn a_stall_is_reported_with_the_steps_before_the_retries_and_each_retry_once() {
@@ -11,10 +12,17 @@ fn a_stall_is_reported_with_the_steps_before_the_retries_and_each_retry_once() {
     let mut plan = Plan::new(Layout::standard(), 0);
     plan.write(0, 1, &[0, 1]);
     plan.add_fault(15, 0, FaultKind::Stop(plan.layout.group(2)));
-    // A plan with an urgent request is not shrunk.
-    plan.ask(100, 2, transaction(&[], &[], &[1, 4, 7, 10], "b"))
-        .is_urgent = true;
-    let (report, _) = search::<Node>(&[plan], &|run| run.finish()).unwrap_err();
+    plan.ask(100, 2, transaction(&[], &[], &[1, 4, 7, 10], "b"));
+    let (report, _) = search::<Node>(&[plan], &|run| {
+        // The shrinker would otherwise remove T1, since T2 stalls without it too.
+        let outcome = run.finish();
+        if run.history.operations.len() < 2 {
+            Ok(())
+        } else {
+            outcome
+        }
+    })
+    .unwrap_err();
 
     let parts = report.split_once("only steps like these repeat");
     let (earlier, retries) = parts.unwrap_or_else(|| panic!("expected retries in:\n{report}"));
@@ -29,21 +37,23 @@ fn a_stall_is_reported_with_the_steps_before_the_retries_and_each_retry_once() {
 }
 
 #[test]
-fn the_report_of_a_long_run_shows_its_start_and_its_end() {
+fn load_ends_with_the_faults_and_takes_one_line_in_a_report() {
     let mut plan = Plan::new(Layout::standard(), 0);
-    plan.add_fault(0, 0, FaultKind::Stop(plan.layout.group(2)));
-    plan.write(0, 1, &[1]);
-    for _ in 0..200 {
-        plan.write(100, 2, &[0]);
-    }
-    let (report, _) = search::<Node>(&[plan], &|run| run.finish()).unwrap_err();
+    plan.add_fault(0, 800, FaultKind::Pause(plan.layout.group(2)));
+    (0..200).for_each(|_| plan.write(0, 2, &[0]));
+    plan.calls.iter_mut().for_each(|call| call.is_load = true);
+    let (report, _) = search::<Node>(&[plan], &|run| {
+        run.complete()?;
+        match run.history.operations.len() {
+            0 => Ok(()),
+            count => Err(Violation::excess("no load", format!("{count} in all"))),
+        }
+    })
+    .unwrap_err();
 
-    for expected in [
-        "T1, client 1",
-        "group 2 crashes for good",
-        "… 187 more requests and faults",
-        "T201, client 2",
-    ] {
+    // Each write takes 8 ms.
+    for expected in ["T2, client 2", "98 more such requests", "100 in all"] {
         assert!(report.contains(expected), "expected {expected}:\n{report}");
     }
+    assert!(!report.contains("T3, "), "expected no T3:\n{report}");
 }
