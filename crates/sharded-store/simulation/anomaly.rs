@@ -149,7 +149,7 @@ pub(crate) fn draw(name: &str, cycle: &[Edge]) -> Violation {
         format!("{name}: each of these must come before the next, which no order allows");
     for (place, edge) in cycle.iter().enumerate() {
         let margin = if place == 0 { "┌─▶" } else { "│  " };
-        text += &format!("\n{margin} {:<4}{}", label(edge.from), edge.explain());
+        text += &format!("\n{margin} {:<3} {}", label(edge.from), edge.explain());
     }
     text += "\n└───┘";
     let operations = Vec::from_iter(cycle.iter().map(|edge| edge.from));

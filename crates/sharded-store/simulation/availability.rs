@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use testbed::{NodeId, ms};
 
+use super::checker;
 use super::history::{Operation, keys_of, label};
 use super::node::Node;
 use super::plan::{Call, FaultKind};
@@ -26,6 +27,8 @@ pub(crate) fn check(run: &mut Run<'_, Node>) -> Outcome {
     };
     run.run_for(REST)?;
     let (began, first_probe) = (run.world.now(), run.world.now() + wait);
+    // The outage counts as a fault, and so raises the limit on steps.
+    run.network.borrow_mut().calm_from = first_probe + REQUEST_DEADLINE;
     for call in outage.blockers.iter().chain(&probes) {
         let at = began + call.at;
         run.add(Call { at, ..call.clone() });
@@ -55,7 +58,7 @@ pub(crate) fn check(run: &mut Run<'_, Node>) -> Outcome {
         run.run_for(ms(100))?;
         let is_open = |probe: &Operation| probe.time >= first_probe && probe.answer.is_none();
         let Some(place) = run.history.operations.iter().position(is_open) else {
-            return Ok(());
+            return checker::check(&run.history.operations);
         };
         let now = run.world.now();
         if now > run.history.operations[place].time + REQUEST_DEADLINE {

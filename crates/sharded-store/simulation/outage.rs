@@ -10,7 +10,8 @@ use super::scenarios::Stage;
 use super::workload::{Requests, time, workload};
 use crate::{CONTROLLER, GroupId, Key};
 
-/// Draws a plan whose outage tests either what earlier requests have left behind, or what held-up requests block.
+/// Draws one of two kinds of plan. The first checks that a group can serve its shards alone, whatever happened earlier. The
+/// second checks that requests which are held up do not block other shards.
 pub(crate) fn plan_with_outage(seed: u64) -> Plan {
     let random = &mut Random::from_seed(!seed);
     let groups = Vec::from_iter(1..=random.pick::<GroupId>(&[2, 3, 3]));
@@ -24,7 +25,8 @@ pub(crate) fn plan_with_outage(seed: u64) -> Plan {
     }
 }
 
-/// Requests meet faults, shards move, and client 1 learns their owners. Later, no group can reach any other.
+/// Requests meet faults, shards move, and client 1 learns their owners. Later, the groups stop or lose contact with
+/// each other, and usually the controller stops too.
 fn outage_after_a_history(layout: Layout, seed: u64, random: &mut Random) -> Plan {
     let (groups, shards) = (layout.setup.groups.clone(), layout.setup.owners.len());
     let stage = random.pick(&[Stage::AcrossGroups, Stage::Both]);
@@ -76,7 +78,7 @@ fn outage_after_a_history(layout: Layout, seed: u64, random: &mut Random) -> Pla
             false => cuts.for_each(|link| add_fault(&mut plan, 0, FaultKind::Cut(link))),
         }
     }
-    // A lease or a cached owner would not outlive a minute.
+    // Some probes start after a minute, when any lease or cached owner has expired.
     let wait = if random.below(8) == 0 { 65_000 } else { 100 };
     add_probes(&mut plan, wait, random);
     plan
@@ -129,7 +131,11 @@ fn outage_with_blockers(layout: Layout, seed: u64, random: &mut Random) -> Plan 
         };
         add_fault(&mut plan, at, kind);
     }
-    add_probes(&mut plan, at + random.pick(&[300, 300, 1_500]), random);
+    let wait = match random.below(30) {
+        0 => 65_000,
+        _ => random.pick(&[300, 300, 1_500]),
+    };
+    add_probes(&mut plan, at + wait, random);
     plan
 }
 

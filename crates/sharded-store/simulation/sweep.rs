@@ -87,29 +87,28 @@ pub(crate) fn outages(plan: &Plan, window: Range<Duration>) -> Vec<Plan> {
     in_random_order(plan, outages)
 }
 
-/// The plan with one very long outage for each message that it sends in the `window`. The message's link breaks for at least
-/// the time `lasting`. In one more plan, all these messages arrive again after that time.
+/// The plan itself, and then the plan with one very long outage for each message that it sends in the `window`.
+///
+/// The message's link breaks for at least the time `lasting`. If it is a link between groups, client 1 may also crash, so
+/// that its retries cannot help. In one further plan, a copy of each of these messages arrives `lasting` later.
 pub(crate) fn long_outages(plan: &Plan, window: Range<Duration>, lasting: Duration) -> Vec<Plan> {
-    let mut random = Random::from_seed(plan.seed);
-    let mut with_fault = |at, kind| {
+    let fault = |at, lasting, kind| Fault { at, lasting, kind };
+    let mut random = Random::from_seed(!plan.seed);
+    let mut outages = vec![vec![fault(ms(0), window.end, FaultKind::Echo(lasting))]];
+    let client = plan.layout.client(1);
+    for Sent { at, link, .. } in calm_run(plan) {
+        if !window.contains(&at) || link.0 == link.1 {
+            continue;
+        }
         // The length varies, so that the outages end at different points between two retries.
         let lasting = lasting + ms(random.below(10_000) as u64);
-        let faults = vec![Fault { at, lasting, kind }];
-        Plan {
-            faults,
-            ..plan.clone()
+        let mut outage = vec![fault(at, lasting, FaultKind::Cut(link))];
+        if link.0 != client && link.1 != client && random.below(2) == 0 {
+            outage.push(fault(at + ms(50), ms(0), FaultKind::Stop(client)));
         }
-    };
-    let mut sent = calm_run(plan);
-    sent.retain(|sent| window.contains(&sent.at) && sent.link.0 != sent.link.1);
-    let mut plans = Vec::from_iter(
-        sent.iter()
-            .map(|sent| with_fault(sent.at, FaultKind::Cut(sent.link))),
-    );
-    let mut echoing = plan.clone();
-    echoing.add_fault(0, window.end.as_millis() as u64, FaultKind::Echo(lasting));
-    plans.insert(0, echoing);
-    plans
+        outages.push(outage);
+    }
+    in_random_order(plan, outages)
 }
 
 /// The plan itself, and then the plan with each of these additions. The order is random, so that a search which ends
