@@ -1,7 +1,10 @@
 //! Stage 3: the shards stay where they are, and transactions name any keys.
 
+use testbed::Random;
+
 use super::simulation::layout::Layout;
 use super::simulation::plan::{FaultKind, Mix};
+use super::simulation::random::add_client_crashes;
 use super::simulation::scenarios::{Stage, script};
 use super::simulation::workload::workload;
 use super::{
@@ -43,18 +46,25 @@ fn a_transaction_ends_soon_after_an_outage_of_forty_seconds() {
 fn transactions_across_groups_survive_random_faults() {
     check_random(
         "across groups, random faults",
-        600,
+        1_000,
         Stage::AcrossGroups,
         |_| true,
     );
 }
 
-/// All requests of a run start at once.
+/// All requests of a run start at once. In most runs, some of their clients crash.
 #[test]
 fn transactions_that_compete_for_keys_all_finish() {
     let three_shards = Layout::new(&[1, 2, 3], &[1, 2, 3]);
     let crowd = |layout: &Layout, seed| workload(Stage::AcrossGroups, layout.clone(), seed, 0);
     let mut plans = draw("contention", 100, |seed| crowd(&three_shards, seed));
+    check(&draw("contention and crashes", 500, |seed| {
+        let mut plan = crowd(&three_shards, seed);
+        plan.calls.truncate(4);
+        add_client_crashes(&mut plan, 3, 200, &mut Random::from_seed(!seed));
+        plan.write(200, 5, &[0, 1, 2]);
+        plan
+    }));
     for layout in unusual_layouts() {
         plans.extend(draw("crowds", 8, |seed| crowd(&layout, seed)));
     }

@@ -11,7 +11,7 @@ use super::simulation::costs::{
 };
 use super::simulation::node::Node;
 use super::simulation::outage::plan_with_outage;
-use super::simulation::plan::{Call, FaultKind, Plan, transaction};
+use super::simulation::plan::{Call, Fault, FaultKind, Plan, transaction};
 use super::simulation::run::Run;
 use super::simulation::scenarios::Stage;
 use super::simulation::sweep::sweep;
@@ -33,9 +33,9 @@ fn unfinished_plans(
     plans
 }
 
-fn stops_a_client(plan: &Plan) -> bool {
-    let mut faults = plan.faults.iter();
-    faults.any(|fault| matches!(fault.kind, FaultKind::Stop(_)))
+fn client_crashes(plan: &Plan) -> usize {
+    let is_crash = |fault: &&Fault| matches!(fault.kind, FaultKind::Stop(_));
+    plan.faults.iter().filter(is_crash).count()
 }
 
 /// Checks this many random outages, during which a move either is or is not under way.
@@ -49,10 +49,7 @@ fn check_availability(test: &str, count: usize, has_move: bool) {
 
 #[test]
 fn a_transaction_needs_only_its_own_groups() {
-    // The runs are split up because each search has a limit on its steps.
-    for test in ["own groups 1", "own groups 2", "own groups 3"] {
-        check_availability(test, 250, false);
-    }
+    check_availability("own groups", 750, false);
 }
 
 #[test]
@@ -87,7 +84,7 @@ fn data_that_was_handed_over_is_deleted_whatever_step_fails() {
                 after the last answer to a client or the last fault, whichever is later. (1.8)";
     let mut plans = sweep(&plan, ms(120));
     // Without the answer to the move, the test would not know the owner.
-    plans.retain(|plan| !stops_a_client(plan));
+    plans.retain(|plan| client_crashes(plan) == 0);
     check_with::<Node>(&plans, &|run| {
         run.complete()?;
         let has_moved = run.history.operations.len() == plan.calls.len();
@@ -135,13 +132,12 @@ fn states_do_not_grow_with_the_number_of_transactions() {
 
 #[test]
 fn the_logs_come_to_rest_after_faults() {
-    let mut plans = unfinished_plans("rest", 20, Stage::Both, |plan| !plan.retires_groups);
-    plans.extend(unfinished_plans(
-        "rest",
-        30,
-        Stage::AcrossGroups,
-        stops_a_client,
-    ));
+    let mut plans = unfinished_plans("rest", 20, Stage::Both, |plan| {
+        !plan.retires_groups && client_crashes(plan) <= 1
+    });
+    plans.extend(unfinished_plans("rest", 30, Stage::AcrossGroups, |plan| {
+        client_crashes(plan) == 1
+    }));
     // What group 2 answers is lost from some step on, and then one of the shards moves.
     for (shard, start) in (0..2).flat_map(|shard| (0..8).map(move |step| (shard, 4 * step))) {
         let mut plan = standard("rest");

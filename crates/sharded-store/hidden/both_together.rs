@@ -40,7 +40,7 @@ fn a_transaction_that_is_held_up_ends_after_its_shard_has_moved() {
 
 #[test]
 fn transactions_and_moves_survive_random_faults() {
-    check_random("both, random faults", 550, Stage::Both, |_| true);
+    check_random("both, random faults", 900, Stage::Both, |_| true);
 }
 
 #[test]

@@ -28,6 +28,9 @@ use simulation::scenarios::{self, Stage};
 use simulation::search::{Judge, search};
 use simulation::sweep::{echoes, long_outages, outages, sweep};
 
+/// This many random runs usually fit into the steps that one search may take.
+const RUNS_OF_A_SEARCH: usize = 300;
+
 #[track_caller]
 fn check_with<P: Host>(plans: &[Plan], judge: Judge<'_, P>) {
     if let Err((report, _)) = search(plans, judge) {
@@ -95,8 +98,10 @@ fn random_plans(test: &str, count: usize, stage: Stage, wanted: fn(&Plan) -> boo
 /// Like [`check_with`], for plans that `replay` can draw again from their seed.
 #[track_caller]
 fn check_seeded(plans: &[Plan], judge: Judge<'_, Node>) {
-    if let Err((report, seed)) = search(plans, judge) {
-        panic!("{report}\nseed {seed:#018x} brings this run back");
+    for plans in plans.chunks(RUNS_OF_A_SEARCH) {
+        if let Err((report, seed)) = search(plans, judge) {
+            panic!("{report}\nseed {seed:#018x} brings this run back");
+        }
     }
 }
 

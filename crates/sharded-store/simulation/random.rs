@@ -69,12 +69,8 @@ pub(crate) fn random_plan(stage: Stage, seed: u64) -> Plan {
         add_network_faults(&mut plan, window, random);
     }
     add_deposed_leaders(&mut plan, window, random);
-    // The checker finds every anomaly only if at most one transaction is left without an answer.
-    if random.below(4) == 0 {
-        let call = random.pick(&plan.calls);
-        let client = plan.layout.client(call.client);
-        plan.add_fault(during(&call, window, random), 0, FaultKind::Stop(client));
-    }
+    let crashes = random.pick(&[0, 0, 0, 0, 0, 0, 1, 1, 2, 4]);
+    add_client_crashes(&mut plan, crashes, window, random);
     // A lock that was left behind may hold up only writes.
     let (shards, last) = (plan.layout.setup.owners.len() as Key, plan.layout.clients);
     for shard in 0..shards {
@@ -155,5 +151,14 @@ pub(crate) fn add_deposed_leaders(plan: &mut Plan, window: u64, random: &mut Ran
         ];
         let lasting = (window - at) / random.pick(&[1, 1, 3]);
         plan.add_fault(at, lasting, random.pick(&kinds));
+    }
+}
+
+/// Crashes the clients of up to `count` consecutive calls, so that the work of one may be left waiting behind another's.
+pub(crate) fn add_client_crashes(plan: &mut Plan, count: usize, window: u64, random: &mut Random) {
+    let first = random.below(plan.calls.len());
+    for call in plan.calls.clone().iter().skip(first).take(count) {
+        let client = plan.layout.client(call.client);
+        plan.add_fault(during(call, window, random), 0, FaultKind::Stop(client));
     }
 }
