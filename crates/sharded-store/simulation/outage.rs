@@ -5,83 +5,95 @@ use testbed::{NodeId, Random, ms};
 use super::history::keys_of;
 use super::layout::Layout;
 use super::plan::{Fault, FaultKind, Mix, Plan};
-use super::random::{add_deposed_leaders, add_network_faults, add_replay};
+use super::random::{add_deposed_leaders, add_network_faults};
 use super::scenarios::Stage;
 use super::workload::{Requests, time, workload};
 use crate::{CONTROLLER, GroupId, Key};
 
-/// Draws one of two kinds of plan. The first checks that a group can serve its shards alone, whatever happened earlier. The
-/// second checks that requests which are held up do not block other shards.
+/// Draws one of three kinds of plan. The first two check that a group can serve its shards alone, after random faults or
+/// after moves. The third checks that requests which are held up do not block other shards.
 pub(crate) fn plan_with_outage(seed: u64) -> Plan {
     let random = &mut Random::from_seed(!seed);
     let groups = Vec::from_iter(1..=random.pick::<GroupId>(&[2, 3, 3]));
-    let has_history = random.below(2) == 0;
-    let shards = 0..random.pick(if has_history { &[2, 2, 3] } else { &[4, 6, 9] });
+    let kind = random.below(4);
+    let shards = 0..random.pick(if kind < 2 { &[2, 2, 3] } else { &[4, 6, 9] });
     let mut owners = Vec::from_iter(shards.map(|_| random.pick(&groups)));
     owners[..2].copy_from_slice(&random.pick(&[[1, 2], [2, 1]]));
-    match has_history {
-        true => outage_after_a_history(Layout::new(&groups, &owners), seed, random),
-        false => outage_with_blockers(Layout::new(&groups, &owners), seed, random),
+    let layout = Layout::new(&groups, &owners);
+    match kind {
+        0 => alone_after_faults(layout, seed, random),
+        1 => alone_after_moves(layout, seed, random),
+        _ => outage_with_blockers(layout, seed, random),
     }
 }
 
-/// Requests meet faults, shards move, and client 1 learns their owners. Later, the groups stop or lose contact with
-/// each other, and usually the controller stops too.
-fn outage_after_a_history(layout: Layout, seed: u64, random: &mut Random) -> Plan {
-    let (groups, shards) = (layout.setup.groups.clone(), layout.setup.owners.len());
+/// The faults must leave nothing behind that only another group can clear.
+fn alone_after_faults(layout: Layout, seed: u64, random: &mut Random) -> Plan {
     let stage = random.pick(&[Stage::AcrossGroups, Stage::Both]);
-    let rounds = random.pick(&[0, 0, 2, 2, 2]);
-    let mut plan = match rounds {
-        0 => workload(stage, layout, seed, 200),
-        _ => Plan::new(layout, seed),
-    };
-    let (mut requests, mut at) = (Requests::new(stage, &plan.layout, random), 200);
-    let mut owners = plan.layout.setup.owners.clone();
-    let mut spared = random.pick(&groups);
-    for round in 0..rounds {
-        let shard = random.below(shards);
-        let others = groups.iter().filter(|group| **group != owners[shard]);
-        owners[shard] = random.pick(&Vec::from_iter(others.copied()));
-        if round == 0 || random.below(2) == 0 {
-            spared = owners[shard];
-        }
-        plan.move_shards(at, random.pick(&[1, 2]), &[(shard, owners[shard])]);
-        at += 150;
-        plan.read(at, 1, &[shard as Key]);
-        at += 250;
+    let mut plan = workload(stage, layout, seed, 300);
+    plan.add_fault(0, 800, FaultKind::Random(Mix::Copies));
+    if random.below(2) == 0 {
+        add_network_faults(&mut plan, 500, random);
+        add_deposed_leaders(&mut plan, 500, random);
     }
-    match random.below(3) {
-        0 => plan.ask(at, 1, requests.draw(&plan, random)),
-        _ => plan.read(at, 1, &[random.below(shards) as Key]),
-    }
-    match random.below(if rounds == 0 { 3 } else { 6 }) {
-        0 => {
-            add_network_faults(&mut plan, at + 100, random);
-            add_deposed_leaders(&mut plan, at + 100, random);
-        }
-        1 => plan.add_fault(0, at + 300, FaultKind::Random(Mix::Copies)),
-        _ => {
-            add_replay(&mut plan, 400, random);
-        }
-    }
+    let group = random.pick(&plan.layout.setup.groups);
+    leave_alone(&mut plan, group, random);
+    plan
+}
 
-    let spared = plan.layout.group(spared);
+/// Client 1 follows two moves, and then old messages arrive again. The client must still know the owners.
+fn alone_after_moves(layout: Layout, seed: u64, random: &mut Random) -> Plan {
+    let (groups, mut owners) = (layout.setup.groups.clone(), layout.setup.owners.clone());
+    let mut plan = Plan::new(layout, seed);
+    let mut targets = Vec::new();
+    for at in [0, 600, 1_200] {
+        let shard = random.below(owners.len());
+        if at > 0 {
+            let others = groups.iter().filter(|group| **group != owners[shard]);
+            owners[shard] = random.pick(&Vec::from_iter(others.copied()));
+            plan.move_shards(at - 150, random.pick(&[1, 2]), &[(shard, owners[shard])]);
+            targets.push(owners[shard]);
+        }
+        plan.read(at, 1, &[shard as Key]);
+        // A client that has to wait may ask other groups where the shard is.
+        if random.below(2) == 0 {
+            let owner = plan.layout.group(owners[shard]);
+            plan.add_fault(at, 350, FaultKind::Pause(owner));
+        }
+    }
+    // The copies arrive while the client is idle, is moving a shard, or is waiting for a read.
+    let shard = random.below(owners.len());
+    match random.below(4) {
+        0 => {}
+        1 => plan.move_shards(1_800, 1, &[(shard, random.pick(&groups))]),
+        _ => plan.read(1_800, 1, &[shard as Key]),
+    }
+    let owner = plan.layout.group(owners[shard]);
+    plan.add_fault(1_800, 90, FaultKind::Pause(owner));
+    plan.add_fault(0, 1_830 + time(random, 70), FaultKind::Random(Mix::Copies));
+    leave_alone(&mut plan, random.pick(&targets), random);
+    plan
+}
+
+/// Adds an outage in which the other groups stop or lose contact with each other. Usually the controller stops too.
+fn leave_alone(plan: &mut Plan, group: GroupId, random: &mut Random) {
+    let (spared, controller) = (plan.layout.group(group), plan.layout.group(CONTROLLER));
     let keeps_controller = random.below(6) == 0;
     let mut servers = Vec::from_iter(plan.layout.servers());
-    servers.retain(|node| *node != plan.layout.group(CONTROLLER) || !keeps_controller);
+    servers.retain(|node| *node != controller || !keeps_controller);
     for &node in servers.iter().filter(|node| **node != spared) {
-        let is_stopped = node == plan.layout.group(CONTROLLER) || random.below(2) == 0;
-        let others = servers.iter().filter(|other| **other != node);
-        let cuts = others.flat_map(|other| [(node, *other), (*other, node)]);
-        match is_stopped {
-            true => add_fault(&mut plan, 0, FaultKind::Stop(node)),
-            false => cuts.for_each(|link| add_fault(&mut plan, 0, FaultKind::Cut(link))),
+        if node == controller || random.below(4) > 0 {
+            add_fault(plan, 0, FaultKind::Stop(node));
+            continue;
+        }
+        for &other in servers.iter().filter(|other| **other != node) {
+            add_fault(plan, 0, FaultKind::Cut((node, other)));
+            add_fault(plan, 0, FaultKind::Cut((other, node)));
         }
     }
     // Some probes start after a minute, when any lease or cached owner has expired.
-    let wait = if random.below(8) == 0 { 65_000 } else { 100 };
-    add_probes(&mut plan, wait, random);
-    plan
+    let wait = if random.below(12) == 0 { 65_000 } else { 100 };
+    add_probes(plan, wait, random);
 }
 
 /// Up to four clients start requests just as one or two groups fail.

@@ -128,7 +128,7 @@ pub(crate) fn add_network_faults(plan: &mut Plan, window: u64, random: &mut Rand
 
 /// Holds up the last request for the time `lasting`, and meanwhile delivers the messages of the earlier requests again.
 /// Returns when these faults end.
-pub(crate) fn add_replay(plan: &mut Plan, lasting: u64, random: &mut Random) -> u64 {
+fn add_replay(plan: &mut Plan, lasting: u64, random: &mut Random) -> u64 {
     let at = plan.calls.last().map_or(0, start);
     for _ in 0..random.pick(&[1, 2, 3]) {
         plan.add_fault(at, lasting, FaultKind::Random(Mix::Obstacles));

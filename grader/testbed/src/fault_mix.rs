@@ -85,7 +85,8 @@ impl FaultMix {
     ///
     /// - A loss or a delay strikes that message's link, its sender or its receiver.
     /// - A partition cuts off its sender.
-    /// - Duplication strikes all links, and the copies arrive at the end of the window.
+    /// - Duplication strikes all links, or the links to the sender. It often lasts for only the first part of the window,
+    ///   but the copies arrive when the window ends.
     ///
     /// ```
     /// use testbed::campaign::Fault;
@@ -349,12 +350,18 @@ impl Draw<'_> {
                 is_shuffled: self.random.below(2) == 0,
             },
         };
+        // Copies of the later messages would often repair the harm that the older copies do.
+        if is_copy && self.random.below(2) == 0 {
+            *ends = self.any_time();
+        }
         let link = Route::FromTo(SENDER, RECEIVER);
         let (route, share) = match (kind, self.random.below(10)) {
             (Fault::Partition, _) => (Route::FromOrTo(SENDER), Share::All),
             // Copies hold nothing up, so a run can afford many of them.
-            (Fault::Duplication, 0..=5) => (Route::Any, Share::All),
-            (Fault::Duplication, _) => (Route::Any, Share::OneIn(2)),
+            (Fault::Duplication, 0..=3) => (Route::Any, Share::All),
+            (Fault::Duplication, 4..=6) => (Route::Any, Share::OneIn(2)),
+            // The copy of a question gets a fresh answer, which would hide the effect of an old one.
+            (Fault::Duplication, _) => (Route::To(SENDER), Share::All),
             (Fault::Delay, 0 | 1) => (link, Share::First),
             (_, 0..=5) => (link, Share::All),
             (_, 6) => (Route::Between(SENDER, RECEIVER), Share::All),
