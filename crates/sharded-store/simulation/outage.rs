@@ -126,10 +126,15 @@ fn outage_with_blockers(layout: Layout, seed: u64, random: &mut Random) -> Plan 
     }
     plan.outage.blockers = plan.calls.split_off(first);
 
-    // A second fault often strikes in the middle of a request.
+    // One group always fails. The later of two faults often strikes in the middle of a request.
     let mut survivors = Vec::from_iter(layout.servers());
     let mut victims: Vec<NodeId> = vec![survivors.remove(1 + random.below(survivors.len() - 1))];
-    if random.below(if moves > 0 { 4 } else { 3 }) < if moves > 0 { 1 } else { 2 } {
+    let has_second_victim = match moves {
+        0 => random.below(3) < 2,
+        _ => random.below(4) == 0,
+    };
+    if has_second_victim {
+        // The second victim is usually the controller, which is the first of the survivors.
         let place = random.below(survivors.len()) * random.below(2);
         victims.insert(random.below(2), survivors.remove(place));
     }
