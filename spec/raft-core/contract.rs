@@ -1,13 +1,13 @@
 use std::collections::HashMap;
 use std::time::Duration;
 
-/// A member's id: any number.
+/// The id of a member. Any number is a valid id.
 pub type NodeId = u64;
 
-/// Counts elections; each term has at most one leader.
+/// The number of an election period. Each term has at most one leader.
 pub type Term = u64;
 
-/// A position in the log. The first entry is 1.
+/// A position in the log. The first entry has index 1.
 pub type LogIndex = u64;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -27,15 +27,15 @@ pub struct LogEntry<C: Clone> {
 #[derive(Debug, Clone)]
 pub struct RaftConfig {
     pub node_id: NodeId,
-    /// every member once, this one included
+    /// Lists every member once, this one included.
     pub cluster: Vec<NodeId>,
-    /// all times in ms
+    /// The two timeouts and the heartbeat interval are in milliseconds.
     pub election_timeout_min: u64,
     pub election_timeout_max: u64,
     pub heartbeat_interval: u64,
 }
 
-/// From a candidate.
+/// A candidate's request for a vote.
 #[derive(Debug, Clone)]
 pub struct RequestVoteRequest {
     pub term: Term,
@@ -50,7 +50,7 @@ pub struct RequestVoteResponse {
     pub vote_granted: bool,
 }
 
-/// From a leader; without entries it is a heartbeat.
+/// A leader's request to append entries. A request without entries is a heartbeat.
 #[derive(Debug, Clone)]
 pub struct AppendEntriesRequest<C: Clone> {
     pub term: Term,
@@ -65,7 +65,8 @@ pub struct AppendEntriesRequest<C: Clone> {
 pub struct AppendEntriesResponse {
     pub term: Term,
     pub success: bool,
-    /// success: the index up to which the logs agree; refusal: where the conflict begins, or None (1.8)
+    /// After a success, this is the index up to which the logs agree. After a refusal, it is the
+    /// index at which the conflict begins, or `None` (1.8).
     pub conflict_index: Option<LogIndex>,
     pub conflict_term: Option<Term>,
 }
@@ -76,9 +77,9 @@ pub enum RaftOutput<C: Clone> {
     SendRequestVote { target: NodeId, request: RequestVoteRequest },
     SendAppendEntries { target: NodeId, request: AppendEntriesRequest<C> },
     ApplyCommands(Vec<LogEntry<C>>),
-    /// call on_election_timeout after this time; replaces the pending timer
+    /// Call `on_election_timeout` after this time. This replaces the pending election timer.
     ScheduleElectionTimeout(Duration),
-    /// the same for on_heartbeat_timeout
+    /// Call `on_heartbeat_timeout` after this time. This replaces the pending heartbeat timer.
     ScheduleHeartbeat(Duration),
 }
 
@@ -93,7 +94,7 @@ impl<C: Clone + PartialEq> RaftCore<C> {
 
     pub fn leader_id(&self) -> Option<NodeId>;
 
-    /// 0 if nothing is committed.
+    /// Returns the index of the last committed entry, or 0 if nothing is committed.
     pub fn commit_index(&self) -> LogIndex;
 
     pub fn on_election_timeout(&mut self) -> Vec<RaftOutput<C>>;
@@ -122,7 +123,7 @@ impl<C: Clone + PartialEq> RaftCore<C> {
         response: AppendEntriesResponse,
     ) -> Vec<RaftOutput<C>>;
 
-    /// The index of the new entry; None if this member does not lead.
+    /// Appends a command and returns its index, or returns `None` if this member is not the leader.
     pub fn propose(&mut self, command: C) -> Option<LogIndex>;
 
     pub fn is_committed(&self, index: LogIndex) -> bool;
