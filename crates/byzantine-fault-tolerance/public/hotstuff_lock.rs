@@ -30,7 +30,7 @@ fn message(
     }
 }
 
-/// Section 1.6.
+/// Section 1.6, no hint.
 #[test]
 fn a_second_proposal_in_a_view_gets_no_vote() {
     let mut replica = HotStuffReplica::new(3);

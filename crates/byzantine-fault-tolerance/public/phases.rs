@@ -16,7 +16,7 @@ fn deliver_all_votes(backup: &mut PbftReplica, order: &PbftMessage) {
     backup.on_commit(&commit(order, 0));
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 1.
 #[test]
 fn a_backup_votes_for_one_request() {
     let mut backup = PbftReplica::new(3, 4);
@@ -84,7 +84,7 @@ fn prepared_is_not_yet_committed() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn execution_waits_at_a_gap() {
     let mut backup = PbftReplica::new(3, 4);
@@ -102,7 +102,7 @@ fn execution_waits_at_a_gap() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn a_stable_checkpoint_moves_the_window() {
     let mut backup = PbftReplica::new(3, 4);

@@ -13,7 +13,7 @@ fn five_replicas_need_four_votes() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[test]
 fn a_client_waits_for_a_second_opinion() {
     let replies = [(0, "lie"), (0, "lie"), (1, "paid"), (2, "paid")].map(|(replica_id, result)| {

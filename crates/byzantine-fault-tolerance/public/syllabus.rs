@@ -35,7 +35,7 @@ fn test_pbft_quorum() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn test_pbft_primary() {
     assert!(
@@ -48,7 +48,7 @@ fn test_pbft_primary() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[test]
 fn test_view_change() {
     let mut votes = ViewChangeManager::new(3);
@@ -69,7 +69,7 @@ fn test_view_change() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, no hint.
 #[test]
 fn test_hotstuff_complexity() {
     assert!(
@@ -80,7 +80,7 @@ fn test_hotstuff_complexity() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, no hint.
 #[test]
 fn test_tendermint_rounds() {
     let mut replica = TendermintReplica::new(0);
@@ -98,7 +98,7 @@ fn test_tendermint_rounds() {
     );
 }
 
-/// Section 1.3. It checks only given code, which earns no points.
+/// Section 1.3, no hint. It checks only given code, which earns no points.
 #[test]
 fn test_rust_bft_crates() {
     let themis = rust_bft::Themis::new(0, vec![0, 1, 2, 3]);

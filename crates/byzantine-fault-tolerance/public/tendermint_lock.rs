@@ -44,7 +44,7 @@ fn another_value_needs_recent_prevotes() {
     }
 }
 
-/// Section 1.7.
+/// Section 1.7, no hint.
 #[test]
 fn three_precommits_in_one_round_decide() {
     let mut replica = TendermintReplica::new(3);

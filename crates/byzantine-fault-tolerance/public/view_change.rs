@@ -3,7 +3,7 @@
 use super::messages::{pre_prepare, prepare, view_change};
 use crate::{PbftMessage, PbftReplica, digest};
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[test]
 fn a_prepared_request_is_reported() {
     let mut primary = PbftReplica::new(0, 4);
@@ -36,7 +36,7 @@ fn certificate(order: PbftMessage) -> Vec<PbftMessage> {
     vec![order.clone(), prepare(&order, 2), prepare(&order, 3)]
 }
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[test]
 fn a_replica_that_has_reported_stops_voting() {
     let mut backup = PbftReplica::new(2, 4);
@@ -48,7 +48,7 @@ fn a_replica_that_has_reported_stops_voting() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[test]
 fn the_new_primary_repeats_the_latest_certificate() {
     let mut primary = PbftReplica::new(2, 4);
@@ -77,7 +77,7 @@ fn the_new_primary_repeats_the_latest_certificate() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 2.
 #[test]
 fn a_backup_checks_the_new_primary() {
     let proof = certificate(pre_prepare(0, 1, b'x'));

@@ -72,7 +72,7 @@ async fn node_3_behind() -> CapSimulator {
     system
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[tokio::test]
 async fn a_node_that_is_behind_writes_the_newest_version() {
     let mut system = node_3_behind().await;
@@ -86,7 +86,7 @@ async fn a_node_that_is_behind_writes_the_newest_version() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 1.
 #[tokio::test]
 async fn a_read_finds_the_last_write_through_one_common_node() {
     for nodes in 1..=5 {
@@ -106,7 +106,8 @@ async fn a_read_finds_the_last_write_through_one_common_node() {
     }
 }
 
-/// Section 1.4. Green is written at node 3 without knowing of black, so both have the count 1.
+/// Section 1.4, no hint.
+/// Green is written at node 3 without knowing of black, so both have the count 1.
 #[tokio::test]
 async fn the_node_decides_between_equal_counts() {
     for (reader, cut_off) in [(1, 2), (1, 3), (2, 3), (3, 2)] {
@@ -122,7 +123,7 @@ async fn the_node_decides_between_equal_counts() {
     }
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 1.
 #[tokio::test]
 async fn a_small_write_quorum_means_asking_everybody() {
     for (w, r, read_needs, write_needs) in [(1, 1, 5, 5), (2, 5, 5, 4), (3, 3, 3, 3), (4, 1, 2, 4)]
@@ -191,7 +192,7 @@ async fn ap_and_ca_need_all_nodes_for_a_strong_read() {
     }
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[tokio::test]
 async fn a_session_remembers_its_newest_read() {
     let mut system = node_3_behind().await;
@@ -219,7 +220,7 @@ async fn a_session_remembers_its_newest_read() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 2.
 #[tokio::test]
 async fn a_comment_brings_its_photo() {
     let (mut system, mut ann) = (CapSimulator::new(3, AP), client());
@@ -275,7 +276,7 @@ async fn a_session_must_see_what_its_level_and_guarantees_say() {
     }
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[tokio::test]
 async fn a_session_restricts_strong_reads_too() {
     for level in [Sequential, Linearizable] {
@@ -291,7 +292,7 @@ async fn a_session_restricts_strong_reads_too() {
     }
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 2.
 #[tokio::test]
 async fn a_session_follows_causes_from_client_to_client() {
     for level in [Eventual, Session, Causal, Sequential, Linearizable] {
@@ -349,7 +350,7 @@ async fn a_session_writes_above_what_it_has_read() {
     }
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[tokio::test]
 async fn a_session_writes_above_its_unanswered_write() {
     for messages in 0..=8 {
@@ -367,7 +368,7 @@ async fn a_session_writes_above_its_unanswered_write() {
     }
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[tokio::test]
 async fn a_session_orders_its_writes_key_by_key() {
     let mut system = CapSimulator::new(3, AP);

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::{CapClassification, CapError, CapSimulator, ConsistencyLevel};
 
-/// Section 1.4.
+/// Section 1.4, hint 1.
 /// A writer crashes after it has reached one other node. If a read returns its value, the next read must too.
 #[tokio::test]
 async fn strong_reads_agree_after_half_a_write() {
@@ -31,7 +31,7 @@ async fn strong_reads_agree_after_half_a_write() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[tokio::test]
 async fn a_cut_off_client_is_not_shown_less_than_it_has_written() {
     let mut system = CapSimulator::new(3, CapClassification::AP);

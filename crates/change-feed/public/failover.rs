@@ -34,7 +34,7 @@ async fn two_histories_with_the_same_numbers_are_told_apart() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, no hint.
 #[tokio::test(start_paused = true)]
 async fn a_client_can_write_at_the_leader_only() {
     let network = Network::new(1);

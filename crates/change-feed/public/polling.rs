@@ -19,7 +19,7 @@ async fn a_backlog_is_fetched_without_pauses() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[tokio::test(start_paused = true)]
 async fn a_dead_leader_is_asked_less_and_less_often() {
     let follower = TestNode::new(&Network::new(1), B, Some(A)).await;

@@ -37,7 +37,7 @@ async fn a_follower_behind_the_outbox_starts_from_a_snapshot() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 2.
 #[tokio::test(start_paused = true)]
 async fn a_snapshot_without_its_last_line_changes_nothing() {
     let network = Network::new(1);

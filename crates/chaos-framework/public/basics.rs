@@ -43,7 +43,7 @@ async fn a_simulated_day_takes_no_time() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, hints 2 and 3.
 #[tokio::test]
 async fn a_crashed_node_refuses_to_write() {
     let runner = runner();
@@ -83,7 +83,7 @@ async fn a_crashed_node_refuses_to_write() {
     );
 }
 
-/// Section 1.12.
+/// Section 1.12, hints 1 and 2.
 #[test]
 fn a_stale_read_is_not_linearizable() {
     let history = History::new();
@@ -111,7 +111,7 @@ fn a_stale_read_is_not_linearizable() {
     );
 }
 
-/// Section 1.9.
+/// Section 1.9, hint 2.
 #[tokio::test]
 async fn a_fault_ends_with_its_duration_and_is_in_the_report() {
     let runner = runner();
@@ -149,7 +149,7 @@ async fn a_fault_ends_with_its_duration_and_is_in_the_report() {
     );
 }
 
-/// Section 1.8.
+/// Section 1.8, no hint.
 #[tokio::test]
 async fn a_scenario_with_an_unknown_action_is_refused() {
     let scenario = ScenarioBuilder::new("typo")

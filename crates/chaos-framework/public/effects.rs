@@ -11,7 +11,7 @@ fn during_and_after(fault: FaultSpec) -> ScenarioBuilder {
     during.wait(2 * SECOND).action("probe")
 }
 
-/// Section 1.9.
+/// Section 1.9, hint 2.
 #[tokio::test(start_paused = true)]
 async fn two_of_three_disks_are_full_for_a_second() {
     let rig = Rig::new().await;
@@ -34,7 +34,7 @@ async fn two_of_three_disks_are_full_for_a_second() {
     );
 }
 
-/// Section 1.9.
+/// Section 1.9, hint 1.
 #[tokio::test(start_paused = true)]
 async fn the_targets_of_a_partition_stay_together() {
     let rig = Rig::new().await;
@@ -56,7 +56,7 @@ async fn the_targets_of_a_partition_stay_together() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, no hint.
 #[tokio::test(start_paused = true)]
 async fn a_crashed_node_is_off_the_network() {
     let rig = Rig::new().await;
@@ -84,7 +84,7 @@ async fn a_crashed_node_is_off_the_network() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, hints 1 and 2.
 #[tokio::test(start_paused = true)]
 async fn work_does_not_outlive_a_short_crash() {
     let rig = Rig::new().await;

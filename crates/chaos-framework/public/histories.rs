@@ -31,7 +31,7 @@ fn assert_linearizable(history: &History<RegisterOp, RegisterRet>, why: &str) {
     );
 }
 
-/// Section 1.12.
+/// Section 1.12, hints 1 and 2.
 #[test]
 fn either_of_two_overlapping_writes_may_win() {
     for winner in [1, 2] {
@@ -48,7 +48,7 @@ fn either_of_two_overlapping_writes_may_win() {
     }
 }
 
-/// Section 1.12.
+/// Section 1.12, hints 1, 2 and 4.
 #[test]
 fn a_write_that_timed_out_may_arrive_late() {
     let history = History::new();
@@ -61,7 +61,7 @@ fn a_write_that_timed_out_may_arrive_late() {
     );
 }
 
-/// Section 1.12.
+/// Section 1.12, no hint.
 #[test]
 fn a_refused_write_must_not_be_read() {
     let history = History::new();
@@ -74,7 +74,7 @@ fn a_refused_write_must_not_be_read() {
     );
 }
 
-/// Section 1.12.
+/// Section 1.12, no hint.
 #[test]
 fn a_lost_compare_and_set_changes_nothing() {
     let history = History::new();
@@ -90,7 +90,7 @@ fn a_lost_compare_and_set_changes_nothing() {
     );
 }
 
-/// Section 1.12.
+/// Section 1.12, no hint.
 #[test]
 fn a_write_to_x_leaves_y_alone() {
     let history = History::new();
@@ -99,7 +99,7 @@ fn a_write_to_x_leaves_y_alone() {
     assert_linearizable(&history, "x and y are two registers");
 }
 
-/// Section 1.12.
+/// Section 1.12, hint 3.
 #[test]
 fn three_calls_cannot_decide_ten_writes() {
     let history = History::new();
@@ -113,7 +113,7 @@ fn three_calls_cannot_decide_ten_writes() {
     );
 }
 
-/// Section 1.12.
+/// Section 1.12, hints 2, 3 and 4.
 #[test]
 fn forty_pairs_of_writes_fit_in_the_budget() {
     let history = History::new();

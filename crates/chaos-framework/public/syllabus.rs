@@ -53,7 +53,7 @@ async fn a_failpoint_fails_until_it_is_disabled() {
     assert_eq!(after, 0, "a hit of a disabled failpoint should pass");
 }
 
-/// Section 1.13.
+/// Section 1.13, no hint.
 #[tokio::test]
 async fn a_failpoint_fails_half_the_time() {
     const NAME: &str = "maybe::fail";
@@ -89,7 +89,7 @@ async fn check_link(network: &NetworkSimulator, from: &str, to: &str, expected: 
     assert_eq!(found, expected, "whether {from} reaches {to}: {why}");
 }
 
-/// Section 1.6.
+/// Section 1.6, hints 1 and 2.
 #[tokio::test]
 async fn a_partition_cuts_both_ways_until_it_is_healed() {
     let network = partitioned("node1", "node2", PartitionType::Bidirectional).await;
@@ -111,7 +111,7 @@ async fn a_partition_cuts_both_ways_until_it_is_healed() {
     .await;
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[tokio::test]
 async fn an_asymmetric_partition_cuts_one_way() {
     let network = partitioned("leader", "follower", PartitionType::AsymmetricAtoB).await;
@@ -120,7 +120,7 @@ async fn an_asymmetric_partition_cuts_one_way() {
     check_link(&network, "follower", "leader", true, why).await;
 }
 
-/// Section 1.6.
+/// Section 1.6, hints 3 and 4.
 #[tokio::test]
 async fn a_latency_rule_makes_a_link_slower() {
     let (slow, added) = ("slow_node".to_owned(), Duration::from_millis(100));
@@ -152,7 +152,7 @@ async fn a_clock_can_be_advanced() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[tokio::test(start_paused = true)]
 async fn nodes_have_clocks_that_are_wrong() {
     let clock = ClockSimulator::new(1.0);
@@ -283,7 +283,7 @@ fn count_variants<T>(values: &[T]) -> usize {
         .len()
 }
 
-/// Section 1.9.
+/// Section 1.9, no hint.
 #[test]
 fn there_are_ten_kinds_of_faults() {
     use FaultType as Fault;
@@ -307,7 +307,7 @@ fn there_are_ten_kinds_of_faults() {
     );
 }
 
-/// Section 1.11.
+/// Section 1.11, no hint.
 #[test]
 fn there_are_seven_kinds_of_events() {
     use ChaosEventType as Event;

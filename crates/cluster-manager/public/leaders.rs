@@ -90,7 +90,7 @@ fn a_late_announcement_makes_no_second_leader() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn the_token_finds_the_greatest_id() {
     let mut cluster = Cluster::new(LeaderElectionAlgorithm::Ring);

@@ -75,7 +75,7 @@ fn a_silent_node_loses_its_share_and_gets_it_back() {
     });
 }
 
-/// Section 1.6.
+/// Section 1.6, no hint.
 #[test]
 fn a_late_heartbeat_does_not_undo_a_leave() {
     with_four_members(|manager, start| {

@@ -69,7 +69,7 @@ fn test_shard_rebalance() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, no hint.
 #[test]
 fn test_cluster_config_default() {
     let config = ClusterConfig::default();

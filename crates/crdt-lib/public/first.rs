@@ -21,7 +21,7 @@ fn concurrent_writes_both_show() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[test]
 fn a_removed_element_does_not_come_back() {
     let mut here = Orswot::new();
@@ -52,7 +52,7 @@ fn a_removal_leaves_what_it_has_not_seen() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[test]
 fn an_element_learned_by_merging_can_be_removed() {
     let (mut phone, mut laptop) = (Orswot::new(), Orswot::new());
@@ -66,7 +66,7 @@ fn an_element_learned_by_merging_can_be_removed() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[test]
 fn a_set_forgets_removed_elements() {
     let mut set = Orswot::new();

@@ -50,7 +50,7 @@ fn list_operations_may_arrive_in_any_order() {
     );
 }
 
-/// Section 1.8.
+/// Section 1.8, hint 1.
 #[test]
 fn an_insertion_and_a_deletion_both_survive_a_merge() {
     let mut phone = CrdtList::new();

@@ -12,7 +12,7 @@ fn counted(actors: &[u64]) -> GCounter {
     counter
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn test_gcounter_basic() {
     let (mut one, two) = (counted(&[1, 1]), counted(&[2]));
@@ -29,7 +29,7 @@ fn test_gcounter_basic() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn test_gcounter_idempotent() {
     let (mut counter, same) = (counted(&[1]), counted(&[1]));
@@ -42,7 +42,7 @@ fn test_gcounter_idempotent() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn test_pncounter() {
     let mut counter = PNCounter::new();
@@ -56,7 +56,7 @@ fn test_pncounter() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn test_gset_merge() {
     let (mut one, mut two) = (GSet::new(), GSet::new());
@@ -142,7 +142,7 @@ fn test_crdt_map() {
     );
 }
 
-/// Section 1.8.
+/// Section 1.8, hint 1.
 #[test]
 fn test_crdt_list() {
     let mut list = CrdtList::new();
@@ -160,7 +160,7 @@ fn test_crdt_list() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn test_custom_crdt() {
     let mut state = MaxRegister::initial();

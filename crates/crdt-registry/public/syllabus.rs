@@ -29,7 +29,7 @@ fn test_gcounter_increment() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, hint 2.
 #[test]
 fn test_gcounter_merge_convergence() {
     let mut counter_a = GCounter::new();
@@ -159,7 +159,7 @@ fn test_orset_add_wins_concurrent() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, hint 2.
 #[test]
 fn test_crdt_idempotence() {
     let mut counter = GCounter::new();
@@ -172,7 +172,7 @@ fn test_crdt_idempotence() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, hint 2.
 #[test]
 fn test_crdt_commutativity() {
     let mut a = ORSet::new("A".to_string());

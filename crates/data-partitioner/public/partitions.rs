@@ -19,7 +19,7 @@ fn by_letter() -> Partitioner {
     Partitioner::new(PartitionStrategy::Range { boundaries }, 2)
 }
 
-/// Section 1.3.
+/// Section 1.3, hint 1.
 #[test]
 fn rows_are_divided_by_their_keys() {
     let rows = ["zebra", "ant", "pear"].map(Word).into();
@@ -40,7 +40,7 @@ fn rows_are_divided_by_their_keys() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, hint 2.
 #[test]
 fn a_busy_partition_among_idle_ones_is_hot() {
     let mut detector = HotSpotDetector::new(2.0);
@@ -53,7 +53,7 @@ fn a_busy_partition_among_idle_ones_is_hot() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 1.
 #[test]
 fn a_partition_splits_at_the_median() {
     let mut scheme = DynamicPartitionScheme::new(5, 1);
@@ -82,7 +82,7 @@ fn a_partition_splits_at_the_median() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 2.
 #[test]
 fn a_partition_that_shrinks_is_merged() {
     let mut scheme = DynamicPartitionScheme::new(4, 2);
@@ -108,7 +108,7 @@ fn a_partition_that_shrinks_is_merged() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[test]
 fn the_number_of_fixed_partitions_does_not_change() {
     let mut scheme = FixedPartitionScheme::new(2);
@@ -126,7 +126,7 @@ fn the_number_of_fixed_partitions_does_not_change() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[test]
 fn a_router_finds_the_node_of_a_partition() {
     let mut router = PartitionRouter::new(by_letter());

@@ -8,7 +8,7 @@ use crate::{
     ScatterGather,
 };
 
-/// Section 1.7.
+/// Section 1.7, hint 1.
 #[test]
 fn an_index_follows_its_rows() {
     let mut local = LocalSecondaryIndex::new();
@@ -102,7 +102,7 @@ fn two_new_nodes_take_six_of_nine_partitions() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, hint 2.
 #[test]
 fn an_update_to_the_same_key_keeps_the_row() {
     let mut local = LocalSecondaryIndex::new();

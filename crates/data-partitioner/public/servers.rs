@@ -13,7 +13,7 @@ fn all_keys(node: &str, epoch: u64) -> DynamicPartition {
     }
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 2.
 #[test]
 fn a_server_hands_its_rows_over() {
     let [mut a, mut b] = ["a", "b"].map(PartitionServer::new);
@@ -64,7 +64,7 @@ fn a_move_under_way() -> (PartitionServer, PartitionServer, Handover) {
     (a, b, handover)
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 2.
 #[test]
 fn a_lost_handover_can_be_sent_again() {
     let (mut a, _, lost) = a_move_under_way();
@@ -75,7 +75,7 @@ fn a_lost_handover_can_be_sent_again() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 2.
 #[test]
 fn a_duplicate_handover_undoes_no_write() {
     let (_, mut b, handover) = a_move_under_way();
@@ -94,7 +94,7 @@ fn a_duplicate_handover_undoes_no_write() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 2.
 #[test]
 fn a_partition_comes_back_without_its_deleted_rows() {
     let (mut a, mut b, handover) = a_move_under_way();

@@ -13,7 +13,7 @@ impl PartitionKey for TestKey {
     }
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[test]
 fn test_hash_partitioning() {
     let partitioner = Partitioner::new(PartitionStrategy::Hash { num_partitions: 4 }, 4);
@@ -29,7 +29,7 @@ fn test_hash_partitioning() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, hint 1.
 #[test]
 fn test_range_partitioning() {
     let boundaries = vec![100, 200, 300];
@@ -51,7 +51,7 @@ fn test_range_partitioning() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, hint 2.
 #[test]
 fn test_hot_spot_detection() {
     let mut detector = HotSpotDetector::new(2.0);
@@ -66,7 +66,7 @@ fn test_hot_spot_detection() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 1.
 #[test]
 fn test_dynamic_partition_split() {
     let mut scheme = DynamicPartitionScheme::new(100, 10);
@@ -85,7 +85,7 @@ fn test_dynamic_partition_split() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, hint 1.
 #[test]
 fn test_local_secondary_index() {
     let mut index: LocalSecondaryIndex<String, u64> = LocalSecondaryIndex::new();
@@ -99,7 +99,7 @@ fn test_local_secondary_index() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, hint 1.
 #[test]
 fn test_global_secondary_index() {
     let mut index: GlobalSecondaryIndex<String, u64> = GlobalSecondaryIndex::new();

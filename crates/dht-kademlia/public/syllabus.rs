@@ -14,7 +14,7 @@ fn addr(id: NodeId) -> NodeAddr {
     NodeAddr { id, addresses }
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[test]
 fn test_xor_distance() {
     assert_eq!(
@@ -24,7 +24,7 @@ fn test_xor_distance() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[test]
 fn test_common_prefix() {
     let mut other = [0xFF; 32];
@@ -64,7 +64,7 @@ fn test_routing_table_closest() {
     );
 }
 
-/// Section 1.9.
+/// Section 1.9, no hint.
 #[test]
 fn test_key_from_bytes() {
     let key = Key::from_bytes(b"hello world");

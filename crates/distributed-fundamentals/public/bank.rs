@@ -27,7 +27,7 @@ fn charge(key: u64) -> Request {
     }
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[test]
 fn a_lost_response_does_not_charge_twice() {
     let mut bank = Bank::default();
@@ -59,7 +59,7 @@ fn a_lost_response_does_not_charge_twice() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[test]
 fn an_old_key_is_still_remembered() {
     // Keys come in any order, may be far apart, and a response may be empty.

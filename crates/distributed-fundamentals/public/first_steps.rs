@@ -31,7 +31,7 @@ fn a_node_that_is_silent_is_suspected() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[tokio::test(start_paused = true)]
 async fn the_third_try_succeeds() {
     let mut tries = 0;

@@ -13,7 +13,7 @@ fn pauses_double_up_to_the_limit() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[tokio::test(start_paused = true)]
 async fn callers_that_fail_together_spread_out() {
     let mut pauses = Vec::new();
@@ -36,7 +36,7 @@ async fn callers_that_fail_together_spread_out() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn ten_calls_refill_the_budget() {
     let mut budget = RetryBudget::new(1);

@@ -100,7 +100,7 @@ async fn pay(caller: &mut Caller, time: Duration) -> Result<String, CallError> {
     Ok(String::from_utf8_lossy(&body).into_owned())
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[tokio::test(start_paused = true)]
 async fn two_orders_are_charged_once_each() {
     let network = Network::new(&[ResponseLost, Answered, ResponseLost, Answered]);
@@ -126,7 +126,7 @@ async fn two_orders_are_charged_once_each() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 2.
 #[tokio::test(start_paused = true)]
 async fn a_late_response_is_not_mine() {
     for other in [7, 9, 0, 8 + (1 << 32)] {
@@ -139,7 +139,7 @@ async fn a_late_response_is_not_mine() {
     }
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[tokio::test(start_paused = true)]
 async fn a_dropped_or_failed_call_uses_up_its_key() {
     // A call is dropped while it waits for a response, and another one while it pauses.
@@ -170,7 +170,7 @@ async fn a_dropped_or_failed_call_uses_up_its_key() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[tokio::test(start_paused = true)]
 async fn a_refusal_does_not_remove_the_doubt() {
     for (doubtful, expected) in [
@@ -201,7 +201,7 @@ async fn a_refusal_does_not_remove_the_doubt() {
     }
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 3.
 #[tokio::test(start_paused = true)]
 async fn a_call_ends_by_its_deadline() {
     let network = Network::new(&[Silence, Silence]);
@@ -224,7 +224,7 @@ async fn a_call_ends_by_its_deadline() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, hints 3 and 4.
 #[tokio::test(start_paused = true)]
 async fn an_empty_budget_ends_the_call() {
     let network = Network::new(&[ResponseLost, Answered]);

@@ -38,7 +38,7 @@ fn a_guard_holds_the_lock_until_it_is_dropped() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 3.
 #[test]
 fn a_guard_that_wakes_too_late_has_lost_its_lock() {
     let clock = Arc::new(ManualClock::new());
@@ -105,7 +105,7 @@ fn paused_guard(seconds: u64) -> (LockService, Arc<PausingClock>, LockGuard) {
     (service, clock, guard)
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 3.
 #[test]
 fn a_lost_guard_neither_extends_nor_ends_the_next_lease() {
     for next in ["bob", "alice"] {
@@ -132,7 +132,7 @@ fn a_lost_guard_neither_extends_nor_ends_the_next_lease() {
     }
 }
 
-/// Section 1.3.
+/// Section 1.3, hint 3.
 #[test]
 fn a_delayed_thread_does_not_revive_a_lease() {
     for (late, paused) in [("the guard's alarm", 4), ("`renew`", 9)] {

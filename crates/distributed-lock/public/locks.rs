@@ -21,7 +21,7 @@ fn gets(service: &mut LockService, lock: &str, client: &str) -> bool {
     matches!(result, Ok(AcquireResult::Acquired { .. }))
 }
 
-/// Section 1.3.
+/// Section 1.3, hint 1.
 #[test]
 fn a_silent_holder_loses_the_lock_when_its_lease_ends() {
     let (mut service, clock) = service();
@@ -43,7 +43,7 @@ fn a_silent_holder_loses_the_lock_when_its_lease_ends() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, hint 1.
 #[test]
 fn a_lease_that_is_over_cannot_be_renewed() {
     let (mut service, clock) = service();
@@ -62,7 +62,7 @@ fn a_lease_that_is_over_cannot_be_renewed() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, hints 1 and 2.
 #[test]
 fn a_release_may_be_repeated() {
     let (mut service, _clock) = service();
@@ -125,7 +125,7 @@ fn the_end_of_a_session_frees_the_locks_of_one_client() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 2.
 #[test]
 fn a_lease_has_a_maximum() {
     let (mut service, _clock) = service();
@@ -137,7 +137,7 @@ fn a_lease_has_a_maximum() {
     );
 }
 
-/// Section 1.10.
+/// Section 1.10, hint 2.
 #[test]
 fn a_holder_is_warned_before_its_lease_ends() {
     let (mut service, clock) = service();
@@ -162,7 +162,7 @@ fn grant(service: &mut LockService, client: &str) -> FencingToken {
     }
 }
 
-/// Section 1.3.
+/// Section 1.3, hint 1.
 #[test]
 fn the_instant_between_two_leases_belongs_to_the_second() {
     let (mut service, clock) = service();
@@ -174,7 +174,7 @@ fn the_instant_between_two_leases_belongs_to_the_second() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[test]
 fn the_holder_is_refused_too() {
     let (mut service, _clock) = service();
@@ -198,7 +198,7 @@ fn a_client_that_returns_gets_a_greater_token() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, hints 1 and 2.
 #[test]
 fn a_duplicate_release_leaves_the_next_lease_alone() {
     let (mut service, _clock) = service();
@@ -215,7 +215,7 @@ fn a_duplicate_release_leaves_the_next_lease_alone() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[test]
 fn a_token_lasts_through_a_renewal_and_ends_with_the_release() {
     let (mut service, clock) = service();
@@ -239,7 +239,7 @@ fn a_token_lasts_through_a_renewal_and_ends_with_the_release() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, hint 2.
 #[test]
 fn only_the_current_grant_releases_or_renews() {
     // The client, and its token: of an earlier grant, of the current one, or a greater one.
@@ -265,7 +265,7 @@ fn only_the_current_grant_releases_or_renews() {
     }
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[test]
 fn a_late_renewal_does_not_cut_a_lease_short() {
     let (mut service, clock) = service();
@@ -283,7 +283,7 @@ fn a_late_renewal_does_not_cut_a_lease_short() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, hint 2.
 #[test]
 fn no_clean_up_ends_a_renewed_lease_or_resets_the_tokens() {
     let (mut service, clock) = service();

@@ -37,7 +37,7 @@ fn the_first_grant_has_token_one_and_can_be_released() {
         .expect("the holder should be able to release with the token of its grant");
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[test]
 fn a_held_lock_names_its_holder() {
     let mut service = LockService::new(LockServiceConfig::default());
@@ -76,7 +76,7 @@ fn tokens_rise_from_lock_to_lock() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, hint 4.
 #[test]
 fn another_client_cannot_release() {
     let mut service = LockService::new(LockServiceConfig::default());
@@ -90,7 +90,7 @@ fn another_client_cannot_release() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, hint 4.
 #[test]
 fn another_token_cannot_release() {
     let mut service = LockService::new(LockServiceConfig::default());
@@ -106,7 +106,7 @@ fn another_token_cannot_release() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, hint 3.
 #[test]
 fn a_renewal_puts_the_end_off() {
     let config = LockServiceConfig {
@@ -130,7 +130,7 @@ fn a_renewal_puts_the_end_off() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, hint 1.
 #[test]
 fn an_expired_lock_is_free_again() {
     let config = LockServiceConfig {

@@ -8,7 +8,7 @@ use crate::{Action, Outcome, Step, System, find, run};
 
 const THREE: [(&str, &[u64]); 3] = [("write", &[]), ("crash", &[]), ("read", &[])];
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[test]
 fn all_81_histories_of_four_steps_are_tried() {
     // Three ways to have three possible steps.
@@ -35,7 +35,7 @@ fn all_81_histories_of_four_steps_are_tried() {
     }
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 2.
 #[test]
 fn a_bug_at_the_twelfth_step_is_found_and_fails_again() {
     let make = || {
@@ -51,7 +51,7 @@ fn a_bug_at_the_twelfth_step_is_found_and_fails_again() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[test]
 fn a_failure_that_does_not_repeat_is_flaky() {
     for length in [0, 2, 12] {
@@ -67,7 +67,7 @@ fn a_failure_that_does_not_repeat_is_flaky() {
     }
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 2.
 #[test]
 fn random_steps_stay_within_their_limits() {
     for actions in [

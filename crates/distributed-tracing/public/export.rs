@@ -74,7 +74,7 @@ fn spans_leave_in_batches() {
     );
 }
 
-/// Section 1.3. `Tracer::start` looks for the current span too.
+/// Section 1.3, hint 1. `Tracer::start` looks for the current span too.
 #[test]
 fn a_tracer_continues_the_current_trace() {
     let (provider, _, _) = provider();
@@ -88,7 +88,8 @@ fn a_tracer_continues_the_current_trace() {
     );
 }
 
-/// Section 1.7. While the exporter is stuck, spans beyond the queue's size are dropped and counted.
+/// Section 1.7, hint 2.
+/// While the exporter is stuck, spans beyond the queue's size are dropped and counted.
 #[test]
 fn a_full_queue_drops_spans() {
     let (provider, sizes, _permit) = provider();
@@ -115,7 +116,8 @@ fn a_full_queue_drops_spans() {
     );
 }
 
-/// Section 1.7. The flush waits for the stuck exporter, and other threads do not wait for the flush.
+/// Section 1.7, hint 1.
+/// The flush waits for the stuck exporter, and other threads do not wait for the flush.
 #[test]
 fn a_waiting_flush_holds_up_no_request() {
     let (provider, sizes, _permit) = provider();
@@ -227,7 +229,7 @@ fn a_shutdown_ends_in_time() {
     );
 }
 
-/// Section 1.9. `Unavailable` is retried, and `InvalidArgument` is not.
+/// Section 1.9, no hint. `Unavailable` is retried, and `InvalidArgument` is not.
 #[tokio::test(start_paused = true)]
 async fn only_temporary_failures_are_retried() {
     let mut answers = [

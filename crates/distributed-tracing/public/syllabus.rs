@@ -8,7 +8,7 @@ use crate::{
     TraceContextPropagator, TraceId, TracerProvider, info_span,
 };
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[test]
 fn a_span_without_a_parent_is_a_root() {
     let span = info_span!("test-operation");
@@ -19,7 +19,7 @@ fn a_span_without_a_parent_is_a_root() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[test]
 fn a_child_joins_the_trace_of_its_parent() {
     let parent = info_span!("parent");
@@ -31,7 +31,7 @@ fn a_child_joins_the_trace_of_its_parent() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, hint 1.
 #[test]
 fn a_span_is_current_while_its_guard_lives() {
     let current = || SpanContext::current().map(|context| context.span_id);
@@ -138,7 +138,7 @@ fn a_provider_with_two_exporters_starts_spans_before_a_collector_answers() {
     assert_eq!(name, "operation", "expected the name given to `start`");
 }
 
-/// Section 1.10.
+/// Section 1.10, no hint.
 #[tokio::test]
 async fn a_counter_adds_up() {
     let requests = Meter::new("test").counter("requests_total");

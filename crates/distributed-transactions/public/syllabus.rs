@@ -90,7 +90,7 @@ fn a_participant_commits_in_three_phases() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, no hint.
 #[tokio::test]
 async fn sagas_that_succeed_compensate_nothing() {
     let calls = Arc::new(Mutex::new(Vec::new()));
@@ -115,7 +115,7 @@ async fn sagas_that_succeed_compensate_nothing() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 3.
 #[test]
 fn the_event_store_of_sagas_keeps_an_event() {
     let store = SagaEventStore::default();

@@ -89,7 +89,7 @@ async fn log_during(name: &str) -> Vec<SagaEvent> {
     call.log
 }
 
-/// Section 1.6.
+/// Section 1.6, no hint.
 #[tokio::test(start_paused = true)]
 async fn a_journey_is_cancelled_from_its_end() {
     let mut journey = Journey::new(
@@ -108,7 +108,7 @@ async fn a_journey_is_cancelled_from_its_end() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[tokio::test(start_paused = true)]
 async fn a_silent_hotel_is_cancelled_too() {
     let mut journey = Journey::new(Vec::new(), &[("book hotel", SagaError::Timeout)]);
@@ -124,7 +124,7 @@ async fn a_silent_hotel_is_cancelled_too() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, no hint.
 #[tokio::test(start_paused = true)]
 async fn a_cancellation_is_never_given_up() {
     let (start, tries) = (Instant::now(), AtomicU32::new(0));
@@ -149,7 +149,7 @@ async fn a_cancellation_is_never_given_up() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 2.
 #[tokio::test(start_paused = true)]
 async fn the_log_shows_a_step_in_doubt() {
     let log = log_during("book hotel").await;
@@ -164,7 +164,7 @@ async fn the_log_shows_a_step_in_doubt() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, hints 2 and 3.
 #[tokio::test(start_paused = true)]
 async fn a_crash_leaves_no_half_journey() {
     for call in ["book hotel", "cancel hotel"] {
@@ -219,7 +219,7 @@ fn oslo() -> Vec<SagaEvent> {
     ]
 }
 
-/// Section 1.6.
+/// Section 1.6, hints 2 and 3.
 #[tokio::test(start_paused = true)]
 async fn a_crash_at_any_moment_leaves_all_or_nothing() {
     let failing = ["book flight", "book hotel", "book car", "no call"];

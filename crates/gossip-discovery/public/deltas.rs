@@ -10,7 +10,7 @@ async fn ask(to: &ChitchatCluster, from: &ChitchatCluster) -> usize {
     changes
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[tokio::test]
 async fn only_new_changes_are_sent() {
     let [api, web] = ["api", "web"].map(|id| ChitchatCluster::with_generation(id.into(), 1));
@@ -70,7 +70,7 @@ async fn copy_of_api(node: &ChitchatCluster) -> Vec<String> {
     pairs
 }
 
-/// Section 1.3.
+/// Section 1.3, hint 1.
 #[tokio::test]
 async fn the_rest_of_a_cut_delta_arrives_later() {
     let (api, web) = (node("api", 1), node("web", 1));
@@ -91,7 +91,7 @@ async fn the_rest_of_a_cut_delta_arrives_later() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[tokio::test]
 async fn a_late_delta_does_not_undo_a_newer_one() {
     let (api, web) = (node("api", 1), node("web", 1));
@@ -107,7 +107,7 @@ async fn a_late_delta_does_not_undo_a_newer_one() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[tokio::test]
 async fn a_restart_replaces_the_old_keys() {
     let (api, web) = (node("api", 1), node("web", 1));
@@ -132,7 +132,7 @@ async fn a_restart_replaces_the_old_keys() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, hint 1.
 #[tokio::test]
 async fn a_delta_must_not_leave_a_gap() {
     let (api, web) = (node("api", 1), node("web", 1));

@@ -2,7 +2,7 @@
 
 use crate::{GossipMessage, GossipMode, GossipProtocol, MemberState};
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[tokio::test]
 async fn both_learn_by_push_pull() {
     let [one, other] =
@@ -31,7 +31,7 @@ async fn api_that_knows_web(mode: GossipMode) -> [GossipProtocol; 2] {
     [api, web]
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[tokio::test]
 async fn a_pull_fetches_only_what_is_missing() {
     let [api, web] = api_that_knows_web(GossipMode::Pull).await;

@@ -24,7 +24,7 @@ fn loads() -> [AggregateGossip; 2] {
     [("a", 10.0), ("b", 20.0)].map(|(id, load)| AggregateGossip::new(id.into(), load))
 }
 
-/// Section 1.6.
+/// Section 1.6, no hint.
 #[tokio::test]
 async fn a_dropped_exchange_keeps_the_sum() {
     let nodes = loads();
@@ -47,7 +47,7 @@ async fn a_dropped_exchange_keeps_the_sum() {
     }
 }
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[tokio::test]
 async fn two_nodes_may_average_with_each_other_at_once() {
     let [a, b] = loads();
@@ -65,7 +65,7 @@ async fn two_nodes_may_average_with_each_other_at_once() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[tokio::test]
 async fn two_nodes_may_compare_with_each_other_at_once() {
     let [a, b] = ["a", "b"].map(|id| GossipProtocol::with_seed(id.into(), GossipMode::Push, 1, 7));

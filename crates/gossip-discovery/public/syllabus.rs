@@ -2,7 +2,7 @@
 
 use crate::{AggregateGossip, ChitchatCluster, GossipMessage, GossipMode, GossipProtocol};
 
-/// Section 1.7.
+/// Section 1.7, no hint.
 #[tokio::test]
 async fn test_gossip_announce() {
     let node = GossipProtocol::new("node1".to_string(), GossipMode::PushPull);
@@ -19,7 +19,7 @@ async fn test_gossip_announce() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[tokio::test]
 async fn test_gossip_merge() {
     let [node1, node2] =
@@ -51,7 +51,7 @@ async fn test_aggregate_gossip() {
     }
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[tokio::test]
 async fn test_chitchat_state() {
     let cluster = ChitchatCluster::new("node1".to_string());
@@ -67,7 +67,7 @@ async fn test_chitchat_state() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[tokio::test]
 async fn test_chitchat_merge() {
     let [cluster1, cluster2] = ["node1", "node2"].map(|id| ChitchatCluster::new(id.to_string()));

@@ -3,7 +3,7 @@
 use super::{address, id, node1, sync_of};
 use crate::{GossipAction, GossipConfig, GossipMessage, MemberState, MemberUpdate};
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn a_ping_is_answered() {
     let mut gossip = node1(GossipConfig::default());
@@ -57,7 +57,7 @@ fn a_suspicion_that_is_not_refuted_is_death() {
     }
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[test]
 fn a_helper_pings_for_others() {
     let mut gossip = node1(GossipConfig::default());

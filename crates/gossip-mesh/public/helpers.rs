@@ -28,7 +28,7 @@ fn unanswered_ping(gossip: &mut GossipProtocol) -> (&'static str, u16, u64) {
     (target, helper, seq)
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 2.
 #[test]
 fn one_broken_link_makes_no_suspect() {
     let mut gossip = node1_of_three();
@@ -48,7 +48,7 @@ fn one_broken_link_makes_no_suspect() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[test]
 fn silence_on_every_path_makes_a_suspect() {
     let mut gossip = node1_of_three();

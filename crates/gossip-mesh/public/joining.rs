@@ -3,7 +3,7 @@
 use super::{address, id, node1, sync_of};
 use crate::GossipConfig;
 
-/// Section 1.3.
+/// Section 1.3, hint 1.
 #[test]
 fn a_new_member_is_alone() {
     let gossip = node1(GossipConfig::default());

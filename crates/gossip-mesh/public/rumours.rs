@@ -67,7 +67,7 @@ fn a_listener_becomes_a_teller() {
     );
 }
 
-/// Section 1.8.
+/// Section 1.8, hint 2.
 #[test]
 fn a_restarted_member_outbids_the_rumour() {
     for state in [Dead, Alive] {

@@ -3,7 +3,7 @@
 use super::{address, id, node1, sync_of, updates};
 use crate::{GossipAction, GossipConfig, GossipMessage, GossipProtocol, MemberState, MemberUpdate};
 
-/// Section 1.3.
+/// Section 1.3, hint 2.
 #[test]
 fn joining_bootstrap_connects_to_seeds() {
     let mut gossip = node1(GossipConfig::default());
@@ -47,7 +47,7 @@ fn failure_detection_probe_cycle() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[test]
 fn failure_detection_suspicion_on_timeout() {
     let config = GossipConfig {
@@ -69,7 +69,7 @@ fn failure_detection_suspicion_on_timeout() {
     );
 }
 
-/// Section 1.8.
+/// Section 1.8, hint 1.
 #[test]
 fn failure_detection_refute_suspicion_with_incarnation() {
     let mut node2 = GossipProtocol::new(id("node2"), address(8002), GossipConfig::default());
@@ -97,7 +97,7 @@ fn failure_detection_refute_suspicion_with_incarnation() {
     );
 }
 
-/// Section 1.10.
+/// Section 1.10, hint 1.
 #[test]
 fn dissemination_metadata_propagation() {
     let mut gossip = node1(GossipConfig::default());
@@ -119,7 +119,7 @@ fn dissemination_metadata_propagation() {
     );
 }
 
-/// Section 1.10.
+/// Section 1.10, hint 2.
 #[test]
 fn dissemination_graceful_leave() {
     let mut gossip = node1(GossipConfig::default());

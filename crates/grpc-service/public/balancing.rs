@@ -25,7 +25,7 @@ async fn client(strategy: LoadBalancingStrategy) -> GrpcClient<()> {
     )
 }
 
-/// Section 1.9.
+/// Section 1.9, hint 1.
 #[tokio::test]
 async fn endpoints_take_turns() {
     let client = client(LoadBalancingStrategy::RoundRobin).await;
@@ -104,7 +104,7 @@ async fn the_code_decides_whether_to_try_again() {
     );
 }
 
-/// Section 1.10. Each attempt takes 4 s, and the call has 10 s.
+/// Section 1.10, no hint. Each attempt takes 4 s, and the call has 10 s.
 #[tokio::test(start_paused = true)]
 async fn all_attempts_share_one_deadline() {
     let outcome = failing_call(Code::Unavailable, 4).await;
@@ -114,7 +114,7 @@ async fn all_attempts_share_one_deadline() {
     );
 }
 
-/// Section 1.9.
+/// Section 1.9, hint 2.
 #[tokio::test]
 async fn a_busy_server_gets_no_more_calls() {
     let client = client(LoadBalancingStrategy::LeastConnections).await;

@@ -55,7 +55,7 @@ fn sweep() -> CreateTaskRequest {
     }
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[tokio::test]
 async fn calls_reach_the_service() {
     let builder = GrpcServerBuilder::new(local()).add_service(TaskStore::new());

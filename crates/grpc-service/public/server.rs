@@ -8,7 +8,7 @@ use tonic_health::pb::health_client::HealthClient;
 use super::calls::local;
 use crate::{GrpcServerBuilder, GrpcServerConfig, ServerError, TaskStore};
 
-/// Section 1.6.
+/// Section 1.6, no hint.
 #[tokio::test]
 async fn a_server_says_that_its_port_is_taken() {
     let first = GrpcServerBuilder::new(local())

@@ -22,7 +22,7 @@ type Answer<T> = Result<Response<T>, Status>;
 /// A running handler. It finishes when the test drops this sender, which is closed if the server drops the handler first.
 type Handler = oneshot::Sender<()>;
 
-/// Section 1.6. The client would wait for an hour, but the server allows 10 s.
+/// Section 1.6, hint 1. The client would wait for an hour, but the server allows 10 s.
 #[tokio::test]
 async fn a_handler_is_dropped_at_the_shorter_deadline() {
     let mut server = Running::start().await;
@@ -38,7 +38,7 @@ async fn a_handler_is_dropped_at_the_shorter_deadline() {
     soon("the handler should end with its call", handler.closed()).await;
 }
 
-/// Section 1.6.
+/// Section 1.6, hints 1 and 3.
 #[tokio::test]
 async fn an_unread_stream_lives_until_the_clients_deadline() {
     let mut server = Running::start().await;

@@ -70,7 +70,7 @@ fn errors_say_what_happened() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 1.
 #[test]
 fn an_interceptor_can_be_called_alone() {
     let mut request = Request::new(());
@@ -133,7 +133,7 @@ impl Interceptor for RequestIds {
     }
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 1.
 #[test]
 fn an_interceptor_needs_three_methods_and_reads_metadata() {
     let (interceptor, mut request) = (RequestIds::default(), Request::new(()));
@@ -148,7 +148,7 @@ fn an_interceptor_needs_three_methods_and_reads_metadata() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn claims_have_a_subject_roles_and_an_expiry() {
     let claims = Claims {
@@ -186,7 +186,7 @@ async fn first_endpoint(endpoints: &[String], load_balancing: LoadBalancingStrat
     client.channel().endpoint().to_string()
 }
 
-/// Section 1.9.
+/// Section 1.9, no hint.
 #[tokio::test]
 async fn a_client_is_made_from_its_settings() {
     let (_port, endpoint) = silent_port();

@@ -16,7 +16,7 @@ fn sweep() -> Request<CreateTaskRequest> {
     })
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[tokio::test]
 async fn a_task_can_be_created_and_read() {
     let store = TaskStore::new();

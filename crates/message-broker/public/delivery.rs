@@ -25,7 +25,7 @@ fn a_message_that_is_nacked_comes_again_before_those_behind_it() {
     );
 }
 
-/// Section 1.8.
+/// Section 1.8, hint 1.
 #[test]
 fn an_acknowledgement_names_the_last_message_that_is_done() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &["consumer"]);
@@ -41,7 +41,7 @@ fn an_acknowledgement_names_the_last_message_that_is_done() {
     );
 }
 
-/// Section 1.10.
+/// Section 1.10, hint 1.
 #[test]
 fn a_consumer_without_room_is_told_so() {
     let config = BrokerConfig {
@@ -88,7 +88,7 @@ fn a_message_that_fails_too_often_becomes_a_dead_letter() {
     );
 }
 
-/// Section 1.14.
+/// Section 1.14, hint 1.
 #[test]
 fn at_most_once_is_committed_as_it_is_delivered() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &[]);
@@ -104,7 +104,7 @@ fn at_most_once_is_committed_as_it_is_delivered() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 2.
 #[test]
 fn each_poll_continues_where_the_last_one_stopped() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &["ann"]);
@@ -121,7 +121,7 @@ fn each_poll_continues_where_the_last_one_stopped() {
     );
 }
 
-/// Section 1.8. The network delivers two commits in the wrong order.
+/// Section 1.8, hint 2. The network delivers two commits in the wrong order.
 #[test]
 fn a_late_commit_does_not_undo_work() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &["ann"]);
@@ -139,7 +139,7 @@ fn a_late_commit_does_not_undo_work() {
     );
 }
 
-/// Section 1.8.
+/// Section 1.8, no hint.
 #[test]
 fn a_commit_cannot_skip_unread_orders() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &["ann"]);
@@ -152,7 +152,7 @@ fn a_commit_cannot_skip_unread_orders() {
     );
 }
 
-/// Section 1.9. Ann has finished order 0 and is still packing order 1 when order 2 fails.
+/// Section 1.9, hint 2. Ann has finished order 0 and is still packing order 1 when order 2 fails.
 #[test]
 fn a_nack_leaves_earlier_orders_unfinished() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &["ann"]);

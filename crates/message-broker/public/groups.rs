@@ -36,7 +36,7 @@ fn who_has_left_is_refused_and_the_next_owner_starts_at_what_is_committed() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 2.
 #[test]
 fn the_remaining_worker_takes_all_partitions() {
     let mut broker = broker(BrokerConfig::default(), "t", 4, &["ann", "bob"]);
@@ -51,7 +51,7 @@ fn the_remaining_worker_takes_all_partitions() {
     );
 }
 
-/// Section 1.14. Ann takes an order and crashes, while bob keeps polling.
+/// Section 1.14, hint 1. Ann takes an order and crashes, while bob keeps polling.
 #[test]
 fn the_order_of_a_crashed_worker_is_not_lost() {
     for semantics in [

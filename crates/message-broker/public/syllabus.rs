@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::{at, broker, id, join, make_message, poll, publish, topic};
 use crate::{BrokerConfig, DeliverySemantics, ManualClock, MessageBroker};
 
-/// Section 1.5.
+/// Section 1.5, hint 2.
 #[test]
 fn a_message_that_is_published_is_consumed() {
     let mut broker = broker(BrokerConfig::default(), "test", 1, &[]);
@@ -32,7 +32,7 @@ fn a_message_that_is_published_is_consumed() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 1.
 #[test]
 fn messages_with_one_key_go_to_one_partition() {
     let mut broker = broker(BrokerConfig::default(), "keyed", 4, &[]);
@@ -53,7 +53,7 @@ fn messages_with_one_key_go_to_one_partition() {
     }
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[test]
 fn the_members_of_a_group_share_the_messages() {
     let config = BrokerConfig::default();
@@ -75,7 +75,7 @@ fn the_members_of_a_group_share_the_messages() {
     );
 }
 
-/// Section 1.9.
+/// Section 1.9, hint 1.
 #[test]
 fn what_is_not_acknowledged_in_time_is_delivered_again() {
     let clock = Arc::new(ManualClock::new());

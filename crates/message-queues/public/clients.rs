@@ -159,7 +159,7 @@ async fn redis_gives_an_entry_to_one_member() {
     );
 }
 
-/// Section 1.7. The broker refuses a record, and the caller has to learn of it.
+/// Section 1.7, no hint. The broker refuses a record, and the caller has to learn of it.
 #[tokio::test]
 async fn kafka_reports_a_refused_record() {
     let cluster = MockCluster::new(1).unwrap();

@@ -138,7 +138,8 @@ async fn exactly_once_publishes_one_output() {
     assert_eq!(broker.values("mail"), ["done"], "expected one output");
 }
 
-/// Section 1.12. The same subscription gets its message again after a restart of the broker.
+/// Section 1.12, hint 1.
+/// The same subscription gets its message again after a restart of the broker.
 #[tokio::test]
 async fn a_subscription_outlives_a_restart() {
     let (broker, queue) = rabbit().await;
@@ -154,7 +155,7 @@ async fn a_subscription_outlives_a_restart() {
     );
 }
 
-/// Section 1.7. A broker that is down has stored nothing.
+/// Section 1.7, no hint. A broker that is down has stored nothing.
 #[tokio::test]
 async fn a_publish_to_a_crashed_redis_is_not_ok() {
     let (broker, queue) = redis();
@@ -208,7 +209,8 @@ async fn a_redis_worker_carries_on_after_a_restart() {
     );
 }
 
-/// Section 1.12. The library queues publishes while the server is down, and waits when its queue is full.
+/// Section 1.12, hint 1.
+/// The library queues publishes while the server is down, and waits when its queue is full.
 #[tokio::test]
 async fn publishes_end_while_nats_is_down() {
     let broker = MockBroker::<Nats>::start();

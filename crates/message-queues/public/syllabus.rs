@@ -39,7 +39,8 @@ async fn xadd(redis: &RedisStreams, stream: &str, fields: &[(&str, &str)]) -> St
         .expect("expected xadd to return an id")
 }
 
-/// Section 1.3. The first record of a topic has offset 0, and a member of a group polls it.
+/// Section 1.3, no hint.
+/// The first record of a topic has offset 0, and a member of a group polls it.
 #[tokio::test]
 async fn a_kafka_consumer_polls_what_a_producer_has_sent() {
     let cluster = MockCluster::new(1).unwrap();
@@ -52,7 +53,7 @@ async fn a_kafka_consumer_polls_what_a_producer_has_sent() {
     assert_eq!(polled, ["hello"], "expected the record that was sent");
 }
 
-/// Section 1.3. One partition keeps the order, also of records without a key.
+/// Section 1.3, no hint. One partition keeps the order, also of records without a key.
 #[tokio::test]
 async fn a_kafka_partition_keeps_the_order() {
     let cluster = MockCluster::new(1).unwrap();
@@ -162,7 +163,7 @@ fn the_two_patterns_differ() {
     );
 }
 
-/// Section 1.3. A message carries its topic and its key.
+/// Section 1.3, no hint. A message carries its topic and its key.
 #[test]
 fn a_message_keeps_its_topic_and_key() {
     let message = Message::new("topic1", b"payload".into()).with_key("partition-key");
@@ -173,7 +174,7 @@ fn a_message_keeps_its_topic_and_key() {
     );
 }
 
-/// Section 1.3. The settings carry the servers and the group.
+/// Section 1.3, no hint. The settings carry the servers and the group.
 #[test]
 fn kafka_settings_keep_the_servers_and_the_group() {
     let config = KafkaConfig::new("localhost:9092").group_id("my-consumer-group");

@@ -61,7 +61,7 @@ async fn a_request_after_a_timeout_gets_its_own_answer() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[tokio::test(start_paused = true)]
 async fn a_node_does_not_vote_in_the_name_of_another() {
     let mut network = network_to_node_2().await;

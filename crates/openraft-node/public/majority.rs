@@ -34,7 +34,7 @@ async fn start(voters: &[u64]) -> (RaftNode, Vec<RaftNode>) {
     (leader, others)
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[tokio::test(start_paused = true)]
 async fn a_leader_alone_neither_reads_nor_writes() {
     let (leader, followers) = start(&[1, 2, 3]).await;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::nodes::{Nodes, member};
 use crate::{MemoryDisk, Request, Response};
 
-/// Section 1.6.
+/// Section 1.6, hint 2.
 #[tokio::test(start_paused = true)]
 async fn a_restarted_leader_reads_the_last_write() {
     let nodes = Nodes::default();

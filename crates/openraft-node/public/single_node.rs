@@ -7,7 +7,7 @@ use openraft::Config;
 use super::nodes::in_time;
 use crate::{RaftError, RaftNode, Request, Response};
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[tokio::test(start_paused = true)]
 async fn it_writes_and_reads() {
     let node = RaftNode::new(42, Config::default())
@@ -39,7 +39,7 @@ async fn it_writes_and_reads() {
     node.shutdown().await;
 }
 
-/// Section 1.6.
+/// Section 1.6, no hint.
 #[tokio::test(start_paused = true)]
 async fn a_bad_request_blocks_no_later_one() {
     let node = RaftNode::new(1, Config::default())

@@ -34,7 +34,7 @@ async fn test_single_node_becomes_leader() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, no hint.
 #[tokio::test(start_paused = true)]
 async fn test_client_write() {
     assert_eq!(
@@ -44,7 +44,7 @@ async fn test_client_write() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[tokio::test(start_paused = true)]
 async fn test_client_read() {
     let node = single_leader().await;
@@ -57,7 +57,7 @@ async fn test_client_read() {
     );
 }
 
-/// Section 1.9.
+/// Section 1.9, no hint.
 #[tokio::test(start_paused = true)]
 async fn test_metrics() {
     assert_eq!(
@@ -67,7 +67,7 @@ async fn test_metrics() {
     );
 }
 
-/// Section 1.9.
+/// Section 1.9, no hint.
 #[tokio::test(start_paused = true)]
 async fn test_raft_states() {
     let states = [RaftState::Follower, RaftState::Candidate, RaftState::Leader];
@@ -79,7 +79,7 @@ async fn test_raft_states() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, hint 2.
 #[tokio::test]
 async fn test_storage_append() {
     let log_id = LogId::new(CommittedLeaderId::new(1, 0), 1);

@@ -6,7 +6,7 @@ use tokio::time::{Duration, Instant, sleep, sleep_until};
 
 use super::cluster::{ORDER, ThreeRegions};
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[tokio::test(start_paused = true)]
 async fn the_next_id_waits_for_the_slowest_node() {
     let mut cluster = ThreeRegions::new().await;
@@ -41,7 +41,7 @@ async fn the_next_id_waits_for_the_slowest_node() {
     panic!("node 0 should accept orders again: it has reached all others for 5 s");
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[tokio::test(start_paused = true)]
 async fn an_empty_home_is_refilled() {
     let mut cluster = ThreeRegions::new().await;
@@ -62,7 +62,7 @@ async fn an_empty_home_is_refilled() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[tokio::test(start_paused = true)]
 async fn a_late_message_of_the_dead_disk_changes_no_order() {
     let mut cluster = ThreeRegions::new().await;

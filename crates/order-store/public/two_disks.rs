@@ -22,7 +22,7 @@ async fn a_quorum_does_not_wait_for_the_slowest_node() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[tokio::test(start_paused = true)]
 async fn a_node_that_is_alone_accepts_no_order() {
     let cluster = ThreeRegions::new().await;
@@ -35,7 +35,7 @@ async fn a_node_that_is_alone_accepts_no_order() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[tokio::test(start_paused = true)]
 async fn a_full_disk_is_no_second_copy() {
     let cluster = ThreeRegions::new().await;

@@ -35,7 +35,7 @@ fn vote_saved_first(effects: &[Effect]) -> Option<(u64, Option<u64>)> {
     saved
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[test]
 fn a_vote_is_written_before_it_is_sent() {
     let effects = member_2().receive(1, Message::RequestVote(vote_request(1, 1, (0, 0))));
@@ -52,7 +52,7 @@ fn a_vote_is_written_before_it_is_sent() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[test]
 fn an_inherited_entry_waits_for_the_empty_one() {
     let mut member = member_2();

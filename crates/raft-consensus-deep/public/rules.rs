@@ -17,7 +17,7 @@ fn indexes(log: &RaftLog) -> Vec<u64> {
     log.entries.iter().map(|entry| entry.index).collect()
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 1.
 #[test]
 fn a_later_term_beats_a_longer_log() {
     for (last, is_granted) in [((4, 1), false), ((2, 2), true)] {
@@ -34,7 +34,7 @@ fn a_later_term_beats_a_longer_log() {
     }
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn a_vote_from_the_last_election_elects_no_leader() {
     let mut candidate = RaftElection::new(1, 3);
@@ -50,7 +50,7 @@ fn a_vote_from_the_last_election_elects_no_leader() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 2.
 #[test]
 fn a_heartbeat_says_nothing_about_later_entries() {
     let mut log = log_of(&[1, 1, 1, 1]);
@@ -68,7 +68,7 @@ fn a_heartbeat_says_nothing_about_later_entries() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[test]
 fn a_late_message_removes_nothing() {
     let mut log = log_of(&[1, 1, 1]);
@@ -80,7 +80,7 @@ fn a_late_message_removes_nothing() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, hint 1.
 #[test]
 fn the_log_goes_on_after_a_snapshot() {
     let mut log = log_of(&[1, 1, 2, 2, 2]);
@@ -103,7 +103,7 @@ fn the_log_goes_on_after_a_snapshot() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, hint 2.
 #[test]
 fn the_last_entry_of_a_snapshot_decides_what_stays() {
     for (terms, kept) in [([1, 1, 2, 2, 2], vec![4, 5]), ([1, 1, 1, 1, 1], vec![])] {

@@ -7,7 +7,7 @@ use crate::{
     RaftVsPaxos, RequestVote, RequestVoteResponse, SnapshotManager,
 };
 
-/// Section 1.4.
+/// Section 1.4, hint 2.
 #[test]
 fn test_leader_election() {
     let mut node = RaftElection::new(1, 3);
@@ -33,7 +33,7 @@ fn request(term: u64) -> RequestVote {
     }
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 2.
 #[test]
 fn test_request_vote_rpc() {
     let mut voter = RaftElection::new(2, 3);
@@ -54,7 +54,7 @@ fn test_vote_rules() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn test_majority_wins() {
     let mut candidate = RaftElection::new(1, 5);
@@ -106,7 +106,7 @@ fn test_append_entries_rpc() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[test]
 fn test_log_entry() {
     let mut log = RaftLog::new();
@@ -121,7 +121,7 @@ fn test_log_entry() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[test]
 fn test_log_repair() {
     let mut log = RaftLog::new();
@@ -161,7 +161,7 @@ fn test_membership_changes() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, hint 1.
 #[test]
 fn test_log_compaction() {
     let mut log = RaftLog::new();

@@ -21,7 +21,7 @@ fn confirm(node: &mut RaftCore<String>, follower: u64, index: u64) -> Vec<u64> {
     applied(node.handle_append_entries_response(follower, success))
 }
 
-/// Section 1.9.
+/// Section 1.9, hint 2.
 #[test]
 fn an_old_entry_waits_for_a_new_one() {
     let mut node = member(1);
@@ -41,7 +41,7 @@ fn an_old_entry_waits_for_a_new_one() {
     );
 }
 
-/// Section 1.9.
+/// Section 1.9, hint 2.
 #[test]
 fn a_majority_of_copies_commits_in_a_cluster_of_any_size() {
     for size in (2..=7).chain([70]) {
@@ -74,7 +74,7 @@ fn a_slow_success_confirms_no_newer_entry() {
     );
 }
 
-/// Section 1.9.
+/// Section 1.9, no hint.
 #[test]
 fn a_success_counts_only_in_its_term() {
     let mut node = member_of(5, 1);
@@ -106,7 +106,7 @@ fn a_success_counts_only_in_its_term() {
     );
 }
 
-/// Section 1.9.
+/// Section 1.9, no hint.
 #[test]
 fn a_follower_applies_each_entry_once() {
     let mut node = member(2);
@@ -135,7 +135,7 @@ fn a_follower_applies_each_entry_once() {
     }
 }
 
-/// Section 1.9.
+/// Section 1.9, no hint.
 #[test]
 fn one_call_applies_thousands_of_entries() {
     let mut node = member(1);

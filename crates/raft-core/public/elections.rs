@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::{answer, append, ask, elect, leader, member, member_in, member_of, vote};
 use crate::{RaftOutput, RaftState, RequestVoteRequest, RequestVoteResponse};
 
-/// Section 1.6.
+/// Section 1.6, hint 2.
 #[test]
 fn the_election_timer_is_armed_within_the_configured_range() {
     let mut node = member(1);
@@ -73,7 +73,7 @@ fn a_member_votes_once_per_term_and_not_for_a_log_that_is_behind() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[test]
 fn a_leader_that_steps_down_arms_its_election_timer() {
     let newer = RequestVoteResponse {
@@ -122,7 +122,7 @@ fn a_leader_that_steps_down_arms_its_election_timer() {
     }
 }
 
-/// Section 1.6.
+/// Section 1.6, no hint.
 #[test]
 fn every_heartbeat_arms_the_timer_for_the_next() {
     let mut node = member(1);
@@ -143,7 +143,7 @@ fn every_heartbeat_arms_the_timer_for_the_next() {
     }
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 2.
 #[test]
 fn a_heartbeat_frees_no_vote() {
     let (mut voter, mut candidate) = (member(1), member(1));
@@ -159,7 +159,7 @@ fn a_heartbeat_frees_no_vote() {
     }
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 2.
 #[test]
 fn a_vote_is_spent_until_the_next_term() {
     for (first, second) in [(2, 3), (0, 3), (1 << 32, 0), (u64::MAX, 3)] {
@@ -230,7 +230,7 @@ fn four_members_need_three_votes_of_one_term() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[test]
 fn the_last_term_counts_before_the_length() {
     for (last_log_index, last_log_term, expected) in
@@ -253,7 +253,7 @@ fn the_last_term_counts_before_the_length() {
     }
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn a_candidate_names_its_last_entry() {
     let mut node = member(1);

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::{answer, append, elect, leader, member, terms, vote};
 use crate::{AppendEntriesRequest, AppendEntriesResponse, LogEntry, RaftCore, RaftOutput};
 
-/// Section 1.8.
+/// Section 1.8, no hint.
 #[test]
 fn the_next_heartbeat_carries_what_was_proposed() {
     let mut node = leader();
@@ -24,7 +24,7 @@ fn the_next_heartbeat_carries_what_was_proposed() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, hint 2.
 #[test]
 fn a_follower_takes_over_entries_and_says_how_far_it_agrees() {
     let mut node = member(2);
@@ -64,7 +64,7 @@ fn a_follower_takes_over_entries_and_says_how_far_it_agrees() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, no hint.
 #[test]
 fn the_previous_entry_must_match() {
     for (log, reason) in [
@@ -96,7 +96,7 @@ fn the_previous_entry_must_match() {
     }
 }
 
-/// Section 1.3.
+/// Section 1.3, hint 1.
 #[test]
 fn a_leader_of_an_older_term_is_refused() {
     let mut node = member(2);
@@ -109,7 +109,7 @@ fn a_leader_of_an_older_term_is_refused() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, hint 1.
 #[test]
 fn only_a_conflict_removes_entries() {
     let mut node = member(2);
@@ -128,7 +128,7 @@ fn only_a_conflict_removes_entries() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, hint 2.
 #[test]
 fn leftovers_are_neither_confirmed_nor_committed() {
     let mut node = member(2);
@@ -150,7 +150,7 @@ fn leftovers_are_neither_confirmed_nor_committed() {
     );
 }
 
-/// Section 1.8.
+/// Section 1.8, no hint.
 #[test]
 fn a_follower_turns_clients_away() {
     let (mut candidate, mut deposed) = (member(1), leader());
@@ -228,7 +228,7 @@ fn a_new_leader_repairs_any_log() {
     }
 }
 
-/// Section 1.8.
+/// Section 1.8, hint 1.
 #[test]
 fn a_refusal_without_an_index_changes_nothing() {
     // Member 1 has led term 1 and leads term 3. Member 2 refuses a heartbeat of term 1 that arrives only now.

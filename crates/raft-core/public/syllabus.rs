@@ -6,7 +6,7 @@ use crate::{
     RequestVoteRequest, RequestVoteResponse,
 };
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[test]
 fn elections_initial_state() {
     let node = member(1);
@@ -29,7 +29,7 @@ fn elections_initial_state() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn elections_timeout_starts_election() {
     let mut node = member(1);
@@ -128,7 +128,7 @@ fn elections_step_down_on_higher_term() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, hint 1.
 #[test]
 fn elections_reject_old_term_request_vote() {
     let mut node = member(1);
@@ -150,7 +150,7 @@ fn elections_reject_old_term_request_vote() {
     );
 }
 
-/// Section 1.9.
+/// Section 1.9, hint 2.
 #[test]
 fn replication_commits_on_a_majority() {
     let mut node = leader();
@@ -192,7 +192,7 @@ fn replication_commits_on_a_majority() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, no hint.
 #[test]
 fn replication_log_matching_rejection() {
     let mut node = member(2);

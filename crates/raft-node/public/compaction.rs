@@ -9,7 +9,7 @@ use tokio::time::{Duration, sleep};
 use super::cluster::TestCluster;
 use crate::RaftConfig;
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[tokio::test(start_paused = true)]
 async fn a_short_log_still_holds_the_whole_catalogue() {
     let mut cluster = TestCluster::start(3, |_, config| config.snapshot_threshold = 7);
@@ -37,7 +37,7 @@ async fn a_short_log_still_holds_the_whole_catalogue() {
     }
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 2.
 #[tokio::test(start_paused = true)]
 async fn a_follower_that_is_far_behind_catches_up_in_time() {
     type Configure = fn(usize, &mut RaftConfig);
@@ -109,7 +109,7 @@ async fn a_large_snapshot_arrives_and_is_stored() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[tokio::test(start_paused = true)]
 async fn a_crash_during_a_snapshot_keeps_it_or_its_entries() {
     for commit in 1..=8 {

@@ -19,7 +19,7 @@ async fn a_forwarded_request_finds_the_next_leader() {
     );
 }
 
-/// Section 1.8.
+/// Section 1.8, no hint.
 #[tokio::test(start_paused = true)]
 async fn a_write_in_doubt_is_not_reported_as_refused() {
     let mut cluster = TestCluster::new(3).await;
@@ -81,7 +81,7 @@ async fn a_forwarded_write_stays_in_doubt() {
     }
 }
 
-/// Section 1.8.
+/// Section 1.8, no hint.
 #[tokio::test(start_paused = true)]
 async fn a_failed_commit_leaves_a_write_in_doubt() {
     // Node 1 leads, and is the first to stand for election again.
@@ -108,7 +108,7 @@ async fn a_failed_commit_leaves_a_write_in_doubt() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 2.
 #[tokio::test(start_paused = true)]
 async fn a_follower_catches_up_after_a_lost_request() {
     let cluster = TestCluster::new(3).await;
@@ -127,7 +127,7 @@ async fn a_follower_catches_up_after_a_lost_request() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[tokio::test(start_paused = true)]
 async fn the_longer_log_and_the_later_term_find_a_leader() {
     let mut cluster = TestCluster::new(3).await;

@@ -10,7 +10,7 @@ fn test_product() -> Value {
     json!({ "name": "Test Product", "price": 19.99 })
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[tokio::test(start_paused = true)]
 async fn test_leader_election() -> Result<(), PeerError> {
     let mut cluster = TestCluster::new(3).await;
@@ -33,7 +33,7 @@ async fn test_leader_election() -> Result<(), PeerError> {
     Ok(())
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 1.
 #[tokio::test(start_paused = true)]
 async fn test_split_brain_prevention() {
     let mut cluster = TestCluster::new(5).await;

@@ -51,7 +51,7 @@ pub(super) fn record(lsn: u64) -> WalRecord {
     }
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[tokio::test(start_paused = true)]
 async fn a_write_returns_when_a_replica_took_it() {
     let mock = Arc::new(MockReplicationClient::new());
@@ -70,7 +70,7 @@ async fn a_write_returns_when_a_replica_took_it() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[tokio::test(start_paused = true)]
 async fn a_write_that_nobody_takes_times_out() {
     let mock = Arc::new(MockReplicationClient::new());
@@ -84,7 +84,7 @@ async fn a_write_that_nobody_takes_times_out() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, hint 2.
 #[tokio::test(start_paused = true)]
 async fn a_candidate_wins_with_a_majority() {
     let mock = Arc::new(MockReplicationClient::new());
@@ -121,7 +121,7 @@ async fn a_promotion_beside_a_primary_is_split_brain() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 2.
 #[tokio::test(start_paused = true)]
 async fn a_replica_applies_the_next_record_only() {
     let replica = manager(2, &Arc::new(MockReplicationClient::new())).await;
@@ -155,7 +155,7 @@ async fn a_replica_takes_over_when_the_primary_is_dead() {
     );
 }
 
-/// Section 1.12.
+/// Section 1.12, hint 1.
 #[tokio::test(start_paused = true)]
 async fn a_heartbeat_tells_how_far_a_node_is() {
     let mock = Arc::new(MockReplicationClient::new());

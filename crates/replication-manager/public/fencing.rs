@@ -18,7 +18,7 @@ fn heartbeat(from: u64, role: NodeRole, epoch: u64) -> HeartbeatRequest {
     }
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 1.
 #[tokio::test(start_paused = true)]
 async fn news_of_a_newer_epoch_deposes_the_primary() {
     let network = Network::start(&[100, 90, 80], ReplicationMode::SemiSync).await;
@@ -33,7 +33,7 @@ async fn news_of_a_newer_epoch_deposes_the_primary() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 1.
 #[tokio::test(start_paused = true)]
 async fn the_old_primary_wins_no_replica_back() {
     let replica = manager(2, &Arc::new(MockReplicationClient::new())).await;
@@ -64,7 +64,7 @@ async fn a_primary_with_two_of_four_voters_steps_down() {
     }
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 2.
 #[tokio::test(start_paused = true)]
 async fn the_configuration_is_no_election() {
     let node = manager(1, &Arc::new(MockReplicationClient::new())).await;

@@ -43,7 +43,7 @@ async fn letters(node: &ReplicationManager) -> String {
         .collect()
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 2.
 #[tokio::test(start_paused = true)]
 async fn a_new_primary_replaces_the_conflicting_tail() {
     let replica = replica().await;
@@ -55,7 +55,7 @@ async fn a_new_primary_replaces_the_conflicting_tail() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 2.
 #[tokio::test(start_paused = true)]
 async fn a_long_enough_log_may_still_not_match() {
     for entries in ["z", ""] {
@@ -68,7 +68,7 @@ async fn a_long_enough_log_may_still_not_match() {
     }
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 2.
 #[tokio::test(start_paused = true)]
 async fn a_late_duplicate_deletes_nothing() {
     let replica = replica().await;
@@ -85,7 +85,7 @@ async fn a_late_duplicate_deletes_nothing() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 1.
 #[tokio::test(start_paused = true)]
 async fn a_replaced_primary_cannot_append() {
     let replica = replica().await;

@@ -62,7 +62,7 @@ async fn test_create_manager() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[tokio::test(start_paused = true)]
 async fn test_replicate_async() {
     let (manager, _sockets) = manager(1, ReplicationMode::Asynchronous).await;
@@ -114,7 +114,7 @@ async fn test_failure_detection() {
     );
 }
 
-/// Section 1.9.
+/// Section 1.9, hint 1.
 #[tokio::test]
 async fn test_quorum() {
     let (manager, _sockets) = manager(1, ReplicationMode::SemiSync).await;

@@ -8,7 +8,7 @@ use super::basics::record;
 use super::network::{config, in_time};
 use crate::{Lsn, NodeId, ReplicationManager, ReplicationMode};
 
-/// Section 1.12.
+/// Section 1.12, hint 2.
 #[tokio::test]
 async fn a_heartbeat_crosses_a_real_socket() {
     let mut config = config(2, &[100, 90], ReplicationMode::SemiSync);

@@ -21,7 +21,7 @@ async fn grants(voter: &ReplicationManager, candidate: u64, epoch: u64, last: (u
     voter.on_ballot(request).await.granted
 }
 
-/// Section 1.7.
+/// Section 1.7, hint 1.
 #[tokio::test(start_paused = true)]
 async fn the_second_candidate_of_an_epoch_is_refused() {
     let voter = manager(2, &Arc::new(MockReplicationClient::new())).await;
@@ -35,7 +35,7 @@ async fn the_second_candidate_of_an_epoch_is_refused() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, hint 1.
 #[tokio::test(start_paused = true)]
 async fn a_newer_log_beats_a_longer_one() {
     let voter = replica().await;
@@ -68,7 +68,7 @@ async fn a_candidate_has_only_its_own_vote_and_has_spent_it() {
     );
 }
 
-/// Section 1.9.
+/// Section 1.9, hint 1.
 #[tokio::test(start_paused = true)]
 async fn four_voters_and_two_observers_need_three_votes() {
     let config = config(1, &[100, 90, 80, 70, 0, 0], ReplicationMode::SemiSync);

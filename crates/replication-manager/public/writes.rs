@@ -6,7 +6,7 @@ use crate::Lsn;
 use crate::ReplicationError::{LagTooHigh, NotPrimary, SyncTimeout};
 use crate::ReplicationMode::{Asynchronous, SemiSync, Synchronous};
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[tokio::test(start_paused = true)]
 async fn semi_sync_needs_one_replica() {
     let network = Network::start(&[100, 90, 80], SemiSync).await;
@@ -25,7 +25,7 @@ async fn semi_sync_needs_one_replica() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[tokio::test(start_paused = true)]
 async fn synchronous_needs_every_replica() {
     let network = Network::start(&[100, 90, 80, 70, 60], Synchronous).await;
@@ -39,7 +39,7 @@ async fn synchronous_needs_every_replica() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[tokio::test(start_paused = true)]
 async fn a_copy_on_an_observer_is_not_enough() {
     let network = Network::start(&[100, 90, 80, 0], SemiSync).await;
@@ -51,7 +51,7 @@ async fn a_copy_on_an_observer_is_not_enough() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, no hint.
 #[tokio::test(start_paused = true)]
 async fn only_the_primary_takes_writes() {
     let network = Network::start(&[100, 90, 80], Asynchronous).await;

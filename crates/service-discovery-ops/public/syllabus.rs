@@ -16,7 +16,7 @@ fn consul() -> ConsulClient {
     ConsulClient::new("localhost:8500").with_transport(script)
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 1.
 #[tokio::test(start_paused = true)]
 async fn test_etcd_put() {
     let client = etcd(("/kv/put", 200, r#"{"header":{"revision":"2"}}"#));
@@ -27,7 +27,7 @@ async fn test_etcd_put() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 1.
 #[tokio::test(start_paused = true)]
 async fn test_etcd_get() {
     let pairs = r#"{"header":{"revision":"2"},"kvs":[{"key":"a2V5","value":"dmFsdWU="}]}"#;
@@ -61,7 +61,7 @@ async fn test_dns_based() {
     );
 }
 
-/// Section 1.10.
+/// Section 1.10, no hint.
 #[test]
 fn test_kubernetes_dns() {
     assert_eq!(

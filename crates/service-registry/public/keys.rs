@@ -36,7 +36,7 @@ async fn test_basic_put_get() {
     );
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[tokio::test]
 async fn test_prefix_query() {
     let registry = registry();
@@ -80,7 +80,7 @@ async fn test_delete_key() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 1.
 #[tokio::test]
 async fn test_revision_ordering() {
     let registry = registry();
@@ -196,7 +196,7 @@ fn write(key: &str, value: &str) -> TxnOp {
     }
 }
 
-/// Section 1.5. Both clients have read 7, and try to write 8 at the same time.
+/// Section 1.5, no hint. Both clients have read 7, and try to write 8 at the same time.
 #[tokio::test(start_paused = true)]
 async fn only_one_of_two_clients_turns_7_into_8() {
     let registry = registry();
@@ -226,7 +226,7 @@ async fn only_one_of_two_clients_turns_7_into_8() {
     );
 }
 
-/// Section 1.5.
+/// Section 1.5, hint 1.
 #[tokio::test]
 async fn a_bad_operation_cancels_the_whole_transaction() {
     let registry = registry();

@@ -3,7 +3,7 @@
 
 use crate::{Compare, CompareResult, CompareTarget, RegistryConfig, ServiceRegistry, Transaction};
 
-/// Section 1.5.
+/// Section 1.5, no hint.
 #[tokio::test]
 async fn test_compare_target_variants() {
     let registry = ServiceRegistry::new(RegistryConfig::default());

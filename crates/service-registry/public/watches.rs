@@ -50,7 +50,7 @@ async fn test_lease_lifecycle() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[tokio::test(start_paused = true)]
 async fn test_watch_events() {
     let registry = Arc::new(registry());
@@ -121,7 +121,8 @@ async fn put_leased(registry: &ServiceRegistry, seconds: u64) -> LeaseId {
     lease
 }
 
-/// Section 1.6. The client has read revision 1. Writes come before, during and after its call of `watch`.
+/// Section 1.6, hint 1.
+/// The client has read revision 1. Writes come before, during and after its call of `watch`.
 #[tokio::test(start_paused = true)]
 async fn nothing_is_missed_between_list_and_watch() {
     let registry = registry();
@@ -142,7 +143,7 @@ async fn nothing_is_missed_between_list_and_watch() {
     }
 }
 
-/// Section 1.6. Ten writes meet a queue of two responses that the client does not read.
+/// Section 1.6, hint 2. Ten writes meet a queue of two responses that the client does not read.
 #[tokio::test(start_paused = true)]
 async fn a_sleeping_client_learns_that_it_fell_behind() {
     let registry = ServiceRegistry::new(RegistryConfig {
@@ -169,7 +170,7 @@ async fn a_sleeping_client_learns_that_it_fell_behind() {
     );
 }
 
-/// Section 1.7. A lease of 10 s is renewed at 4, 8 and 12 s, and then its process crashes.
+/// Section 1.7, hint 2. A lease of 10 s is renewed at 4, 8 and 12 s, and then its process crashes.
 #[tokio::test(start_paused = true)]
 async fn watchers_hear_of_a_crash_one_ttl_after_the_last_renewal() {
     let registry = registry();
@@ -197,7 +198,7 @@ async fn watchers_hear_of_a_crash_one_ttl_after_the_last_renewal() {
     );
 }
 
-/// Section 1.7. A process restarts, and puts its key again under a new lease.
+/// Section 1.7, hint 1. A process restarts, and puts its key again under a new lease.
 #[tokio::test(start_paused = true)]
 async fn the_old_lease_spares_a_restarted_process() {
     let registry = registry();

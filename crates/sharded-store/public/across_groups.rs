@@ -4,7 +4,7 @@ use super::cluster::Cluster;
 use super::{done, found, move_shards, read, transact, write};
 use crate::{Address, Reply};
 
-/// Section 1.6.
+/// Section 1.6, hints 1 and 3.
 #[test]
 fn a_transaction_writes_in_all_its_groups_or_in_none() {
     let mut store = Cluster::new();
@@ -21,7 +21,7 @@ fn a_transaction_writes_in_all_its_groups_or_in_none() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 2.
 #[test]
 fn transactions_that_want_the_same_keys_all_finish() {
     let mut store = Cluster::new();
@@ -39,7 +39,7 @@ fn transactions_that_want_the_same_keys_all_finish() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, hints 1 and 3.
 #[test]
 fn a_client_that_crashes_leaves_no_half_of_a_transaction() {
     for steps in 0..30 {

@@ -4,7 +4,7 @@ use super::cluster::{Cluster, Packet, encode};
 use super::{found, move_shards, read, write};
 use crate::{Address, CONTROLLER};
 
-/// Section 1.8.
+/// Section 1.8, hint 1.
 #[test]
 fn one_group_serves_its_shards_alone() {
     let mut store = Cluster::new();
@@ -16,7 +16,7 @@ fn one_group_serves_its_shards_alone() {
     );
 }
 
-/// Section 1.8.
+/// Section 1.8, no hint.
 #[test]
 fn a_client_remembers_the_new_owner_of_a_shard() {
     let mut store = Cluster::new();
@@ -31,7 +31,7 @@ fn a_client_remembers_the_new_owner_of_a_shard() {
     );
 }
 
-/// Section 1.8.
+/// Section 1.8, hint 2.
 #[test]
 fn a_move_that_waits_holds_up_no_other_shard() {
     let mut store = Cluster::new();
@@ -47,7 +47,7 @@ fn a_move_that_waits_holds_up_no_other_shard() {
     );
 }
 
-/// Section 1.8.
+/// Section 1.8, hint 2.
 #[test]
 fn the_old_owner_deletes_its_copy() {
     let mut store = Cluster::new();
@@ -62,7 +62,7 @@ fn the_old_owner_deletes_its_copy() {
     );
 }
 
-/// Section 1.8.
+/// Section 1.8, hint 1.
 #[test]
 fn the_log_rests_when_the_clients_do() {
     let mut store = Cluster::new();

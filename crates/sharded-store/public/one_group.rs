@@ -4,7 +4,7 @@ use super::cluster::{Cluster, Packet};
 use super::{done, found, read, transact, write};
 use crate::{Address, State};
 
-/// Section 1.4.
+/// Section 1.4, hint 3.
 #[test]
 fn a_read_finds_what_was_written() {
     let mut store = Cluster::new();
@@ -20,7 +20,7 @@ fn a_read_finds_what_was_written() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 3.
 #[test]
 fn a_transaction_writes_only_if_its_expectations_hold() {
     let mut store = Cluster::new();
@@ -37,7 +37,7 @@ fn a_transaction_writes_only_if_its_expectations_hold() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 2.
 #[test]
 fn a_retry_after_a_lost_answer_does_not_write_again() {
     let mut store = Cluster::new();
@@ -57,7 +57,7 @@ fn a_retry_after_a_lost_answer_does_not_write_again() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, hints 1 and 3.
 #[test]
 fn a_deposed_leader_gives_no_stale_answer() {
     let mut store = Cluster::new();
@@ -74,7 +74,7 @@ fn a_deposed_leader_gives_no_stale_answer() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn a_client_waits_for_a_group_that_is_down() {
     let mut store = Cluster::new();
@@ -89,7 +89,7 @@ fn a_client_waits_for_a_group_that_is_down() {
     );
 }
 
-/// Section 1.4.
+/// Section 1.4, hint 3.
 #[test]
 fn another_replica_reaches_the_same_state() {
     let mut store = Cluster::new();

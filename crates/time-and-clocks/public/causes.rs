@@ -18,7 +18,7 @@ fn node() -> (Arc<Machine>, HybridClock) {
     (machine, clock)
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[test]
 fn a_receipt_is_later_than_its_message() {
     let (machine, mut clock) = node();
@@ -41,7 +41,7 @@ fn a_receipt_is_later_than_its_message() {
     );
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[test]
 fn a_receipt_is_later_than_the_event_before_it() {
     for (message, expected) in [
@@ -68,7 +68,7 @@ fn a_receipt_is_later_than_the_event_before_it() {
     }
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 1.
 #[test]
 fn setting_the_wall_clock_back_keeps_the_order() {
     let (machine, mut clock) = node();
@@ -84,7 +84,7 @@ fn setting_the_wall_clock_back_keeps_the_order() {
     }
 }
 
-/// Section 1.6.
+/// Section 1.6, hint 2.
 #[test]
 fn a_wrong_clock_cannot_drag_this_one_along() {
     let (_, mut clock) = node();

@@ -53,7 +53,7 @@ fn keys_of_metadata_have_no_case() {
     );
 }
 
-/// Section 1.10.
+/// Section 1.10, hint 2.
 #[test]
 fn an_error_in_a_proto_file_has_a_place() {
     let text = "syntax = \"proto3\";\nmessage Parcel {\n  Adress to = 1;\n}\n";
@@ -67,7 +67,7 @@ fn an_error_in_a_proto_file_has_a_place() {
     );
 }
 
-/// Section 1.10.
+/// Section 1.10, hint 1.
 #[test]
 fn a_service_gets_both_of_its_stubs() {
     let text = "syntax = \"proto3\";

@@ -7,7 +7,7 @@ use crate::{
     UserServiceServer,
 };
 
-/// Section 1.9.
+/// Section 1.9, no hint.
 #[tokio::test]
 async fn a_created_user_can_be_fetched() {
     let server = UserServiceServer::new();
@@ -42,7 +42,7 @@ async fn a_created_user_can_be_fetched() {
     );
 }
 
-/// Section 1.9.
+/// Section 1.9, no hint.
 #[tokio::test]
 async fn an_unknown_user_is_not_found() {
     let server = UserServiceServer::new();
@@ -91,7 +91,7 @@ fn a_request_keeps_its_metadata() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, hint 1.
 #[tokio::test]
 async fn a_client_is_made_before_its_server_answers() {
     let silent = TcpListener::bind("127.0.0.1:0").unwrap();

@@ -114,7 +114,7 @@ fn hanging_tracer() -> (Arc<Tracer>, Receiver<&'static str>, Sender<()>) {
     (Arc::new(tracer.with_batching(2, 10)), reported, hold)
 }
 
-/// Section 1.11. The export that hangs is first that of a full batch, then that of a flush.
+/// Section 1.11, hint 1. The export that hangs is first that of a full batch, then that of a flush.
 #[test]
 fn requests_go_on_while_the_backend_hangs() {
     for flush in [false, true] {

@@ -110,7 +110,7 @@ fn the_bank_continues_below_the_span_of_the_shop() {
     );
 }
 
-/// Section 1.8. `é` takes two bytes, and slicing a `str` between them panics.
+/// Section 1.8, hint 1. `é` takes two bytes, and slicing a `str` between them panics.
 #[test]
 fn an_accent_in_a_header_is_refused_without_a_panic() {
     for position in 0..HEADER.len() {
@@ -125,7 +125,7 @@ fn an_accent_in_a_header_is_refused_without_a_panic() {
     }
 }
 
-/// Section 1.8.
+/// Section 1.8, hint 2.
 #[test]
 fn a_line_break_never_reaches_a_header() {
     let text = "fr\r\nx-role: admin";

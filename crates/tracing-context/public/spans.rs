@@ -16,7 +16,7 @@ impl SpanExporter for Store {
     }
 }
 
-/// Section 1.10.
+/// Section 1.10, no hint.
 #[test]
 fn a_span_that_is_not_sampled_is_not_exported() {
     let store = Arc::new(Store::default());
@@ -73,7 +73,7 @@ fn end_returns_what_was_recorded() {
     );
 }
 
-/// Section 1.10. The two services have samplers that disagree.
+/// Section 1.10, hint 1. The two services have samplers that disagree.
 #[test]
 fn the_root_decides_for_the_whole_trace() {
     let store = Arc::new(Store::default());
@@ -90,7 +90,7 @@ fn the_root_decides_for_the_whole_trace() {
     }
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn a_grandchild_is_below_the_child_and_not_below_the_root() {
     let tracer = Tracer::new(

@@ -45,14 +45,14 @@ impl Carrier for HashMap<String, String> {
     }
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn a_new_root_has_no_parent() {
     let parent = TraceContext::new_root().parent_span_id;
     assert_eq!(parent, None, "a root should have no parent span");
 }
 
-/// Section 1.4.
+/// Section 1.4, no hint.
 #[test]
 fn a_child_is_of_the_same_trace() {
     let root = TraceContext::new_root();
@@ -142,7 +142,7 @@ fn a_child_span_knows_its_parent() {
     );
 }
 
-/// Section 1.10.
+/// Section 1.10, hint 2.
 #[test]
 fn ratios_of_0_and_1_are_never_and_always() {
     let root = TraceContext::new_root();
@@ -191,7 +191,7 @@ fn events_are_exported_with_their_span() {
     );
 }
 
-/// Section 1.7.
+/// Section 1.7, no hint.
 #[test]
 fn baggage_is_set_read_and_removed() {
     const KEYS: [&str; 3] = ["user_id", "tenant", "nonexistent"];

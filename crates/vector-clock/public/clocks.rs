@@ -46,7 +46,7 @@ fn garbage_is_refused() {
     assert_refused(b"{\"\xff\":1}");
 }
 
-/// Section 1.3.
+/// Section 1.3, no hint.
 #[test]
 fn threads_can_share_a_clock() {
     // If this does not compile, something inside `VectorClock` is not `Send` or not `Sync`.
