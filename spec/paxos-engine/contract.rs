@@ -40,7 +40,8 @@ pub enum ConsensusResult {
     Chosen(Value),
     /// Too few acceptors answer.
     NoQuorum,
-    /// Too few acceptors promise: this greater number was promised before. Try again.
+    /// Too few acceptors gave a promise, because this greater number was promised before. Try
+    /// again.
     Conflict(ProposalNumber),
 }
 
@@ -94,8 +95,8 @@ impl PaxosLog {
     /// acceptors know of. Returns whether a majority has answered.
     pub fn lead(&mut self, proposer_id: u64) -> bool;
 
-    /// Appends a value in one round trip, and returns its slot, the first being 0. `None` without a leader or a
-    /// majority; without a majority, the value may still be chosen.
+    /// Appends a value in one round trip, and returns its slot. The first slot is 0. Returns `None`
+    /// if there is no leader or no majority; in the latter case, the value may still be chosen.
     pub fn append(&mut self, value: Value) -> Option<u64>;
 
     /// The value of a slot, if the log knows that one was chosen. An empty value fills a gap.
@@ -190,6 +191,7 @@ impl Proposer {
     /// Whether more than half of `total` acceptors have promised the current proposal.
     pub fn has_promise_quorum(&self, total: usize) -> bool;
 
-    /// The `Accept` to send; `None` without a quorum. Its value is `own` only if no promise reports a value.
+    /// Returns the `Accept` to send, or `None` if no quorum has promised. The message carries the
+    /// value `own` only if no promise reports a value.
     pub fn accept(&self, own: Value, total: usize) -> Option<Phase2Message>;
 }
