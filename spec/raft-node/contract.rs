@@ -12,9 +12,9 @@ use uuid::Uuid;
 /// What a read may show unless the request says otherwise.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum ReadConsistency {
-    /// Everything that was acknowledged before the read began.
+    /// A read shows everything that was acknowledged before it began.
     Strong,
-    /// What this node has applied, which may be out of date.
+    /// A read shows what this node has applied, which may be out of date.
     #[default]
     Eventually,
 }
@@ -22,9 +22,9 @@ pub enum ReadConsistency {
 /// The settings of a node. All nodes have the same `cluster_nodes`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RaftConfig {
-    /// The position of this node in `cluster_nodes`, from 1.
+    /// The position of this node in `cluster_nodes`, counting from 1.
     pub node_id: u32,
-    /// All addresses, this node's included.
+    /// The addresses of all nodes, including this one.
     pub cluster_nodes: Vec<String>,
     /// Where the program keeps this node's store.
     pub data_dir: String,
@@ -38,7 +38,7 @@ pub struct RaftConfig {
     pub snapshot_threshold: u64,
     /// The consistency of reads that do not name one.
     pub read_consistency: ReadConsistency,
-    /// A node that has been silent for longer is not healthy.
+    /// A node that has been silent for longer than this does not count as healthy.
     pub node_reconnect_timeout_ms: u64,
     /// The timeout of a request that carries a snapshot.
     pub snapshot_recovery_timeout_ms: u64,
@@ -55,11 +55,12 @@ impl Default for RaftConfig {
 pub struct RaftEvent {
     /// The client's `Idempotency-Key`, or a new id.
     pub event_id: Uuid,
-    /// The product.
+    /// The id of the product.
     pub aggregate_id: Uuid,
     /// `ProductCreated`, `PriceUpdated` or `StockChanged`.
     pub event_type: String,
-    /// What the event type needs: `name` and `price`, `price`, or `stock`.
+    /// The new values: `name` and `price` for `ProductCreated`, `price` for `PriceUpdated`, and
+    /// `stock` for `StockChanged`.
     pub event_data: serde_json::Value,
     /// Its position in the log.
     pub sequence_number: u64,
