@@ -43,7 +43,7 @@ pub struct RaftLog {
     pub entries: Vec<LogEntry>,
     /// The last entry that is known to be committed.
     pub commit_index: u64,
-    /// The last entry that the state machine has.
+    /// The last entry that has been applied to the state machine.
     pub last_applied: u64,
     /* private */
 }
@@ -51,19 +51,21 @@ pub struct RaftLog {
 impl RaftLog {
     pub fn new() -> Self;
 
-    /// Of the first entry after the snapshot, whether it exists yet or not.
+    /// The index of the first entry after the snapshot, whether it exists yet or not.
     pub fn first_index(&self) -> u64;
 
-    /// Of the last entry, perhaps one in the snapshot; 0 if there has been none.
+    /// The index of the last entry, which may be in the snapshot, or 0 if there has never been one.
     pub fn last_index(&self) -> u64;
 
-    /// The term of an entry. The log also knows it of the snapshot's last entry, and takes 0 for index 0.
+    /// The term of the entry at `index`. This also works for the snapshot's last entry, and for
+    /// index 0, whose term is 0.
     pub fn term_at(&self, index: u64) -> Option<u64>;
 
     /// Appends a command of this term, and returns its index.
     pub fn append(&mut self, term: u64, command: Vec<u8>) -> u64;
 
-    /// Handles entries from a leader. `current_term` is the follower's, which has adopted that of the request.
+    /// Handles entries from a leader. `current_term` is the follower's term, after it has adopted
+    /// the request's term if that was newer.
     pub fn handle_append_entries(
         &mut self,
         request: &AppendEntries,
@@ -71,7 +73,7 @@ impl RaftLog {
     ) -> AppendEntriesResponse;
 }
 
-/// The state after a committed entry, in place of all entries up to it.
+/// The state after a committed entry. It replaces all entries up to and including that one.
 #[derive(Debug, Clone)]
 pub struct Snapshot {
     pub last_included_index: u64,
@@ -99,11 +101,11 @@ impl SnapshotManager {
 /// A configuration: one set of members, or two while one replaces the other.
 #[derive(Debug, Clone)]
 pub struct MembershipManager {
-    /// The members; during a change, the old ones.
+    /// The members. During a change, these are the old members.
     pub current_config: HashSet<u64>,
     /// The new members during a change.
     pub pending_config: Option<HashSet<u64>>,
-    /// Whether there is a change: then both sets decide.
+    /// Whether a change is in progress, so that decisions need a majority of both sets.
     pub joint_consensus: bool,
 }
 
@@ -118,7 +120,7 @@ impl MembershipManager {
 
     pub fn has_quorum(&self, votes: &HashSet<u64>) -> bool;
 
-    /// `matched`: the last entry that each server has.
+    /// Returns the last index that a quorum holds. `matched` maps each server to its last index.
     pub fn committed_index(&self, matched: &HashMap<u64, u64>) -> u64;
 }
 
@@ -132,10 +134,10 @@ pub enum ConfigChange {
 pub struct RaftMember { /* private */ }
 
 impl RaftMember {
-    /// For the first time, or after a crash.
+    /// Starts a member from its disk, either for the first time or after a crash.
     pub fn start(id: u64, disk: Disk) -> Self;
 
-    /// 10 ms have passed.
+    /// Tells the member that 10 ms have passed.
     pub fn tick(&mut self) -> Vec<Effect>;
 
     pub fn receive(&mut self, from: u64, message: Message) -> Vec<Effect>;
@@ -163,13 +165,15 @@ pub struct Disk {
     pub current_term: u64,
     pub voted_for: Option<u64>,
     pub snapshot: Option<Snapshot>,
-    /// The configuration at the end of the snapshot; without one, the first configuration.
+    /// The configuration at the end of the snapshot, or the first configuration if there is no
+    /// snapshot.
     pub members: MembershipManager,
     pub entries: Vec<LogEntry>,
 }
 
 impl Disk {
-    /// `members` are those of a new cluster; a member that joins an existing one begins with none.
+    /// The disk of a new member. `members` lists the founding members of a new cluster, and is
+    /// empty for a server that joins an existing one.
     pub fn new(members: HashSet<u64>) -> Self;
 }
 
@@ -198,7 +202,8 @@ pub enum Write {
         current_term: u64,
         voted_for: Option<u64>,
     },
-    /// Removes all entries from the index of the first of these on, then appends these.
+    /// Removes the stored entries from the index of the first new entry onwards, and then appends
+    /// the new entries.
     Entries(Vec<LogEntry>),
     /// Replaces the snapshot, its configuration and the whole log.
     Snapshot {
@@ -246,7 +251,8 @@ pub struct AppendEntries {
 pub struct AppendEntriesResponse {
     pub term: u64,
     pub success: bool,
-    /// Success: the last index that the message holds. Refusal: the next index to try as `prev_log_index`.
+    /// After a success, this is the last index that the request covers. After a refusal, it is the
+    /// index that the leader should try next as `prev_log_index`.
     pub match_index: Option<u64>,
 }
 

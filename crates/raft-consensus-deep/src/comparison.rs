@@ -6,7 +6,7 @@ pub struct RaftVsPaxos;
 
 // given
 impl RaftVsPaxos {
-    /// Topic, Raft, Paxos.
+    /// Lists the differences, each as a topic, Raft's approach and Paxos's approach.
     pub fn differences() -> Vec<(&'static str, &'static str, &'static str)> {
         vec![
             (

@@ -48,12 +48,13 @@ impl RaftElection {
         }
     }
 
-    /// Tells it where its log ends.
+    /// Records the index and term of the member's last entry.
     pub fn set_last_log(&mut self, index: u64, term: u64) {
         self.last_log = (term, index);
     }
 
-    /// From now on the votes of this configuration elect, whatever the size of the cluster was.
+    /// From now on, a candidate needs a quorum of this configuration, regardless of the cluster
+    /// size that was passed to `new`.
     pub fn set_members(&mut self, members: &MembershipManager) {
         self.members = Some(members.clone());
     }

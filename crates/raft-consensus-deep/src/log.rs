@@ -5,11 +5,11 @@ use crate::{AppendEntries, AppendEntriesResponse, LogEntry};
 /// The entries after the last snapshot.
 #[derive(Debug, Clone, Default)]
 pub struct RaftLog {
-    /// Without gaps.
+    /// The entries in the order of their indexes, without gaps.
     pub entries: Vec<LogEntry>,
     /// The last entry that is known to be committed.
     pub commit_index: u64,
-    /// The last entry that the state machine has.
+    /// The last entry that has been applied to the state machine.
     pub last_applied: u64,
     /// Index and term of the last entry that the snapshot holds.
     snapshot_end: (u64, u64),
@@ -26,12 +26,13 @@ impl RaftLog {
         self.snapshot_end.0 + 1
     }
 
-    /// The index of the last entry, perhaps one in the snapshot; 0 if there has been none.
+    /// The index of the last entry, which may be in the snapshot, or 0 if there has never been one.
     pub fn last_index(&self) -> u64 {
         self.snapshot_end.0 + self.entries.len() as u64
     }
 
-    /// The term of an entry. The log also knows it of the snapshot's last entry, and takes 0 for index 0.
+    /// The term of the entry at `index`. This also works for the snapshot's last entry, and for
+    /// index 0, whose term is 0.
     pub fn term_at(&self, index: u64) -> Option<u64> {
         let (end, term) = self.snapshot_end;
         if index == end {
@@ -52,7 +53,8 @@ impl RaftLog {
         index
     }
 
-    /// Handles entries from a leader. `current_term` is the follower's, which has adopted that of the request.
+    /// Handles entries from a leader. `current_term` is the follower's term, after it has adopted
+    /// the request's term if that was newer.
     pub fn handle_append_entries(
         &mut self,
         request: &AppendEntries,

@@ -14,11 +14,11 @@ pub enum ConfigChange {
 /// A configuration: one set of members, or two while one replaces the other.
 #[derive(Debug, Clone)]
 pub struct MembershipManager {
-    /// The members; during a change, the old ones.
+    /// The members. During a change, these are the old members.
     pub current_config: HashSet<u64>,
     /// The new members during a change.
     pub pending_config: Option<HashSet<u64>>,
-    /// Whether there is a change: then both sets decide.
+    /// Whether a change is in progress, so that decisions need a majority of both sets.
     pub joint_consensus: bool,
 }
 
@@ -32,7 +32,8 @@ impl MembershipManager {
         }
     }
 
-    /// Starts a change by one server. Returns as [`change_to`](Self::change_to).
+    /// Starts to add or remove one server. The result means the same as that of
+    /// [`change_to`](Self::change_to).
     pub fn start_change(&mut self, change: ConfigChange) -> bool {
         let mut members = self.current_config.clone();
         match change {
@@ -42,8 +43,8 @@ impl MembershipManager {
         self.change_to(members)
     }
 
-    /// Starts a change to any other members. Returns `false`, and changes nothing, during another change, and for no
-    /// members or the same ones.
+    /// Starts a change to a new set of members. Returns `false`, and changes nothing, if another
+    /// change is in progress, or if the set is empty or the same as the current one.
     pub fn change_to(&mut self, members: HashSet<u64>) -> bool {
         if self.joint_consensus || members.is_empty() || members == self.current_config {
             return false;
@@ -66,8 +67,8 @@ impl MembershipManager {
             .all(|members| members.intersection(votes).count() > members.len() / 2)
     }
 
-    /// The last index that a quorum has, if each server has the entries up to the index in `matched`. Servers without
-    /// one have none.
+    /// The last index that a quorum has, if each server has the entries up to the index in
+    /// `matched`. A server that is missing from `matched` has no entries.
     pub fn committed_index(&self, matched: &HashMap<u64, u64>) -> u64 {
         self.quorum_index(|id| matched.get(&id).copied())
     }

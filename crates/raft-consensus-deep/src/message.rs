@@ -7,13 +7,13 @@ use crate::MembershipManager;
 pub struct LogEntry {
     /// The term of the leader that took the command.
     pub term: u64,
-    /// Its place in the log; the first entry ever has 1.
+    /// The entry's position in the log, counting from 1.
     pub index: u64,
     /// The command for the state machine.
     pub command: Vec<u8>,
 }
 
-/// The state after a committed entry, in place of all entries up to it.
+/// The state after a committed entry. It replaces all entries up to and including that one.
 #[derive(Debug, Clone)]
 pub struct Snapshot {
     /// The last entry that it holds.
@@ -24,7 +24,7 @@ pub struct Snapshot {
     pub data: Vec<u8>,
 }
 
-/// From a candidate.
+/// A candidate's request for a vote.
 #[derive(Debug, Clone)]
 pub struct RequestVote {
     /// The candidate's term.
@@ -46,7 +46,7 @@ pub struct RequestVoteResponse {
     pub vote_granted: bool,
 }
 
-/// From a leader; without entries it is a heartbeat.
+/// A leader's request to append entries. A request without entries is a heartbeat.
 #[derive(Debug, Clone)]
 pub struct AppendEntries {
     /// The leader's term.
@@ -70,11 +70,12 @@ pub struct AppendEntriesResponse {
     pub term: u64,
     /// Whether the follower has all that the message holds.
     pub success: bool,
-    /// Success: the last index that the message holds. Refusal: the next index to try as `prev_log_index`.
+    /// After a success, this is the last index that the request covers. After a refusal, it is the
+    /// index that the leader should try next as `prev_log_index`.
     pub match_index: Option<u64>,
 }
 
-/// From a leader that no longer has the entries that a follower lacks.
+/// A snapshot, sent by a leader that no longer has the entries that a follower lacks.
 #[derive(Debug, Clone)]
 pub struct InstallSnapshot {
     /// The leader's term.

@@ -11,7 +11,7 @@ pub struct SnapshotManager {
 }
 
 impl SnapshotManager {
-    /// It takes a snapshot once the log has `threshold` applied entries.
+    /// Creates a manager that takes a snapshot once the log has `threshold` applied entries.
     pub fn new(threshold: usize) -> Self {
         Self {
             snapshot: None,
