@@ -17,7 +17,7 @@ impl MemStorage {
     /// An empty storage in memory.
     pub fn new() -> Self;
 
-    /// A storage with what the disk holds.
+    /// Opens a storage with the contents of `disk`.
     pub fn open(disk: Arc<dyn Disk>) -> Result<Self, StorageError>;
 
     /// Appends entries that follow the last one.
@@ -35,10 +35,10 @@ impl RaftLogStorage<TypeConfig> for MemStorage {}
 pub struct KvStateMachine { /* private */ }
 
 impl KvStateMachine {
-    /// The state of the newest snapshot in `storage`.
+    /// Restores the state from the newest snapshot in `storage`.
     pub fn open(storage: MemStorage) -> Result<Self, StorageError>;
 
-    /// The value of a key in the entries that are applied here.
+    /// Returns the value of a key, according to the entries that this node has applied.
     pub fn get(&self, key: &str) -> Option<Vec<u8>>;
 }
 
@@ -64,10 +64,11 @@ impl RaftNetworkFactory<TypeConfig> for NetworkImpl {}
 pub struct RaftNode { /* private */ }
 
 impl RaftNode {
-    /// A cluster of one node, in memory. It leads within 500 ms.
+    /// Starts a cluster of one node, in memory. The node becomes the leader within 500 ms.
     pub async fn new(id: u64, config: Config) -> Result<Self, RaftError>;
 
-    /// A node that continues from what its storage holds. An empty one waits for `initialize` or for a leader.
+    /// Starts a node that continues from what its storage holds. If the storage is empty, the node
+    /// waits for `initialize` or for a leader.
     pub async fn open(
         id: u64,
         config: Config,
@@ -75,13 +76,14 @@ impl RaftNode {
         network: NetworkImpl,
     ) -> Result<Self, RaftError>;
 
-    /// Forms a new cluster of these nodes. Called at one of them, once.
+    /// Forms a new cluster of these nodes. Call it once, on one of them.
     pub async fn initialize(&self, nodes: Vec<NodeInfo>) -> Result<(), RaftError>;
 
     /// Changes the store, and returns when the change is applied here.
     pub async fn client_write(&self, req: Request) -> Result<Response, RaftError>;
 
-    /// The value of a key, with every write that was acknowledged before this call.
+    /// Reads the value of a key. The result reflects every write that was acknowledged before this
+    /// call.
     pub async fn client_read(&self, key: &str) -> Result<Option<Vec<u8>>, RaftError>;
 
     /// Adds a node without a vote, and returns when it has the log.
@@ -112,7 +114,7 @@ impl RaftNode {
 /// How long a client's call may take.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// The most bytes that key and value may have together: 1 MiB.
+/// The maximum combined size of a request's key and value: 1 MiB.
 pub const MAX_REQUEST_BYTES: usize = 1 << 20;
 
 /// Tells the library which types this store uses.
@@ -132,7 +134,7 @@ pub enum Request {
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Response {
-    /// Done.
+    /// The request was carried out.
     Ok,
     /// The value that was deleted.
     Value(Option<Vec<u8>>),
@@ -152,9 +154,9 @@ pub struct RaftMetrics {
     pub state: RaftState,
     pub current_term: u64,
     pub current_leader: Option<u64>,
-    /// 0 for an empty log.
+    /// The index of the last entry, or 0 if the log is empty.
     pub last_log_index: u64,
-    /// 0 if nothing is applied.
+    /// The index of the last applied entry, or 0 if nothing has been applied.
     pub last_applied: u64,
     /// The voters, in ascending order.
     pub membership: Vec<u64>,
@@ -184,7 +186,8 @@ pub enum RaftError {
 pub trait Disk: Send + Sync + 'static {
     fn read(&self) -> io::Result<BTreeMap<String, Vec<u8>>>;
 
-    /// Stores (`Some`) and removes (`None`) records: all of them or none. Returns once that is safe.
+    /// Stores (`Some`) and removes (`None`) records. It makes all changes or none, and returns once
+    /// they are durable.
     fn write(&self, changes: Vec<(String, Option<Vec<u8>>)>) -> io::Result<()>;
 }
 
