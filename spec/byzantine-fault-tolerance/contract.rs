@@ -1,6 +1,7 @@
 use std::hash::Hash;
 
-/// The fewest nodes that tolerate this many faulty ones; `u32::MAX` on overflow.
+/// The smallest number of nodes that tolerates `max_faults` faulty ones, or `u32::MAX` if that
+/// number overflows.
 pub fn minimum_nodes_for_faults(max_faults: u32) -> u32;
 
 /// How many of `total_nodes` may be faulty.
@@ -35,7 +36,7 @@ pub enum PbftMessage {
     PrePrepare {
         /// The view of the primary, which is the replica `view % total_nodes`.
         view: u64,
-        /// The sequence number, from 1 on.
+        /// The sequence number, counting from 1.
         seq: u64,
         /// `digest(&request)`.
         digest: [u8; 32],
@@ -67,9 +68,10 @@ pub enum PbftMessage {
     ViewChange {
         new_view: u64,
         replica_id: u64,
-        /// The proof of its last stable checkpoint; empty if it has none.
+        /// The proof of the sender's last stable checkpoint. It is empty if there is none.
         checkpoints: Vec<Checkpoint>,
-        /// For each request prepared above that checkpoint: the pre-prepare and the prepares.
+        /// The pre-prepare and the prepares of each request that the sender has prepared above that
+        /// checkpoint.
         prepared: Vec<PbftMessage>,
         signature: Vec<u8>,
     },
@@ -77,7 +79,7 @@ pub enum PbftMessage {
         view: u64,
         /// The view-changes of a quorum.
         view_changes: Vec<PbftMessage>,
-        /// What follows from them, ordered by sequence number.
+        /// The pre-prepares that follow from `view_changes`, ordered by sequence number.
         pre_prepares: Vec<PbftMessage>,
         signature: Vec<u8>,
     },
@@ -86,7 +88,7 @@ pub enum PbftMessage {
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Checkpoint {
     pub seq: u64,
-    /// The digest of the state after it.
+    /// The digest of the state after executing all requests up to `seq`.
     pub digest: [u8; 32],
     pub replica_id: u64,
     pub signature: Vec<u8>,
@@ -99,16 +101,18 @@ impl PbftMessage {
     /// The message with the signature of this replica.
     pub fn signed(self, replica_id: u64) -> Self;
 
-    /// Whether the replica that it names has signed it, and is one of `total_nodes`. Says nothing of messages inside.
+    /// Whether the replica that the message names has signed it, and is one of `total_nodes`. This
+    /// does not check the messages nested inside it.
     pub fn is_authentic(&self, total_nodes: u32) -> bool;
 
     /// View, sequence number and digest of a pre-prepare, a prepare or a commit.
     pub fn ballot(&self) -> Option<(u64, u64, [u8; 32])>;
 
-    /// A `Request` as bytes for a pre-prepare; nothing for other messages.
+    /// Encodes a `Request` as bytes for a pre-prepare. Returns `None` for other messages.
     pub fn request_bytes(&self) -> Option<Vec<u8>>;
 
-    /// The `Request` with these bytes; nothing for the null request, or if they are no request.
+    /// Decodes a `Request`. Returns `None` for the null request, and for bytes that are not a
+    /// request.
     pub fn from_request_bytes(bytes: &[u8]) -> Option<Self>;
 }
 
@@ -121,7 +125,8 @@ impl Checkpoint {
 /// The distance between the low and the high water mark.
 pub const LOG_SIZE: u64 = 100;
 
-/// A replica of PBFT. Each message that it returns goes to all replicas, to itself first.
+/// A replica of PBFT. The caller delivers each message that it returns to all replicas, starting
+/// with this one.
 #[derive(Debug, Clone)]
 pub struct PbftReplica { /* private */ }
 
@@ -145,7 +150,8 @@ impl PbftReplica {
 
     pub fn execute(&mut self) -> Vec<(u64, PbftMessage)>;
 
-    /// The checkpoint after all that `execute` has returned; `digest` is that of the caller's state.
+    /// Returns a checkpoint that covers everything that `execute` has returned. `digest` is the
+    /// digest of the caller's state.
     pub fn checkpoint(&self, digest: [u8; 32]) -> Checkpoint;
 
     pub fn on_checkpoint(&mut self, checkpoint: &Checkpoint) -> bool;
@@ -168,10 +174,10 @@ pub enum HotStuffPhase {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HotStuffMessage {
     pub phase: HotStuffPhase,
-    /// The view, from 1 on.
+    /// The view, counting from 1.
     pub view: u64,
     pub node: [u8; 32],
-    /// The certificate that allows the message; in a vote, one with the voter's signature only.
+    /// The certificate that justifies the message. In a vote, it holds only the voter's signature.
     pub justify: Option<QuorumCertificate>,
 }
 
@@ -188,7 +194,7 @@ pub struct QuorumCertificate {
 pub struct HotStuffReplica { /* private */ }
 
 impl HotStuffReplica {
-    /// One of four replicas.
+    /// Creates one of four replicas.
     pub fn new(id: u64) -> Self;
 
     pub fn with_total_nodes(id: u64, total_nodes: u32) -> Self;
@@ -218,25 +224,26 @@ pub struct TendermintVote {
     pub round: u32,
     /// `Prevote` or `Precommit`.
     pub phase: TendermintPhase,
-    /// The value; `None` is a vote for none, which the paper calls nil.
+    /// The value voted for. `None` is a vote for no value, which the paper calls nil.
     pub value: Option<Vec<u8>>,
     pub replica_id: u64,
 }
 
-/// A replica of Tendermint. Each vote that it returns goes to all replicas, to itself first.
+/// A replica of Tendermint. The caller delivers each vote that it returns to all replicas, starting
+/// with this one.
 #[derive(Debug, Clone)]
 pub struct TendermintReplica {
     pub height: u64,
     pub round: u32,
     pub phase: TendermintPhase,
     pub locked_value: Option<Vec<u8>>,
-    /// The round in which it was locked.
+    /// The round in which `locked_value` was locked.
     pub locked_round: Option<u32>,
     /* private */
 }
 
 impl TendermintReplica {
-    /// One of four replicas.
+    /// Creates one of four replicas.
     pub fn new(id: u64) -> Self;
 
     pub fn with_total_nodes(id: u64, total_nodes: u32) -> Self;

@@ -6,7 +6,8 @@ use std::collections::BTreeMap;
 
 use crate::PbftMessage;
 
-/// The fewest nodes that tolerate this many faulty ones; `u32::MAX` on overflow.
+/// The smallest number of nodes that tolerates `max_faults` faulty ones, or `u32::MAX` if that
+/// number overflows.
 pub fn minimum_nodes_for_faults(max_faults: u32) -> u32 {
     max_faults.saturating_mul(3).saturating_add(1)
 }
