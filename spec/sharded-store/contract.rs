@@ -42,7 +42,7 @@ pub enum Address {
 pub enum Request {
     /// Reads all keys that it names, and writes if all expectations hold.
     Transact {
-        /// Keys to read besides those below.
+        /// The keys to read, in addition to those in `expects` and `writes`.
         reads: BTreeSet<Key>,
         /// The versions that these keys must have.
         expects: BTreeMap<Key, Version>,
@@ -58,16 +58,16 @@ pub enum Request {
 /// The answer to a request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Reply {
-    /// To `Transact`.
+    /// The answer to `Transact`.
     Done {
         /// Whether all expectations held.
         committed: bool,
         /// Every key that the request names, as the transaction found it.
         before: BTreeMap<Key, (Version, String)>,
     },
-    /// To `Move`.
+    /// The answer to `Move`.
     Moved,
-    /// To `Owners`.
+    /// The answer to `Owners`.
     Owners(Vec<GroupId>),
 }
 
@@ -127,7 +127,7 @@ pub enum Step {
 pub struct Client { /* private */ }
 
 impl Client {
-    /// `seed` is for random choices, and differs for each client.
+    /// Creates a client. `seed` is for random choices, and differs for each client.
     pub fn new(id: ClientId, setup: &Setup, seed: u64) -> Self;
 
     /// Begins a request. The one before it has finished.
