@@ -2,12 +2,14 @@ use std::time::Duration;
 use std::time::Instant;
 use tokio::sync::watch;
 
-/// A φ accrual failure detector for one node: rates a silence by the intervals between the node's heartbeats.
+/// A φ accrual failure detector for one node. It rates a silence by comparing it with the usual
+/// intervals between the node's heartbeats.
 #[derive(Debug, Clone)]
 pub struct PhiAccrualDetector { /* private */ }
 
 impl PhiAccrualDetector {
-    /// Suspects the node from φ = `threshold` on, and learns from the last `max_samples` intervals.
+    /// Creates a detector that suspects the node once φ reaches `threshold`, and learns from the
+    /// last `max_samples` intervals.
     pub fn new(threshold: f64, max_samples: usize) -> Self;
 
     /// Records a heartbeat that arrives now.
@@ -78,7 +80,7 @@ impl LeaderElection {
     /// Starts an election.
     pub fn start_election(&mut self) -> Vec<(NodeId, ElectionMessage)>;
 
-    /// Handles a message and returns the answers; `None` if there are none.
+    /// Handles a message, and returns the messages to send, or `None` if there are none.
     pub fn handle_message(
         &mut self,
         from: NodeId,
@@ -100,13 +102,13 @@ impl LeaderElection {
 pub struct ClusterConfig {
     /// The interval between the heartbeats of a node.
     pub heartbeat_interval: Duration,
-    /// The φ from which a node is suspected.
+    /// A node is suspected once its φ reaches this value.
     pub phi_threshold: f64,
     /// The number of shards.
     pub num_shards: u32,
 }
 
-/// Heartbeats every second, suspicion at φ = 8, 64 shards.
+/// By default, heartbeats come every second, a node is suspected at φ = 8, and there are 64 shards.
 impl Default for ClusterConfig {
     fn default() -> Self;
 }
@@ -214,7 +216,7 @@ pub struct ShardMove {
 pub struct ShardManager { /* private */ }
 
 impl ShardManager {
-    /// Shards 0 to `num_shards` - 1, without owners.
+    /// Creates the shards 0 to `num_shards` - 1, which have no owners yet.
     pub fn new(num_shards: u32) -> Self;
 
     /// Distributes all shards over these nodes, whatever their owners were. Without nodes, nothing changes.
