@@ -94,7 +94,7 @@ pub struct NetworkPartition {
     pub group_b: HashSet<NodeId>,
     pub partition_type: PartitionType,
     pub duration: Option<Duration>,
-    /// By tokio's clock: `tokio::time::Instant::now().into_std()`.
+    /// When the partition began, by tokio's clock: `tokio::time::Instant::now().into_std()`.
     pub created_at: Instant,
 }
 
@@ -200,7 +200,7 @@ impl ClockSimulator {
 
 // Machines (1.7)
 
-/// In bytes; 1 GiB each by default.
+/// The limits of a machine, in bytes. Both are 1 GiB by default.
 #[derive(Debug, Clone)]
 pub struct NodeSpec {
     pub disk_capacity: u64,
@@ -450,7 +450,7 @@ pub struct History<O, R> { /* private */ }
 impl<O, R> History<O, R> {
     pub fn new() -> Self;
 
-    /// Returns the number of the operation, from 0 on.
+    /// Records that an operation begins, and returns its number, counted from 0.
     pub fn invoke(&self, process: u64, op: O) -> usize;
 
     pub fn ok(&self, operation: usize, ret: R);
@@ -504,7 +504,7 @@ pub enum RegisterRet {
 pub struct LinearizabilityChecker<M: Model> { /* private */ }
 
 impl<M: Model> LinearizabilityChecker<M> {
-    /// With a budget of 10,000,000.
+    /// Creates a checker with a budget of 10,000,000 calls of `Model::apply`.
     pub fn new(model: M) -> Self;
 
     pub fn with_budget(self, budget: u64) -> Self;

@@ -22,9 +22,9 @@ pub struct Failpoint {
     pub name: String,
     /// What a hit does.
     pub action: FailpointAction,
-    /// When it acts; `None` is at every hit.
+    /// When the failpoint acts. With `None`, it acts at every hit.
     pub condition: Option<FailpointCondition>,
-    /// How often it acts at most; `None` is no limit.
+    /// How often the failpoint acts at most. `None` means that there is no limit.
     pub count: Option<u32>,
 }
 
@@ -51,7 +51,7 @@ pub enum FailpointAction {
     Sleep(Duration),
     /// Does the action in `percent` of the hits.
     Probability {
-        /// 0 is never, 100 and more is always.
+        /// The percentage of hits. 0 means never, and 100 or more means always.
         percent: u8,
         /// The action.
         action: Box<FailpointAction>,

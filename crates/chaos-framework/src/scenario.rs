@@ -80,7 +80,7 @@ pub struct FaultSpec {
     pub fault_type: FaultType,
     /// The nodes that it acts on.
     pub target: FaultTarget,
-    /// How long it lasts; `None` is until it is removed.
+    /// How long the fault lasts. With `None`, it lasts until it is removed.
     pub duration: Option<Duration>,
     /// How likely it is to happen when its step comes, from 0 to 1.
     pub probability: f64,
@@ -99,7 +99,7 @@ pub enum FaultType {
     NetworkLatency(LatencyConfig),
     /// This share of the messages from and to the target is lost.
     NetworkDrop(f64),
-    /// The process is down until the fault ends; then it starts anew.
+    /// The process is down until the fault ends; then it starts again from scratch.
     ProcessCrash,
     /// The process is paused until the fault ends.
     ProcessPause,
@@ -126,7 +126,7 @@ pub enum FaultTarget {
     Node(NodeId),
     /// These nodes.
     Nodes(Vec<NodeId>),
-    /// This many different nodes, drawn anew at each injection.
+    /// This many different nodes, drawn again at each injection.
     Random {
         /// The number of nodes; all nodes if there are fewer.
         count: usize,
