@@ -22,11 +22,11 @@ pub use starter::handout::{
 };
 pub(crate) use starter::handout::{anchors, section_number};
 
-/// What keeps `handout` from being read in one sitting: more words than `most` (3,000 if the spec
-/// does not say), or lines that are too long.
+/// Reports the lines of `handout` that are too long. If `max_words` is given, it also reports a
+/// handout that has more words than that.
 #[must_use]
-pub fn check_length(handout: &Handout, most: Option<u32>) -> Vec<HandoutBreach> {
-    length::check(handout, most)
+pub fn check_length(handout: &Handout, max_words: Option<u32>) -> Vec<HandoutBreach> {
+    length::check(handout, max_words)
 }
 
 /// Everything in which `handout` falls short of the template, of `spec` or of the contract; what is

@@ -1,21 +1,19 @@
-//! Whether a handout can be read in one sitting, and as it is.
+//! Checks the length of a handout's lines, and its word count if the spec limits that.
 
 use starter::handout::{Handout, HandoutBreach};
 
-/// The most words, unless the spec says otherwise: a quarter of an hour.
-const WORDS: usize = 3_000;
 /// The longest line, in characters.
 const LINE: usize = 129;
 
-/// Whether `handout` has at most `most` words, and no line that is too long.
-pub(super) fn check(handout: &Handout, most: Option<u32>) -> Vec<HandoutBreach> {
-    let most = most.map_or(WORDS, |most| most as usize);
+pub(super) fn check(handout: &Handout, max_words: Option<u32>) -> Vec<HandoutBreach> {
     let words = words(&handout.text);
     let mut breaches = Vec::new();
-    if words > most {
+    if let Some(max_words) = max_words
+        && words > max_words as usize
+    {
         breaches.push(HandoutBreach::missing(
-            format!("the handout has {words} words, but at most {most} are allowed"),
-            "drop rules that only a test needs, and shorten the others",
+            format!("the handout has {words} words, but at most {max_words} are allowed"),
+            "drop rules that only a test needs, or raise `handout_words` in the spec",
         ));
     }
     let lines = handout.text.lines().zip(1..);
@@ -50,9 +48,9 @@ mod tests {
     use super::{check, words};
     use crate::handout::Handout;
 
-    fn messages(text: &str, most: Option<u32>) -> Vec<String> {
+    fn messages(text: &str, max_words: Option<u32>) -> Vec<String> {
         let handout = Handout::from_markdown(text.to_owned(), Path::new("README.md"));
-        check(&handout, most)
+        check(&handout, max_words)
             .iter()
             .map(ToString::to_string)
             .collect()
@@ -74,6 +72,10 @@ mod tests {
             ["line 2: this line has 130 characters; wrap it at 129 characters"]
         );
         assert!(messages(&text, Some(13))[0].contains("has 14 words, but at most 13 are allowed"));
-        assert!(messages(&"word ".repeat(20), None).is_empty());
+    }
+
+    #[test]
+    fn there_is_no_word_limit_unless_the_spec_sets_one() {
+        assert_eq!(messages(&"word\n".repeat(10_000), None), [""; 0]);
     }
 }
