@@ -1,6 +1,6 @@
 use std::fmt;
 
-/// A kind of step. Its arguments go from 0 to their limits.
+/// A kind of step. Each argument ranges from 0 to its limit, inclusive.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Action {
     pub name: &'static str,
@@ -11,7 +11,7 @@ impl Action {
     pub fn new(name: &'static str, limits: &[u64]) -> Self;
 }
 
-/// Prints as `add(0, 7)`.
+/// An action with a value for each argument. It prints as `add(0, 7)`.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Step {
     pub name: &'static str,
@@ -28,7 +28,7 @@ impl fmt::Display for Step {
 
 /// A system under test, with its properties.
 pub trait System {
-    /// They are the same in every state.
+    /// Returns the system's actions, which are the same in every state.
     fn actions(&self) -> Vec<Action>;
 
     /// Whether this step is possible now.
@@ -47,13 +47,13 @@ pub trait System {
 pub enum Outcome {
     Passed,
     Failed(Failure),
-    /// The index of the step.
+    /// The system did not allow the step with this index, counted from 0.
     NotAllowed(usize),
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Failure {
-    /// Up to the step after which a property is broken.
+    /// The history up to and including the step that broke the property.
     pub steps: Vec<Step>,
     pub message: String,
     /// Whether the same steps ended differently when they ran again.
@@ -78,7 +78,7 @@ pub fn parse(text: &str, actions: &[Action]) -> Result<Vec<Step>, ParseError>;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ParseError {
-    /// From 1.
+    /// The number of the line, counted from 1.
     pub line: usize,
     pub problem: Problem,
 }
@@ -95,10 +95,11 @@ pub enum Problem {
 pub trait Replicated: Clone {
     fn update(&mut self, node: u64, update: Update);
 
-    /// Takes over what another node has seen.
+    /// Merges in all updates that another node has seen.
     fn merge(&mut self, other: &Self);
 
-    /// A counter's total, a set's elements in ascending order, a register's value or nothing.
+    /// Returns a counter's total, a set's elements in ascending order, or a register's value. A
+    /// register without a value returns an empty vector.
     fn read(&self) -> Vec<u64>;
 }
 
@@ -122,7 +123,7 @@ pub enum DataType {
 pub struct Replicas<R> { /* private */ }
 
 impl<R: Replicated> Replicas<R> {
-    /// Each node stores a copy of `empty`.
+    /// Creates three nodes, each of which starts with a copy of `empty`.
     pub fn new(data_type: DataType, empty: R) -> Self;
 }
 
@@ -146,11 +147,12 @@ impl FailPointRegistry {
 
     pub fn get(&self, name: &str) -> Option<FailPoint>;
 
-    /// Passes a fail point, registered or not.
+    /// Hits a fail point, which need not be registered. Fails if the point is enabled, or if
+    /// `fail_each_hit` has chosen this hit.
     pub fn hit(&self, name: &str) -> Result<(), FailPointError>;
 }
 
-/// Stays up to date.
+/// A handle to a fail point. It reflects later changes to that point.
 #[derive(Debug, Clone, Default)]
 pub struct FailPoint { /* private */ }
 
@@ -160,7 +162,7 @@ impl FailPoint {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum FailPointError {
-    /// The name of the fail point.
+    /// The fail point of this name has failed.
     Triggered(String),
 }
 
@@ -171,7 +173,7 @@ pub fn fail_each_hit(
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FailedHit {
-    /// From 1; 0 if the test fails without a fault.
+    /// The hit that was made to fail, counted from 1, or 0 if the test failed without a fault.
     pub hit: usize,
     /// The test's error.
     pub message: String,
@@ -188,7 +190,7 @@ impl DatabaseService {
     /// Stores all values, or none.
     pub fn write_all(&self, pairs: &[(&str, &str)]) -> Result<(), FailPointError>;
 
-    /// An empty text if the key has no value.
+    /// Returns the key's value, or an empty string if it has none.
     pub fn read(&self, key: &str) -> Result<String, FailPointError>;
 
     pub fn enable_fail(&mut self, name: &str);

@@ -59,12 +59,13 @@ impl FailPointRegistry {
         point.enabled.store(enabled, Ordering::SeqCst);
     }
 
-    /// The fail point of this name. It stays up to date.
+    /// Returns a handle to the fail point with this name, which reflects later changes to it.
     pub fn get(&self, name: &str) -> Option<FailPoint> {
         lock(&self.shared.points).get(name).cloned()
     }
 
-    /// Passes a fail point, registered or not: it fails if it is enabled, or if [`fail_each_hit`] has chosen this hit.
+    /// Hits a fail point, which need not be registered. Fails if the point is enabled, or if
+    /// `fail_each_hit` has chosen this hit.
     pub fn hit(&self, name: &str) -> Result<(), FailPointError> {
         let hit = self.shared.hits.fetch_add(1, Ordering::SeqCst) + 1;
         let is_enabled = || self.get(name).is_some_and(|point| point.is_enabled());
@@ -114,13 +115,14 @@ impl std::error::Error for FailPointError {}
 /// A hit whose failure a program does not survive.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FailedHit {
-    /// Which hit of the run failed, from 1; 0 if the program fails without a fault.
+    /// The hit that was made to fail, counted from 1, or 0 if the test failed without a fault.
     pub hit: usize,
     /// The error of the program's test.
     pub message: String,
 }
 
-/// Runs a test without faults, then once for each hit of that run, which fails. Returns the number of hits.
+/// Runs a test once without a fault, and then once for each hit of that run, making that hit fail.
+/// Returns the number of hits.
 ///
 /// Each run gets a new registry.
 pub fn fail_each_hit(
@@ -161,7 +163,7 @@ impl DatabaseService {
         self.write_all(&[(key, value)])
     }
 
-    /// Stores all values, or none if a hit fails. `db_write_fail` is hit once for each.
+    /// Stores all pairs, or none if a hit fails. Hits `db_write_fail` once for each pair.
     pub fn write_all(&self, pairs: &[(&str, &str)]) -> Result<(), FailPointError> {
         for _ in pairs {
             fail_point!(self.registry, "db_write_fail");
@@ -173,7 +175,7 @@ impl DatabaseService {
         Ok(())
     }
 
-    /// The value of a key; an empty text if it has none.
+    /// Returns the key's value, or an empty string if it has none.
     pub fn read(&self, key: &str) -> Result<String, FailPointError> {
         fail_point!(self.registry, "db_read_timeout");
         Ok(lock(&self.values).get(key).cloned().unwrap_or_default())

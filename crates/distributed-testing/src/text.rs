@@ -4,7 +4,7 @@ use std::fmt;
 
 use crate::{Action, Failure, Step};
 
-/// Writes each step on a line, and the message behind `#`.
+/// Writes one step on each line, and then the message, with `#` before each of its lines.
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for step in &self.steps {
@@ -17,10 +17,10 @@ impl fmt::Display for Failure {
     }
 }
 
-/// A line that is no step of the system.
+/// The error for a line that is not a valid step of the system.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ParseError {
-    /// The number of the line, from 1.
+    /// The number of the line, counted from 1.
     pub line: usize,
     /// What is wrong.
     pub problem: Problem,
@@ -33,7 +33,7 @@ pub enum Problem {
     Syntax,
     /// The system has no action of this name.
     UnknownAction,
-    /// The action has more arguments, or fewer.
+    /// The step has too many or too few arguments.
     ArgumentCount,
     /// An argument is above its limit.
     AboveLimit,
