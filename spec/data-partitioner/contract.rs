@@ -16,12 +16,12 @@ impl<T: PartitionKey> HorizontalPartition<T> {
 pub struct VerticalPartition {
     pub partition_id: u32,
     pub columns: Vec<String>,
-    /// By row id: its values, in the order of `columns`.
+    /// Maps each row's id to its values, in the order of `columns`.
     pub data: HashMap<String, Vec<String>>,
 }
 
 impl VerticalPartition {
-    /// The values of a row, by column.
+    /// Returns a row's values by column name, or `None` if no partition has the row.
     pub fn join_row(partitions: &[Self], row_id: &str) -> Option<HashMap<String, String>>;
 }
 
@@ -61,14 +61,14 @@ impl HotSpotDetector {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DynamicPartition {
     pub id: u32,
-    /// The first key.
+    /// The first key of the range.
     pub range_start: i64,
-    /// The last key.
+    /// The last key of the range, inclusive.
     pub range_end: i64,
     /// The number of rows.
     pub size: usize,
     pub node: String,
-    /// The number of the change that made the partition what it is.
+    /// The number of the split, merge or move that last changed this partition.
     pub epoch: u64,
 }
 
@@ -78,7 +78,7 @@ pub struct DynamicPartitionScheme { /* private */ }
 impl DynamicPartitionScheme {
     pub fn new(split_threshold: usize, merge_threshold: usize) -> Self;
 
-    /// All partitions, by ascending range.
+    /// Returns all partitions, in ascending order of their keys.
     pub fn partitions(&self) -> &[DynamicPartition];
 
     pub fn partition_of(&self, key: i64) -> &DynamicPartition;
@@ -89,7 +89,7 @@ impl DynamicPartitionScheme {
     /// Removes a row. Returns whether there was one.
     pub fn remove(&mut self, key: i64) -> bool;
 
-    /// Returns the id of the new partition.
+    /// Splits a partition if it is large enough, and returns the id of the new partition.
     pub fn maybe_split(&mut self, partition_id: u32) -> Option<u32>;
 
     pub fn maybe_merge(&mut self, partition_id: u32) -> bool;
@@ -107,7 +107,7 @@ impl FixedPartitionScheme {
     pub fn get_node(&self, partition: u32) -> Option<&String>;
 }
 
-/// What a client knows of a fixed number of partitions.
+/// A client's routing table for a fixed number of partitions.
 pub struct PartitionRouter { /* private */ }
 
 impl PartitionRouter {
@@ -120,13 +120,14 @@ impl PartitionRouter {
     pub fn all_nodes(&self) -> Vec<&String>;
 }
 
-/// What a client knows of partitions that change.
+/// A client's routing table for partitions that split, merge and move.
 pub struct PartitionMap { /* private */ }
 
 impl PartitionMap {
     pub fn new() -> Self;
 
-    /// Returns whether the partition is news for any of its keys.
+    /// Records the partition for those of its keys that were unknown, or known only with a smaller
+    /// epoch. Returns whether there were any.
     pub fn learn(&mut self, partition: &DynamicPartition) -> bool;
 
     pub fn lookup(&self, key: i64) -> Option<&DynamicPartition>;
@@ -135,7 +136,7 @@ impl PartitionMap {
 /// A partition on its way to another server.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Handover {
-    /// As it is after the move.
+    /// The partition as it is after the move, with its new node and epoch.
     pub partition: DynamicPartition,
     pub rows: BTreeMap<i64, String>,
 }
@@ -176,7 +177,7 @@ impl<K: Eq + Hash + Clone, V: Clone + Ord> LocalSecondaryIndex<K, V> {
 
     pub fn index(&mut self, partition: u32, key: K, value: V);
 
-    /// Returns whether the entry was there.
+    /// Removes an entry. Returns whether it was there.
     pub fn remove(&mut self, partition: u32, key: &K, value: &V) -> bool;
 
     pub fn update(&mut self, partition: u32, old: &K, new: K, value: V);
@@ -196,14 +197,14 @@ impl<K: Eq + Hash + Clone, V: Clone + Ord> GlobalSecondaryIndex<K, V> {
 
     pub fn index(&mut self, partition: u32, key: K, value: V);
 
-    /// Returns whether the entry was there.
+    /// Removes an entry. Returns whether it was there.
     pub fn remove(&mut self, partition: u32, key: &K, value: &V) -> bool;
 
     pub fn update(&mut self, partition: u32, old: &K, new: K, value: V);
 
     pub fn move_rows(&mut self, from: u32, to: u32, moves: impl Fn(&V) -> bool);
 
-    /// The partition and the value of each entry.
+    /// Returns each row that has this key, with its partition, or `None` if there are no such rows.
     pub fn query(&self, key: &K) -> Option<&Vec<(u32, V)>>;
 }
 
@@ -218,7 +219,7 @@ impl<T> ScatterGather<T> {
         F: Fn(u32) -> Fut,
         Fut: Future<Output = T>;
 
-    /// The same, but waits only until `deadline` completes.
+    /// Asks partitions, and waits for their answers until `deadline` completes.
     pub async fn scatter_until<Fut, F, D>(&mut self, partitions: &[u32], query_fn: F, deadline: D)
     where
         F: Fn(u32) -> Fut,
@@ -243,13 +244,14 @@ pub struct PartitionRebalancer { /* private */ }
 impl PartitionRebalancer {
     pub fn new(strategy: RebalanceStrategy) -> Self;
 
-    /// For `ProportionalCapacity`.
+    /// Sets the capacities that `ProportionalCapacity` uses. A node's default capacity is 1.
     pub fn with_capacities(self, capacities: HashMap<String, u32>) -> Self;
 
-    /// For `Random`.
+    /// Sets the seed that `Random` uses.
     pub fn with_seed(self, seed: u64) -> Self;
 
-    /// The moves: (partition, from, to).
+    /// Plans how to distribute the partitions over `nodes`. Returns the moves as
+    /// `(partition, from, to)`, in ascending order of partition.
     pub fn plan_rebalance(
         &self,
         current: &HashMap<u32, String>,

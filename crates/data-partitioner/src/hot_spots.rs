@@ -28,7 +28,7 @@ impl HotSpotDetector {
         *self.accesses.entry(partition).or_default() += 1;
     }
 
-    /// The hot partitions, ascending.
+    /// Returns the hot partitions in ascending order.
     pub fn detect_hot_spots(&self) -> Vec<u32> {
         let total: u64 = self.accesses.values().sum();
         let average = total as f64 / self.accesses.len().max(1) as f64;

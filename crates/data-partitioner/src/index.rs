@@ -140,7 +140,7 @@ impl<K: Eq + Hash + Clone, V: Clone + Ord> GlobalSecondaryIndex<K, V> {
         }
     }
 
-    /// The rows with this key, each with its partition. `None` if there is none.
+    /// Returns each row that has this key, with its partition, or `None` if there are no such rows.
     pub fn query(&self, key: &K) -> Option<&Vec<(u32, V)>> {
         self.rows.get(key)
     }

@@ -2,7 +2,7 @@
 
 use crate::hash_key;
 
-/// What is partitioned by a key.
+/// A value that has a key by which it can be partitioned.
 pub trait PartitionKey {
     /// The bytes of the key. Range partitioning compares the first eight of them.
     fn partition_key(&self) -> Vec<u8>;
@@ -13,17 +13,17 @@ pub trait PartitionKey {
 pub enum PartitionStrategy {
     /// Partition 0 ends before the first boundary, and each boundary is the first key of the next partition.
     Range {
-        /// In ascending order.
+        /// The boundaries, in ascending order.
         boundaries: Vec<i64>,
     },
     /// The hash of the key modulo the number of partitions.
     Hash {
-        /// 0 counts as 1.
+        /// The number of partitions. 0 is treated as 1.
         num_partitions: u32,
     },
     /// A new partition takes keys from the others, and no other key moves.
     ConsistentHash {
-        /// Positions of each partition on the ring. 0 counts as 1.
+        /// The number of positions that each partition has on the ring. 0 is treated as 1.
         virtual_nodes: u32,
     },
 }
@@ -37,7 +37,7 @@ pub struct Partitioner {
 }
 
 impl Partitioner {
-    /// `num_partitions` is the number for consistent hashing, 0 counting as 1. The other strategies have their own.
+    /// Creates a partitioner. Only `ConsistentHash` uses `num_partitions`, and treats 0 as 1.
     pub fn new(strategy: PartitionStrategy, num_partitions: u32) -> Self {
         let mut ring = Vec::new();
         if let PartitionStrategy::ConsistentHash { virtual_nodes } = strategy {

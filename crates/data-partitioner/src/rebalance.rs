@@ -8,15 +8,15 @@ use crate::hash_key;
 /// How partitions are distributed to nodes.
 #[derive(Debug, Clone)]
 pub enum RebalanceStrategy {
-    /// The same number for each node.
+    /// Every node gets the same share of the partitions.
     MinimumMovement,
-    /// In proportion to the capacities of the nodes.
+    /// Each node gets a share that is proportional to its capacity.
     ProportionalCapacity,
-    /// Each partition on a node that is drawn for it.
+    /// Each partition goes to a randomly drawn node.
     Random,
 }
 
-/// Plans moves.
+/// Plans which partitions move when nodes join or leave.
 #[derive(Debug, Clone)]
 pub struct PartitionRebalancer {
     strategy: RebalanceStrategy,
@@ -34,19 +34,20 @@ impl PartitionRebalancer {
         }
     }
 
-    /// Sets the capacities, for `ProportionalCapacity`. A node that is not listed has 1.
+    /// Sets the capacities that `ProportionalCapacity` uses. A node's default capacity is 1.
     pub fn with_capacities(mut self, capacities: HashMap<String, u32>) -> Self {
         self.capacities = capacities;
         self
     }
 
-    /// Sets the seed, for `Random`.
+    /// Sets the seed that `Random` uses.
     pub fn with_seed(mut self, seed: u64) -> Self {
         self.seed = seed;
         self
     }
 
-    /// The moves that distribute all partitions to `nodes`, by ascending partition: (partition, from, to).
+    /// Plans how to distribute the partitions over `nodes`. Returns the moves as
+    /// `(partition, from, to)`, in ascending order of partition.
     pub fn plan_rebalance(
         &self,
         current: &HashMap<u32, String>,

@@ -30,7 +30,7 @@ impl PartitionRouter {
         self.nodes.get(&self.partitioner.partition_for_key(key))
     }
 
-    /// The nodes that a query of all partitions must ask: each once, ascending.
+    /// Returns the nodes that have a partition, in ascending order and without duplicates.
     pub fn all_nodes(&self) -> Vec<&String> {
         let nodes: BTreeSet<&String> = self.nodes.values().collect();
         nodes.into_iter().collect()
@@ -62,8 +62,8 @@ impl PartitionMap {
         }
     }
 
-    /// Adds a partition: it replaces what is known of its keys, except where that has the same epoch or a greater
-    /// one. Returns whether it replaced anything.
+    /// Records the partition for those of its keys that were unknown, or known only with a smaller
+    /// epoch. Returns whether there were any.
     pub fn learn(&mut self, partition: &DynamicPartition) -> bool {
         // After these two cuts, each segment lies entirely inside the partition or entirely outside.
         self.split_at(partition.range_start);
@@ -82,8 +82,8 @@ impl PartitionMap {
         is_news
     }
 
-    /// The newest partition that is known for a key, as it was learned: it may be that only some of its keys are
-    /// still there.
+    /// Returns the newest partition that is known for a key. Its range may still include keys that
+    /// have since gone to a newer partition.
     pub fn lookup(&self, key: i64) -> Option<&DynamicPartition> {
         let (_, known) = self.segments.range(..=key).next_back()?;
         known.as_ref()

@@ -14,7 +14,8 @@ pub struct HorizontalPartition<T> {
 }
 
 impl<T: PartitionKey> HorizontalPartition<T> {
-    /// Divides a table: a partition for each id that has rows, by ascending id. The rows keep their order.
+    /// Divides a table by rows. Returns the partitions that have rows, in ascending order of id.
+    /// The rows keep their order.
     pub fn split_rows(rows: Vec<T>, partitioner: &Partitioner) -> Vec<Self> {
         let mut partitions: BTreeMap<u32, Vec<T>> = BTreeMap::new();
         for row in rows {
@@ -33,12 +34,12 @@ pub struct VerticalPartition {
     pub partition_id: u32,
     /// The names of the columns.
     pub columns: Vec<String>,
-    /// By the id of the row: its values, in the order of `columns`.
+    /// Maps each row's id to its values, in the order of `columns`.
     pub data: HashMap<String, Vec<String>>,
 }
 
 impl VerticalPartition {
-    /// Joins a row again: its values by column. `None` if no partition has the row.
+    /// Returns a row's values by column name, or `None` if no partition has the row.
     pub fn join_row(partitions: &[Self], row_id: &str) -> Option<HashMap<String, String>> {
         let mut row = None;
         for partition in partitions {

@@ -10,7 +10,7 @@ use futures_util::stream::{FuturesUnordered, StreamExt};
 /// Asks partitions at the same time, and collects their answers.
 #[derive(Debug, Clone)]
 pub struct ScatterGather<T> {
-    /// Of each partition that was asked; `None` until it answers.
+    /// The answer of each partition that was asked, or `None` until it answers.
     answers: BTreeMap<u32, Option<T>>,
 }
 
@@ -58,13 +58,13 @@ impl<T> ScatterGather<T> {
         }
     }
 
-    /// The partitions that were asked and have not answered, ascending.
+    /// Returns the partitions that were asked and have never answered, in ascending order.
     pub fn missing(&self) -> Vec<u32> {
         let missing = self.answers.iter().filter(|(_, answer)| answer.is_none());
         missing.map(|(&partition, _)| partition).collect()
     }
 
-    /// The answers, by ascending partition.
+    /// Returns the answers in ascending order of partition.
     pub fn gather(self) -> Vec<T> {
         self.answers.into_values().flatten().collect()
     }

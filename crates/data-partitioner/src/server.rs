@@ -30,7 +30,7 @@ pub struct PartitionServer {
     node: String,
     /// The last handover of each key that this server took part in.
     handovers: PartitionMap,
-    /// Also those that were handed over: the message may be lost.
+    /// The rows, including those that were handed over, because that message may be lost.
     rows: BTreeMap<i64, String>,
 }
 
@@ -44,8 +44,9 @@ impl PartitionServer {
         }
     }
 
-    /// Stops serving a partition, and returns what to send to its new node. `None`, without any change, if the
-    /// server does not serve all of its keys. Asked again, it returns the same again.
+    /// Stops serving a partition, and returns what to send to its new node. A repeated call returns
+    /// the same again. Otherwise, a server that does not serve all of the keys changes nothing and
+    /// returns `None`.
     pub fn hand_over(&mut self, partition: &DynamicPartition) -> Option<Handover> {
         let epoch = partition.epoch;
         let is_served = |known: &DynamicPartition| known.node == self.node && known.epoch < epoch;
