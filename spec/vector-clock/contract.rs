@@ -32,10 +32,10 @@ impl VectorClock {
     /// Counts a local event of the node.
     pub fn tick(&mut self, node_id: &NodeId);
 
-    /// Receives a message: the maximum of each count, then one event of the local node.
+    /// Receives a message: takes the maximum of each count, and then ticks the local node.
     pub fn merge(&mut self, other: &VectorClock, local_node: &NodeId);
 
-    /// The node's count; 0 if it is not known.
+    /// Returns the node's count, or 0 if the node is not known.
     pub fn get(&self, node_id: &NodeId) -> u64;
 
     pub fn compare(&self, other: &VectorClock) -> CausalOrder;
@@ -82,7 +82,7 @@ pub struct LamportTimestamp {
     pub node: NodeId,
 }
 
-/// By time, then by node.
+/// Orders timestamps by time, and by node if the times are equal.
 impl Ord for LamportTimestamp {
     fn cmp(&self, other: &Self) -> Ordering;
 }
@@ -98,7 +98,7 @@ pub struct LamportClock { /* private */ }
 impl LamportClock {
     pub fn new(node: NodeId) -> Self;
 
-    /// The time of the last event; 0 before the first.
+    /// Returns the time of the last event, or 0 if there has been none.
     pub fn now(&self) -> u64;
 
     /// Counts a local event.
