@@ -1,6 +1,6 @@
 //! The retry budget.
 
-/// Limits retries to one for every ten calls, plus an initial number.
+/// A token bucket that allows an initial burst of retries, and then one for every ten calls.
 #[derive(Debug, Clone)]
 pub struct RetryBudget {
     // solution
