@@ -16,7 +16,8 @@ pub struct NtpReply {
 
 /// The connection to time servers.
 pub trait NtpTransport: Send + Sync {
-    /// Sends a request that contains `transmit`, and waits for the reply; `None` if there is none.
+    /// Sends a request that contains `transmit`, and waits for the reply. Returns `None` if no
+    /// reply arrives.
     fn query(&self, server: &str, transmit: NtpTimestamp) -> Option<NtpReply>;
 }
 
@@ -46,10 +47,10 @@ impl NTPClient {
     /// result stays valid.
     pub async fn sync(&mut self) -> Result<f64, NTPError>;
 
-    /// The most likely time; before the first success, the machine's wall time.
+    /// Returns the most likely time, or the machine's wall time if no `sync` has succeeded yet.
     pub fn synchronized_time(&self) -> SystemTime;
 
-    /// The earliest and the latest possible time; `None` before the first success.
+    /// Returns the earliest and the latest possible time, or `None` if no `sync` has succeeded yet.
     pub fn bounds(&self) -> Option<(SystemTime, SystemTime)>;
 
     /// Whether a time has passed for all nodes whose clocks are within their bounds.
@@ -77,10 +78,10 @@ impl HybridClock {
     /// A clock that follows the source's wall time, and refuses messages that are ahead of it by more than `max_ahead`.
     pub fn new(source: Arc<dyn TimeSource>, max_ahead: Duration) -> Self;
 
-    /// The time of an event, or of a message that is sent.
+    /// Returns the timestamp for a local event, or for a message that is being sent.
     pub fn now(&mut self) -> HybridTimestamp;
 
-    /// The time of the receipt of a message with the time `received`.
+    /// Receives a message stamped `received`, and returns the timestamp of that event.
     pub fn receive(&mut self, received: HybridTimestamp) -> Result<HybridTimestamp, TooFarAhead>;
 }
 
@@ -103,7 +104,7 @@ pub struct LamportTimestamp {
 }
 
 impl LamportClock {
-    /// A clock at 0.
+    /// Creates a clock whose time is 0.
     pub fn new(node_id: u32) -> Self;
 
     /// Counts an event.
@@ -173,23 +174,25 @@ impl PhysicalClock {
     /// The error that the known drift causes in `elapsed` without a correction.
     pub fn estimate_drift(&self, elapsed: Duration) -> Duration;
 
-    /// Sets by how many millionths the source runs too fast; too slow if negative. From now on the clock compensates.
+    /// Sets by how many millionths the source runs too fast. A negative value means that it runs
+    /// too slowly. From now on, the clock compensates for this drift.
     pub fn set_drift_rate(&mut self, ppm: f64);
 
-    /// Corrects the clock, which is behind by `seconds`; ahead if negative.
+    /// Corrects the clock, which is behind by `seconds`. A negative value means that it is ahead.
     pub fn adjust(&mut self, seconds: f64);
 }
 
-/// Seconds since 1900 × 2^32, as servers send them. The value starts again at 0 on 2036-02-07.
+/// A time as servers send it: the number of seconds since 1900, multiplied by 2^32. The value wraps
+/// around to 0 on 2036-02-07.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct NtpTimestamp(pub u64);
 
 impl NtpTimestamp {
-    /// The timestamp of a time.
+    /// Converts a system time to an NTP timestamp.
     pub fn of(time: SystemTime) -> Self;
 
-    /// The seconds from `earlier` to this timestamp; negative if it is before. Correct for times that are less than
-    /// 68 years apart.
+    /// Returns the seconds from `earlier` to this timestamp, which are negative if `earlier` is in
+    /// fact later. The result is correct for times that are less than 68 years apart.
     pub fn since(self, earlier: Self) -> f64;
 }
 
