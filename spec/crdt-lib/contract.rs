@@ -20,23 +20,23 @@ impl VectorClock {
 
 /// A state that can be merged with any other state of the same object.
 pub trait StateCrdt: Clone {
-    /// Takes over all changes that `other` has seen.
+    /// Merges in all changes that `other` has seen.
     fn merge(&mut self, other: &Self);
 }
 
-/// A state that can be emptied: what a [`CrdtMap`] may hold.
+/// A state whose changes can be removed, so that it can be a value in a [`CrdtMap`].
 pub trait Causal: StateCrdt + Default {
-    /// Whether it has nothing to show.
+    /// Returns whether the state has no content, even if it has seen changes.
     fn is_empty(&self) -> bool;
 
-    /// The changes that it has seen, including those that were removed.
+    /// Returns the changes that this state has seen, including those that were removed.
     fn seen(&self) -> VectorClock;
 
-    /// Counts `changes` as seen. What it shows stays as it is.
+    /// Records `changes` as seen, without changing the content.
     fn see(&mut self, changes: &VectorClock);
 
-    /// Lets its own changes follow `changes`, which count as seen: the n-th change of an actor gets the number
-    /// `changes.get(actor) + n`.
+    /// Renumbers this state's changes so that they come after `changes`, which it records as seen.
+    /// The n-th change of an actor gets the number `changes.get(actor) + n`.
     fn renumber(&mut self, changes: &VectorClock);
 }
 
@@ -44,7 +44,8 @@ pub trait Causal: StateCrdt + Default {
 pub trait OpCrdt {
     type Op;
 
-    /// Makes a change that was prepared here or elsewhere. It may arrive twice, and before the ones that it follows.
+    /// Applies an operation that this or another replica has prepared. Operations may arrive twice,
+    /// and out of order.
     fn apply(&mut self, op: Self::Op);
 }
 
@@ -86,7 +87,7 @@ pub struct Orswot<T: Clone + Eq + Hash> { /* private */ }
 impl<T: Clone + Eq + Hash> Orswot<T> {
     pub fn new() -> Self;
 
-    /// Adds an element as `actor`, also if it is there already.
+    /// Adds an element as `actor`. This is a new addition even if the element is already there.
     pub fn add(&mut self, elem: T, actor: ActorId);
 
     /// Removes an element, with all its additions that this set has seen.
@@ -137,10 +138,11 @@ impl<K: Clone + Eq + Hash, V: Causal> CrdtMap<K, V> {
     pub fn new() -> Self;
     pub fn get(&self, key: &K) -> Option<&V>;
 
-    /// The value of a key, to change it. It may be empty.
+    /// Returns a key's value so that the caller can change it. The value may be empty.
     pub fn get_mut(&mut self, key: &K) -> Option<&mut V>;
 
-    /// Replaces the value of a key. Build `value` outside of maps, as one actor: no copy.
+    /// Replaces the value of a key. The caller must have built `value` outside any map, as a single
+    /// actor. It must not be a copy of another value.
     pub fn insert(&mut self, key: K, value: V);
 
     /// Removes a key, with all changes of its value that this map has seen.
@@ -170,16 +172,17 @@ pub struct CrdtList<T: Clone> { /* private */ }
 impl<T: Clone> CrdtList<T> {
     pub fn new() -> Self;
 
-    /// Inserts a value before the item at `index`, as `actor`; at the end if there is no such item.
+    /// Inserts a value as `actor`, before the item at `index`, or at the end if there is none.
     pub fn insert(&mut self, index: usize, value: T, actor: ActorId);
 
     /// Deletes the item at `index`, if there is one.
     pub fn delete(&mut self, index: usize);
 
-    /// The operation that `insert` would apply. Apply it here before preparing another one as this actor.
+    /// Returns the operation that `insert` would apply. The caller must apply it to this list
+    /// before preparing another one as the same actor.
     pub fn prepare_insert(&self, index: usize, value: T, actor: ActorId) -> ListOp<T>;
 
-    /// The operation that `delete` would apply; `None` if there is no such item.
+    /// Returns the operation that `delete` would apply, or `None` if there is no such item.
     pub fn prepare_delete(&self, index: usize) -> Option<ListOp<T>>;
 
     pub fn iter(&self) -> impl Iterator<Item = &T>;
@@ -214,19 +217,19 @@ pub enum Value {
 pub struct AutoCommit { /* private */ }
 
 impl AutoCommit {
-    /// The actor has a random name.
+    /// Creates an empty document whose actor has a random name.
     pub fn new() -> Self;
 
-    /// No two replicas have the same actor.
+    /// Creates an empty document for `actor`. No two replicas may have the same actor.
     pub fn with_actor(actor: &str) -> Self;
 
     /// Puts a value in place of all values of a key. It always succeeds.
     pub fn put(&mut self, key: &str, value: Value) -> Result<(), String>;
 
-    /// The value that wins.
+    /// Returns the value that wins among the key's concurrent puts.
     pub fn get(&self, key: &str) -> Option<&Value>;
 
-    /// All concurrent values, the winner first.
+    /// Returns all concurrent values of the key, starting with the winner.
     pub fn get_all(&self, key: &str) -> Vec<&Value>;
 
     pub fn keys(&self) -> impl Iterator<Item = &String>;

@@ -52,7 +52,7 @@ impl AutoCommit {
         Self::with_actor(&random_name())
     }
 
-    /// An empty document of this actor. No two replicas have the same one.
+    /// Creates an empty document for `actor`. No two replicas may have the same actor.
     pub fn with_actor(actor: &str) -> Self {
         Self {
             data: HashMap::new(),
@@ -90,7 +90,7 @@ impl AutoCommit {
         self.data.keys()
     }
 
-    /// Takes over all puts that `other` has seen.
+    /// Merges in all puts that `other` has seen.
     pub fn merge(&mut self, other: &Self) {
         for (key, theirs) in &other.data {
             let ours = self.data.entry(key.clone()).or_default();

@@ -25,7 +25,7 @@ impl VectorClock {
         self.0.get(actor).copied().unwrap_or(0)
     }
 
-    /// Takes over the greater count of each actor.
+    /// Keeps the greater of the two counts for each actor.
     pub fn merge(&mut self, other: &Self) {
         for (&actor, &count) in &other.0 {
             let ours = self.0.entry(actor).or_insert(0);
