@@ -6,23 +6,23 @@ use std::time::Duration;
 
 /// Counts the writes. Revision 0 is the empty registry.
 pub type Revision = u64;
-/// Greater than 0.
+/// Identifies a lease. An id is always greater than 0.
 pub type LeaseId = u64;
 
-/// Defaults are in brackets.
+/// The settings of a registry. The defaults are in brackets.
 #[derive(Debug, Clone)]
 pub struct RegistryConfig {
-    /// (100)
+    /// How many watchers may name the same key (100).
     pub max_watchers_per_key: usize,
-    /// Responses that may wait for a watcher (1,000).
+    /// How many responses a watcher's queue holds (1,000).
     pub event_buffer_size: usize,
-    /// (3,600)
+    /// The time between two automatic compactions (3,600).
     pub compaction_interval_secs: u64,
-    /// (86,400)
+    /// How long automatic compaction keeps a state after it was replaced (86,400).
     pub revision_retention_secs: u64,
-    /// (5)
+    /// The shortest TTL that a lease can have (5).
     pub min_lease_ttl_secs: u64,
-    /// (10)
+    /// The time between two requests of a health check (10).
     pub health_check_interval_secs: u64,
 }
 
@@ -38,7 +38,7 @@ pub struct KeyValue {
     pub create_revision: Revision,
     /// The revision that wrote it last.
     pub mod_revision: Revision,
-    /// Writes since it was created.
+    /// How many times the key was written, counting the write that created it.
     pub version: u64,
     pub lease: Option<LeaseId>,
 }
@@ -46,7 +46,7 @@ pub struct KeyValue {
 #[derive(Debug, Clone)]
 pub enum WatchEvent {
     Put(KeyValue),
-    /// `prev_value` only if the watcher asks for it.
+    /// The key was deleted. `prev_value` is set only if the watcher has asked for `prev_kv`.
     Delete { key: String, prev_value: Option<KeyValue> },
 }
 
@@ -60,17 +60,17 @@ pub struct WatchResponse {
 
 #[derive(Debug, Clone, Default)]
 pub struct GetOptions {
-    /// All keys that begin with the given one.
+    /// Match all keys that begin with the given one.
     pub prefix: bool,
-    /// The state after this revision, not the current one.
+    /// Read the state right after this revision, instead of the current state.
     pub revision: Option<Revision>,
     pub limit: Option<usize>,
-    /// Empty values.
+    /// Return the keys with empty values.
     pub keys_only: bool,
     pub sort_order: SortOrder,
 }
 
-/// By key; `None` is `Ascend`.
+/// The order in which `get` returns the keys. `None` means the same as `Ascend`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum SortOrder {
     #[default]
@@ -92,7 +92,7 @@ pub struct PutOptions {
 
 #[derive(Debug, Clone)]
 pub struct WatchOptions {
-    /// `None` for the next revision.
+    /// The first revision to deliver. `None` starts with the next revision.
     pub start_revision: Option<Revision>,
     pub prefix: bool,
     pub prev_kv: bool,
@@ -126,7 +126,7 @@ pub enum HealthCheckDef {
 
 /// Makes the requests of health checks.
 pub trait Prober: Send + Sync {
-    /// One request, without a timeout. Returns whether the service is healthy.
+    /// Makes one request, without a timeout. Returns whether the service is healthy.
     fn probe<'a>(
         &'a self,
         check: &'a HealthCheckDef,
@@ -143,7 +143,7 @@ pub enum ServiceStatus {
 
 #[derive(Debug, Clone)]
 pub struct ServiceRegistration {
-    /// Unique in the namespace.
+    /// The instance's id, which is unique in its namespace.
     pub id: String,
     pub name: String,
     pub namespace: String,
@@ -186,7 +186,7 @@ impl ServiceRegistry {
 
     pub async fn discover(&self, service_name: &str, namespace: &str) -> Result<Vec<ServiceInstance>, RegistryError>;
 
-    /// The instances that have all these tags, and this status; `None` stands for any.
+    /// Returns the instances that have all these tags and, if `status` is given, that status.
     pub async fn discover_with_filters(
         &self,
         service_name: &str,
@@ -218,7 +218,7 @@ impl ServiceRegistry {
 #[derive(Debug)]
 pub struct GetResponse {
     pub kvs: Vec<KeyValue>,
-    /// How many there are without `limit`.
+    /// The number of matching keys, including those that `limit` has cut off.
     pub count: usize,
     /// The current revision.
     pub revision: Revision,
@@ -233,7 +233,7 @@ pub struct PutResponse {
 #[derive(Debug)]
 pub struct DeleteResponse {
     pub deleted: usize,
-    /// By key.
+    /// The deleted keys with their last values, sorted by key.
     pub prev_kvs: Vec<KeyValue>,
     pub revision: Revision,
 }
@@ -246,7 +246,8 @@ pub struct Transaction {
     pub failure: Vec<TxnOp>,
 }
 
-/// `Greater`: the key's property is greater than the value in `target`.
+/// Compares a property of a key with the value in `target`. For example, `Greater` holds if the
+/// key's property is the greater of the two.
 #[derive(Debug, Clone)]
 pub struct Compare {
     pub key: String,
@@ -292,11 +293,11 @@ pub enum TxnOpResponse {
     Delete(DeleteResponse),
 }
 
-/// Ends when it is dropped.
+/// A watcher. It ends when it is dropped.
 pub struct WatchHandle { /* private */ }
 
 impl WatchHandle {
-    /// `None` at the end.
+    /// Waits for the next response. Returns `None` once the watcher has ended.
     pub async fn next(&mut self) -> Option<WatchResponse>;
 
     pub fn cancel(self);
@@ -315,15 +316,15 @@ pub struct ServiceInstance {
     pub weight: u32,
 }
 
-/// A refused call changes nothing.
+/// Why a call was refused. A refused call changes nothing.
 #[derive(Debug, thiserror::Error)]
 pub enum RegistryError {
     #[error("Key not found: {0}")]
     KeyNotFound(String),
-    /// Never granted.
+    /// No lease was ever granted under this id.
     #[error("Lease not found: {0}")]
     LeaseNotFound(LeaseId),
-    /// Ended, in time or by `lease_revoke`.
+    /// The lease has expired, or was revoked.
     #[error("Lease expired: {0}")]
     LeaseExpired(LeaseId),
     /// `compact` is the oldest revision that can be read.

@@ -5,13 +5,13 @@
 pub struct RegistryConfig {
     /// How many watchers may name the same key (100).
     pub max_watchers_per_key: usize,
-    /// How many responses may wait for a watcher (1,000).
+    /// How many responses a watcher's queue holds (1,000).
     pub event_buffer_size: usize,
     /// The time between two automatic compactions (3,600).
     pub compaction_interval_secs: u64,
-    /// How long each revision stays readable at least (86,400).
+    /// How long automatic compaction keeps a state after it was replaced (86,400).
     pub revision_retention_secs: u64,
-    /// Shorter leases are granted with this TTL (5).
+    /// The shortest TTL that a lease can have (5).
     pub min_lease_ttl_secs: u64,
     /// The time between two requests of a health check (10).
     pub health_check_interval_secs: u64,

@@ -39,12 +39,12 @@ pub enum HealthCheckDef {
     },
     /// Heartbeats of the service: `lease_keepalive` with the lease of the registration.
     Ttl {
-        /// The longest time between two of them.
+        /// The longest time that may pass between two heartbeats.
         timeout: Duration,
     },
 }
 
-/// How a service is.
+/// The health of a service.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ServiceStatus {
     /// All checks pass.
@@ -60,11 +60,11 @@ pub enum ServiceStatus {
 /// An instance of a service, as it registers.
 #[derive(Debug, Clone)]
 pub struct ServiceRegistration {
-    /// Unique in the namespace.
+    /// The instance's id, which is unique in its namespace.
     pub id: String,
-    /// What clients look for.
+    /// The name by which clients discover the service.
     pub name: String,
-    /// Separates tenants.
+    /// The namespace, which keeps the services of different tenants apart.
     pub namespace: String,
     /// The host.
     pub address: String,
@@ -74,7 +74,7 @@ pub struct ServiceRegistration {
     pub tags: Vec<String>,
     /// Any other facts.
     pub metadata: HashMap<String, String>,
-    /// All of them must pass.
+    /// The health checks. The instance has the worst status among them.
     pub health_checks: Vec<HealthCheckDef>,
     /// The share of requests that it should get.
     pub weight: u32,
@@ -83,11 +83,11 @@ pub struct ServiceRegistration {
 /// An instance of a service, as clients find it.
 #[derive(Debug, Clone)]
 pub struct ServiceInstance {
-    /// Unique in the namespace.
+    /// The instance's id, which is unique in its namespace.
     pub id: String,
-    /// What clients look for.
+    /// The name by which clients discover the service.
     pub name: String,
-    /// Separates tenants.
+    /// The namespace, which keeps the services of different tenants apart.
     pub namespace: String,
     /// The host.
     pub address: String,
@@ -97,7 +97,7 @@ pub struct ServiceInstance {
     pub tags: Vec<String>,
     /// Any other facts.
     pub metadata: HashMap<String, String>,
-    /// How it is now.
+    /// The instance's current health.
     pub status: ServiceStatus,
     /// The share of requests that it should get.
     pub weight: u32,

@@ -7,15 +7,16 @@ use crate::{
 /// Runs `success` if all comparisons hold, and otherwise `failure`.
 #[derive(Debug, Default)]
 pub struct Transaction {
-    /// What must hold.
+    /// The comparisons that decide which branch runs.
     pub compare: Vec<Compare>,
-    /// The operations if it does.
+    /// The operations to run if all comparisons hold.
     pub success: Vec<TxnOp>,
-    /// The operations if it does not.
+    /// The operations to run if any comparison does not hold.
     pub failure: Vec<TxnOp>,
 }
 
-/// Compares a property of a key with a value: `Greater` holds if the key's is greater.
+/// Compares a property of a key with the value in `target`. For example, `Greater` holds if the
+/// key's property is the greater of the two.
 #[derive(Debug, Clone)]
 pub struct Compare {
     /// The key.
@@ -46,9 +47,9 @@ pub enum CompareTarget {
 pub enum CompareResult {
     /// They are equal.
     Equal,
-    /// The key's is greater.
+    /// The key's property is greater than the given value.
     Greater,
-    /// The key's is less.
+    /// The key's property is less than the given value.
     Less,
     /// They differ.
     NotEqual,
@@ -96,11 +97,11 @@ pub struct TxnResponse {
 /// The result of an operation.
 #[derive(Debug)]
 pub enum TxnOpResponse {
-    /// Of a `Get`.
+    /// The result of a `Get`.
     Get(GetResponse),
-    /// Of a `Put`.
+    /// The result of a `Put`.
     Put(PutResponse),
-    /// Of a `Delete`.
+    /// The result of a `Delete`.
     Delete(DeleteResponse),
 }
 
