@@ -19,7 +19,7 @@ pub trait TokenValidator: Send + Sync {
 pub struct Claims {
     pub subject: String,
     pub roles: Vec<String>,
-    /// Unix time in seconds. From then on the token is expired.
+    /// The Unix time, in seconds, from which the token counts as expired.
     pub expires_at: i64,
 }
 
@@ -43,7 +43,7 @@ impl AuthInterceptor {
 
 impl Interceptor for AuthInterceptor {}
 
-/// `T` names the service, for readers only.
+/// A client of several servers that offer the same service. `T` only documents which one.
 pub struct GrpcClient<T> { /* private */ }
 
 impl<T> GrpcClient<T> {
@@ -77,17 +77,17 @@ impl PooledChannel {
 
 #[derive(Debug, Clone)]
 pub struct GrpcServerConfig {
-    /// ("[::1]:50051")
+    /// The IP address and port to listen on. The default is `"[::1]:50051"`.
     pub listen_addr: String,
-    /// (true)
+    /// Whether the server offers reflection. The default is `true`.
     pub enable_reflection: bool,
-    /// (true)
+    /// Whether the server offers health checks. The default is `true`.
     pub enable_health_check: bool,
-    /// (4 MiB)
+    /// The size limit for a received message, in bytes. The default is 4 MiB.
     pub max_message_size: usize,
-    /// Until the response begins (30,000).
+    /// How long a call may take until its response begins. The default is 30,000.
     pub request_timeout_ms: u64,
-    /// (1,000)
+    /// How many connections may be open at once. The default is 1,000.
     pub max_concurrent_connections: usize,
 }
 
@@ -101,7 +101,7 @@ pub struct GrpcClientConfig {
     pub load_balancing: LoadBalancingStrategy,
     pub connection_pool_size: usize,
     pub connect_timeout_ms: u64,
-    /// For a call with all its retries.
+    /// How long a call may take, all retries and pauses included.
     pub request_timeout_ms: u64,
     pub retry_policy: RetryPolicy,
 }
@@ -114,16 +114,16 @@ pub enum LoadBalancingStrategy {
     WeightedRoundRobin(Vec<u32>),
 }
 
-/// Defaults are in brackets, here and above.
+/// Decides whether and when a failed call is repeated.
 #[derive(Debug, Clone)]
 pub struct RetryPolicy {
-    /// After the first attempt (3).
+    /// How many retries may follow the first attempt. The default is 3.
     pub max_retries: u32,
-    /// (100)
+    /// The pause before the first retry. The default is 100.
     pub initial_backoff_ms: u64,
-    /// (5,000)
+    /// The longest pause. The default is 5,000.
     pub max_backoff_ms: u64,
-    /// (2.0)
+    /// The factor by which each pause is longer than the one before. The default is 2.0.
     pub backoff_multiplier: f64,
     pub retryable_codes: Vec<Code>,
 }
@@ -154,7 +154,7 @@ pub enum ClientError {
     GrpcError(#[from] Status),
 }
 
-/// Clones share the statuses.
+/// Holds the health status of each service. Clones share the statuses.
 #[derive(Debug, Clone, Default)]
 pub struct HealthCheckService { /* private */ }
 
@@ -182,7 +182,7 @@ pub trait Interceptor: Send + Sync {
     /// Lets a successful response pass, perhaps changed, or replaces it with an error.
     fn intercept_response<T>(&self, response: &mut Response<T>) -> Result<(), Status>;
 
-    /// A call that this interceptor has let pass is over, with this final status.
+    /// Called with the final status when a call that this interceptor let pass has ended.
     fn call_ended(&self, method: &str, status: Code, duration_ms: u64) {
         let _ = (method, status, duration_ms);
     }
@@ -190,7 +190,7 @@ pub trait Interceptor: Send + Sync {
     fn name(&self) -> &str;
 }
 
-/// Such as `/taskservice.TaskService/GetTask`.
+/// The path of a request's method, such as `/taskservice.TaskService/GetTask`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MethodPath(pub String);
 
@@ -227,7 +227,7 @@ impl GrpcServerBuilder {
 pub struct GrpcServer { /* private */ }
 
 impl GrpcServer {
-    /// With the port that the system chose for port 0.
+    /// Returns the server's address. If port 0 was requested, it has the port that was chosen.
     pub fn local_addr(&self) -> SocketAddr;
 
     pub fn health(&self) -> HealthCheckService;
@@ -239,7 +239,7 @@ impl GrpcServer {
     where
         F: std::future::Future<Output = ()> + Send + 'static;
 
-    /// Serves these connections, not those to its port.
+    /// Like `serve_with_shutdown`, but serves the connections from `incoming` instead of its port.
     pub async fn serve_with_incoming<I, IO, F>(
         self,
         incoming: I,

@@ -9,7 +9,7 @@ use crate::Interceptor;
 
 /// Checks tokens, such as JSON Web Tokens.
 pub trait TokenValidator: Send + Sync {
-    /// What the token says of its owner.
+    /// Checks a token, and returns what it says about its owner.
     fn validate(&self, token: &str) -> Result<Claims, AuthError>;
 }
 
@@ -21,7 +21,7 @@ pub struct Claims {
     pub subject: String,
     /// What the owner may do.
     pub roles: Vec<String>,
-    /// Unix time in seconds. From then on the token is expired.
+    /// The Unix time, in seconds, from which the token counts as expired.
     pub expires_at: i64,
 }
 
@@ -29,16 +29,16 @@ pub struct Claims {
 // given
 #[derive(Debug, thiserror::Error)]
 pub enum AuthError {
-    /// No usable `authorization` in the metadata.
+    /// The metadata has no usable `authorization` header.
     #[error("Token missing")]
     MissingToken,
-    /// Forged or malformed.
+    /// The token is forged or malformed.
     #[error("Invalid token: {0}")]
     InvalidToken(String),
-    /// Valid once.
+    /// The token has expired.
     #[error("Token expired")]
     TokenExpired,
-    /// Valid, but the owner lacks a role.
+    /// The token is valid, but its owner lacks a role.
     #[error("Insufficient permissions")]
     InsufficientPermissions,
 }

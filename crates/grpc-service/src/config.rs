@@ -2,21 +2,21 @@
 
 use tonic::Code;
 
-/// The settings of a server. Defaults are in brackets.
+/// The settings of a server.
 // given
 #[derive(Debug, Clone)]
 pub struct GrpcServerConfig {
-    /// IP address and port; port 0 takes a free one (`"[::1]:50051"`).
+    /// The IP address and port to listen on. The default is `"[::1]:50051"`.
     pub listen_addr: String,
-    /// (true)
+    /// Whether the server offers reflection. The default is `true`.
     pub enable_reflection: bool,
-    /// (true)
+    /// Whether the server offers health checks. The default is `true`.
     pub enable_health_check: bool,
-    /// Bytes of a received message (4 MiB).
+    /// The size limit for a received message, in bytes. The default is 4 MiB.
     pub max_message_size: usize,
-    /// How long a call may take until its response begins (30,000).
+    /// How long a call may take until its response begins. The default is 30,000.
     pub request_timeout_ms: u64,
-    /// (1,000)
+    /// How many connections may be open at once. The default is 1,000.
     pub max_concurrent_connections: usize,
 }
 
@@ -38,17 +38,17 @@ impl Default for GrpcServerConfig {
 // given
 #[derive(Debug, Clone)]
 pub struct GrpcClientConfig {
-    /// Such as `http://10.0.0.7:50051`.
+    /// The servers' URIs, such as `http://10.0.0.7:50051`.
     pub endpoints: Vec<String>,
     /// Which endpoint gets the next call.
     pub load_balancing: LoadBalancingStrategy,
-    /// Connections to each endpoint.
+    /// The number of connections to each endpoint.
     pub connection_pool_size: usize,
     /// How long opening a connection may take.
     pub connect_timeout_ms: u64,
     /// How long a call may take, all retries and pauses included.
     pub request_timeout_ms: u64,
-    /// What is called again, and when.
+    /// Which failed calls are repeated, and when.
     pub retry_policy: RetryPolicy,
 }
 
@@ -66,19 +66,19 @@ pub enum LoadBalancingStrategy {
     WeightedRoundRobin(Vec<u32>),
 }
 
-/// When a failed call is repeated. Defaults are in brackets.
+/// Decides whether and when a failed call is repeated.
 // given
 #[derive(Debug, Clone)]
 pub struct RetryPolicy {
-    /// Repetitions after the first attempt (3).
+    /// How many retries may follow the first attempt. The default is 3.
     pub max_retries: u32,
-    /// The pause before the first repetition (100).
+    /// The pause before the first retry. The default is 100.
     pub initial_backoff_ms: u64,
-    /// The longest pause (5,000).
+    /// The longest pause. The default is 5,000.
     pub max_backoff_ms: u64,
-    /// How much longer each pause is than the one before (2.0).
+    /// The factor by which each pause is longer than the one before. The default is 2.0.
     pub backoff_multiplier: f64,
-    /// (`Unavailable`, `DeadlineExceeded`)
+    /// The codes that are retried. The default is `Unavailable` and `DeadlineExceeded`.
     pub retryable_codes: Vec<Code>,
 }
 

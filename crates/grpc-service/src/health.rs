@@ -18,7 +18,7 @@ use crate::ResponseStream;
 /// How many changes a slow watcher may fall behind before it skips some.
 const CHANGES_KEPT: usize = 16;
 
-/// The status of each service. Clones share it.
+/// Holds the health status of each service. Clones share the statuses.
 // solution
 #[derive(Debug, Clone, Default)]
 pub struct HealthCheckService {
@@ -49,7 +49,7 @@ pub enum HealthStatus {
 }
 
 impl HealthCheckService {
-    /// No service is known yet.
+    /// Creates a health service that knows no services yet.
     pub fn new() -> Self {
         Self::default()
     }

@@ -10,7 +10,7 @@ pub trait Interceptor: Send + Sync {
     /// Lets a successful response pass, perhaps changed, or replaces it with an error.
     fn intercept_response<T>(&self, response: &mut Response<T>) -> Result<(), Status>;
 
-    /// A call that this interceptor has let pass is over, with this final status.
+    /// Called with the final status when a call that this interceptor let pass has ended.
     // given
     fn call_ended(&self, method: &str, status: Code, duration_ms: u64) {
         let _ = (method, status, duration_ms);
@@ -56,7 +56,7 @@ pub struct LoggingInterceptor {}
 
 // given
 impl LoggingInterceptor {
-    /// Needs no settings.
+    /// Creates a logging interceptor.
     pub fn new() -> Self {
         Self {}
     }

@@ -35,7 +35,7 @@ pub struct PooledChannel {
 
 // given
 impl PooledChannel {
-    /// The server, as the settings write it.
+    /// Returns the server's URI, as it appears in the settings.
     pub fn endpoint(&self) -> &str {
         &self.endpoint
     }
