@@ -29,14 +29,16 @@ impl CapClassification {
     pub fn gives_up(self) -> CapProperty;
 }
 
-/// During a partition (P): availability (A) or consistency (C). Else (E): latency (L) or consistency (C).
+/// Whether a system prefers availability (A) or consistency (C) during a partition (P), and else
+/// (E) whether it prefers low latency (L) or consistency (C).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PacelcBehavior {
     /// Always consistent.
     PC_EC,
     /// Prefers a quick answer, with or without a partition.
     PA_EL,
-    /// Prefers a quick answer, but a partition costs availability, not more consistency.
+    /// Normally prefers a quick answer. During a partition, it gives up availability rather than
+    /// more consistency.
     PC_EL,
     /// Consistent except during a partition.
     PA_EC,
@@ -45,15 +47,15 @@ pub enum PacelcBehavior {
 /// What a read promises. Each level includes the promises of the levels before it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ConsistencyLevel {
-    /// Any value that was written.
+    /// The read may return any value that was written.
     Eventual,
-    /// Nothing older than what this client has read and written.
+    /// The read returns nothing older than what this client has read and written.
     Session,
-    /// Nothing older than the causes of what this client has read.
+    /// The read returns nothing older than the causes of what this client has read.
     Causal,
-    /// One order of all operations for all clients.
+    /// All clients see all operations in the same order.
     Sequential,
-    /// Such an order, in which an operation comes after all those that ended before it began.
+    /// In that common order, an operation comes after all those that ended before it began.
     Linearizable,
 }
 
@@ -91,7 +93,7 @@ pub struct Answer {
 pub struct Network { /* private */ }
 
 impl Network {
-    /// Nodes with empty replicas, 1 ms away from each other.
+    /// Creates nodes with empty replicas, 1 ms away from each other.
     pub fn new(nodes: u32) -> Self;
 
     /// The numbers of all nodes.
@@ -100,11 +102,11 @@ impl Network {
     /// The number of the node with a name such as `node-1`, if there is one.
     pub fn number(&self, name: &str) -> Option<u32>;
 
-    /// Asks a node for its record under a key. `None`: no answer arrived.
+    /// Asks a node for its record under a key. Returns `None` if no answer arrived.
     pub fn ask(&mut self, from: u32, to: u32, key: &str) -> Option<Answer>;
 
-    /// Makes a node store a record, unless it has a newer one, and returns how long that took. `None`: no answer
-    /// arrived, and the record may or may not be stored.
+    /// Makes a node store a record, unless it has a newer one, and returns how long that took.
+    /// Returns `None` if no answer arrived, in which case the record may or may not be stored.
     pub fn store(&mut self, from: u32, to: u32, key: &str, record: &Record) -> Option<Duration>;
 
     /// Reads a replica directly, without a message.
@@ -122,7 +124,8 @@ impl Network {
     /// Sets how long a request to this node takes, including the answer.
     pub fn delay(&mut self, node: u32, delay: Duration);
 
-    /// Delivers only this many more messages, as if the client crashed then. `None`: all arrive again.
+    /// Delivers only this many more messages, as if the client crashed then. `None` lifts the
+    /// limit.
     pub fn stop_after(&mut self, messages: Option<u32>);
 }
 
@@ -131,14 +134,15 @@ impl Network {
 pub struct QuorumConfig {
     /// The number of nodes.
     pub n: u32,
-    /// The nodes that a write waits for.
+    /// The number of nodes that a write waits for.
     pub w: u32,
-    /// The nodes that a read waits for.
+    /// The number of nodes that a read waits for.
     pub r: u32,
 }
 
 impl QuorumConfig {
-    /// Whether every read quorum shares a node with every write quorum. Sizes outside 1 to `n` never do.
+    /// Whether every read quorum shares a node with every write quorum. Returns `false` if `r` or
+    /// `w` is outside `1..=n`.
     pub fn is_strongly_consistent(&self) -> bool;
 
     /// The smallest quorums of equal size that overlap.
@@ -159,7 +163,7 @@ pub struct SessionGuarantees {
     pub monotonic_writes: bool,
 }
 
-/// All guarantees.
+/// By default, a session has all three guarantees.
 impl Default for SessionGuarantees {
     fn default() -> Self;
 }
@@ -222,10 +226,10 @@ pub enum CapError {
 pub struct CapSimulator { /* private */ }
 
 impl CapSimulator {
-    /// Nodes `node-1` to `node-n`, with the client at the first one.
+    /// Creates the nodes `node-1` to `node-n`, with the client at the first one.
     pub fn new(num_nodes: u32, classification: CapClassification) -> Self;
 
-    /// The same system with other quorums.
+    /// Replaces the system's quorums with `config`.
     pub fn with_quorum(self, config: QuorumConfig) -> Self;
 
     /// The simulated network, with the replicas.

@@ -5,14 +5,15 @@
 pub struct QuorumConfig {
     /// The number of nodes.
     pub n: u32,
-    /// The nodes that a write waits for.
+    /// The number of nodes that a write waits for.
     pub w: u32,
-    /// The nodes that a read waits for.
+    /// The number of nodes that a read waits for.
     pub r: u32,
 }
 
 impl QuorumConfig {
-    /// Whether every read quorum shares a node with every write quorum. Sizes outside 1 to `n` never do.
+    /// Whether every read quorum shares a node with every write quorum. Returns `false` if `r` or
+    /// `w` is outside `1..=n`.
     pub fn is_strongly_consistent(&self) -> bool {
         let makes_sense = |nodes| (1..=self.n).contains(&nodes);
         makes_sense(self.r) && makes_sense(self.w) && self.r > self.n - self.w
