@@ -5,14 +5,14 @@ use std::sync::Arc;
 use std::time::SystemTime;
 
 pub trait CRDT: Clone {
-    /// Takes over all that `other` has seen.
+    /// Merges every change that `other` has seen into this state.
     fn merge(&mut self, other: &Self);
 }
 
 /// The name of a replica, unique in the system.
 pub type ReplicaId = String;
 
-/// Ordered by time, then by replica.
+/// Identifies an operation. Timestamps are ordered by time, then by replica.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Timestamp {
     pub time: u64,
@@ -20,7 +20,7 @@ pub struct Timestamp {
 }
 
 impl Timestamp {
-    /// The time 0.
+    /// Creates a timestamp with the time 0.
     pub fn new(replica: ReplicaId) -> Self;
 
     /// Adds 1 to the time.
@@ -94,12 +94,12 @@ impl CRDT for PNCounter {
     fn merge(&mut self, other: &Self);
 }
 
-/// One value, of which the last write wins.
+/// A register that holds one value. The last write wins.
 #[derive(Debug, Clone)]
 pub struct LWWRegister<T: Clone> { /* private */ }
 
 impl<T: Clone> LWWRegister<T> {
-    /// Uses `SystemClock`.
+    /// Creates an empty register that uses `SystemClock`.
     pub fn new(replica: ReplicaId) -> Self;
 
     pub fn with_clock(replica: ReplicaId, clock: Arc<dyn Clock>) -> Self;
@@ -115,7 +115,7 @@ impl<T: Clone> CRDT for LWWRegister<T> {
     fn merge(&mut self, other: &Self);
 }
 
-/// A value, and the tag of an insertion of it.
+/// A value, with the tag of one of its insertions.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Tagged<T> {
     pub value: T,
@@ -131,7 +131,7 @@ impl<T: Clone + Eq + Hash> ORSet<T> {
 
     pub fn insert(&mut self, value: T);
 
-    /// Returns whether the value was there.
+    /// Removes the value, and returns whether it was there.
     pub fn remove(&mut self, value: &T) -> bool;
 
     pub fn contains(&self, value: &T) -> bool;
@@ -155,7 +155,7 @@ impl<T: Clone + Eq + Hash> CRDT for ORSet<T> {
 pub struct LWWMap<K: Clone + Eq + Hash, V: Clone> { /* private */ }
 
 impl<K: Clone + Eq + Hash, V: Clone> LWWMap<K, V> {
-    /// Uses `SystemClock`.
+    /// Creates an empty map that uses `SystemClock`.
     pub fn new(replica_id: ReplicaId) -> Self;
 
     pub fn with_clock(replica_id: ReplicaId, clock: Arc<dyn Clock>) -> Self;
@@ -165,7 +165,7 @@ impl<K: Clone + Eq + Hash, V: Clone> LWWMap<K, V> {
     pub fn get(&self, key: &K) -> Option<&V>;
     pub fn contains_key(&self, key: &K) -> bool;
 
-    /// In any order.
+    /// The keys that have a value, in any order.
     pub fn keys(&self) -> Vec<&K>;
 }
 
