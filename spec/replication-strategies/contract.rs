@@ -10,10 +10,10 @@ pub enum ReplicationError {
     ConflictDetected,
 }
 
-/// For each node, the number of its latest write that is known.
+/// Maps each node to the number of its latest known write.
 pub type VersionVector = BTreeMap<String, u64>;
 
-/// `origin` and `version` name the write: no two writes of a key share both.
+/// A written value. `origin` and `version` identify the write: no two writes of a key share both.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ConflictableValue {
     pub value: String,
@@ -27,12 +27,12 @@ pub struct ConflictableValue {
 pub struct Record {
     /// All values that no known write has replaced, in any order.
     pub values: Vec<ConflictableValue>,
-    /// All writes that this record includes, also those whose values were replaced.
+    /// All writes that this record has seen, including those whose values were replaced.
     pub seen: VersionVector,
 }
 
 impl Record {
-    /// Adds what another node knows.
+    /// Merges another node's record of the same key into this one.
     pub fn merge(&mut self, other: &Self);
 }
 
@@ -55,10 +55,10 @@ pub struct QuorumNode {
 impl QuorumNode {
     pub fn new(id: &str) -> Self;
 
-    /// What it has stored under a key; an empty record if that is nothing.
+    /// The record that this node has under `key`, or an empty record if it has none.
     pub fn record(&self, key: &str) -> Record;
 
-    /// Accepts a write, and returns the new record. `None` deletes.
+    /// Accepts a write, and returns the new record. A `value` of `None` deletes.
     pub fn put(
         &mut self,
         key: &str,
@@ -69,10 +69,11 @@ impl QuorumNode {
 
     pub fn merge(&mut self, key: &str, other: &Record);
 
-    /// A hash of its hash tree; 1 is the root.
+    /// The hash at `index` in this node's hash tree. The root has the index 1.
     pub fn hash(&self, index: usize) -> u64;
 
-    /// The leaves, from 0 to 16,383, that differ from those of another node, whose hashes `ask` returns.
+    /// The leaves, numbered from 0 to 16,383, in which this node differs from another one. `ask`
+    /// returns the other node's hash at an index.
     pub fn differing_leaves(&self, ask: impl FnMut(usize) -> u64) -> Vec<usize>;
 
     pub fn leaf(&self, leaf: usize) -> Vec<(String, Record)>;
@@ -98,7 +99,7 @@ pub struct ReplicaNode {
     pub id: String,
     pub data: HashMap<String, VersionedValue>,
     pub is_leader: bool,
-    /// In milliseconds.
+    /// How far this node is behind the leader, in milliseconds.
     pub replication_lag: u64,
 }
 
@@ -110,7 +111,7 @@ impl SingleLeaderCluster {
 
     pub fn add_node(&self, id: &str);
 
-    /// Makes a node answer, or not. It keeps its data.
+    /// Sets whether a node answers. It keeps its data either way.
     pub fn set_available(&self, id: &str, available: bool);
 
     pub async fn elect_leader(&self) -> Option<String>;
@@ -122,13 +123,13 @@ impl SingleLeaderCluster {
 
     pub async fn read_from_leader(&self, key: &str) -> Option<String>;
 
-    /// In the order in which they were added, with their lag at the time `now`.
+    /// All nodes in the order in which they were added, with their lag at the time `now`.
     pub fn nodes(&self, now: DateTime<Utc>) -> Vec<ReplicaNode>;
 }
 
 pub enum ConflictResolver {
     LastWriteWins,
-    /// The function is commutative and associative.
+    /// Combines two values with a function, which is commutative and associative.
     Merge(Box<dyn Fn(&str, &str) -> String + Send + Sync>),
 }
 
@@ -156,7 +157,7 @@ impl MultiLeaderCluster {
 
     pub async fn exchange(&self, one: &str, other: &str) -> Result<(), ReplicationError>;
 
-    /// In the order in which they were added.
+    /// All leaders, in the order in which they were added.
     pub fn leaders(&self) -> Vec<LeaderNode>;
 
     pub fn resolve_conflict(
@@ -177,20 +178,21 @@ impl LeaderlessCluster {
     /// A cluster with `n` home nodes, of which a read needs `r` and a write `w`.
     pub fn new(n: usize, r: usize, w: usize) -> Self;
 
-    /// Nodes that keep a hint count towards W.
+    /// Lets the nodes that keep a hint count towards W.
     pub fn with_sloppy_quorum(self) -> Self;
 
     pub fn add_node(&self, id: &str);
 
     pub fn set_available(&self, id: &str, available: bool);
 
-    /// Reads a node directly, whether it answers or not. `None`: there is no such node.
+    /// Reads a node directly, whether it answers or not. Returns `None` if there is no such node.
     pub fn inspect<T>(&self, id: &str, look: impl FnOnce(&QuorumNode) -> T) -> Option<T>;
 
-    /// All values of a key, and what a client has seen with them.
+    /// Reads all values of a key. The record's `seen` is the context for the client's next write.
     pub async fn get(&self, key: &str) -> Result<Record, ReplicationError>;
 
-    /// Replaces what the client has seen: `context` is the `seen` of its last `get`. `None` deletes.
+    /// Writes a value that replaces those that the client has seen. `context` is the `seen` of the
+    /// client's last `get`. A `value` of `None` deletes.
     pub async fn put(
         &self,
         key: &str,
@@ -199,7 +201,7 @@ impl LeaderlessCluster {
         now: DateTime<Utc>,
     ) -> Result<(), ReplicationError>;
 
-    /// Replaces the only value that the answering home nodes have.
+    /// Replaces the value that the answering home nodes have. Fails if they have siblings.
     pub async fn write(&self, key: String, value: String) -> Result<(), ReplicationError>;
 
     pub async fn read(&self, key: &str) -> Option<String>;

@@ -13,7 +13,7 @@ use crate::QuorumNode;
 use crate::node::exchange;
 // end solution
 
-/// What becomes of values that were written at the same time.
+/// How a conflict between concurrent writes is resolved.
 #[allow(clippy::type_complexity, reason = "a name would hide the arguments")]
 pub enum ConflictResolver {
     /// The one with the latest timestamp stays.
@@ -25,11 +25,11 @@ pub enum ConflictResolver {
 /// A leader and what its clients read.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LeaderNode {
-    /// Its name.
+    /// The name of the node.
     pub id: String,
     /// The value of each key, conflicts resolved.
     pub data: HashMap<String, ConflictableValue>,
-    /// Where it is.
+    /// The region that the leader is in.
     pub region: String,
 }
 
@@ -108,7 +108,7 @@ impl MultiLeaderCluster {
         leaders.collect()
     }
 
-    /// One value for two that were written at the same time: the same one in whatever order they are given.
+    /// Resolves two concurrent values into one. The result does not depend on their order.
     pub fn resolve_conflict(
         &self,
         v1: &ConflictableValue,

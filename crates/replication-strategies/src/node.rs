@@ -32,7 +32,7 @@ pub struct HintedWrite {
 /// A node of a leaderless cluster.
 #[derive(Debug, Clone)]
 pub struct QuorumNode {
-    /// Its name.
+    /// The name of the node.
     pub id: String,
     /// Whether it answers.
     pub available: bool,
@@ -62,7 +62,7 @@ impl QuorumNode {
         }
     }
 
-    /// What it has stored under a key; an empty record if that is nothing.
+    /// The record that this node has under `key`, or an empty record if it has none.
     pub fn record(&self, key: &str) -> Record {
         let records = self.records.get(&leaf_of(key));
         let record = records.and_then(|records| records.get(key));
@@ -108,12 +108,14 @@ impl QuorumNode {
         }
     }
 
-    /// A hash of its hash tree: 1 is the root, `2i` and `2i + 1` are the children of `i`, 16,384 is the first leaf.
+    /// The hash at `index` in this node's hash tree. The root has the index 1, the children of `i`
+    /// are `2i` and `2i + 1`, and the first leaf has the index 16,384.
     pub fn hash(&self, index: usize) -> u64 {
         self.tree[index]
     }
 
-    /// The leaves, from 0 to 16,383, in which its records differ from those of another node, whose hashes `ask` returns.
+    /// The leaves, numbered from 0 to 16,383, in which this node differs from another one. `ask`
+    /// returns the other node's hash at an index.
     pub fn differing_leaves(&self, mut ask: impl FnMut(usize) -> u64) -> Vec<usize> {
         let mut differs = |&index: &usize| ask(index) != self.tree[index];
         let mut found: Vec<usize> = [1].into_iter().filter(&mut differs).collect();
