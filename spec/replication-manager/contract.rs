@@ -11,7 +11,7 @@ pub enum NodeRole {
     Primary,
     Replica,
     Candidate,
-    /// Follows, but has no vote: priority 0.
+    /// A node with priority 0, which follows the primary but has no vote.
     Observer,
 }
 
@@ -48,7 +48,7 @@ pub struct ReplicationConfig {
 pub struct NodeConfig {
     pub id: NodeId,
     pub address: String,
-    /// The highest is the first primary; 0 makes an observer.
+    /// The node with the highest priority is the first primary. Priority 0 makes it an observer.
     pub priority: u32,
 }
 
@@ -64,11 +64,12 @@ pub struct ReplicaState {
     pub last_heartbeat: Instant,
 }
 
-/// Position of a record in the log, from 1. 0 is the empty log.
+/// The position of a record in the log, counted from 1. `Lsn(0)` stands for the empty log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Lsn(pub u64);
 
-/// Raft's term: has one elected primary at most. 0 is before any election.
+/// A period with at most one elected primary, like a term in Raft. `Epoch(0)` is the time before
+/// any election.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Epoch(pub u64);
 
@@ -98,10 +99,10 @@ pub struct HeartbeatResponse {
 #[derive(Debug, Clone)]
 pub struct HeartbeatRequest {
     pub node_id: NodeId,
-    /// `Primary` only if it was elected; before that `Candidate`.
+    /// The sender's role. A primary that has not been elected yet reports `Candidate`.
     pub role: NodeRole,
     pub epoch: Epoch,
-    /// Epoch and LSN of the last entry of its log.
+    /// The epoch of the last entry in the sender's log. `applied_lsn` is that entry's LSN.
     pub last_epoch: Epoch,
     pub applied_lsn: Lsn,
 }
@@ -109,20 +110,21 @@ pub struct HeartbeatRequest {
 #[derive(Debug, Clone)]
 pub struct HeartbeatReply {
     pub response: HeartbeatResponse,
-    /// After it processed the request.
+    /// The epoch of the node that answers, after it has processed the request.
     pub epoch: Epoch,
     pub last_epoch: Epoch,
-    /// The living primary, itself included (1.4).
+    /// The living primary that the answering node knows, which may be that node itself (1.4).
     pub primary: Option<NodeId>,
 }
 
-/// Appends entries after `prev`. Without entries it asks whether the logs match up to there.
+/// Asks a node to append entries after `prev_lsn`. Without entries, it asks whether the logs match
+/// up to there.
 #[derive(Debug, Clone)]
 pub struct AppendRequest {
     pub primary: NodeId,
     pub epoch: Epoch,
     pub prev_lsn: Lsn,
-    /// The epoch of the entry at `prev_lsn`; 0 at LSN 0.
+    /// The epoch of the entry at `prev_lsn`, or 0 if `prev_lsn` is 0.
     pub prev_epoch: Epoch,
     pub entries: Vec<LogEntry>,
 }
@@ -131,7 +133,8 @@ pub struct AppendRequest {
 pub struct AppendReply {
     pub epoch: Epoch,
     pub accepted: bool,
-    /// Accepted: `prev_lsn` plus the number of entries. Refused: a lower `prev_lsn` to try.
+    /// If the append was accepted, this is `prev_lsn` plus the number of entries. If it was
+    /// refused, this is a lower `prev_lsn` to try.
     pub lsn: Lsn,
 }
 
@@ -139,7 +142,7 @@ pub struct AppendReply {
 pub struct BallotRequest {
     pub candidate: NodeId,
     pub epoch: Epoch,
-    /// Epoch and LSN of the last entry of its log.
+    /// The epoch of the last entry in the candidate's log. `last_lsn` is that entry's LSN.
     pub last_epoch: Epoch,
     pub last_lsn: Lsn,
 }
@@ -189,10 +192,10 @@ pub struct ReplicationManager {
 }
 
 impl ReplicationManager {
-    /// Uses TCP to the configured addresses.
+    /// Creates a node that reaches the others over TCP, at the configured addresses.
     pub async fn new(config: ReplicationConfig) -> Result<Self, ReplicationError>;
 
-    /// Reaches the other nodes through `client`, and opens no socket.
+    /// Creates a node that reaches the others through `client`, and opens no socket.
     pub async fn with_client(
         config: ReplicationConfig,
         client: Arc<dyn ReplicationClient>,
@@ -234,7 +237,7 @@ impl ReplicationManager {
 
     // Monitoring
 
-    /// By ascending id.
+    /// The states of the other nodes, sorted by ascending id.
     pub async fn replica_states(&self) -> Vec<ReplicaState>;
 
     pub async fn max_lag(&self) -> u64;
@@ -266,7 +269,7 @@ impl ReplicationManager {
 
     // Internal, but visible throughout your crate
 
-    /// Marks the nodes that have failed, and returns the one silent longest.
+    /// Marks the nodes that have failed, and returns the one that has been silent longest.
     async fn failure_detection(&self) -> Option<NodeId>;
 
     fn has_quorum(&self, votes: usize) -> bool;
@@ -280,7 +283,7 @@ pub trait ReplicationClient: Send + Sync {
 
     async fn request_vote(&self, node: NodeId, candidate: NodeId, lsn: Lsn) -> Result<bool, ReplicationError>;
 
-    /// These four have defaults, see 1.12.
+    /// This method and the next three have default implementations (1.12).
     async fn append(&self, node: NodeId, request: AppendRequest) -> Result<AppendReply, ReplicationError>;
 
     async fn heartbeat(&self, node: NodeId, request: HeartbeatRequest) -> Result<HeartbeatReply, ReplicationError>;
