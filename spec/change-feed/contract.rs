@@ -21,7 +21,7 @@ pub trait Collection: Serialize + DeserializeOwned + Send + Sync + 'static {
 /// A node of the cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ReplicaNode {
-    /// Unique, such as `follower-1`.
+    /// The unique name of the node, such as `follower-1`.
     pub id: String,
     /// Address at which the other nodes reach it, such as `localhost:8081`.
     pub address: String,
@@ -43,9 +43,9 @@ pub struct ReplicationConfig {
 /// When a follower polls its leader.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ReplicationTiming {
-    /// Wait between two requests if no change is missing.
+    /// How long to wait between two requests if no change is missing.
     pub follower_poll_interval: Duration,
-    /// Wait after the first failure. Each further failure doubles it.
+    /// How long to wait after the first failure. Each further failure doubles the wait.
     pub backoff_base: Duration,
     /// Longest wait after a failure.
     pub backoff_max: Duration,
@@ -165,7 +165,7 @@ pub struct ReplicationHealth {
     pub last_sync: i64,
     /// The last error; `None` after a success.
     pub error: Option<String>,
-    /// At the leader: number of changes that the slowest follower has not confirmed.
+    /// At the leader, the number of changes that the slowest follower has not confirmed.
     pub outbox_drift: u64,
 }
 
@@ -182,6 +182,7 @@ pub struct ReplicationState {
     pub connected: bool,
     /// Number of requests that have failed since the start.
     pub error_count: u64,
-    /// The last error: its kind, `sync_failed`, `apply_failed` or `connection_error`, and the details.
+    /// The last error, as its kind followed by the details. The kind is `sync_failed`,
+    /// `apply_failed` or `connection_error`.
     pub last_error: Option<String>,
 }
