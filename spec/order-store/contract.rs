@@ -17,7 +17,7 @@ pub struct Member {
     pub address: String,
 }
 
-/// The configuration of a node. `nodes` is the same for all.
+/// The configuration of a node. All nodes have the same list of `nodes`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OrderConfig {
     /// This node's index in `nodes`.
@@ -26,11 +26,12 @@ pub struct OrderConfig {
     pub nodes: Vec<Member>,
     /// The longest time between two messages to the same node.
     pub sync_interval: Duration,
-    /// A node that is silent for longer is `Degraded`, for ten times as long `Failed`.
+    /// A node that is silent for longer than this is `Degraded`. After ten times as long, it is
+    /// `Failed`.
     pub heartbeat_timeout: Duration,
 }
 
-/// No nodes; 50 ms and 100 ms.
+/// The default has no nodes, a `sync_interval` of 50 ms and a `heartbeat_timeout` of 100 ms.
 impl Default for OrderConfig {
     fn default() -> Self;
 }
@@ -60,7 +61,8 @@ impl WriteAheadLog {
     /// Opens the log on a disk, and removes a last record that a crash has torn.
     pub fn new(disk: Arc<dyn Disk>) -> io::Result<Self>;
 
-    /// Gives the trade its sequence number, counted from 1 on, and returns it once the trade is synced.
+    /// Appends a trade with the next sequence number, counted from 1. Returns that number once the
+    /// trade is synced.
     pub fn append(&mut self, entry: TradeEntry) -> io::Result<u64>;
 
     /// Adds a record of any kind. Returns its sequence number once it is synced.
@@ -86,7 +88,7 @@ pub enum OrderStatus {
 /// A customer's order.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Order {
-    /// Unique: the number of the node that accepted it × 2^40, plus a count from 1 on.
+    /// The unique id: the number of the node that accepted the order × 2^40, plus a count from 1.
     pub id: u64,
     /// What is bought, such as `BTC/USD`.
     pub symbol: String,
@@ -94,7 +96,7 @@ pub struct Order {
     pub price: f64,
     /// Number of units.
     pub quantity: f64,
-    /// The only field that changes.
+    /// The status of the order, which is the only field that changes.
     pub status: OrderStatus,
     /// Seconds since 1970, by the clock of the node that accepted it.
     pub created_at: u64,
@@ -123,11 +125,11 @@ pub struct PriceUpdate {
 }
 
 impl PriceUpdate {
-    /// The updates of one symbol that remain when each has replaced those that its writer had seen. The
-    /// result does not depend on their order.
+    /// Takes updates of one symbol, and returns those that no other update replaces. An update
+    /// replaces those that its writer had seen. The result does not depend on the input's order.
     pub fn resolve(updates: Vec<PriceUpdate>) -> Vec<PriceUpdate>;
 
-    /// The update with the latest `written_at`; of equal ones, that with the greater writer's name.
+    /// The update with the latest `written_at`. A tie goes to the greater `writer`.
     pub fn latest(updates: &[PriceUpdate]) -> Option<&PriceUpdate>;
 }
 
@@ -145,7 +147,8 @@ impl QuorumCluster {
         nodes: Vec<F>,
     ) -> Result<usize, OrderError>;
 
-    /// Asks all nodes at once, and returns the answers as soon as they are a quorum. `None` is no answer.
+    /// Asks all nodes at once, and returns the answers as soon as they are a quorum. A future that
+    /// returns `None` stands for a node that did not answer.
     pub async fn read<T, F: Future<Output = Option<T>>>(
         &self,
         nodes: Vec<F>,
@@ -159,7 +162,7 @@ pub enum NodeStatus {
     Healthy,
     /// Silent for longer than the heartbeat timeout.
     Degraded,
-    /// Silent for ten times as long.
+    /// Silent for longer than ten heartbeat timeouts.
     Failed,
 }
 
@@ -204,14 +207,14 @@ impl ResilientOrderSystem {
         quantity: f64,
     ) -> Result<u64, OrderError>;
 
-    /// Returns once two nodes have the status, or a later one, on their disks.
+    /// Sets an order's status. Returns once two nodes have it, or a later status, on their disks.
     pub async fn update_order_status(
         &self,
         order_id: u64,
         status: OrderStatus,
     ) -> Result<(), OrderError>;
 
-    /// The order, as its nearest home has it. `None` if it certainly does not exist.
+    /// Reads the order from its nearest home. Returns `None` if it certainly does not exist.
     pub async fn get_order(&self, order_id: u64) -> Result<Option<Order>, OrderError>;
 
     /// All nodes, as this one sees them.
@@ -227,7 +230,7 @@ impl ResilientOrderSystem {
 pub struct TradeEntry {
     /// Its position in the log, from 1 on.
     pub sequence: u64,
-    /// Unique, from 1 on.
+    /// The unique id of the trade, counted from 1.
     pub trade_id: u64,
     /// What was traded, such as `BTC/USD`.
     pub symbol: String,
@@ -247,7 +250,8 @@ impl DurableTradingEngine {
     /// Loads the trades from the disk.
     pub fn new(disk: Arc<dyn Disk>) -> io::Result<Self>;
 
-    /// Returns the trade's id once the trade is synced. After an error it does not count.
+    /// Records a trade, and returns its id once it is synced. After an error, the trade does not
+    /// count.
     pub fn execute_trade(
         &mut self,
         symbol: &str,

@@ -18,7 +18,7 @@ pub enum OrderStatus {
 /// A customer's order.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Order {
-    /// Unique: the number of the node that accepted it × 2^40, plus a count from 1 on.
+    /// The unique id: the number of the node that accepted the order × 2^40, plus a count from 1.
     pub id: u64,
     /// What is bought, such as `BTC/USD`.
     pub symbol: String,
@@ -26,7 +26,7 @@ pub struct Order {
     pub price: f64,
     /// Number of units.
     pub quantity: f64,
-    /// The only field that changes.
+    /// The status of the order, which is the only field that changes.
     pub status: OrderStatus,
     /// Seconds since 1970, by the clock of the node that accepted it.
     pub created_at: u64,

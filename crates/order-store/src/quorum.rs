@@ -42,7 +42,8 @@ impl QuorumCluster {
         Ok(confirmed)
     }
 
-    /// Asks all nodes at once, and returns the answers as soon as they are a quorum. `None` is no answer.
+    /// Asks all nodes at once, and returns the answers as soon as they are a quorum. A future that
+    /// returns `None` stands for a node that did not answer.
     pub async fn read<T, F: Future<Output = Option<T>>>(
         &self,
         nodes: Vec<F>,

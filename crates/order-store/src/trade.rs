@@ -24,7 +24,8 @@ impl DurableTradingEngine {
         Ok(Self { log, trades })
     }
 
-    /// Returns the trade's id once the trade is synced. After an error it does not count.
+    /// Records a trade, and returns its id once it is synced. After an error, the trade does not
+    /// count.
     pub fn execute_trade(
         &mut self,
         symbol: &str,
