@@ -2,7 +2,7 @@ use std::collections::{HashMap, HashSet, VecDeque};
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
-/// Unique in the cluster; a member keeps it when it restarts.
+/// The name of a member. It is unique in the cluster, and stays the same after a restart.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct MemberId(pub String);
 
@@ -11,11 +11,11 @@ pub enum MemberState {
     Alive,
     Suspect,
     Dead,
-    /// it announced that it leaves
+    /// The member announced that it was leaving.
     Left,
 }
 
-/// Raised by the member itself only.
+/// The version of what a member says about itself. Only that member raises it.
 pub type Incarnation = u64;
 
 #[derive(Debug, Clone)]
@@ -25,30 +25,30 @@ pub struct Member {
     pub state: MemberState,
     pub incarnation: Incarnation,
     pub metadata: HashMap<String, String>,
-    /// for information; no decision depends on it
+    /// When this entry last changed. This is only for information; no decision depends on it.
     pub last_update: Instant,
 }
 
-/// Times in ms.
+/// The settings of the protocol. All times are in milliseconds.
 #[derive(Debug, Clone)]
 pub struct GossipConfig {
-    /// between two ticks
+    /// The time between two ticks.
     pub probe_interval: u64,
-    /// for the answer to a Ping
+    /// How long to wait for the answer to a `Ping`.
     pub probe_timeout: u64,
-    /// members that are asked to ping one that did not answer
+    /// How many helpers are asked to ping a member that did not answer.
     pub indirect_probes: usize,
-    /// a suspicion's length in probe intervals, per digit of the cluster's size
+    /// How many probe intervals a suspicion lasts, per decimal digit of the cluster's size.
     pub suspicion_multiplier: u32,
-    /// members that a tick contacts at most
+    /// The maximum number of members that a tick contacts.
     pub fanout: usize,
-    /// updates in a Gossip at most
+    /// The maximum number of updates in a `Gossip`.
     pub max_piggyback: usize,
-    /// how long Dead and Left members stay in the list
+    /// How long `Dead` and `Left` members stay in the list.
     pub dead_retention: u64,
 }
 
-/// In the order of the fields: 1000, 500, 3, 5, 3, 10, 30000.
+/// The defaults, in the order of the fields, are 1000, 500, 3, 5, 3, 10 and 30000.
 impl Default for GossipConfig {
     fn default() -> Self;
 }
@@ -56,14 +56,14 @@ impl Default for GossipConfig {
 #[derive(Debug, Clone)]
 pub enum GossipMessage {
     Ping { seq: u64, from: MemberId },
-    /// `from` has answered
+    /// Says that the member `from` has answered.
     Ack { seq: u64, from: MemberId },
-    /// ping `target` for me
+    /// Asks the receiver to ping `target` for the sender.
     PingReq { seq: u64, from: MemberId, target: MemberId },
     Gossip { updates: Vec<MemberUpdate> },
-    /// the sender's whole list
+    /// Carries the sender's whole member list.
     Sync { members: Vec<Member> },
-    /// send me a Sync
+    /// Asks the receiver for a `Sync`.
     SyncRequest { from: MemberId },
 }
 
@@ -72,9 +72,9 @@ pub struct MemberUpdate {
     pub id: MemberId,
     pub state: MemberState,
     pub incarnation: Incarnation,
-    /// None: not stated
+    /// The member's address, or `None` if the update does not state it.
     pub address: Option<SocketAddr>,
-    /// all of it; None: not stated
+    /// All of the member's metadata, or `None` if the update does not state it.
     pub metadata: Option<HashMap<String, String>>,
 }
 
@@ -82,9 +82,9 @@ pub struct MemberUpdate {
 #[derive(Debug)]
 pub enum GossipAction {
     Send { to: SocketAddr, message: GossipMessage },
-    /// call handle_timer(name) after delay; replaces a pending timer of that name
+    /// Call `handle_timer(name)` after `delay`. This replaces a pending timer of the same name.
     ScheduleTimer { name: String, delay: Duration },
-    /// for the application
+    /// Report a change of state to the application.
     MembershipChange { member: MemberId, old_state: MemberState, new_state: MemberState },
 }
 
@@ -93,7 +93,7 @@ pub struct GossipProtocol { /* private */ }
 impl GossipProtocol {
     pub fn new(self_id: MemberId, self_addr: SocketAddr, config: GossipConfig) -> Self;
 
-    /// With your own choice of gossip targets and helpers.
+    /// Like `new`, but `selector` proposes the gossip targets and the helpers.
     pub fn with_selector(
         self_id: MemberId,
         self_addr: SocketAddr,
@@ -103,7 +103,7 @@ impl GossipProtocol {
 
     pub fn bootstrap(&mut self, seeds: Vec<SocketAddr>) -> Vec<GossipAction>;
 
-    /// Called every probe_interval.
+    /// Runs one round of the protocol. The driver calls it every `probe_interval`.
     pub fn tick(&mut self) -> Vec<GossipAction>;
 
     pub fn handle_message(
@@ -118,13 +118,13 @@ impl GossipProtocol {
 
     pub fn leave(&mut self) -> Vec<GossipAction>;
 
-    /// Alive or Suspect, this member included.
+    /// The members that are `Alive` or `Suspect`, including this one.
     pub fn alive_members(&self) -> Vec<&Member>;
 
-    /// The whole list.
+    /// All members in the list, whatever their state.
     pub fn all_members(&self) -> Vec<&Member>;
 
-    /// The number of alive_members.
+    /// The number of `alive_members`.
     pub fn cluster_size(&self) -> usize;
 
     pub fn is_alive(&self, id: &MemberId) -> bool;
