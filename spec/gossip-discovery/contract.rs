@@ -13,21 +13,21 @@ pub struct ChitchatCluster {
 }
 
 impl ChitchatCluster {
-    /// The generation is the time in milliseconds since 1970.
+    /// Creates a node whose generation is the time in milliseconds since 1970.
     pub fn new(node_id: String) -> Self;
     pub fn with_generation(node_id: String, generation: u64) -> Self;
     pub async fn self_node_state(&self) -> Option<NodeState>;
     pub async fn set(&self, key: String, value: String);
-    /// `now` is the time, in any unit.
+    /// Deletes one of this node's keys. `now` is the current time, in any unit.
     pub async fn delete(&self, key: &str, now: u64);
-    /// Forgets the tombstones of keys that this node has deleted before a time.
+    /// Forgets the tombstones of keys that this node deleted before the given time.
     pub async fn purge(&self, before: u64);
-    /// The own state, and all copies.
+    /// This node's own state, and its copies of the other nodes' states.
     pub async fn node_states(&self) -> HashMap<String, NodeState>;
     pub async fn digest(&self) -> Digest;
-    /// What this node knows, and the sender of the digest does not.
+    /// The changes that this node has and the sender of the digest lacks.
     pub async fn delta(&self, digest: &Digest, max_changes: usize) -> Delta;
-    /// Takes over what this node does not know.
+    /// Applies the changes that this node does not have yet.
     pub async fn apply(&self, delta: Delta);
     pub async fn merge(&self, other_state: &ClusterState);
 }
@@ -41,9 +41,9 @@ pub struct ClusterState {
 #[derive(Clone, Debug)]
 pub struct NodeState {
     pub id: String,
-    /// Each start of the node has a greater one.
+    /// Identifies one start of the node. A later start has a greater generation.
     pub generation: u64,
-    /// Without deleted keys.
+    /// The current keys and values, without the deleted keys.
     pub key_values: HashMap<String, String>,
     pub version: u64,
     /* private */
@@ -54,7 +54,7 @@ pub type Digest = HashMap<String, NodeDigest>;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct NodeDigest {
     pub generation: u64,
-    /// The copy has all changes up to this one.
+    /// The copy has all changes up to this version.
     pub version: u64,
     /// All tombstones up to this version are forgotten.
     pub purged: u64,
@@ -67,11 +67,11 @@ pub type Delta = Vec<NodeDelta>;
 pub struct NodeDelta {
     pub id: String,
     pub generation: u64,
-    /// That of the sender's copy.
+    /// The sender's copy has forgotten all tombstones up to this version.
     pub purged: u64,
-    /// What the receiver must have already.
+    /// The version that the receiver's copy must already have reached.
     pub after: u64,
-    /// What the receiver has then.
+    /// The version that these changes bring the receiver's copy up to.
     pub version: u64,
     pub changes: Vec<Change>,
 }
@@ -79,7 +79,7 @@ pub struct NodeDelta {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Change {
     pub key: String,
-    /// `None`: deleted.
+    /// The new value, or `None` if the key was deleted.
     pub value: Option<String>,
     pub version: u64,
 }
@@ -89,29 +89,29 @@ pub struct GossipProtocol {
     pub node_id: String,
     /// All members that it knows, by their ids.
     pub members: Arc<RwLock<HashMap<String, MemberInfo>>>,
-    /// How often the program calls `gossip_round`: 1 s.
+    /// How often the program calls `gossip_round`. The default is 1 second.
     pub gossip_interval: Duration,
-    /// 3
+    /// How many members `select_peers` chooses. The default is 3.
     pub fanout: usize,
     pub mode: GossipMode,
     /* private */
 }
 
 impl GossipProtocol {
-    /// The generation is the time in milliseconds since 1970, and the seed is random.
+    /// Creates a node with a random seed, whose generation is the time in milliseconds since 1970.
     pub fn new(node_id: String, mode: GossipMode) -> Self;
     pub fn with_seed(node_id: String, mode: GossipMode, generation: u64, seed: u64) -> Self;
     /// Makes this node a member, or changes its address.
     pub async fn announce(&self, address: String);
     /// The message that begins an exchange.
     pub async fn open_exchange(&self) -> GossipMessage;
-    /// Returns the answer.
+    /// Handles a message, and returns the answer.
     pub async fn handle_data(&self, data: GossipMessage) -> GossipMessage;
     pub async fn members(&self) -> Vec<MemberInfo>;
     pub async fn select_peers(&self) -> Vec<MemberInfo>;
     /// Returns the messages to send, each with its receiver.
     pub async fn gossip_round(&self) -> Vec<(MemberInfo, GossipMessage)>;
-    /// Whether both nodes know the same.
+    /// Whether both nodes know the same members, with the same generations and heartbeats.
     pub async fn check_convergence(&self, other: &GossipProtocol) -> bool;
 }
 
@@ -137,11 +137,11 @@ pub struct MemberInfo {
     pub id: String,
     pub address: String,
     pub state: MemberState,
-    /// Each start of the member has a greater one.
+    /// Identifies one start of the member. A later start has a greater generation.
     pub generation: u64,
     pub heartbeat: u64,
     pub metadata: HashMap<String, String>,
-    /// A round of the node that keeps this record.
+    /// The round in which the node that keeps this record last heard news of the member.
     pub last_seen: u64,
 }
 
@@ -161,7 +161,7 @@ pub struct AggregateGossip {
 }
 
 impl AggregateGossip {
-    /// With weight 1.
+    /// Creates a node with weight 1.
     pub fn new(node_id: String, initial_value: f64) -> Self;
     pub fn with_weight(node_id: String, initial_value: f64, weight: f64) -> Self;
     pub async fn set_value(&self, value: f64);

@@ -19,7 +19,7 @@ pub struct MemberInfo {
     pub heartbeat: u64,
     /// What else the member says of itself.
     pub metadata: HashMap<String, String>,
-    /// In which round of the node that keeps this record it last heard something new of the member.
+    /// The round in which the node that keeps this record last heard news of the member.
     pub last_seen: u64,
 }
 
@@ -48,7 +48,7 @@ pub enum GossipMode {
     Push,
     /// The node asks for what it does not know.
     Pull,
-    /// Both.
+    /// The node sends what it knows, and asks for what it does not know.
     PushPull,
 }
 

@@ -24,9 +24,9 @@ pub struct GossipProtocol {
     pub members: Arc<RwLock<HashMap<String, MemberInfo>>>,
     /// The time between two rounds, for the program that calls `gossip_round`.
     pub gossip_interval: Duration,
-    /// With how many members that are alive a round exchanges records.
+    /// How many members `select_peers` chooses. The default is 3.
     pub fanout: usize,
-    /// Who sends what.
+    /// Whether this node pushes, pulls, or does both.
     pub mode: GossipMode,
     generation: u64,
     /// How many rounds have begun. It changes only while `members` is locked for writing.
@@ -35,12 +35,14 @@ pub struct GossipProtocol {
 }
 
 impl GossipProtocol {
-    /// A node that takes its generation from the time, and its seed from the system. A round every second, fanout 3.
+    /// Creates a node with a random seed, whose generation is the time in milliseconds since 1970.
+    /// Its `gossip_interval` is 1 second, and its `fanout` is 3.
     pub fn new(node_id: String, mode: GossipMode) -> Self {
         Self::with_seed(node_id, mode, generation_now(), rand::random())
     }
 
-    /// The same, for simulations. Each start of a node needs a greater generation than the one before.
+    /// Like `new`, but with a given generation and seed, for simulations. Each start of a node
+    /// needs a greater generation than the one before.
     pub fn with_seed(node_id: String, mode: GossipMode, generation: u64, seed: u64) -> Self {
         Self {
             node_id,
