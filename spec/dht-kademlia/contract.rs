@@ -1,18 +1,19 @@
 use std::pin::Pin;
 use std::sync::Arc;
 
-/// At most k nodes, and newcomers that wait for a place.
+/// A bucket of at most k nodes, with the newcomers that wait for a place in it.
 #[derive(Debug)]
 pub struct KBucket { /* private */ }
 
 impl KBucket {
-    /// An empty bucket for `k` nodes; 0 counts as 1.
+    /// Creates an empty bucket for `k` nodes. A `k` of 0 counts as 1.
     pub fn new(k: usize) -> Self;
 
-    /// Records a message of a node, which becomes the newest one.
+    /// Records that a message came from `node`, which becomes the newest node or newcomer.
     pub fn add(&mut self, node: NodeAddr);
 
-    /// The nodes by their last message, the oldest first, without those that wait.
+    /// The nodes in the order of their last message, oldest first. Newcomers that wait are left
+    /// out.
     pub fn nodes(&self) -> &[NodeAddr];
 
     /// Whether there are k nodes.
@@ -29,22 +30,22 @@ impl KBucket {
 pub struct Dht { /* private */ }
 
 impl Dht {
-    /// A node without a network, with a random id.
+    /// Creates a node that has a random id and no network.
     pub async fn new(listen_addr: &str) -> Result<Self, DhtError>;
 
-    /// A node that knows no other one yet; k = 20, α = 3.
+    /// Creates a node that knows no other node yet, with k = 20 and α = 3.
     pub fn with_transport(local_addr: NodeAddr, transport: Arc<dyn Transport>) -> Self;
 
-    /// Its id and addresses.
+    /// The id and addresses of this node.
     pub fn local_addr(&self) -> &NodeAddr;
 
-    /// The node, to join a network.
+    /// The underlying Kademlia node, which callers use to join a network.
     pub fn node(&mut self) -> &mut KademliaNode;
 
     /// Stores data, and returns its key.
     pub async fn store(&mut self, data: &[u8]) -> Result<Key, DhtError>;
 
-    /// The data with this key.
+    /// Finds the data whose hash is `key`.
     pub async fn fetch(&self, key: &Key) -> Result<Vec<u8>, DhtError>;
 
     /// Handles a message, and returns the answer.
@@ -67,7 +68,7 @@ pub enum DhtError {
     /// No known node answers, or an address is wrong.
     #[error("Network error: {0}")]
     Network(String),
-    /// The node to join does not answer.
+    /// The node that was given to `bootstrap` does not answer.
     #[error("Bootstrap failed")]
     BootstrapFailed,
 }
@@ -98,7 +99,7 @@ impl NodeId {
     /// The distance to another id.
     pub fn xor_distance(&self, other: &NodeId) -> NodeId;
 
-    /// The bit at a position, the most significant one being at 0.
+    /// The bit at position `pos`. Position 0 is the most significant bit.
     pub fn bit_at(&self, pos: usize) -> bool;
 
     /// The number of leading bits that both ids share.
@@ -113,58 +114,58 @@ impl Key {
     /// The SHA-256 hash of these bytes.
     pub fn from_bytes(data: &[u8]) -> Self;
 
-    /// The id at which the key is.
+    /// The position of this key in the space of node ids.
     pub fn to_node_id(&self) -> NodeId;
 }
 
 /// A node and where it can be reached.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NodeAddr {
-    /// Its id.
+    /// The id of the node.
     pub id: NodeId,
-    /// Such as `/ip4/127.0.0.1/tcp/4001`.
+    /// The addresses of the node, such as `/ip4/127.0.0.1/tcp/4001`.
     pub addresses: Vec<String>,
 }
 
 /// Requests and their answers.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum KademliaMessage {
-    /// Is the node up?
+    /// Asks whether the receiver is up.
     Ping,
-    /// It is.
+    /// Answers a `Ping`.
     Pong,
-    /// Which nodes are nearest to an id?
+    /// Asks for the nodes that are nearest to an id.
     FindNode {
-        /// The id.
+        /// The id to search for.
         target: NodeId,
     },
-    /// These nodes.
+    /// Answers a `FindNode`.
     NodesFound {
-        /// At most k.
+        /// The nearest nodes that the sender knows, at most k of them.
         nodes: Vec<NodeAddr>,
     },
-    /// Stores a value.
+    /// Asks the receiver to store a value.
     Store {
-        /// Its key.
+        /// The key to store the value under.
         key: Key,
         /// The value.
         value: Vec<u8>,
     },
-    /// It is stored.
+    /// Confirms a `Store`.
     StoreAck,
-    /// Which value has this key?
+    /// Asks for the value of a key.
     FindValue {
         /// The key.
         key: Key,
     },
-    /// This value.
+    /// Answers a `FindValue` with the value.
     ValueFound {
         /// The value.
         value: Vec<u8>,
     },
-    /// None here; these nodes are nearer.
+    /// Answers a `FindValue` if the sender does not have the value.
     ValueNotFound {
-        /// At most k.
+        /// The nearest nodes that the sender knows, at most k of them.
         closer_nodes: Vec<NodeAddr>,
     },
 }
@@ -182,10 +183,10 @@ pub trait Transport: Send + Sync {
 pub struct KademliaNode { /* private */ }
 
 impl KademliaNode {
-    /// A node without a network; k = 20, α = 3.
+    /// Creates a node that has no network, with k = 20 and α = 3.
     pub fn new(id: NodeId) -> Self;
 
-    /// A node that knows no other one yet.
+    /// Creates a node that knows no other node yet.
     pub fn with_transport(
         id: NodeId,
         transport: Arc<dyn Transport>,
@@ -196,7 +197,7 @@ impl KademliaNode {
     /// The nodes that it knows.
     pub fn routing_table(&self) -> &RoutingTable;
 
-    /// Joins the network that a node belongs to.
+    /// Joins the network that the node `bootstrap` belongs to.
     pub async fn bootstrap(&mut self, bootstrap: NodeAddr) -> Result<(), DhtError>;
 
     /// The k nearest other nodes that answer, the nearest first.
@@ -205,7 +206,7 @@ impl KademliaNode {
     /// Stores a value at the k nearest nodes.
     pub async fn put(&mut self, key: Key, value: Vec<u8>) -> Result<(), DhtError>;
 
-    /// The value of a key.
+    /// Finds the value of a key, at this node or in the network.
     pub async fn get(&self, key: &Key) -> Result<Option<Vec<u8>>, DhtError>;
 
     /// Handles a message, and returns the answer.

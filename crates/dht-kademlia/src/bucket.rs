@@ -2,7 +2,7 @@
 
 use crate::NodeAddr;
 
-/// At most k nodes, and newcomers that wait for a place.
+/// A bucket of at most k nodes, with the newcomers that wait for a place in it.
 #[derive(Debug)]
 pub struct KBucket {
     // solution
@@ -15,7 +15,7 @@ pub struct KBucket {
 }
 
 impl KBucket {
-    /// An empty bucket for `k` nodes; 0 counts as 1.
+    /// Creates an empty bucket for `k` nodes. A `k` of 0 counts as 1.
     pub fn new(k: usize) -> Self {
         Self {
             nodes: Vec::new(),
@@ -24,7 +24,7 @@ impl KBucket {
         }
     }
 
-    /// Records a message of a node, which becomes the newest one.
+    /// Records that a message came from `node`, which becomes the newest node or newcomer.
     pub fn add(&mut self, node: NodeAddr) {
         let is_known = self.nodes.iter().any(|known| known.id == node.id);
         let list = if is_known || !self.is_full() {
@@ -39,7 +39,8 @@ impl KBucket {
         }
     }
 
-    /// The nodes by their last message, the oldest first, without those that wait.
+    /// The nodes in the order of their last message, oldest first. Newcomers that wait are left
+    /// out.
     pub fn nodes(&self) -> &[NodeAddr] {
         &self.nodes
     }

@@ -19,7 +19,7 @@ pub struct Dht {
 }
 
 impl Dht {
-    /// A node without a network, with a random id.
+    /// Creates a node that has a random id and no network.
     pub async fn new(listen_addr: &str) -> Result<Self, DhtError> {
         if !is_multiaddr(listen_addr) {
             return Err(DhtError::Network(format!("no address: {listen_addr}")));
@@ -32,7 +32,7 @@ impl Dht {
         })
     }
 
-    /// A node that knows no other one yet; k = 20, α = 3.
+    /// Creates a node that knows no other node yet, with k = 20 and α = 3.
     pub fn with_transport(local_addr: NodeAddr, transport: Arc<dyn Transport>) -> Self {
         Self {
             node: KademliaNode::with_transport(local_addr.id, transport, 20, 3),
@@ -40,12 +40,12 @@ impl Dht {
         }
     }
 
-    /// Its id and addresses.
+    /// The id and addresses of this node.
     pub fn local_addr(&self) -> &NodeAddr {
         &self.local_addr
     }
 
-    /// The node, to join a network.
+    /// The underlying Kademlia node, which callers use to join a network.
     pub fn node(&mut self) -> &mut KademliaNode {
         &mut self.node
     }
@@ -57,7 +57,7 @@ impl Dht {
         Ok(key)
     }
 
-    /// The data with this key.
+    /// Finds the data whose hash is `key`.
     pub async fn fetch(&self, key: &Key) -> Result<Vec<u8>, DhtError> {
         let is_valid = |value: &[u8]| Key::from_bytes(value) == *key;
         let value = self.node.get_valid(key, is_valid).await?;

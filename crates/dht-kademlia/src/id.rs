@@ -23,7 +23,7 @@ impl NodeId {
         NodeId(std::array::from_fn(|byte| self.0[byte] ^ other.0[byte]))
     }
 
-    /// The bit at a position, the most significant one being at 0.
+    /// The bit at position `pos`. Position 0 is the most significant bit.
     pub fn bit_at(&self, pos: usize) -> bool {
         let byte = self.0.get(pos / 8).copied().unwrap_or(0);
         byte >> (7 - pos % 8) & 1 == 1
@@ -50,7 +50,7 @@ impl Key {
     }
 
     // given
-    /// The id at which the key is.
+    /// The position of this key in the space of node ids.
     pub fn to_node_id(&self) -> NodeId {
         NodeId(self.0)
     }
