@@ -10,16 +10,16 @@ pub type ClientId = String;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct FencingToken(pub u64);
 
-/// Times are in milliseconds.
+/// The settings of a service. Times are in milliseconds.
 #[derive(Debug, Clone)]
 pub struct LockServiceConfig {
-    /// 30,000 by default
+    /// The length of a lease or renewal if the request gives none. The default is 30,000.
     pub default_lease_duration: u64,
-    /// 300,000 by default
+    /// The longest lease or renewal that a client may ask for. The default is 300,000.
     pub max_lease_duration: u64,
-    /// 5,000 by default
+    /// How long after a clean-up `tick` cleans up again. The default is 5,000.
     pub cleanup_interval: u64,
-    /// the part of a lease that is left when it is renewed; 0.5 by default
+    /// The fraction of a lease that is left when a guard renews it. The default is 0.5.
     pub renewal_margin: f64,
 }
 
@@ -47,7 +47,7 @@ pub enum AcquireResult {
         holder: ClientId,
         expires_at: Instant,
     },
-    /// reserved, never returned
+    /// Reserved for services with a queue. This service never returns it.
     Waiting { position_in_queue: usize },
 }
 
@@ -67,15 +67,16 @@ pub enum LockError {
     Timeout,
 }
 
-/// Given, with both implementations.
+/// A source of time and alarms. The trait and both implementations are given.
 pub trait Clock: Send + Sync {
     fn now(&self) -> Instant;
 
-    /// Runs the action once `now()` has reached the deadline, or later; never inside this call.
+    /// Sets an alarm that runs `action` once `now()` has reached `deadline`. The action may run
+    /// later than that, and never runs inside this call.
     fn call_at(&self, deadline: Instant, action: Box<dyn FnOnce() + Send>);
 }
 
-/// The real time; alarms run on a thread of their own.
+/// A clock that shows the real time, and runs alarms on a thread of its own.
 pub struct SystemClock { /* private */ }
 
 impl SystemClock {
@@ -88,16 +89,16 @@ impl Clock for SystemClock {
     fn call_at(&self, deadline: Instant, action: Box<dyn FnOnce() + Send>);
 }
 
-/// Advances only when a test moves it.
+/// A clock that advances only when a test moves it.
 pub struct ManualClock { /* private */ }
 
 impl ManualClock {
     pub fn new() -> Self;
 
-    /// Lets time pass; each alarm runs at its own time.
+    /// Lets time pass, and runs each alarm at its deadline.
     pub fn advance(&self, duration: Duration);
 
-    /// Lets time pass while the process is paused; alarms run late.
+    /// Lets time pass as if the process were paused, so that alarms run late.
     pub fn jump(&self, duration: Duration);
 }
 
@@ -109,7 +110,7 @@ impl Clock for ManualClock {
 
 pub struct LockService { /* private */ }
 
-/// Automatic, like the three below: nothing to write.
+/// The compiler implements `Send` and `Sync` for you, both here and for `LockGuard`.
 impl Send for LockService {}
 
 impl Sync for LockService {}
@@ -121,7 +122,7 @@ pub struct LockHandle {
 }
 
 impl LockService {
-    /// Uses the `SystemClock`.
+    /// Creates a service that uses the `SystemClock`.
     pub fn new(config: LockServiceConfig) -> Self;
 
     pub fn with_clock(config: LockServiceConfig, clock: Arc<dyn Clock>) -> Self;
@@ -141,7 +142,7 @@ impl LockService {
         fencing_token: FencingToken,
     ) -> Result<(), LockError>;
 
-    /// Returns the new `expires_at`.
+    /// Extends the lease, and returns the new `expires_at`.
     pub fn renew(
         &mut self,
         lock_id: &LockId,
@@ -162,7 +163,7 @@ impl LockService {
 
     pub fn list_client_locks(&self, client_id: &ClientId) -> Vec<LockInfo>;
 
-    /// Returns the locks that it released.
+    /// Releases all locks that the client holds, and returns their ids.
     pub fn end_session(&mut self, client_id: &ClientId) -> Vec<LockId>;
 
     /// Returns the locks whose leases have expired.
