@@ -169,7 +169,7 @@ pub enum ParticipantState {
 pub struct TwoPhaseParticipant { /* private */ }
 
 impl TwoPhaseParticipant {
-    /// A participant that restarts with the state from its disk; `Working` for a new one.
+    /// Restores a participant from the state on its disk. Pass `Working` to create a new one.
     pub fn restore(state: ParticipantState) -> Self;
 
     /// The current state.
@@ -227,7 +227,7 @@ pub enum ThreePCState {
 pub struct ThreePhaseParticipant { /* private */ }
 
 impl ThreePhaseParticipant {
-    /// A participant in this state; `Working` for a new one.
+    /// Creates a participant in the given state. Pass `Working` for a new one.
     pub fn restore(state: ThreePCState) -> Self;
 
     /// The current state.
