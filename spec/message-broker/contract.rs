@@ -27,24 +27,24 @@ impl Clock for ManualClock {
     fn now(&self) -> Instant;
 }
 
-/// Defaults are in brackets.
+/// The settings of a broker.
 #[derive(Debug, Clone)]
 pub struct BrokerConfig {
-    /// (4)
+    /// The number of partitions of a topic that asks for 0. The default is 4.
     pub default_partitions: u32,
-    /// (86,400,000, a day)
+    /// How long messages are kept. The default is 86,400,000, which is one day.
     pub retention_ms: u64,
-    /// Bytes of key, payload and headers (1,048,576).
+    /// The size limit in bytes for key, payload and headers together. The default is 1,048,576.
     pub max_message_size: usize,
-    /// (30,000)
+    /// How long a consumer has to acknowledge a message. The default is 30,000.
     pub ack_timeout_ms: u64,
-    /// Per consumer (1,000).
+    /// How many messages one consumer may have in flight. The default is 1,000.
     pub max_unacked_messages: usize,
-    /// (45,000)
+    /// How long a member may go without a call before it is dead. The default is 45,000.
     pub session_timeout_ms: u64,
-    /// Failures that make a dead letter; 0 for no limit (5).
+    /// How many failures make a message a dead letter. The default is 5, and 0 means no limit.
     pub max_delivery_attempts: u32,
-    /// (".dlq")
+    /// The suffix in the name of a dead letter topic. The default is ".dlq".
     pub dead_letter_suffix: String,
 }
 
@@ -54,11 +54,11 @@ impl Default for BrokerConfig {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DeliverySemantics {
-    /// May lose, never repeats.
+    /// A message may be lost, but is never repeated.
     AtMostOnce,
-    /// May repeat, never loses.
+    /// A message may be repeated, but is never lost.
     AtLeastOnce,
-    /// Delivered like AtLeastOnce; the effects happen once.
+    /// A message is delivered as with `AtLeastOnce`, but its effects happen once.
     ExactlyOnce,
 }
 
@@ -83,11 +83,11 @@ pub struct ConsumedMessage {
 #[derive(Debug, Clone)]
 pub struct TopicConfig {
     pub name: TopicId,
-    /// 0 for the broker's default.
+    /// The number of partitions, or 0 for the broker's default.
     pub partitions: u32,
-    /// `None` for the broker's.
+    /// How long messages are kept, or `None` for the broker's setting.
     pub retention_ms: Option<u64>,
-    /// `None` for the broker's.
+    /// The size limit of a message, or `None` for the broker's setting.
     pub max_message_size: Option<usize>,
 }
 
@@ -109,7 +109,7 @@ pub enum BrokerError {
     PartitionNotFound(TopicId, PartitionId),
     #[error("Consumer group not found: {0}")]
     GroupNotFound(ConsumerGroupId),
-    /// No member, or not the owner of the partition.
+    /// The consumer is not a member of the group, or does not own the partition.
     #[error("Consumer not registered: {0}")]
     ConsumerNotRegistered(ConsumerId),
     #[error("Message too large: {size} > {max}")]
@@ -125,7 +125,7 @@ pub struct MessageBroker { /* private */ }
 impl MessageBroker {
     pub fn new(config: BrokerConfig) -> Self;
 
-    /// Reads the time from this clock only.
+    /// Creates a broker that reads the time from `clock` only.
     pub fn with_clock(config: BrokerConfig, clock: Arc<dyn Clock>) -> Self;
 
     pub fn create_topic(&mut self, config: TopicConfig) -> Result<(), BrokerError>;
@@ -138,7 +138,7 @@ impl MessageBroker {
 
     pub fn publish(&mut self, topic: &TopicId, message: Message) -> Result<PublishResult, BrokerError>;
 
-    /// All or none.
+    /// Stores either all of the messages or none of them.
     pub fn publish_batch(
         &mut self,
         topic: &TopicId,
@@ -159,7 +159,7 @@ impl MessageBroker {
         consumer_id: &ConsumerId,
     ) -> Result<(), BrokerError>;
 
-    /// Never waits.
+    /// Delivers the next messages of the consumer's partitions, without ever waiting.
     pub fn poll(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -168,7 +168,7 @@ impl MessageBroker {
         timeout: Duration,
     ) -> Result<Vec<ConsumedMessage>, BrokerError>;
 
-    /// Everything up to and including these offsets is done.
+    /// Marks all messages up to and including these offsets as done.
     pub fn acknowledge(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -176,7 +176,7 @@ impl MessageBroker {
         offsets: HashMap<(TopicId, PartitionId), Offset>,
     ) -> Result<(), BrokerError>;
 
-    /// These messages have failed.
+    /// Reports that the messages at these offsets have failed.
     pub fn nack(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -184,7 +184,7 @@ impl MessageBroker {
         offsets: HashMap<(TopicId, PartitionId), Offset>,
     ) -> Result<(), BrokerError>;
 
-    /// Everything before these offsets is done.
+    /// Marks all messages before these offsets as done.
     pub fn commit_offsets(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -235,7 +235,7 @@ impl MessageBroker {
         consumer_id: &ConsumerId,
     ) -> Result<Vec<(TopicId, PartitionId)>, BrokerError>;
 
-    /// Grows with every rebalance.
+    /// Returns the group's generation, a number that grows with every rebalance.
     pub fn generation(&self, group_id: &ConsumerGroupId) -> Result<u64, BrokerError>;
 
     pub fn stats(&self) -> BrokerStats;

@@ -49,7 +49,7 @@ impl MessageBroker {
     ///
     /// # Errors
     ///
-    /// As [`seek`](Self::seek).
+    /// Fails in the same cases as [`seek`](Self::seek).
     ///
     /// ```
     /// use message_broker::{BrokerConfig, BrokerError, MessageBroker};
@@ -73,7 +73,7 @@ impl MessageBroker {
     ///
     /// # Errors
     ///
-    /// As [`seek`](Self::seek).
+    /// Fails in the same cases as [`seek`](Self::seek).
     ///
     /// ```
     /// use message_broker::{BrokerConfig, BrokerError, MessageBroker};
