@@ -59,7 +59,7 @@ impl NatsClient {
         timeout(TIMEOUT, echo).await?
     }
 
-    /// Gets each message whose subject matches.
+    /// Subscribes to all messages whose subject matches.
     pub async fn subscribe(&self, subject: &str) -> Result<NatsSubscription, NatsError> {
         let subscribe = self.client.subscribe(subject.to_owned());
         self.start(timeout(TIMEOUT, subscribe).await??).await
@@ -114,7 +114,7 @@ pub struct NatsSubscription {
 }
 
 impl NatsSubscription {
-    /// Waits for the next message, also during an outage.
+    /// Waits for the next message, even during an outage.
     pub async fn next(&mut self) -> Option<Message> {
         self.messages.recv().await
     }

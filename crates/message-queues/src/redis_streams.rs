@@ -47,7 +47,8 @@ impl RedisStreams {
             .await?)
     }
 
-    /// Up to `count` entries of each stream after its id, without waiting. Streams without any are left out.
+    /// Reads up to `count` entries from each stream, after the id given for it, without waiting.
+    /// Streams that have no such entries are left out.
     pub async fn xread(
         &self,
         streams: &[&str],
@@ -90,7 +91,7 @@ impl RedisStreams {
         }
     }
 
-    /// Up to `count` entries that no member of the group has had, without waiting.
+    /// Reads up to `count` entries that no member of the group has received, without waiting.
     pub async fn xreadgroup(
         &self,
         group: &str,
