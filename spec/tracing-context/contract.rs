@@ -11,7 +11,7 @@ pub struct SpanId(pub u64);
 impl TraceId {
     pub fn generate() -> Self;
 
-    /// 32 hexadecimal digits.
+    /// Formats the id as 32 hexadecimal digits.
     pub fn to_hex(&self) -> String;
 
     pub fn from_hex(s: &str) -> Option<Self>;
@@ -20,7 +20,7 @@ impl TraceId {
 impl SpanId {
     pub fn generate() -> Self;
 
-    /// 16 hexadecimal digits.
+    /// Formats the id as 16 hexadecimal digits.
     pub fn to_hex(&self) -> String;
 
     pub fn from_hex(s: &str) -> Option<Self>;
@@ -72,7 +72,7 @@ pub struct TraceState { /* private */ }
 impl TraceState {
     pub fn new() -> Self;
 
-    /// `None` if any member is malformed.
+    /// Parses a header, or returns `None` if any member is malformed.
     pub fn from_header(header: &str) -> Option<Self>;
 
     pub fn to_header(&self) -> String;
@@ -269,12 +269,12 @@ impl SpanExporter for StdoutExporter {
 pub struct JaegerExporter { /* private */ }
 
 impl JaegerExporter {
-    /// `endpoint` is "http://host:port".
+    /// Creates an exporter for an `endpoint` of the form "http://host:port".
     pub fn new(endpoint: impl Into<String>) -> Self;
 
     pub fn with_service_name(self, service_name: impl Into<String>) -> Self;
 
-    /// The timeout for each request (default: 10 s).
+    /// Sets the timeout for each request. The default is 10 s.
     pub fn with_timeout(self, timeout: Duration) -> Self;
 
     /// The number of spans that the receiver rejected in partial successes.
@@ -338,7 +338,7 @@ impl Baggage {
 
     pub fn to_header(&self) -> String;
 
-    /// Skips malformed entries.
+    /// Parses a header, skipping any malformed entries.
     pub fn from_header(header: &str) -> Self;
 }
 
@@ -365,7 +365,7 @@ impl Tracer {
         clock: Arc<dyn Clock>,
     ) -> Self;
 
-    /// The maximum number of spans per batch (default: 512) and in memory (default: 2048).
+    /// Sets the maximum number of spans per batch (512 by default) and in memory (2048 by default).
     pub fn with_batching(self, max_batch: usize, max_buffer: usize) -> Self;
 
     pub fn service_name(&self) -> &str;
