@@ -31,7 +31,7 @@ impl Meter {
         }
     }
 
-    /// The same counter for each call with this name.
+    /// Returns the counter with this name, and creates it on the first call.
     pub fn counter(&self, name: &str) -> Counter {
         let mut counters = self.counters.lock().unwrap();
         let counter = counters.entry(name.to_owned()).or_insert_with(|| Counter {
@@ -41,12 +41,12 @@ impl Meter {
         counter.clone()
     }
 
-    /// The same histogram for each call with this name. A new one has the SDK's default buckets.
+    /// Returns the histogram with this name. A new one has the SDK's default buckets.
     pub fn histogram(&self, name: &str) -> Histogram {
         self.find_or_build(name, self.sdk.f64_histogram(name.to_owned()))
     }
 
-    /// As [`histogram`](Self::histogram). A new one has buckets with these upper bounds.
+    /// Returns the histogram with this name. A new one has buckets with these upper bounds.
     pub fn histogram_with_bounds(&self, name: &str, bounds: &[f64]) -> Histogram {
         // With any other bounds the SDK returns an instrument that records nothing.
         let mut bounds = bounds.to_vec();
@@ -80,7 +80,7 @@ pub struct Counter {
 }
 
 impl Counter {
-    /// Ignores a negative `value`, and one with which the total would overflow.
+    /// Adds `value` to the total, unless it is negative or the total would overflow.
     pub async fn add(&self, value: i64) {
         let Ok(increase) = u64::try_from(value) else {
             return;
@@ -105,7 +105,7 @@ pub struct Histogram {
 }
 
 impl Histogram {
-    /// Ignores NaN and infinities.
+    /// Records `value`, unless it is NaN or infinite.
     pub async fn record(&self, value: f64) {
         if !value.is_finite() {
             return;

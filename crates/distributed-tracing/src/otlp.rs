@@ -18,7 +18,7 @@ pub struct OtlpExporter {
 }
 
 impl OtlpExporter {
-    /// Does not connect yet. With an invalid `endpoint`, each export fails and says so.
+    /// Creates an exporter without connecting. If `endpoint` is invalid, each export reports that.
     // given
     pub fn new(endpoint: &str) -> Self {
         Self {

@@ -21,7 +21,7 @@ const FIELD_LENGTHS: [usize; 4] = [2, 32, 16, 2];
 pub struct TraceContextPropagator;
 
 impl TraceContextPropagator {
-    /// The propagator has no state.
+    /// Creates a propagator, which has no state.
     // given
     pub fn new() -> Self {
         Self
@@ -37,7 +37,7 @@ impl TraceContextPropagator {
         }
     }
 
-    /// `None` if `traceparent` is missing or malformed.
+    /// Reads the context in `carrier`, or returns `None` if `traceparent` is missing or malformed.
     pub fn extract(&self, carrier: &HashMap<String, String>) -> Option<SpanContext> {
         let headers = HEADERS.map(|name| Some((name.to_owned(), header(carrier, name)?.clone())));
         let headers: HashMap<String, String> = headers.into_iter().flatten().collect();

@@ -21,7 +21,7 @@ pub struct TracerProviderBuilder {
 }
 
 impl TracerProviderBuilder {
-    /// Without it, the name is `unknown_service`.
+    /// Sets the name of the service. The default is `unknown_service`.
     // given
     pub fn with_service_name(mut self, name: &str) -> Self {
         self.service_name = name.into();
