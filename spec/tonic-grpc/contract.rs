@@ -4,7 +4,7 @@ use tokio_stream::Stream;
 use tonic::transport::Channel;
 use tonic::transport::server::Connected;
 
-/// The messages, with the code that is generated for `proto/users.proto`.
+/// This message and the next three are generated from `proto/users.proto`.
 #[derive(Clone, PartialEq)]
 pub struct User {
     pub id: String,
@@ -34,7 +34,7 @@ pub struct CreateUserResponse {
     pub user: User,
 }
 
-/// What a caller sends.
+/// A message that a caller sends, with its metadata and an optional deadline.
 #[derive(Debug)]
 pub struct Request<T> { /* private */ }
 
@@ -49,11 +49,11 @@ impl<T> Request<T> {
 
     pub fn metadata_mut(&mut self) -> &mut MetadataMap;
 
-    /// How long the caller waits for the answer.
+    /// Sets how long the caller waits for the answer.
     pub fn set_timeout(&mut self, timeout: Duration);
 }
 
-/// What a service answers.
+/// A message that a service returns, with its metadata.
 #[derive(Debug)]
 pub struct Response<T> { /* private */ }
 
@@ -69,7 +69,7 @@ impl<T> Response<T> {
     pub fn metadata_mut(&mut self) -> &mut MetadataMap;
 }
 
-/// Texts and bytes beside a message. Upper and lower case are the same in keys.
+/// Texts and bytes that accompany a message. Keys are case-insensitive.
 #[derive(Debug, Clone, Default)]
 pub struct MetadataMap { /* private */ }
 
@@ -213,7 +213,7 @@ impl UserServiceClient {
     ) -> Result<Response<CreateUserResponse>, Status>;
 }
 
-/// The Rust code for the `text` of the `.proto` file `name`.
+/// Generates the Rust code for a `.proto` file with this `name` and `text`.
 pub fn generate_code(name: &str, text: &str) -> Result<String, std::io::Error>;
 
 /// Compiles the `.proto` file at `path` in a build script.

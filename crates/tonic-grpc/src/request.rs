@@ -7,7 +7,7 @@ use crate::{MetadataMap, Status};
 /// tonic panics on a longer deadline: it sends at most eight digits, of hours at most.
 const LONGEST: Duration = Duration::from_secs(99_999_999 * 3600);
 
-/// What a caller sends.
+/// A message that a caller sends, with its metadata and an optional deadline.
 #[derive(Debug)]
 pub struct Request<T> {
     message: T,
@@ -25,7 +25,7 @@ impl<T> Request<T> {
         }
     }
 
-    /// The message alone.
+    /// Consumes the request, and returns its message.
     pub fn into_inner(self) -> T {
         self.message
     }
@@ -40,12 +40,12 @@ impl<T> Request<T> {
         &self.metadata
     }
 
-    /// The metadata, to change them.
+    /// Returns a mutable reference to the metadata.
     pub fn metadata_mut(&mut self) -> &mut MetadataMap {
         &mut self.metadata
     }
 
-    /// How long the caller waits, from the call on.
+    /// Sets how long the caller waits for the answer, counted from the start of the call.
     pub fn set_timeout(&mut self, timeout: Duration) {
         self.timeout = Some(timeout);
     }
@@ -73,7 +73,7 @@ impl<T> Request<T> {
     }
 }
 
-/// What a server answers.
+/// A message that a service returns, with its metadata.
 #[derive(Debug)]
 pub struct Response<T> {
     message: T,
@@ -89,7 +89,7 @@ impl<T> Response<T> {
         }
     }
 
-    /// The message alone.
+    /// Consumes the response, and returns its message.
     pub fn into_inner(self) -> T {
         self.message
     }
@@ -104,7 +104,7 @@ impl<T> Response<T> {
         &self.metadata
     }
 
-    /// The metadata, to change them.
+    /// Returns a mutable reference to the metadata.
     pub fn metadata_mut(&mut self) -> &mut MetadataMap {
         &mut self.metadata
     }

@@ -13,7 +13,7 @@ use crate::proto::users;
 use crate::proto::users::users_server::{Users, UsersServer};
 use crate::{Request, Response, Status, UserService};
 
-/// Where a server begins: `Server::builder()`.
+/// The entry point for building a server. Start with `Server::builder()`.
 pub struct Server;
 
 impl Server {

@@ -12,7 +12,7 @@ use crate::{
 
 /// The calls of the service `Users` in `proto/users.proto`.
 pub trait UserService: Send + Sync + 'static {
-    /// The user with this id.
+    /// Returns the user with the requested id.
     fn get_user(
         &self,
         req: Request<GetUserRequest>,
@@ -25,7 +25,7 @@ pub trait UserService: Send + Sync + 'static {
     ) -> impl Future<Output = Result<Response<CreateUserResponse>, Status>> + Send;
 }
 
-/// Users by id, in memory.
+/// A service that keeps its users in memory.
 #[derive(Debug, Default)]
 pub struct UserServiceServer {
     users: RwLock<HashMap<String, User>>,
