@@ -12,7 +12,7 @@ pub struct EtcdClient { /* private */ }
 impl EtcdClient {
     pub fn new(endpoints: Vec<String>) -> Self;
 
-    /// 5 s by default.
+    /// Sets how long one endpoint may take to answer. The default is 5 s.
     pub fn with_timeout(self, timeout: Duration) -> Self;
 
     pub fn with_transport(self, transport: Arc<dyn Transport>) -> Self;
@@ -30,7 +30,7 @@ impl EtcdClient {
 
     pub async fn get_prefix(&self, prefix: &str) -> Result<Vec<(String, String)>, EtcdError>;
 
-    /// Returns the id of the lease.
+    /// Creates a lease with a TTL of `ttl` seconds, and returns its id.
     pub async fn grant_lease(&self, ttl: i64) -> Result<i64, EtcdError>;
 
     /// Renews the lease once.
@@ -48,7 +48,7 @@ pub struct EtcdServiceRegistry { /* private */ }
 impl EtcdServiceRegistry {
     pub fn new(client: EtcdClient, prefix: &str) -> Self;
 
-    /// In seconds; 30 by default.
+    /// Sets the TTL of the leases in seconds. The default is 30.
     pub fn with_lease_ttl(self, lease_ttl: i64) -> Self;
 
     pub async fn register(&self, service_name: &str, address: &str) -> Result<(), EtcdError>;
@@ -60,7 +60,7 @@ impl EtcdServiceRegistry {
 
 #[derive(Debug, Clone, PartialEq)]
 pub enum WatchEvent {
-    /// All watched pairs, sorted. It replaces what the caller knew.
+    /// All watched keys with their values, sorted by key. It replaces what the caller knew.
     Snapshot(Vec<(String, String)>),
     Put { key: String, value: String },
     Delete { key: String },
@@ -80,7 +80,7 @@ impl ConsulClient {
 
     pub fn with_token(self, token: &str) -> Self;
 
-    /// 5 s by default.
+    /// Sets how long the agent may take to answer. The default is 5 s.
     pub fn with_timeout(self, timeout: Duration) -> Self;
 
     pub fn with_transport(self, transport: Arc<dyn Transport>) -> Self;
@@ -136,12 +136,12 @@ impl ServiceWatch {
 pub struct DnsServiceDiscovery { /* private */ }
 
 impl DnsServiceDiscovery {
-    /// Lookups fail until a name server is added.
+    /// Creates a client for this domain. Lookups fail until a name server is added.
     pub fn new(domain_suffix: &str) -> Self;
 
     pub fn with_name_server(self, address: SocketAddr) -> Self;
 
-    /// 5 s by default.
+    /// Sets how long one lookup may take. The default is 5 s.
     pub fn with_timeout(self, timeout: Duration) -> Self;
 
     pub async fn discover_srv(&self, service: &str) -> Result<Vec<ServiceEndpoint>, DnsError>;

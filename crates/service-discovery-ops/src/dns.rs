@@ -16,13 +16,13 @@ const CONCURRENT_LOOKUPS: usize = 64;
 /// One address of the target of an SRV record.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ServiceEndpoint {
-    /// From an A or AAAA record of the target.
+    /// The address in an A or AAAA record of the target.
     pub address: IpAddr,
-    /// As in the SRV record.
+    /// The port of the SRV record.
     pub port: u16,
-    /// As in the SRV record.
+    /// The priority of the SRV record.
     pub priority: u16,
-    /// As in the SRV record.
+    /// The weight of the SRV record.
     pub weight: u16,
 }
 
@@ -35,7 +35,7 @@ pub struct DnsServiceDiscovery {
 }
 
 impl DnsServiceDiscovery {
-    /// Lookups fail until `with_name_server` has been called.
+    /// Creates a client for this domain. Lookups fail until `with_name_server` has been called.
     // given
     pub fn new(domain_suffix: &str) -> Self {
         let timeout = Duration::from_secs(5);

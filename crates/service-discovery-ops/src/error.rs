@@ -11,7 +11,7 @@ pub enum EtcdError {
     /// The registry was asked to remove an address that it has not registered.
     #[error("this registry has not registered the address")]
     KeyNotFound,
-    /// The request may still take effect.
+    /// etcd did not answer in time. The request may still take effect.
     #[error("etcd did not answer in time; the request may still take effect")]
     Timeout,
     /// The lease has expired, was revoked, or never existed.
@@ -31,10 +31,10 @@ pub enum ConsulError {
     /// There is no connection, or it broke before the answer was complete.
     #[error("no connection to Consul: check that an agent runs at the configured address")]
     ConnectionFailed,
-    /// Status 404.
+    /// Consul answered with status 404.
     #[error("Consul does not know the service or key")]
     NotFound,
-    /// The request may still take effect.
+    /// Consul did not answer in time. The request may still take effect.
     #[error("Consul did not answer in time; the request may still take effect")]
     Timeout,
     /// An HTTP status other than 200 and 404, with the body of the answer. An answer from which Consul has removed
@@ -52,7 +52,7 @@ pub enum DnsError {
     /// The name server says that there is no such record.
     #[error("the name has no such record")]
     NotFound,
-    /// The records may exist.
+    /// The name server did not answer in time. The records may exist.
     #[error("the name server did not answer in time")]
     Timeout,
     /// Any other failure, such as SERVFAIL. The records may exist.

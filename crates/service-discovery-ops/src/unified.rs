@@ -13,13 +13,13 @@ use crate::etcd::EtcdClient;
 /// What the backends that work have found, and why the others have failed.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct DiscoveryReport {
-    /// `host:port`, each once: those of etcd, then of Consul, then of DNS.
+    /// The distinct addresses as `host:port`: first those of etcd, then of Consul, then of DNS.
     pub addresses: Vec<String>,
-    /// `None` if etcd has answered or is not configured.
+    /// The error of etcd, or `None` if it has answered or is not configured.
     pub etcd_error: Option<EtcdError>,
-    /// `None` if Consul has answered or is not configured.
+    /// The error of Consul, or `None` if it has answered or is not configured.
     pub consul_error: Option<ConsulError>,
-    /// Never `NotFound`, which is an answer.
+    /// The error of DNS, if any. It is never `NotFound`, which counts as an answer.
     pub dns_error: Option<DnsError>,
 }
 
@@ -32,7 +32,7 @@ pub struct UnifiedDiscovery {
 }
 
 impl UnifiedDiscovery {
-    /// Without a backend.
+    /// Creates a discovery without any backend.
     // given
     pub fn new() -> Self {
         Self::default()
@@ -63,28 +63,28 @@ impl UnifiedDiscovery {
         Self { dns, ..self }
     }
 
-    /// As `with_etcd`, for a client with settings.
+    /// Also asks etcd, through a client that the caller has configured.
     // given
     pub fn with_etcd_client(self, client: EtcdClient) -> Self {
         let etcd = Some(client);
         Self { etcd, ..self }
     }
 
-    /// As `with_consul`, for a client with settings.
+    /// Also asks Consul, through a client that the caller has configured.
     // given
     pub fn with_consul_client(self, client: ConsulClient) -> Self {
         let consul = Some(client);
         Self { consul, ..self }
     }
 
-    /// As `with_dns`, for a client with settings.
+    /// Also asks DNS, through a client that the caller has configured.
     // given
     pub fn with_dns_client(self, client: DnsServiceDiscovery) -> Self {
         let dns = Some(client);
         Self { dns, ..self }
     }
 
-    /// The addresses of `report`.
+    /// Returns the addresses that `report` finds, without the errors.
     pub async fn discover(&self, service: &str) -> Vec<String> {
         self.report(service).await.addresses
     }
