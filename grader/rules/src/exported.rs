@@ -11,10 +11,12 @@ use crate::source::Files;
 mod comments;
 mod limit;
 mod link;
+mod projects;
 
 pub use comments::is_same_code;
 pub use limit::{LARGEST_FILE, read_at_most};
 pub use link::CourseLink;
+pub use projects::{PROJECTS, package_name, with_optimised_tests, with_project};
 
 /// The checksums of all files that the last export wrote.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,6 +39,10 @@ pub struct Record {
     /// The [`checksum`] of `Cargo.lock` after cargo removed the packages that the workspace does
     /// not need.
     pub pruned_lock: Option<String>,
+    /// The workspace's `Cargo.toml` as the course wrote it. An update uses it to tell the student's
+    /// changes from the course's.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub manifest: Option<String>,
     /// For each exercise, the value of [`Record::tests_of`] from before the workspace had a record.
     /// A saved result without a checksum of its tests is assumed to belong to these tests.
     pub earlier_tests: BTreeMap<String, String>,
@@ -54,6 +60,7 @@ impl Record {
 
     /// Replaces the list of files.
     pub fn set_files(&mut self, files: &Files) {
+        self.manifest = files.get("Cargo.toml").cloned();
         let sums = files.iter();
         self.files = sums
             .map(|(path, text)| (path.clone(), checksum(text.as_bytes())))
@@ -130,17 +137,6 @@ pub fn checksum(bytes: &[u8]) -> String {
     let text = crate::text::decode(bytes);
     let bytes = text.as_ref().map_or(bytes, |text| text.as_bytes());
     catalogue::fnv(bytes.iter().copied())
-}
-
-/// The folder of a workspace that holds the student's own projects.
-pub const PROJECTS: &str = "projects";
-
-/// Returns a workspace's `manifest` with the project `name` among its members. Returns `None` if it has no list of members.
-#[must_use]
-pub fn with_project(manifest: &str, name: &str) -> Option<String> {
-    const LIST: &str = "\nmembers = [";
-    let (before, after) = manifest.split_once(LIST)?;
-    Some(format!("{before}{LIST}\n    \"{PROJECTS}/{name}\",{after}"))
 }
 
 #[cfg(test)]

@@ -37,6 +37,11 @@ pub fn describe(renewal: &export::Renewal, to: &Path) -> String {
         "these are no longer part of the course, but were left in place",
         &renewal.obsolete,
     );
+    text += &list(
+        "the course now has packages with the names of these projects, so they were moved to \
+         `exclude` in Cargo.toml; run their commands inside their folders",
+        &renewal.excluded_projects,
+    );
     text += &changed_tests(renewal);
     for name in &renewal.changed_contracts {
         text += &format!(

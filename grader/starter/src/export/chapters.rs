@@ -1,4 +1,4 @@
-//! The chapters, their questions, the glossary and the guide to projects. Every workspace gets all of them, since any
+//! The chapters, their questions, the glossary and the guides. Every workspace gets all of them, since any
 //! lesson may link to any. Of the drawings, a workspace gets only those that its pages show.
 
 use std::path::Path;
@@ -11,8 +11,15 @@ use course::{Course, Exercise};
 use rules::outline::Chapter;
 use rules::source::Files;
 
-/// The pages of the manual that a student's own project needs.
-const GUIDES: [&str; 2] = ["docs/own-protocol.md", "docs/reference/simulator.md"];
+/// The pages of the manual that a student needs.
+const GUIDES: [&str; 6] = [
+    "docs/book/failed-runs.md",
+    "docs/book/stories.md",
+    "docs/own-protocol.md",
+    "docs/reference/simulator.md",
+    "docs/reference/workspace-commands.md",
+    "docs/reference/workspace.md",
+];
 
 /// The files by their path in the workspace of these `exercises`.
 pub(super) fn files(course: &Course, exercises: &[Exercise]) -> Result<Files, ExportFault> {

@@ -93,7 +93,7 @@ pub(super) fn workspace(
         ));
     }
     format!(
-        "# If you delete the folder of an exercise or a project, delete its lines in the lists of members too.\n{}{}",
+        "# If you delete the folder of an exercise or a project, delete its lines in this file too.\n{}{}",
         with_members(root, used, &lists, tools, &lints()),
         tool_profiles(tools)
     )

@@ -8,7 +8,7 @@ use std::path::Path;
 use super::earlier::Earlier;
 use super::fault::ExportFault;
 use super::lock::LOCK;
-use super::projects;
+use super::merge::{self, MANIFEST, Merged};
 use rules::exported::{LARGEST_FILE, checksum, read_at_most};
 use rules::source::Files;
 
@@ -35,6 +35,8 @@ pub(super) struct Plan {
     pub(super) obsolete: Vec<String>,
     /// Sources that stay as they are, although the starter may have a newer version.
     pub(super) held_back: Vec<String>,
+    /// The workspace's manifest, which is merged instead of replaced.
+    pub(super) manifest: Merged,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -85,7 +87,10 @@ impl Plan {
         for path in paths {
             rest.push(compare(workspace, path, earlier, files)?);
         }
-        let mut plan = Self::default();
+        let mut plan = Self {
+            manifest: merge::manifest(workspace, earlier, files),
+            ..Self::default()
+        };
         for name in exercises {
             let sources = format!("crates/{name}/src/");
             let is_source = |file: &File<'_>| file.path.starts_with(&sources);
@@ -121,6 +126,7 @@ impl Plan {
     fn add_given(&mut self, file: &File<'_>) {
         let has_new_manifest = || self.write.iter().any(|path| path.ends_with("Cargo.toml"));
         match file.state {
+            _ if file.path == MANIFEST => self.add_manifest(file),
             State::Current => {}
             State::Untouched if file.path == LOCK && !file.has_changed && !has_new_manifest() => {}
             State::Missing | State::Untouched => self.renew(file),
@@ -129,6 +135,14 @@ impl Plan {
             State::Edited if file.new.is_none() => self.obsolete.push(file.path.to_owned()),
             State::Edited if file.has_changed => self.replace_edited(file),
             State::Edited => {}
+        }
+    }
+
+    fn add_manifest(&mut self, file: &File<'_>) {
+        match self.manifest.text {
+            Some(_) if self.manifest.loses_edits => self.replace_edited(file),
+            Some(_) => self.renew(file),
+            None => {}
         }
     }
 
@@ -156,10 +170,7 @@ fn compare<'a>(
     let new_sum = new.map(|text| checksum(text.as_bytes()));
     let exported = earlier.record.files.get(path);
     let pruned = earlier.record.pruned_lock.as_ref().filter(|_| path == LOCK);
-    let mut bytes = read_at_most(&workspace.join(path), LARGEST_FILE);
-    if path == projects::MANIFEST {
-        bytes = bytes.map(projects::unlisted);
-    }
+    let bytes = read_at_most(&workspace.join(path), LARGEST_FILE);
     let state = match bytes.map(|bytes| checksum(&bytes)) {
         Ok(sum) if Some(&sum) == new_sum.as_ref() => State::Current,
         Ok(sum) if [exported, pruned].contains(&Some(&sum)) => State::Untouched,

@@ -124,6 +124,7 @@ cargo xtask check {example}
 
 | `cargo xtask …` | What it does |
 |---|---|
+| `list` | Shows the exercises with their numbers, and your projects. |
 | `next` | Shows the next exercise and what to read for it. |
 | `check` | Checks your code against the grader's rules and the prototype, compiles it as the grader does, and runs the public tests and the stories. It shows the first failure with the test's output, and the compiler's warnings. `--all` shows every failure. |
 | `replay TEST` | Reruns a failed test, a story or the seed from a report, and shows what your code prints and a backtrace. `--debugger gdb`, `lldb` or `editor` stops at your breakpoints. |
@@ -136,6 +137,9 @@ cargo xtask check {example}
 | `project NAME` | Creates a crate in `projects/`, in which you test a protocol of your own with the simulator. The guide is `docs/own-protocol.md`. |
 | `reset EXERCISE` | Restores the starter code, and saves your version in `.before-reset-1` inside the exercise's folder. |
 | `progress` | Shows your progress in each exercise. `--add report.json` records a grade, and `--json` is for scripts. |
+
+`docs/reference/workspace.md` describes these commands in full, and `docs/book/stories.md` explains
+the moves of `play`.
 
 If you do not name an exercise, a command uses the one whose folder you are in. Outside such a
 folder, it uses the exercise that you worked on last, or else the first unfinished one.

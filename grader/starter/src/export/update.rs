@@ -9,8 +9,8 @@ use super::destination::replace;
 use super::earlier::{self, Earlier};
 use super::fault::ExportFault;
 use super::lock::{self, LOCK};
+use super::merge::MANIFEST;
 use super::plan::Plan;
-use super::projects;
 use rules::catalogue;
 use rules::exported::{Given, Record, is_same_code};
 use rules::source::Files;
@@ -35,6 +35,8 @@ pub struct Renewal {
     pub changed_contracts: Vec<String>,
     /// The exercises whose public tests or contract have changed.
     pub changed_tests: Vec<String>,
+    /// The folders of the projects that left cargo's workspace, because a new package has their name.
+    pub excluded_projects: Vec<String>,
     /// The overlay that was used.
     pub overlay: Option<PathBuf>,
 }
@@ -63,6 +65,7 @@ pub(super) fn apply(
     renewal.added = added.cloned().collect();
     renewal.obsolete.append(&mut plan.obsolete);
     renewal.held_back = of_changed_starters(plan.held_back, earlier, files);
+    renewal.excluded_projects = plan.manifest.excluded_projects;
     renewal.copies = keep_copies(workspace, &plan.copy)?;
 
     // A reconstructed record cannot be made again from a workspace that is half renewed.
@@ -76,9 +79,12 @@ pub(super) fn apply(
         remove(workspace, path).map_err(fault(workspace, path))?;
     }
     for path in &plan.write {
-        let manifest =
-            (path == projects::MANIFEST).then(|| projects::new_manifest(workspace, files));
-        let text = manifest.as_ref().unwrap_or(&files[path]);
+        let merged = match path.as_str() {
+            MANIFEST => plan.manifest.text.take(),
+            LOCK => merged_lock(workspace, earlier, files),
+            _ => None,
+        };
+        let text = merged.as_ref().unwrap_or(&files[path]);
         replace(&workspace.join(path), text).map_err(fault(workspace, path))?;
     }
     if plan.write.iter().any(|path| path == LOCK) {
@@ -87,6 +93,11 @@ pub(super) fn apply(
     write_record(workspace, &record)?;
     renewal.renewed = [plan.write, plan.remove].concat();
     Ok(renewal)
+}
+
+fn merged_lock(workspace: &Path, earlier: &Earlier, files: &Files) -> Option<String> {
+    let own = earlier::read(&workspace.join(LOCK))?;
+    lock::with_own_versions(&own, earlier.given.root.get(LOCK)?, &files[LOCK])
 }
 
 /// What changes for the exercises that are `present`, and which the course no longer has.

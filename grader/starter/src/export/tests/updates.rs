@@ -1,11 +1,13 @@
 //! Exports over earlier ones.
 
+mod projects;
+
 use std::path::PathBuf;
 
 use super::{MANIFEST, SPEC, course, write};
 use crate::export::{Renewal, export, is_workspace, renew, start};
 use course::Course;
-use rules::exported::{Given, Record, with_project};
+use rules::exported::{Given, Record};
 
 const LIB: &str = "crates/quorum/src/lib.rs";
 const NODES: &str = "crates/quorum/src/nodes.rs";
@@ -116,37 +118,6 @@ fn an_unchanged_course_changes_nothing_not_even_edited_files() {
     assert_eq!(renewal.renewed, NONE);
     assert_eq!(renewal.changed_tests, NONE);
     assert_eq!(edited.map(|path| term.read(path)), ["# mine"; 4]);
-}
-
-#[test]
-fn an_update_keeps_the_projects_that_cargo_can_build() {
-    let term = Term::new();
-    for name in ["chain", "deleted", "later"] {
-        term.edit(&format!("projects/{name}/Cargo.toml"), "# mine");
-        term.edit(
-            "Cargo.toml",
-            &with_project(&term.read("Cargo.toml"), name).unwrap(),
-        );
-    }
-    assert_eq!(term.update().renewed, NONE);
-    term.delete("projects/deleted/Cargo.toml");
-    term.add_exercise();
-    let renewal = term.update_with(&["later".to_owned()]);
-    assert_eq!(renewal.copies, [], "listing a project is not an edit");
-    let manifest = term.read("Cargo.toml");
-    let members = [
-        "crates/later",
-        "projects/chain",
-        "projects/deleted",
-        "projects/later",
-    ];
-    assert_eq!(
-        members.map(|it| manifest.contains(it)),
-        [true, true, false, false],
-        "{manifest}"
-    );
-    assert_eq!(term.read("projects/later/Cargo.toml"), "# mine");
-    assert_eq!(term.update().renewed, NONE);
 }
 
 #[test]
