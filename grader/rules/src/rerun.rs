@@ -5,6 +5,7 @@
 mod debugger;
 mod output;
 mod process;
+mod search;
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -16,6 +17,7 @@ use serde::{Deserialize, Serialize};
 pub use debugger::Stack;
 pub use output::{Line, Panic, Transcript};
 pub use process::{CAN_LIMIT_MEMORY, Finished, IsObsolete};
+pub use search::STEP_SECONDS_VARIABLE;
 
 const FIND_VARIABLE: &str = "SPLITBRAIN_FIND";
 const SHOW_VARIABLE: &str = "SPLITBRAIN_SHOW";
@@ -64,6 +66,8 @@ pub struct Rerun {
     pub transcript: Transcript,
     /// The test's failure message, or a simulation's summary. Empty after a hang or a crash.
     pub result: String,
+    /// Whether the time ran out in a search whose runs were still ending, so that nothing hangs.
+    pub is_slow: bool,
 }
 
 impl Program {
@@ -131,7 +135,9 @@ impl Program {
             rerun.result == found.result
         };
         if rerun.finished.has_passed() || !fails_alike {
-            return self.run_whole();
+            let mut whole = self.run_whole()?;
+            whole.is_slow = found.is_slow && !whole.finished.has_ended;
+            return Ok(whole);
         }
         // If a hidden test's assertion failed inside a run, show that assertion's message. The
         // search would wrongly report it as a panic in the submission.
@@ -159,7 +165,11 @@ impl Program {
             names_a_run(&text) && !text.ends_with(END_MARK) && since.elapsed() > RUN_LIMIT
         };
         let finder = self.with(FIND_VARIABLE, journal.display());
-        Ok(Rerun::of(self.clone(), finder.execute(&run_hangs)?))
+        let mut found = Rerun::of(self.clone(), finder.execute(&run_hangs)?);
+        let (_, since) = *last_change.lock().expect("no holder panics");
+        found.is_slow =
+            !found.finished.has_ended && since.elapsed() < RUN_LIMIT.min(self.limit / 4);
+        Ok(found)
     }
 }
 
@@ -179,6 +189,7 @@ impl Rerun {
             program,
             finished,
             transcript,
+            is_slow: false,
         }
     }
 

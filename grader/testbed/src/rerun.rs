@@ -13,6 +13,7 @@ use std::fs::File;
 use std::io::{Seek, Write};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use std::sync::{LazyLock, Mutex};
+use std::time::{Duration, Instant, SystemTime};
 
 use crate::process::NodeId;
 use crate::wait::lock;
@@ -23,6 +24,9 @@ pub const FIND_VARIABLE: &str = "SPLITBRAIN_FIND";
 pub const SHOW_VARIABLE: &str = "SPLITBRAIN_SHOW";
 /// The environment variable that asks for [`end_of_runs`] alone.
 const MARK_VARIABLE: &str = "SPLITBRAIN_MARK_RESULT";
+/// The environment variable with the path of the file for [`heartbeat`].
+const HEARTBEAT_VARIABLE: &str = "SPLITBRAIN_HEARTBEAT";
+const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(100);
 /// Ends the file once a search has failed, and the runs in the output of a program.
 const END: char = '■';
 
@@ -81,6 +85,7 @@ impl Search {
         if matches!(*MODE, Mode::Off) || DEPTH.fetch_add(1, Relaxed) > 0 {
             return Self(Task::Search);
         }
+        heartbeat();
         let number = ENDED.load(Relaxed);
         write(true, &|| number.to_string());
         let task = match &*MODE {
@@ -141,6 +146,23 @@ fn write(replaces: bool, text: &dyn Fn() -> String) {
             let _ = file.rewind().and_then(|()| file.set_len(0));
         }
         let _ = file.write_all(text().as_bytes());
+    }
+}
+
+/// Tells `cargo xtask replay` that the process is making progress, by renewing the modification time
+/// of a file. This is how it tells a long search from a step that never returns.
+pub(crate) fn heartbeat() {
+    static HEARTBEAT: LazyLock<Option<(File, Mutex<Instant>)>> = LazyLock::new(|| {
+        let path = std::env::var_os(HEARTBEAT_VARIABLE)?;
+        let file = File::options().write(true).open(path).ok()?;
+        Some((file, Mutex::new(Instant::now())))
+    });
+    if let Some((file, last)) = &*HEARTBEAT {
+        let mut last = lock(last);
+        if last.elapsed() > HEARTBEAT_INTERVAL {
+            *last = Instant::now();
+            let _ = file.set_modified(SystemTime::now());
+        }
     }
 }
 

@@ -10,10 +10,10 @@ use testbed::{Boot, Bounds, Cluster, Effects, Network, NodeId, Process, Step, St
 
 const INNER: &str = "IS_THE_FAILING_TEST";
 
-/// Replays `failing_test`. In the inner process it runs that instead, and does not return.
-fn replay(failing_test: impl FnOnce()) -> Rerun {
+/// Returns the program that runs `test`. In the inner process it runs that, and does not return.
+fn program(test: impl FnOnce()) -> Program {
     if std::env::var_os(INNER).is_some() {
-        failing_test();
+        test();
         std::process::exit(0);
     }
     let name = std::thread::current().name().unwrap().to_owned();
@@ -24,6 +24,11 @@ fn replay(failing_test: impl FnOnce()) -> Rerun {
         .to_vec();
     (program.folder, program.limit, program.memory_mib) =
         (".".into(), Duration::from_secs(120), 4096);
+    program
+}
+
+fn replay(failing_test: impl FnOnce()) -> Rerun {
+    let program = program(failing_test);
     let journal = tempfile::NamedTempFile::new().unwrap();
     let rerun = program.run_shortest(journal.path()).unwrap();
     assert!(!rerun.finished.has_passed(), "{rerun:#?}");
@@ -200,4 +205,67 @@ fn all_states_come_down_to_the_way_to_the_one_that_fails() {
         "the last state: visits 9",
     ];
     assert_eq!(prints(&rerun), expected);
+}
+
+/// Passes a countdown from node to node, and calls its function in each step.
+struct Countdown(fn());
+
+impl Process for Countdown {
+    type Message = u8;
+    type Timer = ();
+    type Input = ();
+    type Durable = ();
+
+    fn on_start(&mut self, fx: &mut Effects<Self>) {
+        if fx.id() == 1 {
+            fx.send(2, 100);
+        }
+    }
+
+    fn on_message(&mut self, from: NodeId, number: u8, fx: &mut Effects<Self>) {
+        println!("gets {number}");
+        self.0();
+        if number > 1 {
+            fx.send(from, number - 1);
+        }
+    }
+}
+
+/// Searches with a limit of three seconds for each of a run's hundred steps.
+fn search_countdown(step: fn()) -> Rerun {
+    let mut program = program(|| {
+        let cluster = Cluster::new(2, move |_: Boot<()>| Countdown(step));
+        cluster.explore("countdown", 1, |world| world.run_for(ms(10_000)));
+    });
+    program.limit = Duration::from_secs(3);
+    let journal = tempfile::NamedTempFile::new().unwrap();
+    program.run_search(journal.path(), &|| {}).unwrap()
+}
+
+#[test]
+fn a_long_search_is_not_a_hang() {
+    let rerun = search_countdown(|| std::thread::sleep(ms(50)));
+    assert!(rerun.finished.has_passed(), "{rerun:#?}");
+    assert!(rerun.finished.output.contains("gets 1\n"), "{rerun:#?}");
+}
+
+#[test]
+fn a_search_ends_with_the_step_that_does_not_return() {
+    let rerun = search_countdown(std::thread::park);
+    assert!(!rerun.finished.has_ended, "{rerun:#?}");
+    assert_eq!(prints(&rerun), ["node 2: gets 100"]);
+}
+
+#[test]
+fn a_test_whose_time_runs_out_between_short_runs_is_slow() {
+    let mut program = program(|| {
+        testbed::property("slow", 1_000, any::<u64>(), |_| {
+            std::thread::sleep(ms(20));
+            Ok(())
+        });
+    });
+    program.limit = Duration::from_secs(4);
+    let journal = tempfile::NamedTempFile::new().unwrap();
+    let rerun = program.run_shortest(journal.path()).unwrap();
+    assert!(rerun.is_slow, "{rerun:#?}");
 }

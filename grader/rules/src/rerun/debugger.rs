@@ -80,7 +80,8 @@ impl Rerun {
         gdb.args(["--batch", "--nx"]).env_remove("DEBUGINFOD_URLS");
         gdb.args(commands.iter().flat_map(|command| ["-ex", command]));
         gdb.arg(&program.path);
-        let finished = process::watch(gdb, program.limit + STARTUP_TIME, &|| false).ok()?;
+        let limit = program.limit.saturating_add(STARTUP_TIME);
+        let finished = process::watch(gdb, limit, &|| false).ok()?;
         // Look for a stack frame, because gdb exits with 0 even if it may not trace the program.
         finished
             .output

@@ -266,6 +266,7 @@ impl Engine {
         self.now = at;
         self.ledger.advance(at);
         self.steps += 1;
+        rerun::heartbeat();
         self.last = node;
         let bound = CROWD_MAX + 2 * self.nodes * self.nodes;
         if self.crowd.steps > bound {
