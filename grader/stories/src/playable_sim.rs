@@ -59,7 +59,7 @@ pub(crate) fn protocol<S: Service>(sim: Sim<S>) -> Protocol {
         .is_crash_stop()
         .then_some("crashes are permanent, because the `Sim` uses `crash_stop`");
     PLAYED.set(Some((Rc::new(sim), *vocabulary)));
-    protocol.after_saving = "`play --web` now offers it in its menu.";
+    protocol.after_saving = "`cargo xtask check` now runs it, and `play --web` offers it.";
     // This says only that a seed selects a run of the `Sim`, and not a run of random moves.
     protocol.replay = || Some(Replay::default());
     protocol.open_failure = |seed| {

@@ -21,6 +21,8 @@ This program tests a protocol on a simulated cluster. It takes these arguments:
   play --web [--port N]   Watch and control the cluster in the browser
   play --seed SEED [--web [--port N]]
                           Take over a failing run just before its last step
+  test [GAME]             Run the games that you have saved in `play`, or one of them
+  why [GAME]              List the saved games, or show one step by step
 
 Exit codes: 0 no failure was found; 1 a run failed; 2 the arguments are wrong.";
 
@@ -32,7 +34,7 @@ pub fn run<S: Service>(sim: impl FnOnce() -> Sim<S>) -> ExitCode {
     let arguments = std::env::args_os().skip(1);
     let arguments = Vec::from_iter(arguments.map(|it| it.to_string_lossy().into_owned()));
     let arguments = Vec::from_iter(arguments.iter().map(String::as_str));
-    if let ["play" | "frames", ..] = arguments[..]
+    if let ["play" | "frames" | "test" | "why", ..] = arguments[..]
         && !asks_for_help(&arguments)
     {
         // Cargo sets this variable. Without it, `play --web` cannot rebuild the program when the page is reloaded.

@@ -166,7 +166,8 @@ pub(crate) fn read_all(folder: &Path, vocabulary: &Vocabulary) -> Result<Vec<Sto
     let stories = read_any(folder, vocabulary)?;
     if stories.is_empty() {
         return Err(format!(
-            "{} has no story; update the workspace to get them back",
+            "{} has no story; save a game in `play`, or update the workspace to get back the \
+             stories of an exercise",
             folder.display()
         ));
     }

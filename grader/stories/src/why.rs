@@ -18,7 +18,11 @@ pub(crate) fn list(exercise: &str, stories: &[Story]) -> String {
         .map(|it| it.narration.name.len())
         .max()
         .unwrap_or(0);
-    let mut text = format!("The stories of {exercise}, by section of the handout:\n");
+    let mut text = if stories.iter().all(|it| it.narration.sections.is_empty()) {
+        format!("The stories of {exercise}:\n")
+    } else {
+        format!("The stories of {exercise}, by section of the handout:\n")
+    };
     for Story { narration, .. } in stories {
         let (section, title) = match narration.sections.first() {
             Some(section) => (section.as_str(), narration.title.as_str()),

@@ -20,7 +20,7 @@ pub use book::BookArgs;
 pub use class::{ClassArgs, CorrectArgs, Decimal, Platform, Shard, SimilarArgs, SimulateArgs};
 pub use exam::ExamArgs;
 pub use gradescope::{GradescopeArgs, ResultsArgs};
-pub(crate) use learner::{DiagnoseArgs, LearnerVerb};
+pub(crate) use learner::{DiagnoseArgs, LearnerVerb, refuse_workspace_command};
 pub use overwrite::OverwriteArgs;
 pub use similar::OtherWorkArgs;
 

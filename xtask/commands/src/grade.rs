@@ -45,6 +45,14 @@ pub fn run(
     if path.is_some_and(needs_archives) {
         return program.run_with_archives();
     }
+    if path.is_none() && arguments.exercises.is_empty() {
+        anstream::eprintln!(
+            "note: grading the reference solution of every exercise, which takes a long time.\n\
+             To grade just one, add its name, which `{} list` shows.\n\
+             To grade your own code, run `cargo xtask grade` in your workspace.",
+            program.name()
+        );
+    }
     let (profile, exercises) = confinement::profile_and_exercises(session.course(), arguments)?;
     if cfg!(not(feature = "authoring"))
         && path.is_some()

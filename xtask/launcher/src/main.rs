@@ -4,6 +4,7 @@
 //! no dependencies, because a user's first command has to wait for it to compile.
 
 mod cargo;
+mod help;
 mod shared;
 mod status;
 
@@ -32,12 +33,18 @@ fn main() -> ExitCode {
 }
 
 fn in_checkout(root: &Path, arguments: &[OsString]) -> Result<ExitCode, LaunchError> {
+    if !is_xtask_built(root)
+        && let Some(code) = help::answer(root, arguments)
+    {
+        return Ok(code);
+    }
     let has_flag = arguments
         .iter()
         .any(|argument| argument.as_encoded_bytes().starts_with(b"-"));
     let name = match arguments {
         [verb, ..] if verb == "start" && !has_flag => "start",
         [verb, _, _] if verb == "write-solution" && !has_flag => "start",
+        [verb] if verb == "list" => "start",
         _ => "xtask",
     };
     let program = cargo::build_in_checkout(root, &[name])?;
@@ -52,6 +59,12 @@ fn in_checkout(root: &Path, arguments: &[OsString]) -> Result<ExitCode, LaunchEr
         }
         _ => replace_process(&program, arguments),
     }
+}
+
+/// Once the real program exists, it gives the better help: in colour, and as wide as the terminal.
+fn is_xtask_built(root: &Path) -> bool {
+    let program = format!("target/xtask/xtask{}", std::env::consts::EXE_SUFFIX);
+    root.join(program).is_file()
 }
 
 fn in_workspace(root: &Path, arguments: &[OsString]) -> Result<ExitCode, LaunchError> {

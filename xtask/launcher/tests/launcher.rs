@@ -97,11 +97,12 @@ impl Machine {
 }
 
 #[test]
-fn only_start_and_write_solution_do_without_the_grader() {
+fn only_start_list_and_write_solution_do_without_the_grader() {
     let machine = Machine::new();
     for (arguments, program) in [
         (&["start", "../workspace"][..], "start"),
         (&["start"], "start"),
+        (&["list"], "start"),
         (&["write-solution", "raft-core", "here"], "start"),
         (&["start", "--help"], "xtask"),
         (&["grade", "start"], "xtask"),
@@ -109,6 +110,44 @@ fn only_start_and_write_solution_do_without_the_grader() {
         machine.run("checkout", arguments);
         let expected = [format!("checkout {program}")];
         assert_eq!(machine.take_builds(), expected, "{arguments:?}");
+    }
+}
+
+#[test]
+fn a_fresh_clone_gives_help_without_building_anything() {
+    let machine = Machine::new();
+    for page in [
+        "docs/reference/commands.md",
+        "docs/reference/workspace-commands.md",
+    ] {
+        let path = Path::new(env!("CARGO_MANIFEST_DIR"))
+            .join("../..")
+            .join(page);
+        let text = fs::read_to_string(path).unwrap();
+        machine.write(&format!("checkout/{page}"), &text.replace('\n', "\r\n"));
+    }
+    for (arguments, code, expected) in [
+        (&[][..], 2, "\nFor learners:\n"),
+        (&["--help"], 0, "\nFor learners:\n"),
+        (&["help", "start"], 0, "Usage: cargo xtask start"),
+        (&["grade", "--help"], 0, "--submission"),
+        (&["next"], 2, "is a command of your workspace"),
+        (&["submit", "EX7"], 2, "is a command of your workspace"),
+    ] {
+        let output = machine.run("checkout", arguments);
+        assert_eq!(output.status.code(), Some(code), "{output:?}");
+        let text = if code == 0 {
+            output.stdout
+        } else {
+            output.stderr
+        };
+        let text = String::from_utf8(text).unwrap();
+        assert!(text.contains(expected) && !text.contains("```"), "{text}");
+    }
+    assert_eq!(machine.take_builds(), [""; 0]);
+    for verb in ["grade", "grade-own", "list", "play"] {
+        machine.run("checkout", &[verb]);
+        assert_eq!(machine.take_builds().len(), 1, "{verb} needs its program");
     }
 }
 

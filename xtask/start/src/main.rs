@@ -1,5 +1,5 @@
-//! Implements `cargo xtask start`, and `write-solution`, which a learner's `solution` command
-//! calls.
+//! Implements `cargo xtask start`, `list`, and `write-solution`, which a learner's `solution`
+//! command calls.
 //!
 //! This is the first program that a learner waits for, so it parses its few arguments by hand to
 //! compile faster. The launcher sends any call with a flag, such as `--help`, to `xtask` instead.
@@ -58,6 +58,7 @@ fn run(arguments: &[OsString]) -> Result<(), Failure> {
         [verb, to] if verb == "start" && !to.is_empty() => {
             print(&starter::start::run(&find_course()?, Path::new(to), None)?)
         }
+        [verb] if verb == "list" => print(&find_course()?.listing()),
         [verb, exercise, to] if verb == "write-solution" => {
             let exercise = exercise.to_string_lossy();
             export::write_solution(&find_course()?, &exercise, Path::new(to))?;

@@ -47,12 +47,7 @@ pub struct Metadata {
 
 /// A manifest that cargo cannot read gives the defaults: the grader does not read it either.
 pub fn metadata(root: &Path, package: &str) -> Result<Metadata, Failure> {
-    let arguments = ["metadata", "--no-deps", "--format-version=1"];
-    let output = command(root)
-        .args(arguments)
-        .output()
-        .map_err(not_started)?;
-    let metadata: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
+    let metadata = read_metadata(root)?;
     let packages = metadata["packages"].as_array().into_iter().flatten();
     let own = packages.filter(|it| it["name"] == package);
     let listed = own.filter_map(|it| it["dependencies"].as_array()).flatten();
@@ -61,6 +56,23 @@ pub fn metadata(root: &Path, package: &str) -> Result<Metadata, Failure> {
         target: root.join(metadata["target_directory"].as_str().unwrap_or("target")),
         dependencies: names.map(str::to_owned).collect(),
     })
+}
+
+/// Whether the package in `folder` is a member of the workspace at `root`.
+pub fn is_member(root: &Path, folder: &Path) -> bool {
+    let metadata = read_metadata(root).unwrap_or_default();
+    let packages = metadata["packages"].as_array().into_iter().flatten();
+    let mut manifests = packages.filter_map(|it| it["manifest_path"].as_str());
+    manifests.any(|manifest| Path::new(manifest).parent() == Some(folder))
+}
+
+fn read_metadata(root: &Path) -> Result<Value, Failure> {
+    let arguments = ["metadata", "--no-deps", "--format-version=1"];
+    let output = command(root)
+        .args(arguments)
+        .output()
+        .map_err(not_started)?;
+    Ok(serde_json::from_slice(&output.stdout).unwrap_or_default())
 }
 
 /// What the compiler made of an exercise.
@@ -120,11 +132,49 @@ pub fn build_program(root: &Path, package: &str, is_for_debugging: bool) -> Resu
     build_current(cargo, root, "bin")
 }
 
-/// Builds the program that has the name of a student's own project. The project may have other programs too.
-pub fn build_project(root: &Path, name: &str) -> Result<Build, Failure> {
+/// The cargo profile in which a project's program is built.
+#[derive(Clone, Copy)]
+pub enum Profile {
+    /// Unoptimised, for games and for debuggers.
+    Dev,
+    /// Optimised like the project's tests, for searches.
+    Test,
+}
+
+/// Returns a cargo command for the project in `folder`, which need not be a member of the workspace.
+pub fn for_project(root: &Path, verb: &str, folder: &Path) -> Command {
     let mut cargo = command(root);
-    cargo.args(["build", "--package", name, "--bin", name]);
+    cargo
+        .args([verb, "--manifest-path"])
+        .arg(folder.join("Cargo.toml"));
+    cargo
+}
+
+/// Builds the program `name` of the project in `folder`, which may have other programs too.
+pub fn build_project(
+    root: &Path,
+    folder: &Path,
+    name: &str,
+    profile: Profile,
+) -> Result<Build, Failure> {
+    let mut cargo = for_project(root, "build", folder);
+    cargo.args(["--bin", name]).arg(match profile {
+        Profile::Dev => "--profile=dev",
+        Profile::Test => "--profile=test",
+    });
     build_current(cargo, root, "bin")
+}
+
+/// Builds the tests of the project in `folder`, as `cargo test` does.
+pub fn build_project_tests(root: &Path, folder: &Path) -> Result<Build, Failure> {
+    let mut cargo = for_project(root, "test", folder);
+    cargo.arg("--no-run");
+    let kind = if folder.join("src/lib.rs").is_file() {
+        "lib"
+    } else {
+        "bin"
+    };
+    build_current(cargo, root, kind)
 }
 
 /// Builds in the students' workspace from the sources as they are now, whatever their modification times.

@@ -26,6 +26,7 @@ pub fn help(is_learners: bool) -> String {
         "\
 Usage: cargo xtask COMMAND [EXERCISE]
 
+  list                              Show the exercises with their numbers, and your projects
   next [EXERCISE]                   Show the next exercise and its lesson, or switch to EXERCISE
   check [EXERCISE] [--all]          Check the grader's rules and the prototype, and run the public
                                     tests and stories
@@ -43,8 +44,8 @@ Usage: cargo xtask COMMAND [EXERCISE]
   progress [--add REPORT.json] [--json]
                                     Show your progress; --add records the grade from a report
   {finishing}
-  project NAME                      Create a crate in which you test a protocol of your own; replay
-                                    and play accept its name in place of an exercise
+  project NAME                      Create a crate in which you test a protocol of your own; check,
+                                    watch, replay, play and why accept it in place of an exercise
   reset EXERCISE                    Restore the starter code, and keep a copy of your version
 
 If you leave out EXERCISE, the command uses the exercise whose folder you are in. Outside such a
@@ -56,10 +57,28 @@ limit; 3 the machine or the workspace is at fault; 70 a bug in this program.
     )
 }
 
-const COMMANDS: [&str; 16] = [
+const COMMANDS: [&str; 17] = [
     "check", "watch", "hint", "quiz", "progress", "submit", "reset", "replay", "next", "play",
-    "why", "grade", "solution", "book", "hunt", "project",
+    "why", "grade", "solution", "book", "hunt", "project", "list",
 ];
+/// The commands that only the course's checkout has.
+const COURSE_COMMANDS: [&str; 13] = [
+    "concepts",
+    "correct",
+    "dist",
+    "doctor",
+    "exam",
+    "export",
+    "generate",
+    "mutants",
+    "new",
+    "similar",
+    "simulate-class",
+    "start",
+    "verify",
+];
+/// The main options that only the `grade` of the course's checkout has.
+const COURSE_GRADE_OPTIONS: [&str; 4] = ["class", "final", "submission", "tests"];
 
 #[derive(Debug, PartialEq, Eq)]
 pub struct Request {
@@ -77,6 +96,7 @@ pub enum Command {
         section: Option<String>,
     },
     Quiz,
+    List,
     Progress {
         reports: Vec<PathBuf>,
         json: bool,
@@ -109,6 +129,18 @@ pub enum Command {
 }
 
 impl Command {
+    /// Whether it works on a student's own project too.
+    pub fn accepts_a_project(&self) -> bool {
+        matches!(
+            self,
+            Self::Check { .. }
+                | Self::Watch
+                | Self::Replay(_)
+                | Self::Play { .. }
+                | Self::Why { .. }
+        )
+    }
+
     /// Whether it may compile an exercise in the workspace.
     pub fn builds(&self) -> bool {
         match self {
@@ -121,6 +153,7 @@ impl Command {
             | Self::Grade { .. } => true,
             Self::Hint { section } => section.is_none(),
             Self::Quiz
+            | Self::List
             | Self::Progress { .. }
             | Self::Reset
             | Self::Next
@@ -158,6 +191,9 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
         Some(Arg::Value(name)) => name.string()?,
         Some(other) => return Err(other.unexpected()),
     };
+    if COURSE_COMMANDS.contains(&name.as_str()) {
+        return Err(belongs_to_the_course(&name));
+    }
     let (mut words, mut all, mut reports) = (Vec::new(), false, Vec::new());
     let (mut seed, mut web, mut open, mut debugger) = (None, false, false, None);
     let mut port = None;
@@ -173,6 +209,9 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
             ("play", Arg::Long("port")) => port = Some(parser.value()?.parse()?),
             ("replay", Arg::Long("debugger")) => debugger = Some(parser.value()?.parse()?),
             ("book", Arg::Long("open")) => open = true,
+            ("grade", Arg::Long(option)) if COURSE_GRADE_OPTIONS.contains(&option) => {
+                return Err(belongs_to_the_course(&format!("grade --{option}")));
+            }
             (_, Arg::Value(word)) => words.push(word.string()?),
             (_, other) => return Err(other.unexpected()),
         }
@@ -191,6 +230,7 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
         "check" => Command::Check { all },
         "watch" => Command::Watch,
         "hint" => Command::Hint { section: detail() },
+        "list" => Command::List,
         "quiz" => Command::Quiz,
         "progress" => Command::Progress { reports, json },
         "submit" => Command::Submit,
@@ -219,7 +259,8 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
             return Err(format!("unknown command `{name}`{}", advice.unwrap_or_default()).into());
         }
     };
-    if let Some(word) = words.get(usize::from(name != "progress" && name != "book")) {
+    let takes_a_name = !["book", "list", "progress"].contains(&name.as_str());
+    if let Some(word) = words.get(usize::from(takes_a_name)) {
         return Err(format!("unexpected argument `{word}`").into());
     }
     let exercise = words.pop();
@@ -227,6 +268,10 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
         return Err("name the exercise to reset".into());
     }
     Ok(Some(Request { command, exercise }))
+}
+
+fn belongs_to_the_course(command: &str) -> lexopt::Error {
+    format!("`{command}` works only in a clone of the course, and this is a workspace").into()
 }
 
 #[cfg(test)]
@@ -262,6 +307,8 @@ mod tests {
     fn a_wrong_command_line_names_the_wrong_word() {
         for (line, expected) in [
             ("chekc", "unknown command `chekc` (did you mean `check`?)"),
+            ("export --to x", "`export` works only in a clone"),
+            ("grade --class x", "`grade --class` works only in a clone"),
             ("check a b", "unexpected argument `b`"),
             ("progress a", "unexpected argument `a`"),
             ("project", "name the new project"),

@@ -4,32 +4,38 @@
 //! archive or a backup. We therefore keep a *stamp* beside each build result, which says from which sources it was built.
 
 use std::collections::HashMap;
-use std::ffi::OsString;
-use std::fs;
+use std::fs::{self, File};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
+use std::time::SystemTime;
 
+use rules::exported::PROJECTS;
 use serde_json::Value;
 
 use crate::sources;
 
 /// The hashes of the sources of a workspace, taken before a build.
 pub struct SourceHashes {
-    crates: PathBuf,
-    /// One hash for each folder in `crates`. It covers the exercise's simulation too.
-    by_folder: HashMap<OsString, u64>,
+    projects: PathBuf,
+    /// One hash for each folder in `crates` and `projects`. It covers an exercise's simulation too.
+    by_folder: HashMap<PathBuf, u64>,
 }
 
 impl SourceHashes {
     pub fn of(root: &Path) -> Self {
-        let crates = root.join("crates");
+        let projects = root.join(PROJECTS);
         let mut by_folder = HashMap::new();
-        for entry in fs::read_dir(&crates).into_iter().flatten().flatten() {
-            let mut hasher = DefaultHasher::new();
-            sources::hashes(&entry.path(), &["rs"]).hash(&mut hasher);
-            by_folder.insert(entry.file_name(), hasher.finish());
+        for parent in [&root.join("crates"), &projects] {
+            for entry in fs::read_dir(parent).into_iter().flatten().flatten() {
+                let mut hasher = DefaultHasher::new();
+                sources::hashes(&entry.path(), &["rs"]).hash(&mut hasher);
+                by_folder.insert(entry.path(), hasher.finish());
+            }
         }
-        Self { crates, by_folder }
+        Self {
+            projects,
+            by_folder,
+        }
     }
 
     /// Stamps what cargo has just built, and removes what it has reused without a matching stamp. Returns whether anything
@@ -47,9 +53,7 @@ impl SourceHashes {
                 // Without its stamp, the result is only built once more.
                 let _ = fs::write(path, stamp);
             } else if !fs::read_to_string(path).is_ok_and(|old| old == stamp) {
-                for file in files {
-                    has_removed |= fs::remove_file(file).is_ok();
-                }
+                has_removed |= invalidate(&event, &files);
             }
         }
         has_removed
@@ -58,14 +62,39 @@ impl SourceHashes {
     /// Returns the path and the text of the stamp for a `file` that was built from the current sources. The text includes the
     /// time of the file, because a plain `cargo test` may build it again from other sources.
     fn stamp(&self, event: &Value, file: &str) -> Option<(String, String)> {
-        // Cargo names only a link to a program, so removing it would have no effect. It is rebuilt along with its libraries.
-        if event["target"]["kind"][0] == "bin" {
+        let manifest = Path::new(event["manifest_path"].as_str()?);
+        // The program of an exercise's simulation is rebuilt along with the exercise.
+        if is_program(event) && !manifest.starts_with(&self.projects) {
             return None;
         }
-        let manifest = Path::new(event["manifest_path"].as_str()?);
-        let folder = manifest.strip_prefix(&self.crates).ok()?.iter().next()?;
-        let hash = self.by_folder.get(folder)?;
+        let hash = manifest.ancestors().find_map(|it| self.by_folder.get(it))?;
         let modified = fs::metadata(file).ok()?.modified().ok()?;
-        Some((format!("{file}.stamp"), format!("{hash:016x} {modified:?}")))
+        // The optimised and the unoptimised build of a program have the same path.
+        let level = event["profile"]["opt_level"].as_str()?;
+        Some((
+            format!("{file}.{level}.stamp"),
+            format!("{hash:016x} {modified:?}"),
+        ))
     }
+}
+
+fn is_program(event: &Value) -> bool {
+    event["target"]["kind"][0] == "bin" && event["profile"]["test"] == false
+}
+
+/// Makes cargo build the `files` of an `event` again, and returns whether that has worked.
+fn invalidate(event: &Value, files: &[&str]) -> bool {
+    if is_program(event) {
+        // Cargo names only a link to a program, and would simply restore it if we removed it.
+        let source = event["target"]["src_path"].as_str().unwrap_or_default();
+        let source = File::options().write(true).open(source);
+        return source
+            .and_then(|it| it.set_modified(SystemTime::now()))
+            .is_ok();
+    }
+    let mut has_removed = false;
+    for file in files {
+        has_removed |= fs::remove_file(file).is_ok();
+    }
+    has_removed
 }

@@ -9,6 +9,7 @@ mod exit;
 mod freshness;
 mod hint;
 mod input;
+mod list;
 mod moved;
 mod next;
 mod progress;
@@ -56,14 +57,28 @@ fn run() -> Result<u8, Failure> {
     if request.command.builds() {
         moved::remove_stale_builds(&workspace)?;
     }
+    if let Some(name) = &project
+        && request.command.accepts_a_project()
+    {
+        project::setup::complete(&workspace, name)?;
+    }
     let exercise = || {
+        if let Some(name) = &project {
+            return Err(project::refusal(name));
+        }
         let state = state::load(workspace.root())?;
         workspace.choose(request.exercise.as_deref(), &state)
     };
     match &request.command {
-        Command::Check { all } => check::command(&workspace, exercise()?, *all),
+        Command::Check { all } => match project {
+            Some(name) => project::check(&workspace, &name),
+            None => check::command(&workspace, exercise()?, *all),
+        },
         Command::Watch => watch::command(&workspace, exercise()?),
         Command::Hint { section } => {
+            if let Some(name) = &project {
+                return Err(project::refusal(name));
+            }
             let (exercise, section) =
                 hint::subject(&workspace, request.exercise.as_deref(), section.as_deref())?;
             hint::command(&workspace, exercise, section.as_deref())
@@ -73,6 +88,7 @@ fn run() -> Result<u8, Failure> {
             None => quiz::command(&workspace, exercise()?),
         },
         Command::Progress { reports, json } => progress::command(&workspace, reports, *json),
+        Command::List => Ok(list::command(&workspace)),
         Command::Submit => submit::command(&workspace, exercise()?),
         Command::Reset => reset::command(&workspace, exercise()?),
         Command::Next => next::command(
@@ -87,11 +103,18 @@ fn run() -> Result<u8, Failure> {
         Command::Play { seed, web, port } => {
             let arguments = simulation::play_arguments(seed.as_deref(), *web, *port);
             match project {
-                Some(name) => simulation::play_project(&workspace, &name, &arguments),
+                Some(name) => simulation::run_project(&workspace, &name, &arguments),
                 None => simulation::play(&workspace, exercise()?, &arguments),
             }
         }
-        Command::Why { story } => simulation::why(&workspace, exercise()?, story.as_deref()),
+        Command::Why { story } => match project {
+            Some(name) => simulation::run_project(
+                &workspace,
+                &name,
+                &simulation::why_arguments(story.as_deref()),
+            ),
+            None => simulation::why(&workspace, exercise()?, story.as_deref()),
+        },
         Command::Replay(request) => match project {
             Some(name) => replay::of_project(&workspace, &name, request),
             None => replay::command(&workspace, exercise()?, request),

@@ -1,14 +1,17 @@
-//! `project`: creates a crate in which the student tests a protocol of their own. Such a crate is not an exercise, so only
-//! `replay` and `play` know about it.
+//! A student's own projects, which are crates that test a protocol with the simulator. This module
+//! creates, finds and checks them.
+
+pub mod setup;
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use rules::exported::{PROJECTS, with_project};
+use rules::exported::{PROJECTS, package_name, with_project};
 
-use crate::exit::{Failure, SUCCESS};
+use crate::cargo::{self, Build};
+use crate::exit::{FINDINGS, Failure, SUCCESS};
 use crate::workspace::Workspace;
-use crate::{input, state, terminal};
+use crate::{input, simulation, sources, state, terminal};
 
 const TEMPLATE: &str = "tools/stories/examples/project.rs";
 const MAX_NAME_LEN: usize = 40;
@@ -30,20 +33,18 @@ pub fn command(workspace: &Workspace, name: &str) -> Result<u8, Failure> {
     };
     let source = input::text_if_any(&root.join(TEMPLATE))
         .ok_or_else(|| damaged(&format!("cannot read {TEMPLATE}")))?;
-    let members = input::text_if_any(&root.join("Cargo.toml"))
-        .and_then(|manifest| with_project(&manifest, name))
-        .ok_or_else(|| {
-            damaged("the workspace's Cargo.toml has no line that begins with `members = [`")
-        })?;
-    let folder = root.join(PROJECTS).join(name);
+    let root_manifest = setup::read_manifest(root)
+        .filter(|manifest| with_project(manifest, name).is_some())
+        .ok_or_else(|| damaged("the workspace's Cargo.toml has no list of `members`"))?;
+    let folder = folder(workspace, name);
     // The workspace's manifest comes last, because cargo stops working if a member is missing.
     state::replace(&folder.join("src/main.rs"), source.as_bytes())?;
     state::replace(&folder.join("Cargo.toml"), manifest(name).as_bytes())?;
-    state::replace(&root.join("Cargo.toml"), members.as_bytes())?;
+    setup::add(workspace, name, root_manifest)?;
     terminal::print(&format!(
         "\
 Created {PROJECTS}/{name}/src/main.rs, a small protocol for you to change, and added the project to
-the members in Cargo.toml. The guide is docs/own-protocol.md.
+the workspace's Cargo.toml. The guide is docs/own-protocol.md.
 To search for a run that breaks a guarantee:
     cargo test -p {name}
 To watch the cluster in your browser:
@@ -108,20 +109,100 @@ fn objection(workspace: &Workspace, name: &str) -> Option<String> {
     }
 }
 
-/// Returns the project that `wanted` names, by its name or its folder. Without a name, it is the project whose folder the
-/// command was typed in. An exercise of the same name takes precedence.
+/// Returns the project that `wanted` names, by its name or its path. Without a name, it is the
+/// project whose folder the command was typed in. An exercise of the same name takes precedence,
+/// except inside the project's folder.
 pub fn find(workspace: &Workspace, wanted: Option<&str>) -> Option<String> {
-    let projects = workspace.root().join(PROJECTS);
-    let name = match wanted {
-        Some(wanted) => Path::new(wanted).file_name()?,
-        None => workspace
-            .current()
-            .strip_prefix(&projects)
-            .ok()?
+    all(workspace).into_iter().find(|name| {
+        let folder = folder(workspace, name);
+        let is_inside = workspace.current().starts_with(&folder);
+        let Some(wanted) = wanted else {
+            return is_inside;
+        };
+        let last_part = Path::new(wanted)
+            .file_name()
+            .unwrap_or_default()
+            .to_string_lossy();
+        let has_name = [name, &package(workspace, name)]
             .iter()
-            .next()?,
-    };
-    let name = name.to_str()?;
-    let exists = projects.join(name).join("Cargo.toml").is_file();
-    (exists && workspace.named(name).is_none()).then(|| name.to_owned())
+            .any(|it| it.replace('_', "-") == last_part.replace('_', "-"));
+        let has_path =
+            fs::canonicalize(wanted).is_ok_and(|it| folder.canonicalize().ok() == Some(it));
+        let is_exercise = workspace
+            .exercises()
+            .iter()
+            .any(|it| it.spec.package == last_part);
+        has_path || has_name && (is_inside || !is_exercise)
+    })
+}
+
+/// Returns the names of all projects, sorted.
+pub fn all(workspace: &Workspace) -> Vec<String> {
+    let entries = fs::read_dir(workspace.root().join(PROJECTS))
+        .into_iter()
+        .flatten();
+    let mut names: Vec<String> = entries
+        .flatten()
+        .filter(|entry| entry.path().join("Cargo.toml").is_file())
+        .filter_map(|entry| entry.file_name().into_string().ok())
+        .collect();
+    names.sort();
+    names
+}
+
+pub fn folder(workspace: &Workspace, name: &str) -> PathBuf {
+    workspace.root().join(PROJECTS).join(name)
+}
+
+/// Returns the name of the project's package, which the student may have changed.
+pub fn package(workspace: &Workspace, name: &str) -> String {
+    let manifest = input::text_if_any(&folder(workspace, name).join("Cargo.toml"));
+    manifest
+        .as_deref()
+        .and_then(package_name)
+        .unwrap_or(name)
+        .to_owned()
+}
+
+/// Returns the names of the games that the student has saved in `play`.
+pub fn saved_games(workspace: &Workspace, name: &str) -> Vec<String> {
+    let files = sources::all_files(&folder(workspace, name).join("stories"));
+    let names = files
+        .iter()
+        .filter_map(|it| it.file_name()?.to_str()?.strip_suffix(".story"));
+    names.map(str::to_owned).collect()
+}
+
+/// Returns the error of a command that makes no sense for a project.
+pub fn refusal(name: &str) -> Failure {
+    Failure::usage(format!(
+        "`{name}` is your own project, and this command is only for exercises.\n\
+         Name an exercise, or use `check`, `watch`, `replay`, `play` or `why` for the project."
+    ))
+}
+
+/// Runs the project's tests and its saved games.
+pub fn check(workspace: &Workspace, name: &str) -> Result<u8, Failure> {
+    let root = workspace.root();
+    let folder = folder(workspace, name);
+    if let Build::Errors(errors) = cargo::build_project_tests(root, &folder)? {
+        terminal::print(&format!("{}\n", errors[0].rendered));
+        return Err(Failure::findings(simulation::PROJECT_DOES_NOT_COMPILE));
+    }
+    let mut tests = cargo::for_project(root, "test", &folder);
+    if !tests
+        .arg("--quiet")
+        .status()
+        .map_err(cargo::not_started)?
+        .success()
+    {
+        terminal::print(&format!(
+            "To see a failing run with what your code prints:\n    cargo xtask replay {name}\n"
+        ));
+        return Ok(FINDINGS);
+    }
+    if saved_games(workspace, name).is_empty() {
+        return Ok(SUCCESS);
+    }
+    simulation::run_project(workspace, name, &["test".to_owned()])
 }

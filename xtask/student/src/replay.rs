@@ -3,21 +3,29 @@
 mod debugger;
 mod render;
 
-use std::time::Duration;
+use std::io;
+use std::path::Path;
+use std::sync::Mutex;
+use std::time::{Duration, Instant};
 
 use rules::catalogue::Exercise;
-use rules::rerun::{END_MARK, Program};
+use rules::rerun::{END_MARK, Program, Rerun, STEP_SECONDS_VARIABLE};
 
 pub use debugger::Debugger;
 
+use crate::cargo::Profile;
 use crate::exit::{FINDINGS, Failure, SUCCESS};
 use crate::workspace::Workspace;
-use crate::{check, course, excerpt, simulation, state, terminal};
+use crate::{check, course, excerpt, project, simulation, state, terminal};
 
 /// For all scenarios and seeds of a simulation together.
 const SIMULATION_LIMIT: Duration = Duration::from_secs(120);
 /// For one story, whose moves take milliseconds.
 const STORY_LIMIT: Duration = Duration::from_secs(10);
+/// The default limit for one step of a project. Its search as a whole may take any time.
+const STEP_LIMIT: Duration = Duration::from_secs(10);
+/// The time after which a search shows that it is still running.
+const SLOW_SEARCH: Duration = Duration::from_secs(3);
 /// The maximum number of lines that are shown of the error about an invalid story or seed.
 const MAX_ERROR_LINES: usize = 40;
 
@@ -36,6 +44,7 @@ enum Kind {
     HiddenTest,
     Story,
     Simulation,
+    Project,
 }
 
 pub fn command(
@@ -56,15 +65,56 @@ pub fn command(
     )
 }
 
-/// Searches for a failing run of a student's own project, or repeats the run of a seed.
+/// Searches for a failing run of a student's own project, or repeats a seed's run or a saved game.
 pub fn of_project(workspace: &Workspace, name: &str, request: &Request) -> Result<u8, Failure> {
-    let mut program = simulation::for_project(workspace, name)?;
-    program.arguments.extend(request.wanted.clone());
-    program
-        .arguments
-        .extend(request.all.then(|| "--all".to_owned()));
-    program.limit = SIMULATION_LIMIT;
-    show(workspace, name, (Kind::Simulation, program), request, true)
+    let wanted = request.wanted.as_deref();
+    let games = project::saved_games(workspace, name);
+    let stem = wanted.and_then(|it| Path::new(it).file_stem()?.to_str());
+    if let Some(game) = games.iter().find(|game| Some(game.as_str()) == stem) {
+        let mut program = simulation::for_project(workspace, name, Profile::Dev)?;
+        program.arguments = vec!["test".to_owned(), game.clone()];
+        program.limit = STORY_LIMIT;
+        return show(workspace, name, (Kind::Story, program), request, true);
+    }
+    if let Some(wanted) = wanted
+        && !looks_like_a_seed(wanted)
+    {
+        return Err(Failure::usage(format!(
+            "`{wanted}` is not a seed, and no game in projects/{name}/stories has this name.\n\
+             To replay a test, give the seed from its report. To search again, give no argument."
+        )));
+    }
+
+    let profile = match request.debugger {
+        Some(_) => Profile::Dev,
+        None => Profile::Test,
+    };
+    let mut program = simulation::for_project(workspace, name, profile)?;
+    let arguments = wanted.into_iter().chain(request.all.then_some("--all"));
+    program.arguments = arguments.map(str::to_owned).collect();
+    let seconds = std::env::var(STEP_SECONDS_VARIABLE).ok();
+    program.limit = match seconds.and_then(|it| it.parse().ok()) {
+        None => STEP_LIMIT,
+        Some(0) => Duration::MAX,
+        Some(seconds) => Duration::from_secs(seconds),
+    };
+    show(workspace, name, (Kind::Project, program), request, true)
+}
+
+fn looks_like_a_seed(word: &str) -> bool {
+    word.starts_with(|first: char| first.is_ascii_digit()) || u64::from_str_radix(word, 16).is_ok()
+}
+
+fn search_with_progress(program: &Program, journal: &Path) -> io::Result<Rerun> {
+    let started = Instant::now();
+    let status = Mutex::new(terminal::StatusLine::default());
+    program.run_search(journal, &|| {
+        if started.elapsed() > SLOW_SEARCH {
+            let seconds = format!("{} s", started.elapsed().as_secs());
+            let mut status = status.lock().expect("no holder panics");
+            status.show("the search is still running", &seconds);
+        }
+    })
 }
 
 /// Runs the program, and prints how it failed.
@@ -84,9 +134,10 @@ fn show(
         Kind::PublicTest => program.run_whole(),
         Kind::Story => program.run_announced(&journal),
         Kind::HiddenTest | Kind::Simulation => program.run_shortest(&journal),
+        Kind::Project => search_with_progress(&program, &journal),
     };
     let rerun = rerun.map_err(|error| check::not_run(&program, &error))?;
-    let has_own_result = matches!(kind, Kind::Story | Kind::Simulation);
+    let has_own_result = matches!(kind, Kind::Story | Kind::Simulation | Kind::Project);
     if has_own_result && rerun.finished.status.code() == Some(2) {
         // The error is the last thing that the program prints, after anything that the student's code has printed.
         let output = rerun.finished.output.replace(END_MARK, "");
@@ -127,7 +178,7 @@ fn show(
         .collect::<String>();
     let again = format!("cargo xtask replay {package}{wanted}");
     text += &debugger::advice(&again, std::env::consts::OS);
-    if kind == Kind::Simulation
+    if matches!(kind, Kind::Simulation | Kind::Project)
         && can_play
         && let Some(seed) = simulation::seed_in(&rerun.result)
     {
@@ -171,9 +222,7 @@ fn build(
         .is_file()
     {
         simulation(Kind::Story, vec!["test", story], STORY_LIMIT)
-    } else if wanted.starts_with(|first: char| first.is_ascii_digit())
-        || u64::from_str_radix(wanted, 16).is_ok()
-    {
+    } else if looks_like_a_seed(wanted) {
         simulation(
             Kind::Simulation,
             [wanted].into_iter().chain(all).collect(),

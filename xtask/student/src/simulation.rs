@@ -9,16 +9,17 @@ use rules::exported::PROJECTS;
 use rules::rerun::Program;
 use rules::running_copy::RunningCopy;
 
-use crate::cargo::{self, Binary, Build};
-use crate::check;
+use crate::cargo::{self, Binary, Build, Profile};
 use crate::exit::{FINDINGS, Failure};
-use crate::terminal;
 use crate::workspace::Workspace;
+use crate::{check, project, terminal};
 
 /// The environment variable that tells the server of `play --web` the path of this program, with which it rebuilds the code.
 const COMMANDS_VARIABLE: &str = "SPLITBRAIN_WORKSPACE_COMMANDS";
 /// Stops a project whose memory grows without bound before it slows down the whole computer.
 const PROJECT_MEMORY_MIB: u64 = 4_096;
+pub const PROJECT_DOES_NOT_COMPILE: &str =
+    "the project does not compile; run `cargo test` in its folder to see all errors";
 
 /// The program without arguments, with debug information.
 pub fn for_replay(workspace: &Workspace, exercise: &Exercise) -> Result<Program, Failure> {
@@ -85,35 +86,42 @@ pub fn play(
     run_simulation(workspace, package, arguments)
 }
 
-pub fn play_project(
-    workspace: &Workspace,
-    name: &str,
-    arguments: &[String],
-) -> Result<u8, Failure> {
-    let program = for_project(workspace, name)?;
-    // As under `cargo run`, this tells `play --web` which package to rebuild.
-    let variable = ("CARGO_MANIFEST_DIR", program.folder);
-    run(workspace, program.path, arguments, Some(variable))
+/// Runs the program of a student's own project in the terminal.
+pub fn run_project(workspace: &Workspace, name: &str, arguments: &[String]) -> Result<u8, Failure> {
+    let program = for_project(workspace, name, Profile::Dev)?;
+    run(workspace, program.path, arguments, program.environment)
 }
 
 /// Builds the program of a student's own project.
-pub fn for_project(workspace: &Workspace, name: &str) -> Result<Program, Failure> {
-    let advice =
-        format!("the project does not compile; run `cargo build -p {name}` to see all errors");
+pub fn for_project(
+    workspace: &Workspace,
+    name: &str,
+    profile: Profile,
+) -> Result<Program, Failure> {
     let mut program = Program::default();
-    program.path = binary(cargo::build_project(workspace.root(), name)?, &advice)?.path;
     program.crates = workspace.root().join(PROJECTS);
-    program.folder = program.crates.join(name);
+    program.folder = project::folder(workspace, name);
     program.memory_mib = PROJECT_MEMORY_MIB;
-    Ok(program)
+    let package = project::package(workspace, name);
+    let built = cargo::build_project(workspace.root(), &program.folder, &package, profile)?;
+    program.path = binary(built, PROJECT_DOES_NOT_COMPILE)?.path;
+    // As under `cargo run`, this tells the program where its sources and its saved games are.
+    Ok(program.with("CARGO_MANIFEST_DIR", program.folder.display()))
+}
+
+pub fn why_arguments(story: Option<&str>) -> Vec<String> {
+    ["why"]
+        .into_iter()
+        .chain(story)
+        .map(str::to_owned)
+        .collect()
 }
 
 pub fn why(workspace: &Workspace, exercise: &Exercise, story: Option<&str>) -> Result<u8, Failure> {
     let package = require(workspace, exercise, "story", |it| {
         workspace.story_package(it)
     })?;
-    let arguments = ["why"].into_iter().chain(story).map(str::to_owned);
-    run_simulation(workspace, package, &Vec::from_iter(arguments))
+    run_simulation(workspace, package, &why_arguments(story))
 }
 
 /// The exercise's package for `what`. The error names the exercises that have one.
@@ -160,12 +168,11 @@ fn run_simulation(
     package: &str,
     arguments: &[String],
 ) -> Result<u8, Failure> {
-    let variable = std::env::current_exe().map(|own| (COMMANDS_VARIABLE, own));
     run(
         workspace,
         build(workspace, package, false)?.path,
         arguments,
-        variable.ok(),
+        Vec::new(),
     )
 }
 
@@ -173,13 +180,14 @@ fn run(
     workspace: &Workspace,
     path: PathBuf,
     arguments: &[String],
-    variable: Option<(&str, PathBuf)>,
+    environment: Vec<(String, String)>,
 ) -> Result<u8, Failure> {
     let program = RunningCopy::new(path);
     let program = program.path();
     let status = Command::new(program)
         .args(arguments)
-        .envs(variable)
+        .envs(environment)
+        .envs(std::env::current_exe().map(|own| (COMMANDS_VARIABLE, own)))
         .current_dir(workspace.root())
         .status()
         .map_err(|error| Failure::setup(format!("cannot run {}: {error}", program.display())))?;

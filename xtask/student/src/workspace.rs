@@ -4,7 +4,8 @@ use std::path::{Path, PathBuf};
 
 use rules::catalogue::{self, Catalogue, Exercise};
 use rules::contract::Contract;
-use rules::exported::{CourseLink, Given, PROJECTS, Record};
+use rules::exported::{CourseLink, Given, Record};
+use rules::listing::is_same_number;
 use rules::outline::{self, Chapter, Outline, Placement, Quizzes};
 use rules::source::{DEEPEST, Files, SourceTree};
 use rules::text::{decode, nearest};
@@ -217,23 +218,14 @@ impl Workspace {
     /// By package, number or folder, as the shell completes it: `crates/raft-core/`.
     pub fn named(&self, name: &str) -> Option<&Exercise> {
         let name = Path::new(name).file_name()?.to_str()?.replace('_', "-");
-        self.exercises().iter().find(|it| {
+        let all = || self.exercises().iter();
+        let exact = all().find(|it| {
             it.spec.package.eq_ignore_ascii_case(&name) || it.spec.id.eq_ignore_ascii_case(&name)
-        })
+        });
+        exact.or_else(|| all().find(|it| is_same_number(&it.spec.id, &name)))
     }
 
     fn unknown(&self, name: &str) -> Failure {
-        if self
-            .root
-            .join(PROJECTS)
-            .join(name)
-            .join("Cargo.toml")
-            .is_file()
-        {
-            return Failure::usage(format!(
-                "`{name}` is your own project, and this command is for exercises; use `cargo test -p {name}`, `replay` or `play`"
-            ));
-        }
         let names = self.exercises().iter().map(|it| it.spec.package.as_str());
         let chapters = self.outline.chapters.iter().map(|it| it.name.as_str());
         let chapter = self.chapter(Some(name)).map(|it| it.name.as_str());
@@ -242,7 +234,7 @@ impl Workspace {
             (None, Some(near)) => {
                 format!("`{near}` is a chapter, and `cargo xtask quiz {near}` asks its questions")
             }
-            (None, None) => "`cargo xtask progress` lists the exercises".to_owned(),
+            (None, None) => "`cargo xtask list` shows the exercises".to_owned(),
         };
         Failure::usage(format!("unknown exercise `{name}`; {advice}"))
     }

@@ -33,7 +33,7 @@ fn every_command_is_listed_once_under_its_reader() {
     let listed = listed_commands(&overview);
     let public = commands::cli::Cli::command();
     let names = public.get_subcommands().map(clap::Command::get_name);
-    for name in names.chain(["start", "play", "why", "hunt", "exam"]) {
+    for name in names.chain(["start", "list", "play", "why", "hunt", "exam"]) {
         let count = listed.iter().filter(|other| **other == name).count();
         assert_eq!(count, 1, "how often `{name}` is listed in\n{overview}");
     }
@@ -60,4 +60,25 @@ fn the_manual_shows_the_help_of_every_command() {
     }
     let page = checkout().join("docs/reference/commands.md");
     pages::check_generated(&page, "commands", &parts.join("\n\n"));
+}
+
+#[test]
+fn list_shows_the_number_of_each_exercise() {
+    let list = help(&["list"], "100");
+    let row = list.lines().find(|line| line.starts_with("  EX07 "));
+    assert!(
+        row.is_some_and(|row| row.contains(" tracing-context ")),
+        "{list}"
+    );
+}
+
+#[test]
+fn a_command_of_the_workspace_says_where_it_belongs() {
+    for arguments in [&["next"][..], &["check", "--all"], &["help", "watch"]] {
+        crate::check(
+            &xtask(arguments).output().unwrap(),
+            2,
+            "is a command of your workspace",
+        );
+    }
 }

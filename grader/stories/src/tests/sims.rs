@@ -135,7 +135,7 @@ fn the_prompt_knows_the_requests_messages_timers_and_guarantees() {
     let moves = "do 1 increment 1\ntimeout 1\nkeep 1 2 only increment as it\nrelease it\nrelease it\nsave twice\n";
     assert_has(
         &run(sim(), "play", moves),
-        &["#1: Increment #1: 1", RULE, "twice.story", "in its menu"],
+        &["#1: Increment #1: 1", RULE, "twice.story", "now runs it"],
     );
     assert_has(&run(sim(), "play", "do 1 read\n"), &["as in `read 1`"]);
     assert_has(

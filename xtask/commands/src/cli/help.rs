@@ -6,7 +6,10 @@ use clap::{Arg, ArgAction, Command};
 
 /// The headings of the list of commands. Every command that is not hidden belongs under exactly one.
 const READERS: [(&str, &[&str]); 3] = [
-    ("For learners", &["start", "play", "why", "hunt", "book"]),
+    (
+        "For learners",
+        &["start", "list", "play", "why", "hunt", "book"],
+    ),
     (
         "For instructors",
         &[

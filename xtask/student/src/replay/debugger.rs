@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::process::{Command, Stdio};
 
-use rules::rerun::Program;
+use rules::rerun::{Program, STEP_SECONDS_VARIABLE};
 use serde_json::json;
 
 use crate::exit::{Failure, SUCCESS};
@@ -38,7 +38,9 @@ impl std::str::FromStr for Debugger {
 
 impl Debugger {
     pub fn start(self, workspace: &Workspace, program: &Program) -> Result<u8, Failure> {
-        let program = program.with("RUST_BACKTRACE", 1);
+        let program = program
+            .with("RUST_BACKTRACE", 1)
+            .with(STEP_SECONDS_VARIABLE, 0);
         // `check` compiles a copy of the sources, which has the same lines.
         let (compiled, real) = (
             &program.crates,

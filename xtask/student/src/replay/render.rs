@@ -80,6 +80,13 @@ pub fn failure(workspace: &Workspace, rerun: &Rerun, result: &str, has_own_resul
     if !rerun.needs_a_debugger() {
         return result();
     }
+    if rerun.is_slow {
+        return heading(&format!(
+            "The search did not finish within {:?}, although its runs were still ending. Look for \
+             slow code, or for code that prints a lot.",
+            rerun.program.limit
+        ));
+    }
     let finished = &rerun.finished;
     let text = heading(&match finished.crash() {
         Some(crash) => format!("The last call does not return; {crash}"),

@@ -3,7 +3,9 @@
 use std::path::Path;
 use std::process::Command;
 
-use crate::workspace::{Answer, Workspace};
+use verdict::course::Course;
+
+use crate::workspace::{Answer, Workspace, checkout};
 
 #[test]
 fn a_project_needs_a_free_name_and_leaves_the_exercises_alone() {
@@ -43,13 +45,91 @@ fn a_project_needs_a_free_name_and_leaves_the_exercises_alone() {
     workspace
         .run("project chain")
         .expect(2, &["exists already"]);
-    for command in ["check", "next", "submit", "reset"] {
+    for command in [
+        "grade", "hint", "hunt", "next", "quiz", "reset", "solution", "submit",
+    ] {
         workspace
             .run(&format!("{command} chain"))
             .expect(2, &["`chain` is your own project"]);
     }
+    for command in [
+        "grade", "hint", "hint 1.2", "hunt", "quiz", "reset ..", "solution", "submit",
+    ] {
+        let inside = workspace.root().join("projects/chain/src");
+        Answer::of(workspace.command(command).current_dir(inside))
+            .expect(2, &["`chain` is your own project"]);
+    }
+    workspace
+        .run("list")
+        .expect(0, &["EX00  quorum  Quorum", "Your projects\n  chain\n"]);
     assert_eq!(workspace.run("progress").text, progress);
     assert_eq!(workspace.read(SOURCE), "// mine");
+}
+
+#[test]
+fn a_project_is_built_again_after_an_older_file_was_moved_back() {
+    let workspace = Workspace::new();
+    workspace.write("tools/stories/examples/project.rs", "");
+    workspace.run("project chain").expect(0, &[]);
+    workspace.write(
+        "projects/chain/Cargo.toml",
+        "[package]\nname = 'renamed'\nedition = '2024'\n",
+    );
+    let source = |body| format!("fn main() {{ {body} }}\n#[test]\nfn holds() {{ main() }}\n");
+    workspace.write("copy.rs", source(""));
+    workspace.write("projects/chain/src/main.rs", source("panic!(\"the bug\")"));
+    let folder = workspace.root().join("projects/chain");
+    let run = |command| Answer::of(workspace.command(command).current_dir(&folder));
+    for command in ["check", "replay"] {
+        run(command).expect(1, &["the bug"]);
+    }
+    std::fs::rename(workspace.root().join("copy.rs"), folder.join("src/main.rs")).unwrap();
+    for command in ["check", "replay"] {
+        run(command).expect(0, &[]);
+    }
+}
+
+#[test]
+fn the_instructors_next_exercise_is_pulled_without_a_conflict() {
+    let folder = tempfile::tempdir().unwrap();
+    let [class, own] = ["class", "own"].map(|name| folder.path().join(name));
+    let run = |program: &str, root: &Path, line: &str| {
+        Answer::of(
+            Command::new(program)
+                .args(line.split(' '))
+                .current_dir(root),
+        )
+        .expect(0, &[]);
+    };
+    let git = |root: &Path, line: &str| {
+        let settings = "-c user.name=Ada -c user.email=ada@example.org -c commit.gpgsign=false";
+        run("git", root, &format!("{settings} {line}"));
+    };
+    let commit = |root: &Path| {
+        git(root, "add --all");
+        git(root, "commit --message=Work");
+    };
+    let course = Course::find(checkout()).unwrap();
+    authoring::export::export(&course, &["EX0".to_owned()], &class).unwrap();
+    git(&class, "init");
+    commit(&class);
+
+    // In Cargo.lock, this project gets the same place as the next exercise.
+    git(folder.path(), "clone class own");
+    run(env!("CARGO_BIN_EXE_student"), &own, "project consensus");
+    run(env!("CARGO_BIN_EXE_student"), &own, "next ex0");
+    run(env!("CARGO"), &own, "update --workspace --offline");
+    commit(&own);
+
+    authoring::export::update(&course, &["consistent-hash".to_owned()], &class).unwrap();
+    commit(&class);
+    git(&own, "pull --no-rebase --no-edit");
+    run(env!("CARGO"), &own, "tree -p consensus -p consistent-hash");
+    let manifest = std::fs::read_to_string(own.join("Cargo.toml")).unwrap();
+    assert!(
+        manifest.contains("[profile.test.package.consensus]\nopt-level = 1"),
+        "{manifest}"
+    );
 }
 
 /// Follows the guide "Test your own protocol" in the workspace at `root`, which was made from the real course.
@@ -66,6 +146,13 @@ pub fn follows_the_guide(root: &Path) {
     cargo("xtask project tickets").expect(0, &[]);
     cargo("test -p tickets").expect(0, &["1 passed"]);
     cargo("xtask replay tickets").expect(0, &["Every guarantee holds"]);
+
+    let games = root.join("projects/tickets/stories");
+    std::fs::create_dir(&games).unwrap();
+    std::fs::write(games.join("one.story"), "nodes: 1 2 3\n\ncrash 1\n").unwrap();
+    cargo("xtask replay tickets one").expect(0, &["The story passes."]);
+    cargo("xtask check tickets").expect(0, &["1 of 1 stories pass"]);
+    std::fs::remove_dir_all(games).unwrap();
 
     let guide = std::fs::read_to_string(root.join("docs/own-protocol.md")).unwrap();
     let (_, diff) = guide

@@ -1,0 +1,81 @@
+//! The settings that a project needs outside its own folder, in cargo's workspace and in git.
+
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+use rules::exported::{with_optimised_tests, with_project};
+
+use super::{folder, package};
+use crate::exit::Failure;
+use crate::workspace::Workspace;
+use crate::{cargo, input, state, terminal};
+
+/// The git setting for the merge driver that the workspace's `.gitattributes` names.
+const DRIVER_SETTING: &str = "merge.cargo-lock.driver";
+/// Merges as usual, but keeps our side of a conflict. The next build adds whatever is missing.
+const DRIVER: &str = "git merge-file --ours %A %O %B";
+
+/// Reads the workspace's manifest as it is, with its line endings.
+pub fn read_manifest(root: &Path) -> Option<String> {
+    let bytes = input::read(&root.join("Cargo.toml"), input::LARGEST_FILE).ok()?;
+    String::from_utf8(bytes.ok()?).ok()
+}
+
+/// Adds a new project to the workspace, whose `Cargo.toml` has the text `manifest`.
+pub fn add(workspace: &Workspace, name: &str, mut manifest: String) -> Result<(), Failure> {
+    let root = workspace.root();
+    // The student may have written a pattern such as `projects/*`.
+    if !cargo::is_member(root, &folder(workspace, name)) {
+        manifest = with_project(&manifest, name).unwrap_or(manifest);
+    }
+    state::replace(
+        &root.join("Cargo.toml"),
+        optimised(root, &manifest, name).as_bytes(),
+    )?;
+    define_merge_driver(root);
+    Ok(())
+}
+
+/// Adds the settings that a project lacks if it was made by hand, by an earlier release, or in
+/// another clone.
+pub fn complete(workspace: &Workspace, name: &str) -> Result<(), Failure> {
+    let root = workspace.root();
+    let manifest = read_manifest(root).unwrap_or_default();
+    let optimised = optimised(root, &manifest, &package(workspace, name));
+    if optimised != manifest && cargo::is_member(root, &folder(workspace, name)) {
+        state::replace(&root.join("Cargo.toml"), optimised.as_bytes())?;
+        terminal::note("added a profile to the workspace's Cargo.toml, to speed up your tests");
+    }
+    define_merge_driver(root);
+    Ok(())
+}
+
+fn optimised(root: &Path, manifest: &str, package: &str) -> String {
+    if root.join("tools/testbed").is_dir() {
+        with_optimised_tests(manifest, package)
+    } else {
+        manifest.to_owned()
+    }
+}
+
+/// Cargo sorts `Cargo.lock` by name, so a project and a new exercise may be inserted at the same
+/// line, which git reports as a conflict. A repository cannot ship the definition of a merge driver.
+fn define_merge_driver(root: &Path) {
+    let git_config = |arguments: &[&str]| {
+        let mut git = Command::new("git");
+        git.args(["config", "--local"])
+            .args(arguments)
+            .current_dir(root);
+        git.stdin(Stdio::null())
+            .output()
+            .is_ok_and(|it| it.status.success())
+    };
+    if root.join(".git").exists()
+        && !git_config(&[DRIVER_SETTING])
+        && git_config(&[DRIVER_SETTING, DRIVER])
+    {
+        terminal::note(&format!(
+            "set `{DRIVER_SETTING}` in this repository, so that git can merge Cargo.lock"
+        ));
+    }
+}
