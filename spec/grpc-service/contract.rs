@@ -125,6 +125,7 @@ pub struct RetryPolicy {
     pub max_backoff_ms: u64,
     /// The factor by which each pause is longer than the one before. The default is 2.0.
     pub backoff_multiplier: f64,
+    /// The codes that are retried. The default is `Unavailable` and `DeadlineExceeded`.
     pub retryable_codes: Vec<Code>,
 }
 

@@ -18,7 +18,7 @@ pub struct RegistryConfig {
     pub event_buffer_size: usize,
     /// The time between two automatic compactions (3,600).
     pub compaction_interval_secs: u64,
-    /// How long automatic compaction keeps a state after it was replaced (86,400).
+    /// Automatic compaction keeps a state for at least this long after it was replaced (86,400).
     pub revision_retention_secs: u64,
     /// The shortest TTL that a lease can have (5).
     pub min_lease_ttl_secs: u64,
@@ -65,7 +65,7 @@ pub struct GetOptions {
     /// Read the state right after this revision, instead of the current state.
     pub revision: Option<Revision>,
     pub limit: Option<usize>,
-    /// Return the keys with empty values.
+    /// Leave `value` empty in each result.
     pub keys_only: bool,
     pub sort_order: SortOrder,
 }
