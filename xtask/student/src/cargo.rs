@@ -88,6 +88,8 @@ pub struct Binary {
     /// The folder of the crates that it was compiled from.
     pub crates: PathBuf,
     pub warnings: Vec<CompileError>,
+    /// All test programs of the build. A project may have several.
+    pub tests: Vec<PathBuf>,
 }
 
 /// An error or a warning.
@@ -169,12 +171,7 @@ pub fn build_project(
 pub fn build_project_tests(root: &Path, folder: &Path) -> Result<Build, Failure> {
     let mut cargo = for_project(root, "test", folder);
     cargo.arg("--no-run");
-    let kind = if folder.join("src/lib.rs").is_file() {
-        "lib"
-    } else {
-        "bin"
-    };
-    build_current(cargo, root, kind)
+    build_current(cargo, root, "bin")
 }
 
 /// Builds in the students' workspace from the sources as they are now, whatever their modification times.
@@ -270,10 +267,14 @@ fn collect_with_progress(lines: mpsc::Receiver<String>) -> String {
 /// `None` if cargo has failed for another reason than the code.
 fn read_build(json_lines: &str, root: &Path, kind: &str) -> Option<Build> {
     let (mut path, mut errors, mut warnings) = (None, Vec::new(), Vec::new());
+    let mut tests = Vec::new();
     for line in json_lines.lines() {
         let event: Value = serde_json::from_str(line).unwrap_or_default();
         if event["executable"].is_string() && event["target"]["kind"][0] == kind {
             path = event["executable"].as_str().map(PathBuf::from);
+        }
+        if event["profile"]["test"] == true {
+            tests.extend(event["executable"].as_str().map(PathBuf::from));
         }
         errors.extend(read_message(&event["message"], "error"));
         warnings.extend(read_message(&event["message"], "warning"));
@@ -282,7 +283,8 @@ fn read_build(json_lines: &str, root: &Path, kind: &str) -> Option<Build> {
         return Some(Build::Errors(errors));
     }
     Some(Build::Binary(Binary {
-        path: path?,
+        path: path.or_else(|| tests.first().cloned())?,
+        tests,
         crates: root.join("crates"),
         warnings,
     }))

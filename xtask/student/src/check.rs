@@ -15,8 +15,8 @@ use rules::rerun::Program;
 use rules::source::Files;
 
 pub use cause::{Kind, reword};
-pub use outcome::{Checked, Outcome};
-pub use render::{findings, report, summary};
+pub use outcome::{Checked, FailedTest, Outcome};
+pub use render::{findings, first_finding, notes, report, summary};
 pub use rules::rerun::IsObsolete;
 pub use stories::failing as failing_story;
 pub use test_process::{not_run, program};
@@ -24,7 +24,6 @@ pub use test_process::{not_run, program};
 use crate::exit::{FINDINGS, Failure, SUCCESS};
 use crate::workspace::Workspace;
 use crate::{sources, state, terminal};
-use outcome::FailedTest;
 use solution::Solution;
 use test_process::TestBinary;
 

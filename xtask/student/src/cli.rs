@@ -30,7 +30,8 @@ Usage: cargo xtask COMMAND [EXERCISE]
   next [EXERCISE]                   Show the next exercise and its lesson, or switch to EXERCISE
   check [EXERCISE] [--all]          Check the grader's rules and the prototype, and run the public
                                     tests and stories
-  watch [EXERCISE]                  Check again whenever you save a file
+  watch [EXERCISE]                  Check whenever you save a file, with keys for hints and for
+                                    moving on to the next exercise
   replay [EXERCISE] [TEST|STORY|SEED] [--debugger gdb|lldb|editor] [--all]
                                     Rerun a failure, with your code's output and a backtrace;
                                     --all prints the whole schedule of a simulation

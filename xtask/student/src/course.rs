@@ -3,11 +3,12 @@
 
 mod link;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use rules::catalogue::Exercise;
 use rules::rerun::{BRIEF_VARIABLE, Program};
+use rules::spec::Criterion;
 use serde_json::Value;
 
 use crate::exit::{FINDINGS, Failure, SUCCESS};
@@ -17,6 +18,22 @@ use crate::{check, input, progress, simulation, state};
 use link::program;
 
 pub fn grade(workspace: &Workspace, exercise: &Exercise, verbose: bool) -> Result<u8, Failure> {
+    let code = record_grade(workspace, exercise, verbose)?;
+    if code == SUCCESS {
+        terminal::print(
+            "Read the reference solution with `cargo xtask solution`, or continue with `cargo \
+             xtask next`.\n",
+        );
+    }
+    Ok(code)
+}
+
+/// Runs the grader, prints its report and records the grade. Returns the grader's exit code.
+pub fn record_grade(
+    workspace: &Workspace,
+    exercise: &Exercise,
+    verbose: bool,
+) -> Result<u8, Failure> {
     let mut program = program(
         workspace,
         "your instructor grades this workspace, but you can run the public tests with `check`",
@@ -28,9 +45,7 @@ pub fn grade(workspace: &Workspace, exercise: &Exercise, verbose: bool) -> Resul
         Some(_) => folder,
         None => folder.join("src"),
     };
-    let report = workspace
-        .root()
-        .join(format!("target/reports/{package}.json"));
+    let report = report_path(workspace, exercise);
     // An earlier report must not pass for this one.
     state::replace(&report, b"")?;
     let code = run(program
@@ -47,20 +62,47 @@ pub fn grade(workspace: &Workspace, exercise: &Exercise, verbose: bool) -> Resul
     let result = state::Change::Graded(Some(grade));
     state::record(workspace.root(), package, Some(result))?;
     terminal::print(&format!("\n{}", advice(workspace, exercise, &report)));
-    terminal::print(if grade.passed {
-        "Your grade was recorded.\nRead the reference solution with `cargo xtask solution`, or \
-         continue with `cargo xtask next`.\n"
-    } else {
-        "Your grade was recorded.\n"
-    });
+    terminal::print("Your grade was recorded.\n");
     Ok(code)
+}
+
+fn report_path(workspace: &Workspace, exercise: &Exercise) -> PathBuf {
+    let path = format!("target/reports/{}.json", exercise.spec.package);
+    workspace.root().join(path)
+}
+
+/// Returns the verdict in a JSON report, or `null` if the file is missing or damaged.
+fn read_verdict(report: &Path) -> Value {
+    let text = input::text_if_any(report).unwrap_or_default();
+    let report: Value = serde_json::from_str(&text).unwrap_or_default();
+    report["verdicts"][0].clone()
+}
+
+/// Returns the hidden test that the last grade on this computer suggests replaying.
+pub fn failed_test(workspace: &Workspace, exercise: &Exercise) -> Option<String> {
+    let command = format!("cargo xtask replay {} ", exercise.spec.package);
+    let verdict = read_verdict(&report_path(workspace, exercise));
+    let mut findings = verdict["findings"].as_array()?.iter();
+    let test = findings.find_map(|finding| finding["remedy"].as_str()?.strip_prefix(&command))?;
+    Some(test.to_owned())
+}
+
+/// Returns the first criterion that lost points in the last grade on this computer.
+pub fn failed_criterion<'a>(
+    workspace: &Workspace,
+    exercise: &'a Exercise,
+) -> Option<&'a Criterion> {
+    let verdict = read_verdict(&report_path(workspace, exercise));
+    let mut rows = verdict["criteria"].as_array()?.iter();
+    let failed = rows.find(|row| row["points"].as_f64() < row["max"].as_f64())?;
+    let mut criteria = exercise.spec.criteria.iter();
+    criteria.find(|criterion| failed["name"] == criterion.name)
 }
 
 /// What else bears on the failures in the JSON `report`: a story that fails too, a run to take over, and the hints.
 fn advice(workspace: &Workspace, exercise: &Exercise, report: &Path) -> String {
-    let report: Value =
-        serde_json::from_str(&input::text_if_any(report).unwrap_or_default()).unwrap_or_default();
-    let (verdict, package) = (&report["verdicts"][0], &exercise.spec.package);
+    let verdict = read_verdict(report);
+    let package = &exercise.spec.package;
     let findings = || verdict["findings"].as_array().into_iter().flatten();
     let has = |kind: &str| findings().any(|finding| finding["kind"] == kind);
     let mut text = String::new();

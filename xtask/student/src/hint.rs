@@ -1,13 +1,16 @@
 //! `hint`: one more hint at each call.
 
-use rules::catalogue::{Exercise, section_number};
-use rules::spec::Criterion;
+mod selection;
 
-use crate::check;
+use rules::catalogue::{Exercise, PublicTest, section_number};
+use rules::spec::{Criterion, Spec};
+
+use crate::check::{self, FailedTest, Kind, Outcome};
 use crate::exit::{FINDINGS, Failure, SUCCESS};
-use crate::state;
+use crate::lesson::{Lesson, Step};
 use crate::terminal::{self, BOLD, FAINT, wrap};
 use crate::workspace::Workspace;
+use crate::{course, state};
 
 /// The exercise and the section that the arguments mean. Without an exercise, they may be the words of a criterion.
 pub fn subject<'a>(
@@ -32,37 +35,117 @@ pub fn command(
     wanted: Option<&str>,
 ) -> Result<u8, Failure> {
     if let Some(wanted) = wanted {
-        return show(workspace, exercise, heading_of(exercise, wanted)?);
+        let heading = heading_of(exercise, wanted)?;
+        terminal::print(&reveal(
+            workspace,
+            exercise,
+            heading,
+            &of_section(&exercise.spec, heading),
+        )?);
+        return Ok(SUCCESS);
     }
     let checked = check::run(workspace, exercise, &|| false)?;
-    check::record(workspace, exercise, &checked.outcome)?;
-    for_outcome(workspace, exercise, &checked)
+    let outcome = &checked.outcome;
+    check::record(workspace, exercise, outcome)?;
+    if !matches!(outcome, Outcome::Tested { .. }) {
+        terminal::print(&check::report(workspace, exercise, &checked, false));
+        return Ok(FINDINGS);
+    }
+    let explains_itself = match outcome.first_failure() {
+        Some(failure) => failure.cause.kind == Kind::PanicOrHang,
+        None => outcome.story_fails(),
+    };
+    terminal::print(&match for_outcome(workspace, exercise, outcome)? {
+        Some(hint) => hint,
+        None if explains_itself => check::findings(exercise, &checked, false),
+        None => format!(
+            "{}\n{}\n",
+            check::summary(exercise, outcome),
+            sections(exercise)
+        ),
+    });
+    Ok(SUCCESS)
 }
 
-/// The next hint of the section that the first failing test checks.
+/// Returns the next hint for the first failing test. If all public tests pass, the hint is for the
+/// first criterion that lost points in the last grade.
 pub fn for_outcome(
     workspace: &Workspace,
     exercise: &Exercise,
-    checked: &check::Checked,
-) -> Result<u8, Failure> {
-    let outcome = &checked.outcome;
-    let failure = outcome.first_failure();
-    let story_fails = outcome.story_fails();
-    if failure.map_or(story_fails, |it| it.cause.kind == check::Kind::PanicOrHang) {
-        // The hints are about the rules of a section, and this failure belongs to none.
-        terminal::print(&check::findings(exercise, checked, false));
-        return Ok(SUCCESS);
+    outcome: &Outcome,
+) -> Result<Option<String>, Failure> {
+    if let Some(failure) = outcome.first_failure() {
+        return for_test(workspace, exercise, failure);
     }
-    if let Some(heading) = failure.and_then(|it| it.test.section.as_deref()) {
-        return show(workspace, exercise, heading);
+    if outcome.is_success()
+        && let Some(criterion) = course::failed_criterion(workspace, exercise)
+    {
+        let mut hints = of_section(&exercise.spec, &criterion.passage);
+        hints.retain(|hint| criterion.hints.iter().any(|text| text == hint.text));
+        return reveal(workspace, exercise, &criterion.passage, &hints).map(Some);
     }
-    if !matches!(outcome, check::Outcome::Tested { .. }) {
-        terminal::print(&check::report(workspace, exercise, checked, false));
-        return Ok(FINDINGS);
+    Ok(None)
+}
+
+/// Explains why [`for_outcome`] has no hint, and what to do instead in `watch`.
+pub fn why_none(outcome: &Outcome) -> &'static str {
+    if outcome.is_success() {
+        "All public tests pass. For a hint on a section of the handout: cargo xtask hint SECTION"
+    } else if outcome.first_failure().is_some() {
+        "No hint covers this failure. Press r to see where your code stopped."
+    } else if outcome.story_fails() {
+        "Stories have no hints. Press r to see the failing run step by step."
+    } else {
+        "There is no hint until the error above is corrected."
     }
-    let summary = check::summary(exercise, outcome);
-    terminal::print(&format!("{summary}\n{}\n", sections(exercise)));
-    Ok(SUCCESS)
+}
+
+fn for_test(
+    workspace: &Workspace,
+    exercise: &Exercise,
+    FailedTest { test, cause, .. }: &FailedTest,
+) -> Result<Option<String>, Failure> {
+    let package = &exercise.spec.package;
+    let lesson = Lesson::read(workspace, exercise);
+    let step = lesson.step_of(test);
+    let reading = what_to_read(package, test, step);
+    let heading = match (cause.kind, &test.section) {
+        (Kind::Todo, _) if step.is_some() => {
+            let place = cause.place.as_deref().unwrap_or("src/");
+            return Ok(Some(format!(
+                "Replace the `todo!()` in {place}.\n{reading}"
+            )));
+        }
+        // The hints are about the rules of a section, and such a failure belongs to none.
+        (Kind::PanicOrHang, _) | (_, None) => return Ok(None),
+        (_, Some(heading)) => heading,
+    };
+
+    let mut hints = of_section(&exercise.spec, heading);
+    let given = workspace.given(exercise)?;
+    if let Some(numbers) = selection::of(&given.packages[package].files, &test.name) {
+        hints.retain(|hint| numbers.contains(&hint.number));
+    }
+    if hints.is_empty() {
+        return Ok(Some(format!(
+            "This test has no hint of its own.\n{reading}"
+        )));
+    }
+    reveal(workspace, exercise, heading, &hints).map(Some)
+}
+
+/// Names the lesson's step and the handout's section that a test belongs to.
+fn what_to_read(package: &str, test: &PublicTest, step: Option<&Step>) -> String {
+    let mut text = String::new();
+    if let Some(step) = step
+        && step.runs(test)
+    {
+        text += &format!("  Lesson   {step}\n           {}\n", step.place);
+    }
+    if let Some(heading) = &test.section {
+        text += &format!("  Handout  {heading}\n           crates/{package}/README.md\n");
+    }
+    text
 }
 
 /// The heading that a section number, a heading or the name of a criterion stands for.
@@ -97,23 +180,45 @@ fn sections(exercise: &Exercise) -> String {
     )
 }
 
-/// Prints the hints that were shown before, and one more.
-fn show(workspace: &Workspace, exercise: &Exercise, heading: &str) -> Result<u8, Failure> {
-    let (package, number) = (&exercise.spec.package, section_number(heading));
-    let rows = exercise.spec.criteria.iter();
-    let rows = rows.filter(|row| section_number(&row.passage) == number);
-    let hints: Vec<&String> = rows.flat_map(|row| &row.hints).collect();
-    let counts = state::load(workspace.root())?.of(package).hints;
-    let before = counts.get(number).copied().unwrap_or(0);
-    let shown = before.saturating_add(1).min(hints.len());
-    let count = state::Change::Hints([(number.to_owned(), shown)].into());
-    state::record(workspace.root(), package, (shown > before).then_some(count))?;
+struct Hint<'a> {
+    /// The hint's position among those of its section, counted from 1.
+    number: usize,
+    text: &'a str,
+}
+
+fn of_section<'a>(spec: &'a Spec, heading: &str) -> Vec<Hint<'a>> {
+    spec.criteria
+        .iter()
+        .filter(|row| section_number(&row.passage) == section_number(heading))
+        .flat_map(|row| &row.hints)
+        .zip(1..)
+        .map(|(text, number)| Hint { number, text })
+        .collect()
+}
+
+/// Returns the `hints` up to the first that the student has not seen, and records that one as seen.
+fn reveal(
+    workspace: &Workspace,
+    exercise: &Exercise,
+    heading: &str,
+    hints: &[Hint<'_>],
+) -> Result<String, Failure> {
+    let package = &exercise.spec.package;
+    let number = section_number(heading);
+    let progress = state::load(workspace.root())?.of(package);
+    let new = hints
+        .iter()
+        .position(|hint| !progress.has_seen_hint(number, hint.number));
+    let change = new.map(|index| progress.change_for_hint(number, hints[index].number));
+    state::record(workspace.root(), package, change)?;
+
+    let shown = new.map_or(hints.len(), |index| index + 1);
     let mut text = format!("{BOLD}{package}{BOLD:#}, {heading}");
     if shown > 0 {
         text += &format!(", hint {shown} of {}", hints.len());
     }
     text += ":\n";
-    for (place, hint) in (1..=shown).zip(&hints) {
+    for (place, hint) in (1..=shown).zip(hints) {
         let style = if place == shown {
             anstyle::Style::new()
         } else {
@@ -121,7 +226,7 @@ fn show(workspace: &Workspace, exercise: &Exercise, heading: &str) -> Result<u8,
         };
         text += &format!(
             "{style}  {place}. {}{style:#}\n",
-            wrap(hint, "     ").trim()
+            wrap(hint.text, "     ").trim()
         );
     }
     if shown == hints.len() {
@@ -129,6 +234,5 @@ fn show(workspace: &Workspace, exercise: &Exercise, heading: &str) -> Result<u8,
             "There are no more hints. Read section {number} of crates/{package}/README.md.\n"
         );
     }
-    terminal::print(&text);
-    Ok(SUCCESS)
+    Ok(text)
 }

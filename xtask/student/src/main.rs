@@ -9,6 +9,7 @@ mod exit;
 mod freshness;
 mod hint;
 mod input;
+mod lesson;
 mod list;
 mod moved;
 mod next;
@@ -74,7 +75,10 @@ fn run() -> Result<u8, Failure> {
             Some(name) => project::check(&workspace, &name),
             None => check::command(&workspace, exercise()?, *all),
         },
-        Command::Watch => watch::command(&workspace, exercise()?),
+        Command::Watch => match project {
+            Some(name) => watch::project(&workspace, &name),
+            None => watch::exercises(&workspace, exercise()?),
+        },
         Command::Hint { section } => {
             if let Some(name) = &project {
                 return Err(project::refusal(name));

@@ -3,7 +3,7 @@
 use rules::catalogue::Exercise;
 
 use crate::exit::{Failure, SUCCESS};
-use crate::state;
+use crate::state::{self, State};
 use crate::terminal::{self, BOLD, wrap};
 use crate::workspace::Workspace;
 
@@ -13,8 +13,25 @@ pub fn command(workspace: &Workspace, chosen: Option<&Exercise>) -> Result<u8, F
         terminal::print("You have finished every exercise of this workspace.\n");
         return Ok(SUCCESS);
     };
-    let (spec, package) = (&exercise.spec, &exercise.spec.package);
-    let mut text = format!("{BOLD}{}{BOLD:#}\n", spec.title);
+    let package = &exercise.spec.package;
+    let text = format!(
+        "{BOLD}{}{BOLD:#}\n{}",
+        exercise.spec.title,
+        describe(workspace, exercise, &state)
+    );
+    let verb = match workspace.is_learners() && workspace.is_ready(exercise, &state) {
+        true => "grade",
+        false => "check",
+    };
+    terminal::print(&format!("{text}\n    cargo xtask {verb} {package}\n"));
+    state::record(workspace.root(), package, None)?;
+    Ok(SUCCESS)
+}
+
+/// Lists how long the exercise takes, what to read for it, and what it builds on.
+pub fn describe(workspace: &Workspace, exercise: &Exercise, state: &State) -> String {
+    let package = &exercise.spec.package;
+    let mut text = String::new();
     let place = workspace.placement(exercise);
     if let Some(part) = place.and_then(|it| it.part.as_ref()) {
         let kind = if workspace.is_elective(exercise) {
@@ -42,7 +59,7 @@ pub fn command(workspace: &Workspace, chosen: Option<&Exercise>) -> Result<u8, F
     open.retain(|name| {
         workspace
             .named(name)
-            .is_some_and(|it| !workspace.is_done(it, &state))
+            .is_some_and(|it| !workspace.is_done(it, state))
     });
     if !open.is_empty() {
         text += &wrap(
@@ -53,11 +70,5 @@ pub fn command(workspace: &Workspace, chosen: Option<&Exercise>) -> Result<u8, F
             "",
         );
     }
-    let verb = match workspace.is_learners() && workspace.is_ready(exercise, &state) {
-        true => "grade",
-        false => "check",
-    };
-    terminal::print(&format!("{text}\n    cargo xtask {verb} {package}\n"));
-    state::record(workspace.root(), package, None)?;
-    Ok(SUCCESS)
+    text
 }

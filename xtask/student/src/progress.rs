@@ -1,4 +1,4 @@
-//! `progress`: one line for each exercise, and what comes next.
+//! `progress`: the results so far, and what comes next.
 
 mod overview;
 
@@ -11,6 +11,7 @@ use crate::state::{self, Change, Grade};
 use crate::workspace::Workspace;
 use crate::{input, terminal};
 use overview::Overview;
+pub use overview::count_done;
 
 /// What is read of the grader's JSON report.
 #[derive(Deserialize)]
@@ -54,7 +55,7 @@ pub fn command(workspace: &Workspace, reports: &[PathBuf], json: bool) -> Result
     if json {
         terminal::print(&(serde_json::to_string_pretty(&overview).map_err(Failure::bug)? + "\n"));
     } else {
-        terminal::print(&overview.table(workspace));
+        terminal::print(&overview.table(workspace, &state));
     }
     Ok(SUCCESS)
 }

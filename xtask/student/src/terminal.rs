@@ -59,17 +59,47 @@ impl Drop for StatusLine {
     }
 }
 
-/// Empties the screen of a terminal that obeys escape codes; elsewhere, leaves an empty line.
-pub fn clear() {
+#[derive(Clone, Copy, PartialEq)]
+pub struct Size {
+    pub columns: usize,
+    pub rows: usize,
+}
+
+/// Whether the output is a terminal that obeys escape codes.
+pub fn is_screen() -> bool {
     let is_dumb = std::env::var_os("TERM").is_some_and(|terminal| terminal == "dumb");
-    if std::io::stdout().is_terminal() && !is_dumb {
-        let _ = write!(
-            anstream::AutoStream::always(std::io::stdout()),
-            "\x1b[2J\x1b[H"
-        );
+    std::io::stdout().is_terminal() && !is_dumb
+}
+
+/// Returns the size of the window, if the output is a screen that reports one.
+pub fn screen_size() -> Option<Size> {
+    let (width, height) = terminal_size::terminal_size_of(std::io::stdout())?;
+    is_screen().then_some(Size {
+        columns: width.0.into(),
+        rows: height.0.into(),
+    })
+}
+
+/// Empties the screen. Other outputs get an empty line.
+pub fn clear() {
+    if is_screen() {
+        send_escape_code("\x1b[2J\x1b[H");
     } else {
         print("\n");
     }
+}
+
+/// Empties the line of the screen that the cursor is in.
+pub fn clear_line() {
+    if is_screen() {
+        send_escape_code("\r\x1b[K");
+    }
+}
+
+/// Unlike [`print()`], this keeps the code even if the user has turned colours off.
+fn send_escape_code(code: &str) {
+    let mut stdout = anstream::AutoStream::always(std::io::stdout());
+    let _ = write!(stdout, "{code}").and_then(|()| stdout.flush());
 }
 
 /// Fills each line of `text` into the width, behind `indent`. Lines that fit keep their spaces.

@@ -55,7 +55,54 @@ pub fn report(workspace: &Workspace, exercise: &Exercise, checked: &Checked, all
 pub fn findings(exercise: &Exercise, checked: &Checked, all: bool) -> String {
     let (package, outcome) = (&exercise.spec.package, &checked.outcome);
     let mut text = format!("{}\n", summary(exercise, outcome));
-    let faults: Vec<String> = match outcome {
+    let faults = faults(package, outcome, PRINTED_LINES);
+    let limit = |most: usize| if all { usize::MAX } else { most };
+    let shown = faults.len().min(limit(1));
+    text += &faults[..shown].concat();
+    if faults.len() > shown {
+        text += &format!(
+            "To see {} more, run: cargo xtask check {package} --all\n",
+            faults.len() - shown
+        );
+    }
+    let warnings = &checked.warnings;
+    let shown = warnings.len().min(limit(WARNINGS));
+    text.extend(warnings[..shown].iter().map(|it| format!("{it}\n")));
+    if let more @ 1.. = warnings.len() - shown {
+        text += &format!("To see {more} more warnings, run: cargo xtask check {package} --all\n");
+    }
+    text + &notes(exercise, checked).concat()
+}
+
+/// Returns versions of the summary and the first fault, with less and less of the test's output.
+pub fn first_finding(exercise: &Exercise, outcome: &Outcome) -> Vec<String> {
+    let summary = summary(exercise, outcome);
+    let version = |printed_lines| {
+        let faults = faults(&exercise.spec.package, outcome, printed_lines);
+        format!("{summary}\n{}", faults.first().map_or("", String::as_str))
+    };
+    (0..=PRINTED_LINES).rev().map(version).collect()
+}
+
+/// Returns what else the student should know, such as the result of the stories.
+pub fn notes(exercise: &Exercise, checked: &Checked) -> Vec<String> {
+    let render = |note: &String| match note.contains('\n') {
+        true => format!("{note}\n"),
+        false => wrap(note, ""),
+    };
+    let mut notes: Vec<String> = checked.notes.iter().map(render).collect();
+    if checked.outcome.is_success() && !CAN_LIMIT_MEMORY {
+        let limit = exercise.spec.limits.memory_mib;
+        notes.push(format!(
+            "The grader allows a test {limit} MiB of memory. This command checks that limit only \
+             on Linux.\n"
+        ));
+    }
+    notes
+}
+
+fn faults(package: &str, outcome: &Outcome, printed_lines: usize) -> Vec<String> {
+    match outcome {
         Outcome::Unreadable(faults)
         | Outcome::Refused(faults)
         | Outcome::PrototypeBroken(faults) => {
@@ -83,39 +130,10 @@ pub fn findings(exercise: &Exercise, checked: &Checked, all: bool) -> String {
             failed
                 .iter()
                 .filter(is_new)
-                .map(|it| failed_test(package, it))
+                .map(|it| failed_test(package, it, printed_lines))
                 .collect()
         }
-    };
-    let limit = |most: usize| if all { usize::MAX } else { most };
-    let shown = faults.len().min(limit(1));
-    text += &faults[..shown].concat();
-    if faults.len() > shown {
-        text += &format!(
-            "To see {} more, run: cargo xtask check {package} --all\n",
-            faults.len() - shown
-        );
     }
-    let warnings = &checked.warnings;
-    let shown = warnings.len().min(limit(WARNINGS));
-    text.extend(warnings[..shown].iter().map(|it| format!("{it}\n")));
-    if let more @ 1.. = warnings.len() - shown {
-        text += &format!("To see {more} more warnings, run: cargo xtask check {package} --all\n");
-    }
-    for note in &checked.notes {
-        text += &match note.contains('\n') {
-            true => format!("{note}\n"),
-            false => wrap(note, ""),
-        };
-    }
-    if outcome.is_success() && !CAN_LIMIT_MEMORY {
-        let limit = exercise.spec.limits.memory_mib;
-        text += &format!(
-            "The grader allows a test {limit} MiB of memory. This command checks that limit only \
-             on Linux.\n"
-        );
-    }
-    text
 }
 
 /// The stages in one line, up to the first with a fault.
@@ -150,7 +168,7 @@ pub fn summary(exercise: &Exercise, outcome: &Outcome) -> String {
     format!("{BOLD}{}{BOLD:#}: {stages}", exercise.spec.package)
 }
 
-fn failed_test(package: &str, failed: &FailedTest) -> String {
+fn failed_test(package: &str, failed: &FailedTest, printed_lines: usize) -> String {
     let FailedTest { test, cause, .. } = failed;
     let function = test.name.rsplit("::").next().unwrap_or_default();
     let mut text = format!("{BAD}✗ {} (failed){BAD:#}", function.replace('_', " "));
@@ -166,7 +184,7 @@ fn failed_test(package: &str, failed: &FailedTest) -> String {
         text += &format!("  at {place}\n");
     }
     if !failed.printed.is_empty() {
-        let (lines, skipped) = last_lines(&failed.printed, PRINTED_LINES);
+        let (lines, skipped) = last_lines(&failed.printed, printed_lines);
         let gap = if skipped > 0 {
             "  │ … (`replay` has the earlier lines)\n"
         } else {

@@ -66,7 +66,7 @@ impl<'a> Row<'a> {
             public: progress.public,
             graded: progress.graded,
             quiz: progress.quiz,
-            hints: progress.hints,
+            hints: progress.hint_counts(),
             xp: exercise.spec.xp,
         }
     }
@@ -87,41 +87,36 @@ impl<'a> Overview<'a> {
         }
     }
 
-    pub fn table(&self, workspace: &Workspace) -> String {
-        let names = self.exercises.iter().map(|row| row.exercise.len());
-        let width = names.max().unwrap_or(0);
-        let share = |share: Option<Share>| match share {
-            Some(Share { passed, total }) => format!("{passed}/{total}"),
-            None => "-".to_owned(),
-        };
-        let ready = format!("ready to {}", workspace.finishing_command());
+    pub fn table(&self, workspace: &Workspace, state: &State) -> String {
+        let has_parts = self.exercises.iter().any(|row| row.part.is_some());
+        let indent = if has_parts { "  " } else { "" };
         let mut text = String::new();
-        let mut part = None;
-        for row in &self.exercises {
-            if std::mem::replace(&mut part, row.part) != row.part {
-                text += &format!("{BOLD}{}{BOLD:#}\n", part.unwrap_or("Further exercises"));
+        for rows in self.exercises.chunk_by(|one, next| one.part == next.part) {
+            if has_parts {
+                let part = rows[0].part.unwrap_or("Further exercises");
+                text += &format!("{BOLD}{part}{BOLD:#}\n");
             }
-            let remark = match row.status {
-                Status::Done => "done",
-                Status::NotPassed => "not passed",
-                Status::Ready => &ready,
-                Status::TestsChanged => "tests have changed: check again",
-                Status::StoryFails => "a story fails",
-                Status::Open if self.last == Some(row.exercise) => "last used",
-                Status::Open if row.elective => "elective",
-                Status::Open => "",
-            };
-            text += if part.is_some() { "  " } else { "" };
-            let points = row.graded.map(|grade| grade.points.to_string());
-            let line = format!(
-                "{:width$}   public {:5}   graded {:5}   quiz {:5}   {remark}",
-                row.exercise,
-                share(row.public),
-                points.as_deref().unwrap_or("-"),
-                share(row.quiz),
-            );
-            text += &format!("{}\n", line.trim_end());
+            // The exercises without any result share a line.
+            let mut untouched = Vec::new();
+            for row in rows {
+                if !self.is_untouched(row) {
+                    text += &format!("{indent}{}\n", self.line(workspace, row).trim_end());
+                } else if row.elective {
+                    untouched.push(format!("{}*", row.exercise));
+                } else {
+                    untouched.push(row.exercise.to_owned());
+                }
+            }
+            text += &wrap(&untouched.join(", "), indent);
         }
+        if self
+            .exercises
+            .iter()
+            .any(|row| row.elective && self.is_untouched(row))
+        {
+            text += "(* elective)\n";
+        }
+
         let next = match self.next.and_then(|name| workspace.named(name)) {
             Some(next) => format!(
                 "Next: {}, about {}: cargo xtask next",
@@ -130,7 +125,55 @@ impl<'a> Overview<'a> {
             ),
             None => "No exercise is left to begin.".to_owned(),
         };
-        let xp = format!("{} of {} XP", self.xp_earned, self.xp_possible);
-        text + &wrap(&format!("{xp} from passed exercises.\n{next}"), "")
+        let mut total = count_done(workspace, state);
+        if self.exercises.iter().any(|row| row.graded.is_some()) {
+            total += &format!(", and {} of {} XP earned", self.xp_earned, self.xp_possible);
+        }
+        text + &wrap(&format!("\n{total}.\n{next}"), "")
     }
+
+    fn is_untouched(&self, row: &Row<'_>) -> bool {
+        let has_result = row.public.is_some() || row.graded.is_some() || row.quiz.is_some();
+        !has_result && ![self.last, self.next].contains(&Some(row.exercise))
+    }
+
+    fn line(&self, workspace: &Workspace, row: &Row<'_>) -> String {
+        let names = self.exercises.iter().map(|row| row.exercise.len());
+        let width = names.max().unwrap_or(0);
+        let share = |share: Option<Share>| match share {
+            Some(Share { passed, total }) => format!("{passed}/{total}"),
+            None => "-".to_owned(),
+        };
+        let remark = match row.status {
+            Status::Done => "done",
+            Status::NotPassed => "not passed",
+            Status::Ready => &format!("ready to {}", workspace.finishing_command()),
+            Status::TestsChanged => "tests have changed: check again",
+            Status::StoryFails => "a story fails",
+            Status::Open if self.last == Some(row.exercise) => "last used",
+            Status::Open if row.elective => "elective",
+            Status::Open => "",
+        };
+        let points = row.graded.map(|grade| grade.points.to_string());
+        format!(
+            "{:width$}   public {:5}   graded {:5}   quiz {:5}   {remark}",
+            row.exercise,
+            share(row.public),
+            points.as_deref().unwrap_or("-"),
+            share(row.quiz),
+        )
+    }
+}
+
+/// Says how many core exercises are done. In a workspace without a core, all exercises count.
+pub fn count_done(workspace: &Workspace, state: &State) -> String {
+    let all = workspace.exercises().iter();
+    let (electives, core): (Vec<_>, Vec<_>) = all.partition(|it| workspace.is_elective(it));
+    let (counted, noun) = if core.is_empty() {
+        (electives, "exercises")
+    } else {
+        (core, "core exercises")
+    };
+    let done = counted.iter().filter(|it| workspace.is_done(it, state));
+    format!("{} of {} {noun} done", done.count(), counted.len())
 }

@@ -4,7 +4,26 @@ use std::io::Read;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use super::file::LARGEST_RECORD;
+use super::file::{LARGEST_RECORD, replace};
+use crate::terminal;
+
+/// Exists once the reminder has been shown in this copy of the workspace. Git ignores it.
+const REMINDED: &str = "target/git-add-reminder";
+
+/// Tells the student, once, that results have to be added to git.
+///
+/// We do not run `git add --intent-to-add` instead, because `git stash` would then fail, and
+/// `git restore .` would empty the file.
+pub fn remind_to_add(root: &Path) {
+    let marker = root.join(REMINDED);
+    if is_in_repository(root) && !marker.exists() {
+        terminal::note(
+            "results go to new files, which `git commit -a` leaves out; run `git add --all` first",
+        );
+        // Without the marker, the reminder is merely repeated.
+        let _ = replace(&marker, b"");
+    }
+}
 
 pub fn is_in_repository(folder: &Path) -> bool {
     folder.ancestors().any(|above| above.join(".git").exists())

@@ -143,6 +143,8 @@ fn a_learner_gets_from_start_to_the_solution() {
     );
 
     solve();
+    #[cfg(unix)]
+    crate::watch_terminal::grades_raft_and_moves_on(&root);
     xtask("grade").expect(0, &["100 of 100 points"]);
     xtask("solution").expect(0, &[]);
     let written = std::fs::read_to_string(raft.join(".solution/lib.rs")).unwrap();

@@ -27,6 +27,43 @@ fn each_call_shows_one_more_hint_for_the_first_failing_test() {
 }
 
 #[test]
+fn a_test_gets_only_the_hints_that_it_selects() {
+    let workspace = Workspace::with(|it| {
+        it.author(FIRST_STEPS, |text| {
+            text.replace("1.2.", "1.2, hint 2.")
+                .replace("1.3.", "1.3, no hint.")
+        });
+    });
+    let counts = || {
+        let json = workspace.run("progress --json").text;
+        let overview: serde_json::Value = serde_json::from_str(&json).unwrap();
+        overview["exercises"][0]["hints"].to_string()
+    };
+    workspace.solve("nodes / 2");
+    workspace
+        .run("hint")
+        .expect(0, &["hint 1 of 1", "1. Add one."]);
+    workspace.solve("nodes.min(0) + 3");
+    workspace
+        .run("hint")
+        .expect(0, &["no hint of its own", "1.3 Decisions"]);
+    assert_eq!(counts(), r#"{"1.2":1}"#);
+
+    workspace.run("hint 1.2").expect(0, &["hint 1 of 2"]);
+    workspace.run("hint 1.2").expect(0, &["hint 2 of 2"]);
+    assert_eq!(counts(), r#"{"1.2":2}"#);
+}
+
+#[test]
+fn progress_only_names_the_exercises_without_a_result() {
+    let answer = crate::watch::three_exercises().run("progress");
+    answer.expect(
+        0,
+        &["\n  extra*, leases\n", "\n0 of 2 core exercises done.\n"],
+    );
+}
+
+#[test]
 fn the_number_of_an_exercise_is_not_taken_for_a_section_or_a_seed() {
     let workspace = Workspace::with(|it| {
         for path in [SPEC, "spec/course.json"] {

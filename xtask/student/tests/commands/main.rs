@@ -16,8 +16,12 @@ mod replay;
 mod reset;
 mod stories;
 mod submit;
+#[cfg(unix)]
+mod terminal;
 mod two_computers;
 mod watch;
+#[cfg(unix)]
+mod watch_terminal;
 #[cfg(unix)]
 mod web;
 mod workspace;

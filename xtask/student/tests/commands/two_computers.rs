@@ -45,6 +45,8 @@ fn a_grade_says_how_to_commit_it_and_survives_git_s_ways_to_undo_work() {
     let [desktop, laptop] = Computer::two(&workspace);
     desktop.write("../report.json", &report.replace("90", "95"));
     desktop.run(add, &["`git commit -a` leaves out; run `git add --all`"]);
+    let again = desktop.answer(add).text;
+    assert!(!again.contains("git "), "one reminder is enough: {again}");
     for line in ["stash", "restore .", "reset --hard"] {
         desktop.git(line);
     }
