@@ -107,12 +107,12 @@ fn run() -> Result<u8, Failure> {
         Command::Play { seed, web, port } => {
             let arguments = simulation::play_arguments(seed.as_deref(), *web, *port);
             match project {
-                Some(name) => simulation::run_project(&workspace, &name, &arguments),
+                Some(name) => project::run(&workspace, &name, &arguments),
                 None => simulation::play(&workspace, exercise()?, &arguments),
             }
         }
         Command::Why { story } => match project {
-            Some(name) => simulation::run_project(
+            Some(name) => project::run(
                 &workspace,
                 &name,
                 &simulation::why_arguments(story.as_deref()),

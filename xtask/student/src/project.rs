@@ -1,6 +1,7 @@
 //! A student's own projects, which are crates that test a protocol with the simulator. This module
 //! creates, finds and checks them.
 
+mod program;
 pub mod setup;
 
 use std::fs;
@@ -8,10 +9,11 @@ use std::path::{Path, PathBuf};
 
 use rules::exported::{PROJECTS, package_name, with_project};
 
-use crate::cargo::{self, Build};
-use crate::exit::{FINDINGS, Failure, SUCCESS};
+pub use program::{build, check, run};
+
+use crate::exit::{Failure, SUCCESS};
 use crate::workspace::Workspace;
-use crate::{input, simulation, sources, state, terminal};
+use crate::{input, sources, state, terminal};
 
 const TEMPLATE: &str = "tools/stories/examples/project.rs";
 const MAX_NAME_LEN: usize = 40;
@@ -179,30 +181,4 @@ pub fn refusal(name: &str) -> Failure {
         "`{name}` is your own project, and this command is only for exercises.\n\
          Name an exercise, or use `check`, `watch`, `replay`, `play` or `why` for the project."
     ))
-}
-
-/// Runs the project's tests and its saved games.
-pub fn check(workspace: &Workspace, name: &str) -> Result<u8, Failure> {
-    let root = workspace.root();
-    let folder = folder(workspace, name);
-    if let Build::Errors(errors) = cargo::build_project_tests(root, &folder)? {
-        terminal::print(&format!("{}\n", errors[0].rendered));
-        return Err(Failure::findings(simulation::PROJECT_DOES_NOT_COMPILE));
-    }
-    let mut tests = cargo::for_project(root, "test", &folder);
-    if !tests
-        .arg("--quiet")
-        .status()
-        .map_err(cargo::not_started)?
-        .success()
-    {
-        terminal::print(&format!(
-            "To see a failing run with what your code prints:\n    cargo xtask replay {name}\n"
-        ));
-        return Ok(FINDINGS);
-    }
-    if saved_games(workspace, name).is_empty() {
-        return Ok(SUCCESS);
-    }
-    simulation::run_project(workspace, name, &["test".to_owned()])
 }

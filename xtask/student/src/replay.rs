@@ -71,7 +71,7 @@ pub fn of_project(workspace: &Workspace, name: &str, request: &Request) -> Resul
     let games = project::saved_games(workspace, name);
     let stem = wanted.and_then(|it| Path::new(it).file_stem()?.to_str());
     if let Some(game) = games.iter().find(|game| Some(game.as_str()) == stem) {
-        let mut program = simulation::for_project(workspace, name, Profile::Dev)?;
+        let mut program = project::build(workspace, name, Profile::Dev)?;
         program.arguments = vec!["test".to_owned(), game.clone()];
         program.limit = STORY_LIMIT;
         return show(workspace, name, (Kind::Story, program), request, true);
@@ -89,7 +89,7 @@ pub fn of_project(workspace: &Workspace, name: &str, request: &Request) -> Resul
         Some(_) => Profile::Dev,
         None => Profile::Test,
     };
-    let mut program = simulation::for_project(workspace, name, profile)?;
+    let mut program = project::build(workspace, name, profile)?;
     let arguments = wanted.into_iter().chain(request.all.then_some("--all"));
     program.arguments = arguments.map(str::to_owned).collect();
     let seconds = std::env::var(STEP_SECONDS_VARIABLE).ok();

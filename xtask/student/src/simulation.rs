@@ -1,5 +1,4 @@
-//! `play` and `why`: the program in an exercise's folder `simulation`, built with the student's code, or the
-//! program of a student's own project.
+//! `play` and `why`: the program in an exercise's folder `simulation`, built with the student's code.
 
 use std::path::PathBuf;
 use std::process::Command;
@@ -9,17 +8,13 @@ use rules::exported::PROJECTS;
 use rules::rerun::Program;
 use rules::running_copy::RunningCopy;
 
-use crate::cargo::{self, Binary, Build, Profile};
+use crate::cargo::{self, Binary, Build};
 use crate::exit::{FINDINGS, Failure};
 use crate::workspace::Workspace;
-use crate::{check, project, terminal};
+use crate::{check, terminal};
 
 /// The environment variable that tells the server of `play --web` the path of this program, with which it rebuilds the code.
 const COMMANDS_VARIABLE: &str = "SPLITBRAIN_WORKSPACE_COMMANDS";
-/// Stops a project whose memory grows without bound before it slows down the whole computer.
-const PROJECT_MEMORY_MIB: u64 = 4_096;
-pub const PROJECT_DOES_NOT_COMPILE: &str =
-    "the project does not compile; run `cargo test` in its folder to see all errors";
 
 /// The program without arguments, with debug information.
 pub fn for_replay(workspace: &Workspace, exercise: &Exercise) -> Result<Program, Failure> {
@@ -86,29 +81,6 @@ pub fn play(
     run_simulation(workspace, package, arguments)
 }
 
-/// Runs the program of a student's own project in the terminal.
-pub fn run_project(workspace: &Workspace, name: &str, arguments: &[String]) -> Result<u8, Failure> {
-    let program = for_project(workspace, name, Profile::Dev)?;
-    run(workspace, program.path, arguments, program.environment)
-}
-
-/// Builds the program of a student's own project.
-pub fn for_project(
-    workspace: &Workspace,
-    name: &str,
-    profile: Profile,
-) -> Result<Program, Failure> {
-    let mut program = Program::default();
-    program.crates = workspace.root().join(PROJECTS);
-    program.folder = project::folder(workspace, name);
-    program.memory_mib = PROJECT_MEMORY_MIB;
-    let package = project::package(workspace, name);
-    let built = cargo::build_project(workspace.root(), &program.folder, &package, profile)?;
-    program.path = binary(built, PROJECT_DOES_NOT_COMPILE)?.path;
-    // As under `cargo run`, this tells the program where its sources and its saved games are.
-    Ok(program.with("CARGO_MANIFEST_DIR", program.folder.display()))
-}
-
 pub fn why_arguments(story: Option<&str>) -> Vec<String> {
     ["why"]
         .into_iter()
@@ -153,7 +125,7 @@ fn build(workspace: &Workspace, package: &str, is_for_debugging: bool) -> Result
 }
 
 /// If the build has failed, this prints the compiler's first error and returns the `advice`.
-fn binary(build: Build, advice: &str) -> Result<Binary, Failure> {
+pub fn binary(build: Build, advice: &str) -> Result<Binary, Failure> {
     match build {
         Build::Binary(program) => Ok(program),
         Build::Errors(errors) => {
@@ -176,7 +148,8 @@ fn run_simulation(
     )
 }
 
-fn run(
+/// Runs a built program in the terminal, and returns the command's exit code.
+pub fn run(
     workspace: &Workspace,
     path: PathBuf,
     arguments: &[String],

@@ -11,12 +11,10 @@ use std::path::Path;
 use toml_edit::{Array, DocumentMut, Item, TableLike, Value};
 
 use super::earlier::Earlier;
-use super::projects;
+use super::projects::{self, MANIFEST};
 use rules::exported::{LARGEST_FILE, checksum, read_at_most};
 use rules::source::Files;
 use rules::text::decode;
-
-pub(super) const MANIFEST: &str = "Cargo.toml";
 
 /// The workspace's manifest after an update.
 #[derive(Debug, Default)]

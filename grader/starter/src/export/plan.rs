@@ -8,7 +8,8 @@ use std::path::Path;
 use super::earlier::Earlier;
 use super::fault::ExportFault;
 use super::lock::LOCK;
-use super::merge::{self, MANIFEST, Merged};
+use super::merge::{self, Merged};
+use super::projects::MANIFEST;
 use rules::exported::{LARGEST_FILE, checksum, read_at_most};
 use rules::source::Files;
 

@@ -5,9 +5,10 @@ use std::path::{Component, Path};
 use toml_edit::{Array, DocumentMut, Item, Value};
 
 use super::earlier::{self, Earlier};
-use super::merge::MANIFEST;
 use rules::exported::{PROJECTS, package_name, with_optimised_tests, with_project};
 use rules::source::Files;
+
+pub(super) const MANIFEST: &str = "Cargo.toml";
 
 /// A package in the folder `projects`.
 struct Project {

@@ -1,0 +1,60 @@
+//! Builds and runs a project's program and its tests.
+
+use rules::exported::PROJECTS;
+use rules::rerun::Program;
+
+use super::{folder, package, saved_games};
+use crate::cargo::{self, Build, Profile};
+use crate::exit::{FINDINGS, Failure, SUCCESS};
+use crate::workspace::Workspace;
+use crate::{simulation, terminal};
+
+/// Stops a project whose memory grows without bound before it slows down the whole computer.
+const MEMORY_MIB: u64 = 4_096;
+const DOES_NOT_COMPILE: &str =
+    "the project does not compile; run `cargo test` in its folder to see all errors";
+
+/// Runs the program of a student's own project in the terminal.
+pub fn run(workspace: &Workspace, name: &str, arguments: &[String]) -> Result<u8, Failure> {
+    let program = build(workspace, name, Profile::Dev)?;
+    simulation::run(workspace, program.path, arguments, program.environment)
+}
+
+/// Builds the program of a student's own project.
+pub fn build(workspace: &Workspace, name: &str, profile: Profile) -> Result<Program, Failure> {
+    let mut program = Program::default();
+    program.crates = workspace.root().join(PROJECTS);
+    program.folder = folder(workspace, name);
+    program.memory_mib = MEMORY_MIB;
+    let package = package(workspace, name);
+    let built = cargo::build_project(workspace.root(), &program.folder, &package, profile)?;
+    program.path = simulation::binary(built, DOES_NOT_COMPILE)?.path;
+    // As under `cargo run`, this tells the program where its sources and its saved games are.
+    Ok(program.with("CARGO_MANIFEST_DIR", program.folder.display()))
+}
+
+/// Runs the project's tests and its saved games.
+pub fn check(workspace: &Workspace, name: &str) -> Result<u8, Failure> {
+    let root = workspace.root();
+    let folder = folder(workspace, name);
+    if let Build::Errors(errors) = cargo::build_project_tests(root, &folder)? {
+        terminal::print(&format!("{}\n", errors[0].rendered));
+        return Err(Failure::findings(DOES_NOT_COMPILE));
+    }
+    let mut tests = cargo::for_project(root, "test", &folder);
+    if !tests
+        .arg("--quiet")
+        .status()
+        .map_err(cargo::not_started)?
+        .success()
+    {
+        terminal::print(&format!(
+            "To see a failing run with what your code prints:\n    cargo xtask replay {name}\n"
+        ));
+        return Ok(FINDINGS);
+    }
+    if saved_games(workspace, name).is_empty() {
+        return Ok(SUCCESS);
+    }
+    run(workspace, name, &["test".to_owned()])
+}
