@@ -34,8 +34,8 @@ pub fn run(course: &Course, to: &Path, path: Option<PathBuf>) -> Result<String, 
         "Your workspace is ready, and its README.md explains the commands.\n\
          Begin with crates/{first}/{page}. Its tests fail until you write the code:\n\n\
          {enter}\n    cargo test -p {first}\n\n\
-         `cargo xtask check` runs the same tests, and explains their failures.\n\
-         When they pass, run `cargo xtask grade` for your grade, and then `cargo xtask next`.\n"
+         `cargo xtask watch` runs the same tests whenever you save, and explains their failures.\n\
+         It also gives hints, grades your code and takes you to the next exercise.\n"
     ))
 }
 

@@ -128,7 +128,7 @@ cargo xtask check {example}
 | `next` | Shows the next exercise and what to read for it. |
 | `check` | Checks your code against the grader's rules and the prototype, compiles it as the grader does, and runs the public tests and the stories. It shows the first failure with the test's output, and the compiler's warnings. `--all` shows every failure. |
 | `replay TEST` | Reruns a failed test, a story or the seed from a report, and shows what your code prints and a backtrace. `--debugger gdb`, `lldb` or `editor` stops at your breakpoints. |
-| `watch` | Checks again whenever you save a file. |
+| `watch` | Checks whenever you save a file, and shows which step of the lesson you are on. Its keys give hints, finish the exercise and move on to the next. |
 | `hint` | Gives one more hint for the first failing test. After a grade, name a section or a criterion of your report: `hint 1.4`, `hint merging`. |
 | `why` | Lists an exercise's stories, which are short scripted runs of a cluster. `why 1.5` shows what goes wrong without the rule in section 1.5 of the handout, and runs the same steps on your code. |
 | `play` | Runs a cluster of your code in which you control the network: you deliver, drop and delay its messages. A game that you save becomes a test. |

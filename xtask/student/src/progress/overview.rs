@@ -70,6 +70,11 @@ impl<'a> Row<'a> {
             xp: exercise.spec.xp,
         }
     }
+
+    fn marked_name(&self) -> String {
+        let mark = if self.elective { "*" } else { "" };
+        format!("{}{mark}", self.exercise)
+    }
 }
 
 impl<'a> Overview<'a> {
@@ -96,18 +101,17 @@ impl<'a> Overview<'a> {
                 let part = rows[0].part.unwrap_or("Further exercises");
                 text += &format!("{BOLD}{part}{BOLD:#}\n");
             }
-            // The exercises without any result share a line.
-            let mut untouched = Vec::new();
-            for row in rows {
-                if !self.is_untouched(row) {
-                    text += &format!("{indent}{}\n", self.line(workspace, row).trim_end());
-                } else if row.elective {
-                    untouched.push(format!("{}*", row.exercise));
+            // Neighbouring exercises that the student has not begun share a line.
+            for group in
+                rows.chunk_by(|one, next| self.is_untouched(one) && self.is_untouched(next))
+            {
+                if self.is_untouched(&group[0]) {
+                    let names: Vec<String> = group.iter().map(Row::marked_name).collect();
+                    text += &wrap(&names.join(", "), indent);
                 } else {
-                    untouched.push(row.exercise.to_owned());
+                    text += &format!("{indent}{}\n", self.line(workspace, &group[0]).trim_end());
                 }
             }
-            text += &wrap(&untouched.join(", "), indent);
         }
         if self
             .exercises

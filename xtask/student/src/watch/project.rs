@@ -1,6 +1,5 @@
-//! Watches a student's own project, and runs its tests whenever a file is saved.
+//! Watches a student's own project, and runs its tests and saved games whenever a file changes.
 
-use std::path::Path;
 use std::time::Duration;
 
 use rules::exported::PROJECTS;
@@ -9,11 +8,11 @@ use rules::rerun::{IsObsolete, Program};
 use super::events::{Event, Watcher};
 use super::keyboard::{Key, Keyboard};
 use super::screen::{self, Screen};
-use crate::cargo::{self, Build};
+use crate::cargo::{self, Build, Profile};
 use crate::exit::{Failure, SUCCESS};
 use crate::terminal::{self, BAD, BOLD, GOOD};
 use crate::workspace::Workspace;
-use crate::{check, excerpt};
+use crate::{check, excerpt, project};
 
 /// A project is not graded, so its tests get more memory than any laptop has.
 const MEMORY_MIB: u64 = 1 << 20;
@@ -36,9 +35,8 @@ struct Tested {
 pub fn watch(workspace: &Workspace, name: &str) -> Result<u8, Failure> {
     let keyboard = Keyboard::open()?;
     let path = format!("{PROJECTS}/{name}");
-    let folder = workspace.root().join(&path);
-    let mut watcher = Watcher::new(&keyboard, vec![folder.clone()]);
-    while let Some((result, time)) = watcher.run(|stop| test(workspace, &folder, stop)) {
+    let mut watcher = Watcher::new(&keyboard, vec![project::folder(workspace, name)]);
+    while let Some((result, time)) = watcher.run(|stop| test(workspace, name, stop)) {
         let prompt = screen::prompt(&keyboard, &path, time, &[]);
         let screen = render(name, &result, &prompt);
         screen.show();
@@ -62,12 +60,9 @@ pub fn watch(workspace: &Workspace, name: &str) -> Result<u8, Failure> {
 
 /// Runs the test programs directly, because a search that `cargo test` has started cannot be
 /// stopped when a file is saved.
-fn test(
-    workspace: &Workspace,
-    folder: &Path,
-    is_obsolete: IsObsolete<'_>,
-) -> Result<Tested, Failure> {
-    let binary = match cargo::build_project_tests(workspace.root(), folder)? {
+fn test(workspace: &Workspace, name: &str, is_obsolete: IsObsolete<'_>) -> Result<Tested, Failure> {
+    let folder = project::folder(workspace, name);
+    let binary = match cargo::build_project_tests(workspace.root(), &folder)? {
         Build::Binary(binary) => binary,
         Build::Errors(errors) => {
             return Ok(Tested {
@@ -82,10 +77,21 @@ fn test(
         reports: Vec::new(),
         warnings: binary.warnings.into_iter().map(|it| it.rendered).collect(),
     };
+
+    let mut programs = Vec::new();
     for path in binary.tests {
         let mut program = Program::default();
         program.path = path;
-        program.folder = folder.to_owned();
+        program.folder = folder.clone();
+        programs.push(program.with("CARGO_MANIFEST_DIR", folder.display()));
+    }
+    if !project::saved_games(workspace, name).is_empty() {
+        let mut games = project::build(workspace, name, Profile::Dev)?;
+        games.arguments.push("test".to_owned());
+        programs.push(games);
+    }
+
+    for mut program in programs {
         program.limit = Duration::MAX;
         program.memory_mib = MEMORY_MIB;
         let finished = program

@@ -165,6 +165,14 @@ fn a_project_is_tested_whenever_it_is_saved() {
         workspace.write("projects/chain/tests/safety.rs", test);
         terminal.expect(&expected);
     }
+
+    // The project's own program plays its saved games.
+    workspace.write(
+        "projects/chain/src/main.rs",
+        "fn main() { panic!(\"a lost game\") }",
+    );
+    workspace.write("projects/chain/stories/game.story", "");
+    terminal.expect(&["chain: a test fails", "a lost game"]);
 }
 
 /// Grades the solved `raft-core` with the real grader, in a workspace of the real course.
