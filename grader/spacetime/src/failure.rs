@@ -204,7 +204,7 @@ impl Record {
     }
 
     /// Writes the record to standard error if a grader listens, for a test that may be stopped before it can fail. A
-    /// record of another kind than [`Kind::Hang`] takes an earlier one back.
+    /// record that is neither a [`Kind::Hang`] nor a [`Kind::Stall`] takes an earlier one back.
     pub fn tell_grader(&self) {
         if SECRET.is_some() {
             eprintln!("{}", self.to_string().replace('\n', "\0"));

@@ -172,6 +172,10 @@ pub fn is_shown() -> bool {
     matches!(*MODE, Mode::Show(..))
 }
 
+pub(crate) fn is_replaying() -> bool {
+    !matches!(*MODE, Mode::Off)
+}
+
 pub(crate) fn is_announcing() -> bool {
     is_shown() && !IS_SILENT.load(Relaxed)
 }

@@ -66,6 +66,8 @@ impl<P: Process> World<P> {
     /// Delivers the message, as a step that takes no time. Delivering it again duplicates it.
     pub fn deliver(&mut self, envelope: &Envelope<P::Message>) -> Check {
         self.begin()?;
+        self.sampler.is_steered = true;
+        self.advance_sampler()?;
         self.begin_step(Some(envelope.tag.node()), self.engine.now)?;
         let sent = (envelope.sent_at, envelope.sent_in);
         self.arrive(envelope.tag, envelope.message.clone(), sent);

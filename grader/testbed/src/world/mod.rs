@@ -8,6 +8,7 @@ mod look;
 mod manual;
 mod route;
 mod rules;
+mod sampler;
 mod script;
 mod steer;
 
@@ -31,6 +32,7 @@ pub use manual::Envelope;
 pub use route::Delivery;
 use route::Router;
 use rules::{Filter, Rules};
+use sampler::Sampler;
 
 /// What makes a process, at the first boot and after each crash.
 pub(crate) type Factory<P> = Rc<dyn Fn(Boot<<P as Process>::Durable>) -> P>;
@@ -52,6 +54,7 @@ pub struct World<P: Process> {
     router: Option<Router<P>>,
     buffer: Vec<Effect<P>>,
     broken: Option<Broken>,
+    sampler: Sampler,
     /// The steps that a rule has marked.
     marks: RefCell<Vec<u64>>,
     begun: bool,
@@ -78,6 +81,7 @@ impl<P: Process> World<P> {
             router: None,
             buffer: Vec::new(),
             broken: None,
+            sampler: Sampler::default(),
             marks: RefCell::default(),
             begun: false,
             is_acting: false,
@@ -116,8 +120,9 @@ impl<P: Process> World<P> {
     }
 
     /// Remembers that a rule is broken.
-    pub(crate) fn fail<T>(&mut self, broken: Broken) -> Check<T> {
+    pub(crate) fn fail<T>(&mut self, mut broken: Broken) -> Check<T> {
         if self.broken.is_none() {
+            self.explain_stall(&mut broken);
             let (rule, message) = (broken.rule.clone(), broken.message.clone());
             self.engine.tell(0, What::Broken { rule, message });
             if let Some(trace) = &mut self.engine.trace {
@@ -151,6 +156,7 @@ impl<P: Process> World<P> {
     pub(crate) fn happen(&mut self, ticket: Ticket) -> Check {
         // Before the event is taken out, so that it stays pending.
         self.check_interruption()?;
+        self.advance_sampler()?;
         let Some(pending) = self.slab.take(ticket.slot, ticket.tag) else {
             return Ok(());
         };
@@ -220,7 +226,7 @@ impl<P: Process> World<P> {
             };
             self.engine.tell_caused(to, what, Some(sent_in));
         }
-        self.act(to, |process, fx| process.on_message(from, message, fx));
+        self.receive(from, to, message);
     }
 
     fn fire(&mut self, node: NodeId, timer: P::Timer, set_in: u64) {
