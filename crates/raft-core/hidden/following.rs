@@ -29,6 +29,19 @@ fn entries_behind_an_entry_that_is_not_shared_are_refused() {
             true,
             "A follower that refuses a request must not add any of its entries. (1.7)",
         );
+
+        let mut node = follower(2, 3, &log, 5);
+        let (response, _) = node.handle_append_entries(append(6, 1, (index, term), vec![], 0));
+        check_eq(
+            &format!(
+                "`success` from a follower with the log {log:?} that gets an empty heartbeat \
+                 after entry {index} of term {term}"
+            ),
+            response.success,
+            false,
+            "A follower must check `prev_log_index` and `prev_log_term` even if the request has \
+             no entries. A success tells the leader that the logs agree up to there. (1.7)",
+        );
     }
     let mut node = follower(2, 3, &log, 5);
     node.handle_append_entries(append(6, 1, (6, 4), entries(7, &[6]), 0));
@@ -152,7 +165,15 @@ fn a_follower_applies_each_committed_entry_once_and_in_order() {
         ((1, 1), vec![], 5), // the leader has gone back
         ((5, 1), vec![], 5),
     ];
+    let mut received = Vec::new();
     for (prev, terms, commit) in messages {
+        let message = format!(
+            "AppendEntries(entries {terms:?} after entry {}, leader_commit {commit})",
+            prev.0
+        );
+        testbed::rerun::before_call("member 2", &message);
+        received.push(format!("\n  {message}"));
+
         let request = append(1, 1, prev, entries(prev.0 + 1, &terms), commit);
         let (_, outputs) = node.handle_append_entries(request);
         all.extend(applied(&outputs));
@@ -161,19 +182,27 @@ fn a_follower_applies_each_committed_entry_once_and_in_order() {
     check_eq(
         &no_progress_if(
             all.is_empty() && node.commit_index() == 0,
-            "What a follower applied over seven messages, three of them late or repeated",
+            format!(
+                "The commands that a new follower has applied after these messages of term 1:{}",
+                received.concat()
+            ),
         ),
         all,
         vec![1_001, 1_002, 1_003, 1_004, 1_005],
         "A member must apply every committed entry exactly once, in the order of the log. (1.9)",
     );
-    check_eq(
-        "commit_index of a follower after each of seven messages, three of them late or repeated",
-        commits,
-        vec![0, 2, 2, 2, 4, 4, 5],
-        "A follower raises its commit index to min(`leader_commit`, index of the request's last entry). It never \
-         lowers its commit index. (1.7, 1.9)",
-    );
+    for (step, expected) in [0, 2, 2, 2, 4, 4, 5].into_iter().enumerate() {
+        check_eq(
+            &format!(
+                "commit_index of a new follower after these messages of term 1:{}",
+                received[..=step].concat()
+            ),
+            commits[step],
+            expected,
+            "A follower raises its commit index to min(`leader_commit`, `prev_log_index` + the \
+             number of entries in the request). It never lowers its commit index. (1.7, 1.9)",
+        );
+    }
 }
 
 #[test]

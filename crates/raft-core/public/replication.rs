@@ -96,6 +96,29 @@ fn the_previous_entry_must_match() {
     }
 }
 
+/// Section 1.7, no hint.
+#[test]
+fn an_empty_heartbeat_must_match_too() {
+    for (log, reason) in [
+        (
+            &[1, 2][..],
+            "its entry 2 is of term 1, and `prev_log_term` is 2",
+        ),
+        (
+            &[1, 1, 1, 2],
+            "its log ends with entry 3, and `prev_log_index` is 4",
+        ),
+    ] {
+        let mut node = member(2);
+        node.handle_append_entries(append(1, &[1, 1, 1], 0));
+        let (response, _) = node.handle_append_entries(append(2, log, log.len()));
+        assert!(
+            !response.success,
+            "the follower should refuse this AppendEntries, although it has no entries: {reason}"
+        );
+    }
+}
+
 /// Section 1.3, hint 1.
 #[test]
 fn a_leader_of_an_older_term_is_refused() {
