@@ -48,7 +48,7 @@ pub fn with_optimised_tests(manifest: &str, package: &str) -> String {
     let mut text = manifest.to_owned();
     for package in ["testbed", package] {
         if !settings.iter().any(|it| it.decides_test_profile(package)) {
-            let table = format!("\n[profile.test.package.{package}]\nopt-level = 1\n");
+            let table = format!("\n[profile.test.package.{package}]\nopt-level = 2\n");
             text += &table.replace('\n', line_ending(manifest));
         }
     }
@@ -168,7 +168,7 @@ mod tests {
             ),
             ("[profile.release]\nopt-level = 2", &["testbed", "p"]),
             (
-                "[profile.test.package.paxos]\nopt-level = 1",
+                "[profile.test.package.paxos]\nopt-level = 2",
                 &["testbed", "p"],
             ),
             ("[profile.test.package.\"p\"]", &["testbed"]),

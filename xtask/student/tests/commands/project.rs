@@ -127,7 +127,7 @@ fn the_instructors_next_exercise_is_pulled_without_a_conflict() {
     run(env!("CARGO"), &own, "tree -p consensus -p consistent-hash");
     let manifest = std::fs::read_to_string(own.join("Cargo.toml")).unwrap();
     assert!(
-        manifest.contains("[profile.test.package.consensus]\nopt-level = 1"),
+        manifest.contains("[profile.test.package.consensus]\nopt-level = 2"),
         "{manifest}"
     );
 }
@@ -149,7 +149,7 @@ pub fn follows_the_guide(root: &Path) {
 
     let games = root.join("projects/tickets/stories");
     std::fs::create_dir(&games).unwrap();
-    std::fs::write(games.join("one.story"), "nodes: 1 2 3\n\ncrash 1\n").unwrap();
+    std::fs::write(games.join("one.story"), "nodes 1 2 3\ncrash 1\n").unwrap();
     cargo("xtask replay tickets one").expect(0, &["The story passes."]);
     cargo("xtask check tickets").expect(0, &["1 of 1 stories pass"]);
     std::fs::remove_dir_all(games).unwrap();
