@@ -1,7 +1,9 @@
-//! A ticket office, which you can turn into a protocol of your own. The guide `docs/own-protocol.md` explains how.
+//! A ticket office, which you can turn into a protocol of your own. The guide
+//! `docs/own-protocol.md` explains how.
 //!
-//! Node 1 is the office, and issues tickets with the numbers 1, 2, 3 and so on. A client may ask any node, which
-//! forwards the request to the office. No number may be issued twice, even if messages are lost or nodes crash.
+//! Node 1 is the office, and issues tickets with the numbers 1, 2, 3 and so on. A client may ask
+//! any node, which forwards the request to the office. No number may be issued twice, even if
+//! messages are lost or nodes crash.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::process::ExitCode;
@@ -34,7 +36,8 @@ enum Timer {
 struct Node {
     /// The requests that this node has forwarded, and that the office has not answered yet.
     forwarded: BTreeMap<RequestId, Request>,
-    /// The requests that got tickets 1, 2, 3 and so on. Only the office fills this list, and also writes it to disk.
+    /// The requests that got tickets 1, 2, 3 and so on. Only the office fills this list, and also
+    /// writes it to disk.
     tickets: Vec<RequestId>,
     /// At the office, the answers that wait for the disk, each with the node that asked.
     unsynced: VecDeque<(NodeId, RequestId, usize)>,
@@ -127,7 +130,8 @@ impl Service for Node {
     }
 }
 
-/// Describes the cluster, its clients and its guarantee: it must behave like one counter that never fails.
+/// Describes the cluster, its clients and its guarantee: it must behave like one counter that never
+/// fails.
 fn sim() -> Sim<Node> {
     Sim::new(3, Node::boot)
         .request(|_, _| Request::Take)
@@ -147,5 +151,5 @@ fn main() -> ExitCode {
 
 #[test]
 fn the_guarantees_hold_under_random_faults() {
-    sim().check();
+    testbed::sim::check_in_parallel(sim);
 }

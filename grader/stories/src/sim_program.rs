@@ -3,13 +3,10 @@
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use testbed::sim::{Search, Service, Sim};
+use testbed::sim::{Search, Service, Sim, Summary};
 
 use crate::program::Program;
 use crate::{playable_sim, words};
-
-/// The same number as [`Sim::check`] makes, so that both find the same failure.
-const RUNS: u32 = 1_000;
 
 const HELP: &str = "\
 This program tests a protocol on a simulated cluster. It takes these arguments:
@@ -59,14 +56,11 @@ fn asks_for_help(arguments: &[&str]) -> bool {
 /// Returns the exit code and the output for any command other than `play`.
 pub(crate) fn answer<S: Service>(sim: &Sim<S>, arguments: &[&str]) -> (u8, String) {
     let words = Vec::from_iter(arguments.iter().filter(|it| **it != "--all"));
-    let (search, runs) = match words[..] {
+    let search = match words[..] {
         _ if asks_for_help(arguments) => return (0, HELP.to_owned()),
-        [] => (
-            Search::Runs(RUNS),
-            format!("{RUNS} runs with random faults"),
-        ),
+        [] => Search::default(),
         [seed] if !seed.starts_with('-') => match words::seed(seed) {
-            Ok(seed) => (Search::Seed(seed), "the run with this seed".to_owned()),
+            Ok(seed) => Search::Seed(seed),
             Err(error) => return (2, error),
         },
         _ => {
@@ -76,9 +70,29 @@ pub(crate) fn answer<S: Service>(sim: &Sim<S>, arguments: &[&str]) -> (u8, Strin
             );
         }
     };
-    match sim.search(search) {
-        Ok(_) => (0, format!("Every guarantee holds in {runs}.")),
+    match sim.search_quietly(search) {
+        Ok(summary) => (0, format!("{}\n{summary}", headline(search, &summary))),
         Err(failure) if words.len() < arguments.len() => (1, format!("{failure:#}")),
         Err(failure) => (1, failure.to_string()),
+    }
+}
+
+/// Says what a search without a failure has shown, and no more than that.
+fn headline(search: Search, summary: &Summary) -> String {
+    let made = summary.explored.runs;
+    let runs = match search {
+        Search::Runs(planned) if made < planned => {
+            return format!(
+                "The search ran out of time after {made} of {planned} runs, none of which failed. \
+                 `cargo test` makes all of them."
+            );
+        }
+        Search::Seed(_) => "the run with this seed".to_owned(),
+        _ => format!("{made} runs with random faults"),
+    };
+    if summary.warnings().is_empty() {
+        format!("Every guarantee holds in {runs}.")
+    } else {
+        format!("No failure was found in {runs}, but there are warnings.")
     }
 }

@@ -69,6 +69,29 @@ pub struct PlannedFault {
     pub kind: FaultKind,
 }
 
+impl PlannedFault {
+    /// Makes a fault whose index is left for the engine to fill in.
+    pub(crate) fn new(begins: Duration, ends: Duration, kind: FaultKind) -> Self {
+        Self {
+            index: 0,
+            begins,
+            ends,
+            kind,
+        }
+    }
+
+    /// Whether both faults stop the same node at the same time. The first to end would end both.
+    pub(crate) fn collides_with(&self, other: &Self) -> bool {
+        use FaultKind::{Crash, Pause, PowerFailure};
+        let is_same_outage = match (&self.kind, &other.kind) {
+            (Crash(one), Crash(other)) | (Pause(one), Pause(other)) => one == other,
+            (PowerFailure, Crash(_) | PowerFailure) | (Crash(_), PowerFailure) => true,
+            _ => false,
+        };
+        is_same_outage && other.begins <= self.ends && self.begins <= other.ends
+    }
+}
+
 /// What kind of fault it is.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
@@ -92,6 +115,12 @@ pub enum FaultKind {
     PowerFailure,
     /// Messages are lost, delayed or repeated.
     Messages(MessageFault),
+    /// The two groups cannot reach each other, but both can reach the remaining nodes.
+    PartialPartition(Vec<NodeId>, Vec<NodeId>),
+    /// Each sync of the node's disk takes up to this much longer.
+    SlowDisk(NodeId, Duration),
+    /// Each timer fires up to this much too late.
+    LateTimers(Duration),
 }
 
 impl fmt::Display for Fault {
@@ -150,12 +179,19 @@ impl fmt::Display for PlannedFault {
             FaultKind::Partition(side) => {
                 write!(f, "{side:?} {} cut off from the others", is_or_are(side))?
             }
+            FaultKind::PartialPartition(one, other) => {
+                write!(f, "{one:?} and {other:?} cannot reach each other")?
+            }
             FaultKind::Cut(from, to) => write!(f, "{from} cannot reach {to}")?,
             FaultKind::Pause(node) => write!(f, "node {node} is paused")?,
             FaultKind::Skew(node, ms) => write!(f, "the clock of node {node} is off by {ms:+} ms")?,
             FaultKind::Drift(node, ppm) => {
                 write!(f, "the clock of node {node} drifts by {ppm:+} ppm")?;
             }
+            FaultKind::SlowDisk(node, max) => {
+                write!(f, "node {node}'s syncs take up to {} longer", Millis(*max))?;
+            }
+            FaultKind::LateTimers(max) => write!(f, "timers are late by up to {}", Millis(*max))?,
             FaultKind::PowerFailure => f.write_str("all nodes are down")?,
             FaultKind::Stop(node) => {
                 return write!(f, "node {node} crashes for good at {}", Millis(self.begins));
@@ -167,7 +203,9 @@ impl fmt::Display for PlannedFault {
         write!(f, " from {} to {}", Millis(self.begins), Millis(self.ends))?;
         // Only a cut needs a number, by which the diagram says which cut ends.
         match self.kind {
-            FaultKind::Partition(_) | FaultKind::Cut(..) => write!(f, " (cut {})", self.index),
+            FaultKind::Partition(_) | FaultKind::PartialPartition(..) | FaultKind::Cut(..) => {
+                write!(f, " (cut {})", self.index)
+            }
             _ => Ok(()),
         }
     }

@@ -3,7 +3,7 @@
 //! Independent faults at a steady rate rarely add up to the situations in which real bugs hide. So each run gets only a
 //! few faults, which tend to be long, and to begin and end at the same few moments. A duplication repeats old messages
 //! in a burst, long after they first arrived. A third of the runs also have a noisy network, for the bugs that need a few
-//! neighbouring messages to swap places. `real-bugs/README.md` measures what each of these ideas contributes.
+//! neighbouring messages to swap places.
 
 use std::time::Duration;
 
@@ -23,7 +23,7 @@ pub struct FaultMix {
     pub(crate) kinds: Vec<Fault>,
     pub(crate) max_stopped: Option<usize>,
     nodes: Option<Vec<NodeId>>,
-    busy_times: Vec<Duration>,
+    pub(crate) busy_times: Vec<Duration>,
     is_aimed: bool,
 }
 
@@ -172,36 +172,16 @@ impl FaultMix {
                 }
                 _ => {}
             }
-            // If two outages of a node overlapped, the first to end would end both.
-            let overlaps = |other: &PlannedFault| {
-                other.begins <= now + ends
-                    && now + begins <= other.ends
-                    && is_same_outage(&other.kind, &kind)
-            };
-            if faults.iter().any(overlaps) {
-                continue;
+            let fault = PlannedFault::new(now + begins, now + ends, kind);
+            if !faults.iter().any(|other| other.collides_with(&fault)) {
+                faults.push(fault);
             }
-            faults.push(PlannedFault {
-                index: 0,
-                begins: now + begins,
-                ends: now + ends,
-                kind,
-            });
         }
         if !self.is_aimed && draw.random.below(3) == 0 {
             faults.extend(draw.noise(now));
         }
         faults.sort_by_key(|fault| fault.begins);
         faults
-    }
-}
-
-fn is_same_outage(one: &FaultKind, other: &FaultKind) -> bool {
-    use FaultKind::{Crash, Pause, PowerFailure};
-    match (one, other) {
-        (Crash(one), Crash(other)) | (Pause(one), Pause(other)) => one == other,
-        (PowerFailure, Crash(_) | PowerFailure) | (Crash(_), PowerFailure) => true,
-        _ => false,
     }
 }
 

@@ -53,6 +53,12 @@ pub(crate) enum Effect {
     Lose,
     /// Each message is late by a random time up to this one.
     Jitter(Duration),
+    /// Each message arrives a second time, up to `max_delay` after it was sent. The number of copies
+    /// is limited, because replies to copies are copied too, and would multiply.
+    Echo {
+        max_delay: Duration,
+        copies_left: u32,
+    },
     /// The messages arrive together at a later time, even if their link has been cut since.
     Burst {
         at: Duration,
@@ -108,6 +114,15 @@ impl MessageFault {
             }
     }
 
+    /// Counts a message that the fault strikes, and returns whether it is the last one.
+    pub(crate) fn count_strike(&mut self) -> bool {
+        if let Effect::Echo { copies_left, .. } = &mut self.effect {
+            *copies_left -= 1;
+            return *copies_left == 0;
+        }
+        self.share == Share::First
+    }
+
     /// Says which messages the fault strikes.
     pub(crate) fn subject(&self) -> String {
         let which = match self.share {
@@ -131,6 +146,7 @@ impl MessageFault {
         let effect = match self.effect {
             Effect::Lose => "are lost".to_owned(),
             Effect::Jitter(max) => format!("are late by up to {}", Millis(max)),
+            Effect::Echo { max_delay, .. } => format!("arrive again within {}", Millis(max_delay)),
             Effect::Burst {
                 at,
                 is_copy,

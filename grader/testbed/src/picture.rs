@@ -214,7 +214,13 @@ fn between(steps: &Steps<'_>, kept: &BTreeSet<u64>, node: NodeId) -> Vec<u64> {
 
 /// The faults that struck from one step to another, in words.
 fn faults(schedule: &[Event], steps: std::ops::Range<u64>, is_sim: bool) -> Vec<String> {
-    let told = schedule.iter().filter(|event| steps.contains(&event.step));
+    // In a `Sim`, late messages that have no row of their own would crowd out the crashes.
+    let is_clutter = |event: &Event| {
+        is_sim && matches!(event.what, What::Late { .. }) && event.step + 1 < steps.end
+    };
+    let told = schedule
+        .iter()
+        .filter(|event| steps.contains(&event.step) && !is_clutter(event));
     let brief = if is_sim { str::to_owned } else { brief };
     let mut told: Vec<String> = told.filter_map(|event| fault(event, brief)).collect();
     let spare = told.len().saturating_sub(FAULTS_MAX);

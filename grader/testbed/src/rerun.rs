@@ -27,6 +27,7 @@ const MARK_VARIABLE: &str = "SPLITBRAIN_MARK_RESULT";
 /// The environment variable with the path of the file for [`heartbeat`].
 const HEARTBEAT_VARIABLE: &str = "SPLITBRAIN_HEARTBEAT";
 const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(100);
+const MAX_SEARCH_TIME: Duration = Duration::from_secs(120);
 /// Ends the file once a search has failed, and the runs in the output of a program.
 const END: char = '■';
 
@@ -147,6 +148,13 @@ fn write(replaces: bool, text: &dyn Fn() -> String) {
         }
         let _ = file.write_all(text().as_bytes());
     }
+}
+
+/// Whether `cargo xtask replay` has waited long enough for a search of a [`Sim`](crate::sim::Sim).
+/// The time counts from the first call.
+pub(crate) fn is_out_of_time() -> bool {
+    static BEGAN: LazyLock<Instant> = LazyLock::new(Instant::now);
+    matches!(*MODE, Mode::Find(_)) && BEGAN.elapsed() > MAX_SEARCH_TIME
 }
 
 /// Tells `cargo xtask replay` that the process is making progress, by renewing the modification time

@@ -87,18 +87,23 @@ pub fn describe(steps: &[Step], window_start: Duration) -> String {
     earlier.retain(|step| seen.insert((&step.nodes, &step.text)));
     let mut earlier = lines_that_fit(earlier.into_iter().rev(), MAX_CHARS.0);
     earlier.reverse();
-    let mut text = format!(
-        "The last steps that did something new:\n{}",
-        earlier.concat()
-    );
+    let mut text = String::new();
+    let mut since = "From the start";
+    if !earlier.is_empty() {
+        text = format!(
+            "The last steps that did something new:\n{}",
+            earlier.concat()
+        );
+        since = "After that";
+    }
 
     let mut seen = BTreeSet::new();
     let retries = retries.iter().filter(|step| seen.insert(step.shape()));
     let retries = lines_that_fit(retries, MAX_CHARS.1).concat();
     if retries.is_empty() {
-        text += "After that, no node sends anything.\n";
+        text += &format!("{since}, no node sends anything.\n");
     } else {
-        text += &format!("After that, only steps like these repeat:\n{retries}");
+        text += &format!("{since}, only steps like these repeat:\n{retries}");
     }
     text
 }

@@ -88,7 +88,7 @@ fn ask(request: &Value) -> Value {
 
 #[test]
 fn a_seed_repeats_the_report_of_the_search_and_opens_its_run() {
-    let report = sim().search(Search::Runs(1_000)).unwrap_err().to_string();
+    let report = sim().search(Search::default()).unwrap_err().to_string();
     assert_eq!(sim_program::answer(&sim(), &[]), (1, report.clone()));
     let seed = report
         .rsplit("seed ")
@@ -120,14 +120,17 @@ fn the_command_line_explains_itself() {
         assert_eq!(found, code, "the exit code for {arguments:?}");
         assert_has(&text, &[part]);
     }
-    let passed = sim_program::answer(&sim().in_order(), &[]);
-    assert_eq!(
-        passed,
-        (
-            0,
-            "Every guarantee holds in 1000 runs with random faults.".to_owned()
-        )
+    let (code, text) = sim_program::answer(&sim().in_order().max_requests(4), &[]);
+    assert_eq!(code, 0, "{text}");
+    assert_has(
+        &text,
+        &[
+            "Every guarantee holds in 3000 runs with random faults.",
+            "answered:",
+        ],
     );
+    let (_, text) = sim_program::answer(&sim(), &["0xdeadbeef"]);
+    assert_has(&text, &["but there are warnings", "no fault was injected"]);
 }
 
 #[test]

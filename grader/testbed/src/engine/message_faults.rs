@@ -6,7 +6,7 @@ use super::{Engine, Phase, Sent};
 use crate::cause::Cause;
 use crate::fault::{Fault, FaultKind};
 use crate::injection;
-use crate::message_fault::{Effect, Share, kind_of};
+use crate::message_fault::{Effect, kind_of};
 use crate::process::NodeId;
 use crate::rng::{Purpose, below, mix};
 use crate::time::{Time, micros};
@@ -40,24 +40,24 @@ impl Engine {
         self.last_send = (self.now, place);
         self.aim_faults(link);
         for index in 0..self.plan.len() {
-            let (planned, Phase::Active) = &self.plan[index] else {
+            let (planned, Phase::Active) = &mut self.plan[index] else {
                 continue;
             };
-            let FaultKind::Messages(fault) = &planned.kind else {
+            let kind = injection::Fault::of(&planned.kind);
+            let FaultKind::Messages(fault) = &mut planned.kind else {
                 continue;
             };
             let key = micros(planned.begins) << 32 | link.0 << 16 | link.1;
             let bits = self
                 .draws
                 .at(Purpose::Strike, key, self.now.micros() << 12 | place);
-            if !allowed.contains(&injection::Fault::of(&planned.kind)) || !fault.strikes(link, bits)
-            {
+            if !allowed.contains(&kind) || !fault.strikes(link, bits) {
                 continue;
             }
             let effect = fault.effect;
             let sent_after = self.now.micros() - micros(planned.begins);
             let window = micros(planned.ends - planned.begins).max(1);
-            if fault.share == Share::First {
+            if fault.count_strike() {
                 self.plan[index].1 = Phase::Over;
             }
             self.record_strike(index as u32, message);
@@ -65,6 +65,11 @@ impl Engine {
                 Effect::Lose => return self.lose(link.0, Cause::Planned),
                 Effect::Jitter(max) => {
                     at = at.max(self.now.after(below(mix(bits), micros(max) + 1)))
+                }
+                Effect::Echo { max_delay, .. } => {
+                    let delay = below(mix(bits), micros(max_delay) + 1);
+                    copy_at = copy_at.or(Some(at.max(self.now.after(delay))));
+                    self.past_cuts.insert(tag.copy());
                 }
                 Effect::Burst {
                     at: burst,

@@ -227,6 +227,16 @@ impl Engine {
         happening
     }
 
+    /// Takes the next index of the plan for a fault whose time and place are not known yet.
+    /// Returns `None` if the shrinker has removed that fault.
+    pub(crate) fn reserve_fault(&mut self) -> Option<u32> {
+        let index = self.plan.len() as u32;
+        let nothing = FaultKind::Partition(Vec::new());
+        let placeholder = PlannedFault::new(Duration::ZERO, Duration::ZERO, nothing);
+        self.plan.push((placeholder, Phase::Waiting));
+        self.fates.happens(index).then_some(index)
+    }
+
     /// Moves the planned fault `index` on from `old` to `new`: the fault, if that is where it was.
     pub(crate) fn advance_planned(
         &mut self,

@@ -64,13 +64,15 @@ impl Fault {
     pub(crate) fn of(kind: &FaultKind) -> Self {
         match kind {
             FaultKind::Crash(_) | FaultKind::Stop(_) | FaultKind::PowerFailure => Self::Crash,
-            FaultKind::Partition(_) | FaultKind::Cut(..) => Self::Partition,
-            FaultKind::Pause(_) => Self::Pause,
+            FaultKind::Partition(_) | FaultKind::PartialPartition(..) | FaultKind::Cut(..) => {
+                Self::Partition
+            }
+            FaultKind::Pause(_) | FaultKind::SlowDisk(..) | FaultKind::LateTimers(_) => Self::Pause,
             FaultKind::Skew(..) => Self::ClockJump,
             FaultKind::Drift(..) => Self::ClockDrift,
             FaultKind::Messages(fault) => match fault.effect {
                 Effect::Lose => Self::Loss,
-                Effect::Burst { is_copy: true, .. } => Self::Duplication,
+                Effect::Burst { is_copy: true, .. } | Effect::Echo { .. } => Self::Duplication,
                 Effect::Burst { .. } | Effect::Jitter(_) => Self::Delay,
             },
         }

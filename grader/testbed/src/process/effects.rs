@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use super::{NodeId, Process};
 use crate::rng::{Draws, Purpose};
+use crate::time::Time;
 
 /// One thing that a process did.
 pub(crate) enum Effect<P: Process> {
@@ -55,6 +56,7 @@ pub(crate) struct Setting {
     pub(crate) id: NodeId,
     pub(crate) nodes: u64,
     pub(crate) clock: Duration,
+    pub(crate) time: Time,
     pub(crate) draws: Draws,
     pub(crate) drawn: u64,
     pub(crate) noting: bool,
@@ -117,6 +119,11 @@ impl<P: Process> Effects<P> {
         self.setting
             .draws
             .at(Purpose::Node, self.setting.id, self.drawn)
+    }
+
+    /// Returns the true time since the start of the run, whatever the node's clock says.
+    pub(crate) fn elapsed(&self) -> Duration {
+        self.setting.time.since_start()
     }
 
     pub(crate) fn is_noting(&self) -> bool {

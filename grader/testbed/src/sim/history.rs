@@ -1,9 +1,13 @@
 //! What the clients have asked and been told, and the view of a run that a guarantee gets.
 
+use std::collections::BTreeMap;
 use std::fmt::{self, Debug};
 use std::time::Duration;
 
-use super::service::{Hosted, RequestId, Service};
+use super::hosted::{Hosted, Numbered};
+use super::linearizability::Call;
+use super::service::{RequestId, Service};
+use super::warning::Warning;
 use crate::process::NodeId;
 use crate::world::World;
 
@@ -22,6 +26,15 @@ pub struct Operation<S: Service> {
     pub started: u64,
     /// The step in which the client got the response.
     pub finished: Option<u64>,
+    /// The later attempts that reached a node.
+    pub(super) retries: Vec<Retry>,
+    /// The responses that were lost, or that came after the first. Each has the node that sent it.
+    pub(super) ignored_responses: Vec<(NodeId, S::Response)>,
+}
+
+pub(super) struct Retry {
+    pub(super) node: NodeId,
+    pub(super) step: u64,
 }
 
 impl<S: Service> Debug for Operation<S> {
@@ -30,41 +43,130 @@ impl<S: Service> Debug for Operation<S> {
     }
 }
 
-/// Adds the request and the responses of the last step to the `history`.
-pub(super) fn observe<S: Service>(
-    history: &mut Vec<Operation<S>>,
-    world: &World<Hosted<S>>,
+/// The operations of a run, in the order in which they reached a node.
+pub(super) struct History<S: Service> {
+    pub(super) operations: Vec<Operation<S>>,
+    indices: BTreeMap<RequestId, usize>,
+    /// Whether faults can lose a response on its way to the client.
     may_lose_responses: bool,
-) {
-    for (node, hosted) in world.nodes() {
-        if let Some((id, request)) = hosted.request.take()
-            && history.iter().all(|operation| operation.id != id)
-        {
-            history.push(Operation {
-                id,
-                node,
-                request,
-                response: None,
-                started: world.steps(),
-                finished: None,
-            });
+}
+
+impl<S: Service> History<S> {
+    pub(super) fn new(may_lose_responses: bool) -> Self {
+        Self {
+            operations: Vec::new(),
+            indices: BTreeMap::new(),
+            may_lose_responses,
         }
-        for (id, response) in hosted.responses.take() {
-            let is_lost = may_lose_responses && world.engine.loses_responses(node);
-            let waiting = history
-                .iter_mut()
-                .find(|it| it.id == id && it.response.is_none());
-            if let (Some(operation), false) = (waiting, is_lost) {
-                (operation.response, operation.finished) = (Some(response), Some(world.steps()));
+    }
+
+    pub(super) fn get(&self, id: RequestId) -> Option<&Operation<S>> {
+        Some(&self.operations[*self.indices.get(&id)?])
+    }
+
+    /// Returns the response that the client of this request got, if any.
+    pub(super) fn response(&self, id: RequestId) -> Option<&S::Response> {
+        self.get(id)?.response.as_ref()
+    }
+
+    pub(super) fn view<'a>(&'a self, world: &'a World<Hosted<S>>) -> View<'a, S> {
+        View {
+            world,
+            history: &self.operations,
+        }
+    }
+
+    /// Returns the history as it was after `last_step`, in the form that the checker takes.
+    /// `keys` has the key of each operation.
+    pub(super) fn calls(
+        &self,
+        keys: &[usize],
+        last_step: u64,
+    ) -> Vec<Call<'_, S::Request, S::Response>> {
+        self.operations
+            .iter()
+            .zip(keys)
+            .take_while(|(operation, _)| operation.started <= last_step)
+            .map(|(operation, key)| Call {
+                request: &operation.request,
+                key: *key,
+                started: operation.started,
+                finished: operation
+                    .finished
+                    .filter(|step| *step <= last_step)
+                    .zip(operation.response.as_ref()),
+            })
+            .collect()
+    }
+
+    /// Adds the request and the responses of the world's last step.
+    pub(super) fn observe(&mut self, world: &World<Hosted<S>>) {
+        let step = world.steps();
+        for (node, hosted) in world.nodes() {
+            if let Some(request) = hosted.request.take() {
+                self.add_request(node, request, step);
+            }
+
+            let responses = hosted.responses.take();
+            // A retried read may well get another response, but not from two calls in a row.
+            for ((id, first), (next_id, second)) in responses.iter().zip(responses.iter().skip(1)) {
+                if id == next_id
+                    && first != second
+                    && self.get(*id).is_some_and(|it| it.retries.is_empty())
+                {
+                    hosted
+                        .environment
+                        .warn(Warning::TwoResponses { node, id: *id });
+                }
+            }
+
+            for (id, response) in responses {
+                let Some(&index) = self.indices.get(&id) else {
+                    hosted
+                        .environment
+                        .warn(Warning::UnknownRequest { node, id });
+                    continue;
+                };
+                let operation = &mut self.operations[index];
+                let is_lost = self.may_lose_responses && world.engine.loses_responses(node);
+                if is_lost || operation.response.is_some() {
+                    operation.ignored_responses.push((node, response));
+                } else {
+                    operation.response = Some(response);
+                    operation.finished = Some(step);
+                }
             }
         }
+    }
+
+    fn add_request(
+        &mut self,
+        node: NodeId,
+        Numbered(id, request): Numbered<S::Request>,
+        step: u64,
+    ) {
+        if let Some(&index) = self.indices.get(&id) {
+            self.operations[index].retries.push(Retry { node, step });
+            return;
+        }
+        self.indices.insert(id, self.operations.len());
+        self.operations.push(Operation {
+            id,
+            node,
+            request,
+            response: None,
+            started: step,
+            finished: None,
+            retries: Vec::new(),
+            ignored_responses: Vec::new(),
+        });
     }
 }
 
 /// The state of a run, as a guarantee sees it.
 pub struct View<'a, S: Service> {
-    pub(super) world: &'a World<Hosted<S>>,
-    pub(super) history: &'a [Operation<S>],
+    world: &'a World<Hosted<S>>,
+    history: &'a [Operation<S>],
 }
 
 impl<'a, S: Service> View<'a, S> {
@@ -73,7 +175,8 @@ impl<'a, S: Service> View<'a, S> {
         self.world.nodes().map(|(id, hosted)| (id, &hosted.service))
     }
 
-    /// Returns the node that has just made a step, if any. An invariant about a single node need not check the others.
+    /// Returns the node that has just made a step, if any. An invariant about a single node need
+    /// not check the others.
     #[must_use]
     pub fn last_stepped(&self) -> Option<(NodeId, &'a S)> {
         let id = self.world.last_stepped()?;

@@ -1,18 +1,55 @@
-//! The simulator's entry point: describe your nodes, clients and guarantees, and search for a run that breaks one.
+//! Describe your nodes, clients and guarantees, and search for a run that breaks a guarantee.
+//!
+//! Implement [`Service`] for your node, describe the cluster with [`Sim`], and call
+//! [`Sim::check`] in a test.
+//!
+//! # Reading the source
+//!
+//! Start with `search.rs`, which makes many runs, and `run.rs`, which makes one. A run has these
+//! parts:
+//!
+//! | Part | Files |
+//! |---|---|
+//! | the nodes | `service.rs`, `hosted.rs`, `disk.rs`, `environment.rs` |
+//! | the clients | `clients.rs`, `history.rs` |
+//! | the faults | `seed.rs`, `faults/` |
+//! | the guarantees | `safety.rs`, `liveness.rs`, `linearizability/` |
+//!
+//! A failing run goes to `report.rs`, and the passing runs add up to `summary.rs`. The network and
+//! the virtual clock belong to [`World`](crate::World), which the exercises use too.
 
+mod clients;
+mod disk;
+mod environment;
+mod faults;
 mod history;
+mod hosted;
 mod linearizability;
+mod liveness;
+mod panics;
+mod parallel;
+mod play;
+mod report;
 mod run;
+mod safety;
 mod search;
+mod seed;
 mod service;
+mod summary;
+mod timeline;
+mod warning;
+mod watchdog;
 
-use std::cell::Cell;
 use std::rc::Rc;
+use std::sync::Arc;
 use std::time::Duration;
 
 pub use history::{Operation, View};
+pub use hosted::{Hosted, Numbered, Timer};
+pub use parallel::{check_in_parallel, search_in_parallel};
 pub use search::Search;
-pub use service::{Hosted, Io, Numbered, RequestId, Service, Timer};
+pub use service::{Io, RequestId, Service};
+pub use summary::Summary;
 
 pub use crate::failure::Failure;
 pub use crate::injection::Fault;
@@ -21,22 +58,27 @@ pub use crate::random::Random;
 pub use crate::time::ms;
 
 use crate::chaos::Chaos;
-use crate::cluster::Cluster;
 use crate::fault_mix::FaultMix;
 use crate::network::Network;
+use crate::queue::Tag;
+use linearizability::Model;
+use liveness::Goal;
+use safety::{Keys, Safety};
 
-type Check<S> = Box<dyn FnMut(&View<'_, S>) -> Result<(), String>>;
-/// The name of a guarantee, and a function that makes a fresh check of it for each run.
-type Guarantee<S> = (String, Box<dyn Fn() -> Check<S>>);
+type BootFn<S> = Rc<dyn Fn(Boot<Vec<<S as Service>::Record>>) -> S>;
 type Generator<S> = Box<dyn Fn(&mut Random, RequestId) -> <S as Service>::Request>;
+type Situation<S> = Box<dyn Fn(&View<'_, S>) -> bool>;
 
-/// A simulated cluster with its clients and its guarantees. The [crate's documentation](crate) has an example.
+/// A simulated cluster with its clients and its guarantees. The [crate's documentation](crate) has
+/// an example.
 ///
-/// In each run, clients send random requests to random nodes while random faults strike. Then the faults end, and the
-/// cluster gets time to recover. A client can reach any node that is up, even during a partition.
+/// In each run, clients send random requests to random nodes while random faults strike. Then the
+/// faults end, and the cluster gets time to recover. A client can reach any node that is up, even
+/// during a partition.
 #[must_use]
 pub struct Sim<S: Service> {
-    cluster: Cluster<Hosted<S>>,
+    nodes: u64,
+    boot: BootFn<S>,
     faults: FaultMix,
     /// Replaces the fault mix, for comparison.
     independent_faults: Option<(Network, Chaos)>,
@@ -44,38 +86,46 @@ pub struct Sim<S: Service> {
     generators: Vec<Generator<S>>,
     max_requests: usize,
     retry_after: Option<Duration>,
-    invariants: Vec<Guarantee<S>>,
-    goals: Vec<Guarantee<S>>,
-    /// Counts the runs whose history was too hard to check to its end.
-    undecided_runs: Rc<Cell<u32>>,
+    safety: Vec<Safety<S>>,
+    keys: Option<Keys<S>>,
+    goals: Vec<Goal<S>>,
+    situations: Vec<(Arc<str>, Situation<S>)>,
     seed: Option<u64>,
 }
 
 impl<S: Service> Sim<S> {
-    /// Makes a cluster of the nodes `1..=nodes`. `boot` creates a node at the start of a run, and again after each crash.
+    /// Makes a cluster of the nodes `1..=nodes`. `boot` creates a node at the start of a run, and
+    /// again after each crash.
     ///
     /// # Panics
     ///
     /// If there are no nodes, or more than 65,535.
     #[track_caller]
     pub fn new(nodes: u64, boot: impl Fn(Boot<Vec<S::Record>>) -> S + 'static) -> Self {
+        assert!(
+            (1..=Tag::NODES_MAX).contains(&nodes),
+            "a cluster has 1 to 65,535 nodes"
+        );
         Self {
-            cluster: Cluster::new(nodes, move |settings| Hosted::boot(settings, &boot)),
+            nodes,
+            boot: Rc::new(boot),
             faults: FaultMix::new(ms(2_000)),
             independent_faults: None,
             is_in_order: false,
             generators: Vec::new(),
             max_requests: 40,
             retry_after: None,
-            invariants: Vec::new(),
+            safety: Vec::new(),
+            keys: None,
             goals: Vec::new(),
-            undecided_runs: Rc::default(),
+            situations: Vec::new(),
             seed: None,
         }
     }
 
-    /// Adds a kind of request that clients make. `generate` also gets the request's number, which makes a good unique
-    /// value to write. Call this once for each kind. All kinds are equally likely.
+    /// Adds a kind of request that clients make. `generate` also gets the request's number, which
+    /// makes a good unique value to write. Call this once for each kind. All kinds are equally
+    /// likely.
     pub fn request(
         mut self,
         generate: impl Fn(&mut Random, RequestId) -> S::Request + 'static,
@@ -88,84 +138,105 @@ impl<S: Service> Sim<S> {
     ///
     /// # Panics
     ///
-    /// Unless the limit is between 1 and 128.
+    /// If the limit is 0.
     #[track_caller]
     pub fn max_requests(mut self, count: usize) -> Self {
-        let max = linearizability::MAX_OPERATIONS;
-        assert!(
-            (1..=max).contains(&count),
-            "`max_requests` is {count}, but it must be between 1 and {max}"
-        );
+        assert!(count > 0, "`max_requests` is 0, but it must be at least 1");
         self.max_requests = count;
         self
     }
 
-    /// Makes a client send its request again, to the next node, until it has a response. Responses can then be lost too,
-    /// and the run fails if a request is still unanswered long after the faults have ended.
+    /// Makes a client send its request again, to the next node, until it has a response. Responses
+    /// can then be lost too, and the run fails if a request is still unanswered long after the
+    /// faults have ended.
     pub fn retry_after(mut self, timeout: Duration) -> Self {
         self.retry_after = Some(timeout.max(ms(1)));
         self
     }
 
-    /// Adds a safety guarantee, which is checked after every step. The error says how the guarantee is broken. Each run
-    /// gets a fresh clone of `check`, so the closure can remember earlier steps in the variables that it owns.
+    /// Adds a safety guarantee, which is checked after every step. The error says how the guarantee
+    /// is broken. Each run gets a fresh clone of `check`, so the closure can remember earlier steps
+    /// in the variables that it owns.
     pub fn invariant(
         mut self,
         name: &str,
         check: impl FnMut(&View<'_, S>) -> Result<(), String> + Clone + 'static,
     ) -> Self {
-        self.invariants
-            .push((name.to_owned(), Box::new(move || Box::new(check.clone()))));
+        self.safety.push(Safety::Invariant {
+            name: name.into(),
+            new_check: Box::new(move || Box::new(check.clone())),
+        });
         self
     }
 
-    /// Adds a liveness guarantee. After the last fault and the last request, it must come true within five times the
-    /// [duration](Self::duration).
+    /// Adds a liveness guarantee. After the last fault and the last request, it must come true
+    /// within five times the [duration](Self::duration). One step is enough; to demand more, use
+    /// [`eventually_always`](Self::eventually_always).
     pub fn eventually(
         mut self,
         name: &str,
         check: impl Fn(&View<'_, S>) -> Result<(), String> + 'static,
     ) -> Self {
-        let check = Rc::new(check);
-        let fresh = move || -> Check<S> {
-            let check = check.clone();
-            Box::new(move |view| check(view))
-        };
-        self.goals.push((name.to_owned(), Box::new(fresh)));
+        self.goals.push(Goal {
+            name: name.into(),
+            check: Box::new(check),
+            must_stay: false,
+        });
         self
     }
 
-    /// Adds the guarantee that the cluster behaves like a single server. That server starts in the state `initial`, and
-    /// handles each request with `apply`. If a node cannot serve a request, it should leave the request unanswered.
+    /// Adds a liveness guarantee that must come true and then stay true, such as agreement on a
+    /// leader. It has as long to settle as with [`eventually`](Self::eventually). It must then hold
+    /// for a whole [duration](Self::duration), and in some runs for five.
+    pub fn eventually_always(
+        mut self,
+        name: &str,
+        check: impl Fn(&View<'_, S>) -> Result<(), String> + 'static,
+    ) -> Self {
+        self.goals.push(Goal {
+            name: name.into(),
+            check: Box::new(check),
+            must_stay: true,
+        });
+        self
+    }
+
+    /// Names a situation that the search must reach, such as a second leader being elected. The
+    /// search fails unless `is_reached` returns `true` after some step of some run.
+    pub fn sometimes(
+        mut self,
+        name: &str,
+        is_reached: impl Fn(&View<'_, S>) -> bool + 'static,
+    ) -> Self {
+        self.situations.push((name.into(), Box::new(is_reached)));
+        self
+    }
+
+    /// Adds the guarantee that the cluster behaves like a single server. That server starts in the
+    /// state `initial`, and handles each request with `apply`. If a node cannot serve a request, it
+    /// should leave the request unanswered.
     pub fn linearizable<M: Clone + Ord + 'static>(
-        self,
+        mut self,
         initial: M,
         apply: fn(&mut M, &S::Request) -> S::Response,
     ) -> Self {
-        let (undecided_runs, mut is_undecided) = (self.undecided_runs.clone(), false);
-        self.invariant("linearizable", move |view| {
-            let (history, step) = (view.history, view.world.steps());
-            let Some(last) = history.iter().rfind(|it| it.finished == Some(step) && !is_undecided) else {
-                return Ok(());
-            };
-            match linearizability::is_linearizable(history, &initial, apply) {
-                Some(true) => {}
-                None => {
-                    is_undecided = true;
-                    undecided_runs.update(|count| count + 1);
-                }
-                Some(false) => {
-                    let earlier = history.iter().filter_map(|it| it.finished).filter(|step| *step < last.started);
-                    earlier.max().into_iter().chain([step]).for_each(|step| view.world.mark(step));
-                    let response = last.response.as_ref().expect("the operation has finished");
-                    return Err(format!("request {last:?} returned {response:?}, which no order of the requests explains"));
-                }
-            }
-            Ok(())
-        })
+        self.safety
+            .push(Safety::Linearizable(Rc::new(Model { initial, apply })));
+        self
     }
 
-    /// Chooses the kinds of fault. The default is loss, delay, duplication, partitions, crashes and pauses.
+    /// Says which key a request touches, so that [linearizability](Self::linearizable) can be
+    /// checked for each key separately, which is much faster. Each key gets its own copy of the
+    /// initial state. Use this only if a request never affects the responses for another key.
+    pub fn keyed_by<K: Ord>(mut self, key: impl Fn(&S::Request) -> K + 'static) -> Self {
+        self.keys = Some(Rc::new(move |operations| {
+            safety::number_keys(operations, &key)
+        }));
+        self
+    }
+
+    /// Chooses the kinds of fault. The default is loss, delay, duplication, partitions, crashes and
+    /// pauses.
     ///
     /// # Panics
     ///
@@ -176,7 +247,8 @@ impl<S: Service> Sim<S> {
         self
     }
 
-    /// Makes the messages on each link arrive in the order in which they were sent, and never twice.
+    /// Makes the messages on each link arrive in the order in which they were sent, and never
+    /// twice.
     pub fn in_order(mut self) -> Self {
         self.is_in_order = true;
         self
@@ -188,20 +260,23 @@ impl<S: Service> Sim<S> {
         self
     }
 
-    /// Sets how long faults strike in each run. The default is 2 s, which suits timeouts of about 30 to 300 ms.
+    /// Sets how long faults strike in each run. The default is 2 s, which suits timeouts of about
+    /// 30 to 300 ms.
     pub fn duration(mut self, duration: Duration) -> Self {
         self.faults.window = duration.max(ms(1));
         self
     }
 
-    /// Injects independent faults at fixed rates instead of the usual mix. The benchmark in `real-bugs` compares the two.
+    /// Injects independent faults at fixed rates instead of the usual mix. The benchmark in
+    /// `real-bugs` compares the two.
     #[doc(hidden)]
     pub fn independent_faults(mut self, network: Network, chaos: Chaos) -> Self {
         self.independent_faults = Some((network, chaos));
         self
     }
 
-    /// Selects another series of random runs. Without this, the environment variable `SPLITBRAIN_SEED` selects the series.
+    /// Selects another series of random runs. Without this, the environment variable
+    /// `SPLITBRAIN_SEED` selects the series.
     pub fn seed(mut self, seed: u64) -> Self {
         self.seed = Some(seed);
         self

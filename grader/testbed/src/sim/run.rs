@@ -1,289 +1,377 @@
-//! One run of a [`Sim`]: the clients' requests, the faults, and the recovery.
+//! One run: the clients make their requests while faults strike, and then the cluster recovers.
 
 use std::cell::RefCell;
 use std::rc::Rc;
 use std::time::Duration;
 
 use super::Sim;
-use super::history::{Operation, View, observe};
-use super::service::{Hosted, Numbered, RequestId, Service};
-use crate::cluster::Cluster;
-use crate::event::Millis;
+use super::clients::Client;
+use super::environment::Environment;
+use super::faults::AimedFaults;
+use super::history::History;
+use super::hosted::Hosted;
+use super::linearizability::Verdict;
+use super::liveness::Progress;
+use super::panics::catch;
+use super::safety::LINEARIZABLE;
+use super::seed::{Generation, RunSeed};
+use super::service::Service;
+use super::warning::Warning;
+use super::watchdog::{Activity, Code};
+use crate::engine::{Phase, Settings};
+use crate::event::What;
 use crate::failure::{Broken, Check};
+use crate::fates::Fates;
 use crate::fault::PlannedFault;
-use crate::fault_mix::FaultMix;
-use crate::injection::{Fault, log_uniform};
+use crate::injection::Fault;
 use crate::network::{LATENCY, Network};
-use crate::process::NodeId;
-use crate::random::Random;
+use crate::rng::mix;
+use crate::shrink::Report;
 use crate::time::micros;
 use crate::world::World;
 
 const MAX_STEPS: u64 = 1_000_000;
+/// One random run in this many goes on long after the recovery, so that slow timers fire too.
+const LONG_RUN_ODDS: u64 = 32;
+/// A long run stops lingering after this many steps.
+const MAX_LINGERING_STEPS: u64 = MAX_STEPS / 10;
 const ANSWERED: &str = "every request is answered once the faults have ended";
 
-type History<S> = Rc<RefCell<Vec<Operation<S>>>>;
-
-/// A request that a client is going to make.
-struct Planned<S: Service> {
-    /// The time and the node of the latest attempt.
-    at: Duration,
-    node: NodeId,
-    request: Numbered<S::Request>,
-    description: String,
+/// Everything that determines a run of a given [`Sim`].
+#[derive(Clone)]
+pub(super) struct Plan {
+    pub(super) seed: RunSeed,
+    /// The fault that the seed's `fault_number` stands for.
+    pub(super) single_fault: Option<PlannedFault>,
+    /// Which faults and requests the shrinker has kept.
+    pub(super) fates: Fates,
+    /// Whether to record the events for a report.
+    pub(super) is_recorded: bool,
+    /// The step from which to check linearizability after each response, and not just at the end.
+    pub(super) check_from: Option<u64>,
 }
 
-/// Where the faults of a run come from.
-pub(super) enum Faults {
-    Random,
-    Listed(Vec<PlannedFault>),
+impl Plan {
+    pub(super) fn new(seed: RunSeed) -> Self {
+        Self {
+            seed,
+            single_fault: None,
+            fates: Fates::Drawn,
+            is_recorded: false,
+            check_from: None,
+        }
+    }
+
+    pub(super) fn settings(&self) -> Settings {
+        Settings {
+            seed: self.seed.random_bits,
+            fates: self.fates.clone(),
+            recorded: self.is_recorded,
+        }
+    }
 }
 
-impl<S: Service> Sim<S> {
-    /// The cluster, for the playground in the package `stories`.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn cluster(&self) -> Cluster<Hosted<S>> {
-        self.cluster.clone()
-    }
+/// The part of a run that is outside its [`World`]. It outlives the world, for summaries and
+/// reports.
+pub(super) struct Run<'a, S: Service> {
+    sim: &'a Sim<S>,
+    pub(super) plan: Plan,
+    pub(super) environment: Rc<Environment<S>>,
+    pub(super) history: Rc<RefCell<History<S>>>,
+    pub(super) clients: Vec<Client<S>>,
+    aimed_faults: AimedFaults,
+    goals: Vec<Progress<'a, S>>,
+    /// The time by which the faults have ended, and every client has made its request.
+    quiet_from: Duration,
+    is_long: bool,
+    /// Whether the run has reached each of the situations that `sometimes` names.
+    pub(super) reached: Vec<bool>,
+    /// The kinds of the faults that have struck.
+    pub(super) faults: Vec<Fault>,
+    pub(super) verdict: Verdict,
+    /// A hash of the time and place of each step.
+    fingerprint: u64,
+}
 
-    /// Adds the invariants to a world that the package `stories` steers.
-    #[doc(hidden)]
-    pub fn add_invariants(&self, world: &mut World<Hosted<S>>) {
-        self.watch(world);
-    }
-
-    /// Whether crashes are permanent, for the package `stories`.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn is_crash_stop(&self) -> bool {
-        self.faults.max_stopped.is_some()
-    }
-
-    /// Draws one request of each kind, for the package `stories`.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn sample_requests(&self, id: RequestId) -> Vec<S::Request> {
-        let mut random = Random::from_seed(id);
-        Vec::from_iter(
-            self.generators
-                .iter()
-                .map(|generate| generate(&mut random, id)),
-        )
-    }
-
-    /// Has the world check the invariants. Returns the history, which the first of them keeps up to date.
-    fn watch(&self, world: &mut World<Hosted<S>>) -> History<S> {
-        let (history, retries) = (History::default(), self.retry_after.is_some());
-        let own = history.clone();
-        world.observer(move |world| observe(&mut own.borrow_mut(), world, retries));
-        for (name, fresh) in &self.invariants {
-            let (mut check, own) = (fresh(), history.clone());
-            world.invariant(name, move |world| {
-                check(&View {
-                    world,
-                    history: &own.borrow(),
-                })
-            });
+impl<'a, S: Service> Run<'a, S> {
+    pub(super) fn new(sim: &'a Sim<S>, plan: Plan, activity: &Activity) -> Self {
+        activity.start_run(plan.seed);
+        Self {
+            sim,
+            environment: Rc::new(Environment::new(plan.seed.generation, activity.clone())),
+            plan,
+            history: Rc::new(RefCell::new(History::new(sim.retry_after.is_some()))),
+            clients: Vec::new(),
+            aimed_faults: AimedFaults::default(),
+            goals: sim.goals.iter().map(Progress::new).collect(),
+            quiet_from: Duration::ZERO,
+            is_long: false,
+            reached: vec![false; sim.situations.len()],
+            faults: Vec::new(),
+            verdict: Verdict::Linearizable,
+            fingerprint: 0,
         }
-        history
     }
 
-    /// Draws `count` requests, many of which come in bursts.
-    fn draw_requests(
-        &self,
-        random: &mut Random,
-        count: usize,
-        nodes: u64,
-        window: Duration,
-    ) -> Vec<Planned<S>> {
-        if self.generators.is_empty() {
-            return Vec::new();
-        }
-        let (burst_percent, span) = (random.pick(&[30, 60, 85]), micros(window) as f64);
-        let mut times: Vec<u64> = Vec::new();
-        for _ in 0..count {
-            let time = match !times.is_empty() && random.below(100) < burst_percent {
-                true => {
-                    random.pick(&times) + log_uniform(random, span / 5_000.0, span / 20.0) as u64
-                }
-                // Some requests come after the faults, to show what the faults have left behind.
-                false => random.next() % (micros(window) * 9 / 8),
-            };
-            times.push(time);
-        }
-        times.sort_unstable();
-        let plan = |(id, time)| {
-            let (at, node) = (Duration::from_micros(time), 1 + random.next() % nodes);
-            let generate = &self.generators[random.below(self.generators.len())];
-            let request = Numbered(id, generate(random, id));
-            Planned {
-                at,
-                node,
-                request,
-                description: String::new(),
+    /// Boots the nodes.
+    pub(super) fn new_world(&self) -> World<Hosted<S>> {
+        let factory = Hosted::factory(self.sim.boot.clone(), self.environment.clone());
+        World::new(self.sim.nodes, Rc::new(factory), self.plan.settings())
+    }
+
+    /// Makes the whole run. A panic anywhere in the user's code counts as a broken guarantee.
+    pub(super) fn execute(&mut self) -> Report {
+        self.execute_with(&|_| {})
+    }
+
+    /// Makes the whole run, in a world that `prepare` has set up.
+    pub(super) fn execute_with(&mut self, prepare: &dyn Fn(&mut World<Hosted<S>>)) -> Report {
+        let activity = self.environment.activity.clone();
+        let mut world = match catch(&activity, || self.new_world()) {
+            Ok(world) => world,
+            Err(panic) => {
+                return Report {
+                    broken: Some(panic),
+                    steps: 0,
+                    delivered: 0,
+                    trace: None,
+                };
             }
         };
-        (1..).zip(times).map(plan).collect()
+        prepare(&mut world);
+
+        let result = match catch(&activity, || {
+            self.play(&mut world).and_then(|()| world.end())
+        }) {
+            Ok(result) => result.or_else(|broken| world.fail(broken)),
+            Err(panic) => {
+                // The diagram needs an event for the step that did not finish.
+                if let Code::Boot { node, restarts } = activity.code() {
+                    world.engine.tell(node, What::Started { restarts });
+                    world.mark(world.steps());
+                }
+                world.fail_by_step(panic)
+            }
+        };
+        let mut broken = result.err();
+
+        // A violation in the history happened before whatever else has ended the run.
+        if self.plan.check_from.is_none() {
+            broken = self
+                .check_history(world.steps(), broken.as_ref())
+                .err()
+                .or(broken);
+        }
+
+        let struck = world
+            .engine
+            .plan
+            .iter()
+            .filter(|(_, phase)| *phase != Phase::Waiting);
+        self.faults = struck.map(|(fault, _)| Fault::of(&fault.kind)).collect();
+
+        // Drop the nodes one by one, because a second panic during the first would abort.
+        for node in world.ids() {
+            broken = broken.or(catch(&activity, || world.kill(node)).err());
+        }
+        Report {
+            broken,
+            steps: world.steps(),
+            delivered: world.total_traffic().delivered,
+            trace: world.engine.trace.take(),
+        }
     }
 
-    pub(super) fn run(&self, world: &mut World<Hosted<S>>, faults: &Faults) -> Check {
-        let history = self.watch(world);
-        if let Some(trace) = &mut world.engine.trace {
-            trace.is_sim = true;
+    /// Whether two runs had the same steps and the same responses.
+    pub(super) fn is_same_as(&self, other: &Self) -> bool {
+        let ours = self.history.borrow();
+        let theirs = other.history.borrow();
+        let mut operations = ours.operations.iter().zip(&theirs.operations);
+        self.fingerprint == other.fingerprint
+            && operations.all(|(one, other)| {
+                one.finished == other.finished && one.response == other.response
+            })
+    }
+
+    /// Steps the world until the cluster has recovered from the faults, or a guarantee breaks.
+    pub(super) fn play(&mut self, world: &mut World<Hosted<S>>) -> Check {
+        self.set_up(world);
+        let window = self.sim.faults.window;
+        let interval = self
+            .sim
+            .retry_after
+            .map_or(window / 8, |timeout| timeout / 2);
+        loop {
+            let until = world.now() + interval;
+            while world.step_until(until)? {
+                self.after_step(world)?;
+            }
+            self.check_goals(world);
+
+            if self.sim.independent_faults.is_some() && world.now() >= window {
+                world.calm()?;
+            }
+            if let Some(timeout) = self.sim.retry_after {
+                for client in &mut self.clients {
+                    client.retry(timeout, &self.history.borrow(), world);
+                }
+            }
+            if self.is_over(world)? {
+                return Ok(());
+            }
         }
+    }
+
+    /// Adds the guarantees to the world, and schedules the faults and the requests.
+    fn set_up(&mut self, world: &mut World<Hosted<S>>) {
+        let sim = self.sim;
+        let seed = self.plan.seed;
+        let activity = &self.environment.activity;
+        sim.enforce_safety(world, &self.history, self.plan.check_from, activity);
         world.network(
             Network::new()
                 .delay(LATENCY, LATENCY)
-                .in_order(self.is_in_order),
+                .in_order(sim.is_in_order),
         );
-        let mut random = Random::from_seed(!world.seed());
-        let mut mix = self.fault_mix();
-        let mut count = self.max_requests;
-        match faults {
-            Faults::Random => count = count.div_ceil(random.pick(&[1, 1, 2, 4])),
-            // A sweep repeats its run for every step, so that run is shorter.
-            Faults::Listed(_) => mix.window /= 2,
-        }
-        let mut requests = self.draw_requests(&mut random, count, world.engine.nodes(), mix.window);
-        let end = requests
-            .last()
-            .map_or(mix.window, |last| last.at.max(mix.window));
-        match (faults, &self.independent_faults) {
-            (Faults::Random, None) => {
-                world.random_faults(&mix.around(requests.iter().map(|it| it.at)))
-            }
-            (Faults::Random, Some((network, chaos))) => {
-                world.network(network.in_order(self.is_in_order));
-                world.chaos(chaos);
-            }
-            (Faults::Listed(faults), _) => world.plan_faults(faults.clone()),
-        }
-        requests.retain_mut(|it| {
-            let is_kept = world.keeps(|| {
-                it.description =
-                    format!("{:?} at node {} at {}", it.request, it.node, Millis(it.at));
-                it.description.clone()
-            });
-            if is_kept {
-                world.input_after(it.at, it.node, it.request.clone());
-            }
-            is_kept
-        });
-        let outcome = self.finish(world, &mut requests, &history, end);
         if let Some(trace) = &mut world.engine.trace {
-            let history = history.borrow();
-            // Some services never respond, and then a missing response means nothing.
-            let has_response = history.iter().any(|it| it.response.is_some());
-            let responds = has_response || self.retry_after.is_some();
-            let lines = trace.choices.iter_mut().filter(|_| responds);
-            for ((_, line), planned) in lines.zip(&requests) {
-                let operation = history.iter().find(|it| it.id == planned.request.0);
-                *line = match operation.and_then(|it| it.response.as_ref()) {
-                    Some(response) => format!("{} returns {response:?}", planned.description),
-                    None => format!("{} gets no response", planned.description),
-                };
+            trace.is_sim = true;
+        }
+
+        activity.enter(Code::Generator);
+        if seed.fault_number.is_some() {
+            self.quiet_from = sim.every_step_window();
+            self.clients = sim.draw_clients(seed, self.quiet_from);
+            world.plan_faults(self.plan.single_fault.iter().cloned().collect());
+        } else {
+            self.quiet_from = sim.faults.window;
+            self.clients = sim.draw_clients(seed, self.quiet_from);
+            self.is_long =
+                seed.generation != Generation::First && world.random_below(LONG_RUN_ODDS) == 0;
+            let times: Vec<Duration> = self.clients.iter().map(|it| it.first.at).collect();
+            self.aimed_faults = sim.plan_random_faults(world, &times, &self.environment);
+        }
+        if let Some(last) = self.clients.last() {
+            self.quiet_from = self.quiet_from.max(last.first.at);
+        }
+
+        // The shrinker removes requests only now, so that the faults stay the same without them.
+        self.clients
+            .retain(|client| world.keeps(|| client.to_string()));
+        for client in &self.clients {
+            client.send(world);
+        }
+    }
+
+    fn after_step(&mut self, world: &mut World<Hosted<S>>) -> Check {
+        if world.steps() > MAX_STEPS {
+            let message = format!(
+                "the run has taken more than {MAX_STEPS} steps; check whether each message \
+                 triggers further messages"
+            );
+            return Err(Broken::stall(
+                "the nodes do a bounded amount of work",
+                message,
+            ));
+        }
+
+        let actions = self.environment.actions.take();
+        if let Some(node) = world.last_stepped() {
+            self.fingerprint = mix(mix(self.fingerprint ^ node) ^ micros(world.now()));
+            for (index, fault) in self.aimed_faults.trigger(node, actions, &world.engine) {
+                world.plan_reserved_fault(index, fault);
             }
         }
-        outcome
+        self.check_goals(world);
+        Ok(())
     }
 
-    pub(super) fn fault_mix(&self) -> FaultMix {
-        let mut mix = self.faults.clone();
-        mix.kinds
-            .retain(|kind| !self.is_in_order || *kind != Fault::Duplication);
-        mix
+    /// Looks for the situations that the search must reach, and after the faults for the goals.
+    fn check_goals(&mut self, world: &World<Hosted<S>>) {
+        let history = self.history.borrow();
+        let view = history.view(world);
+        for ((name, check), is_reached) in self.sim.situations.iter().zip(&mut self.reached) {
+            if !*is_reached {
+                self.environment
+                    .activity
+                    .enter(Code::Guarantee(name.clone()));
+                *is_reached = check(&view);
+            }
+        }
+        if !self.goals.is_empty() && world.now() >= self.settled_at() {
+            for goal in &mut self.goals {
+                // A long run keeps checking, so that it can warn about a goal that does not last.
+                if self.is_long || !goal.is_final() {
+                    goal.update(&view, &self.environment);
+                }
+            }
+        }
     }
 
-    /// Runs until the faults and requests `end`, and then until every liveness guarantee holds.
-    fn finish(
-        &self,
-        world: &mut World<Hosted<S>>,
-        requests: &mut [Planned<S>],
-        history: &History<S>,
-        end: Duration,
-    ) -> Check {
-        let window = self.faults.window;
-        let interval = self.retry_after.map_or(window / 8, |timeout| timeout / 2);
+    /// Returns the time by which the last requests have had a chance to take effect.
+    fn settled_at(&self) -> Duration {
+        self.quiet_from + self.sim.faults.window / 8
+    }
+
+    /// Whether the cluster has recovered. It is an error if it has not by the deadline.
+    fn is_over(&self, world: &World<Hosted<S>>) -> Check<bool> {
+        let now = world.now();
+        if now < self.settled_at() {
+            return Ok(false);
+        }
+
         // A client must have the time to try every node twice.
-        let retries = self.retry_after.unwrap_or_default() * (3 * world.engine.nodes() as u32);
-        let (recovered, deadline) = (end + window / 8, end + retries.max(5 * window));
-        // The goals that have not come true yet, each with the last reason why not.
-        let mut goals = Vec::from_iter(
-            self.goals
-                .iter()
-                .map(|(name, fresh)| (name, fresh(), String::new())),
-        );
-        loop {
-            let until = world.now() + interval;
-            let mut has_stepped = true;
-            while has_stepped {
-                has_stepped = world.step_until(until)?;
-                if world.steps() > MAX_STEPS {
-                    let message = format!(
-                        "the run has taken more than {MAX_STEPS} steps; check whether each message triggers further messages"
-                    );
-                    return Err(Broken::stall(
-                        "the nodes do a bounded amount of work",
-                        message,
-                    ));
-                }
-                if world.now() >= recovered {
-                    let view = View {
-                        world,
-                        history: &history.borrow(),
-                    };
-                    goals.retain_mut(|(_, check, reason)| {
-                        check(&view).map_err(|error| *reason = error).is_err()
-                    });
-                }
+        let window = self.sim.faults.window;
+        let retries = self.sim.retry_after.unwrap_or_default() * (3 * self.sim.nodes as u32);
+        let deadline = self.quiet_from + retries.max(5 * window);
+        if let Some((rule, reason)) = self.unmet_guarantee(deadline) {
+            if now < deadline {
+                return Ok(false);
             }
-            if self.independent_faults.is_some() && world.now() >= window {
-                world.calm()?;
-            }
-            let unanswered = self.retry(world, requests, &history.borrow());
-            let unanswered = unanswered
-                .map(|request| (ANSWERED, format!("request {request:?} has no response")));
-            let goal = || {
-                goals
-                    .first()
-                    .map(|(name, _, reason)| (name.as_str(), reason.clone()))
-            };
-            match unanswered.or_else(goal) {
-                None if world.now() >= recovered => return Ok(()),
-                Some((name, reason)) if world.now() >= deadline => {
-                    let waited = (world.now() - end).as_millis();
-                    return Err(Broken::stall(
-                        name,
-                        format!("{waited} ms after the last fault and request: {reason}"),
-                    ));
-                }
-                _ => {}
-            }
+            let waited = (now - self.quiet_from).as_millis();
+            let message = format!("{waited} ms after the last fault and request: {reason}");
+            return Err(Broken::stall(rule, message));
         }
+
+        // Everything holds, but some goals have to keep holding for a while.
+        let is_lingering = self.is_long && world.steps() < MAX_LINGERING_STEPS;
+        let since = now.saturating_sub(if is_lingering { 5 * window } else { window });
+        let goals_have_lasted = self.goals.iter().all(|goal| goal.holds_since(since));
+        Ok(goals_have_lasted && (!is_lingering || now >= deadline))
     }
 
-    /// If clients retry, sends each overdue request to the next node, and returns the first request without a response.
-    fn retry(
-        &self,
-        world: &mut World<Hosted<S>>,
-        requests: &mut [Planned<S>],
-        history: &[Operation<S>],
-    ) -> Option<Numbered<S::Request>> {
-        let (timeout, mut first) = (self.retry_after?, None);
-        for it in requests {
-            if history
+    /// Returns the name of a liveness guarantee that has not been met in time, and the reason.
+    fn unmet_guarantee(&self, deadline: Duration) -> Option<(&str, String)> {
+        let history = self.history.borrow();
+        if self.sim.retry_after.is_some()
+            && let Some(client) = self
+                .clients
                 .iter()
-                .any(|done| done.id == it.request.0 && done.response.is_some())
-            {
-                continue;
-            }
-            if world.now() >= it.at + timeout {
-                (it.at, it.node) = (world.now(), it.node % world.engine.nodes() + 1);
-                world.input_after(Duration::ZERO, it.node, it.request.clone());
-            }
-            first.get_or_insert_with(|| it.request.clone());
+                .find(|it| history.response(it.id()).is_none())
+        {
+            return Some((
+                ANSWERED,
+                format!("request {:?} has no response", client.request),
+            ));
         }
-        first
+        let unmet = self.goals.iter().find(|goal| !goal.holds_since(deadline))?;
+        Some((&unmet.goal.name, unmet.reason.clone()))
+    }
+
+    fn check_history(&mut self, last_step: u64, broken: Option<&Broken>) -> Check {
+        let activity = &self.environment.activity;
+        let history = self.history.borrow();
+        self.verdict = catch(activity, || {
+            self.sim
+                .check_history(&history, last_step, broken, activity)
+        })?;
+        match self.verdict {
+            Verdict::Linearizable => {}
+            Verdict::Undecided => self.environment.warn(Warning::Undecided),
+            Verdict::Violation => {
+                let message = "no order of the requests explains their responses";
+                return Err(Broken::new(LINEARIZABLE, message));
+            }
+        }
+        Ok(())
     }
 }

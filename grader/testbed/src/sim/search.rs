@@ -1,29 +1,30 @@
-//! The searches of a [`Sim`], and the seeds that name their runs.
+//! A search: many runs, until one of them breaks a guarantee.
 
-use std::cell::{Cell, RefCell};
-use std::collections::BTreeSet;
-use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::rc::Rc;
-use std::sync::Once;
 use std::time::{Duration, Instant};
 
+use spacetime::failure::Kind;
+
 use super::Sim;
-use super::run::Faults;
-use super::service::{Hosted, Service};
-use crate::cluster::{BeforeFailure, Explored};
-use crate::failure::{Failure, Origin};
-use crate::fault::{FaultKind, PlannedFault};
-use crate::injection::Fault;
-use crate::message_fault::{Effect, MessageFault, Route, Share};
-use crate::network::LATENCY;
+use super::report::FailedRun;
+use super::run::{Plan, Run};
+use super::seed::RunSeed;
+use super::service::Service;
+use super::summary::Summary;
+use super::warning::Warning;
+use super::watchdog::{Activity, Watchdog, label, print_uncaptured};
+use crate::cluster::Explored;
+use crate::failure::{Broken, Failure, Origin};
 use crate::random::Random;
+use crate::rerun::{self, Task};
 use crate::seed::seed_for;
-use crate::world::Delivery;
+use crate::shrink::unshrunk;
 
-/// The low bits of a seed. They are 0 for a run with random faults, and otherwise select one fault of [`Search::EveryStep`].
-const FAULT_BITS: u64 = (1 << 24) - 1;
+const DEFAULT_RUNS: u32 = 3_000;
+/// One run in this many is made twice, to check that it depends only on its seed.
+const REPEAT_INTERVAL: u32 = 25;
 
-/// How [`Sim::search`] looks for a failing run.
+/// How [`Sim::search`] looks for a failing run. The default is the search that [`Sim::check`]
+/// makes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Search {
@@ -31,206 +32,223 @@ pub enum Search {
     Runs(u32),
     /// Makes runs with random faults until this much real time has passed.
     For(Duration),
-    /// Makes one run without faults, and then repeats it with each kind of fault at each of its steps. Only the
-    /// first half of the [duration](Sim::duration) is covered, and clock faults are left out.
+    /// Makes one run without faults, and then repeats it with each kind of fault at each of its
+    /// steps. Only the first half of the [duration](Sim::duration) is covered, and clock faults are
+    /// left out.
     EveryStep,
     /// Repeats the run whose seed a report has printed.
     Seed(u64),
 }
 
+impl Default for Search {
+    fn default() -> Self {
+        Self::Runs(DEFAULT_RUNS)
+    }
+}
+
 impl<S: Service> Sim<S> {
-    /// Makes 1,000 runs with random faults. This is all that a `#[test]` has to call.
+    /// Makes 3,000 runs with random faults, and prints what they tried. This is all that a
+    /// `#[test]` has to call. [`check_in_parallel`](super::check_in_parallel) does the same on all
+    /// cores.
     ///
     /// # Panics
     ///
-    /// With the report of the first run that breaks a guarantee.
+    /// With the report, if the [search](Self::search) fails.
     #[track_caller]
     pub fn check(&self) {
-        if let Err(failure) = self.search(Search::Runs(1_000)) {
+        if let Err(failure) = self.search(Search::default()) {
             panic!("{failure}");
         }
     }
 
-    /// Looks for a run that breaks a guarantee, or in which a node panics.
+    /// Looks for a run that breaks a guarantee, or in which your code panics. If there is none,
+    /// prints a [`Summary`] to the standard error stream.
+    ///
+    /// If one call of your code takes more than 10 s, this prints the run's seed and ends the
+    /// process. The environment variable `SPLITBRAIN_STEP_SECONDS` changes that limit.
     ///
     /// # Errors
     ///
-    /// The first such run, shrunk to the faults and requests that it needs.
+    /// A failing run, shrunk to the faults and requests that it needs. A search also fails if it
+    /// made no run, had no response to check for linearizability, or never reached a situation that
+    /// [`sometimes`](Self::sometimes) names. For [`Search::Seed`], only the run itself can fail.
     ///
     /// # Panics
     ///
-    /// If more than a tenth of the runs have a history that is too hard to check for linearizability.
+    /// If more than a tenth of the runs have a history that is too hard to check for
+    /// linearizability.
     pub fn search(&self, search: Search) -> Result<Explored, Box<Failure>> {
-        let mut random = Random::from_seed(self.seed.unwrap_or_else(|| seed_for("sim").as_u64()));
-        let seeds = std::iter::repeat_with(|| (random.next() & !FAULT_BITS, Faults::Random));
-        let began = Instant::now();
-        match search {
-            Search::Runs(count) => self.try_runs(&mut seeds.take(count as usize)),
-            Search::For(time) => self.try_runs(&mut seeds.take_while(|_| began.elapsed() < time)),
-            Search::Seed(seed) => self.try_runs(&mut std::iter::once((seed, self.faults_of(seed)))),
-            Search::EveryStep => {
-                let base = random.next() & !FAULT_BITS;
-                let faults = self.single_faults(base).into_iter().map(Faults::Listed);
-                self.try_runs(&mut (base + 1..=base + FAULT_BITS).zip(faults))
+        self.search_quietly(search)
+            .map(|summary| announce(search, &summary))
+    }
+
+    /// Makes the same search as [`search`](Self::search), but returns the summary instead of
+    /// printing it.
+    ///
+    /// # Errors
+    ///
+    /// The failure that [`search`](Self::search) would return.
+    pub fn search_quietly(&self, search: Search) -> Result<Summary, Box<Failure>> {
+        let activity = Activity::default();
+        let _watchdog = Watchdog::start(vec![activity.clone()]);
+
+        // `cargo xtask replay` starts the program a second time, to show only the run that failed.
+        let replay = rerun::Search::begin();
+        let result = match replay.task() {
+            Task::Search => {
+                let mut plans = (1..)
+                    .zip(self.plans(search, &activity))
+                    .take_while(|_| !rerun::is_out_of_time());
+                self.make_runs(&mut plans, &activity)
+                    .map_err(|failed| self.report(*failed, &mut plans, &activity))
             }
+            Task::Skip => Ok(Summary::default()),
+            Task::Only(description) => self
+                .show_run(description, &activity)
+                .map(|()| Summary::default()),
+        };
+        let has_searched = replay.task() == Task::Search;
+        replay.end(result.is_err());
+        if has_searched {
+            self.judge(search, result?)
+        } else {
+            result
         }
     }
 
-    /// Stops the run of this seed before the step that fails, for the package `stories`.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn steer_before_failure(&self, seed: u64) -> Option<BeforeFailure<Hosted<S>>> {
-        let faults = self.faults_of(seed);
-        self.cluster
-            .steer_before_failure(seed & !FAULT_BITS, &|world| self.run(world, &faults))
-    }
-
-    fn try_runs(
+    /// Lists the runs of a search.
+    pub(super) fn plans(
         &self,
-        runs: &mut dyn Iterator<Item = (u64, Faults)>,
-    ) -> Result<Explored, Box<Failure>> {
-        let _quiet = FirstPanicOnly::begin();
-        let mut total = Explored::default();
-        self.undecided_runs.set(0);
-        for (seed, faults) in runs {
-            total.runs += 1;
-            let run = self
-                .cluster
-                .search(&mut std::iter::once(seed & !FAULT_BITS), &|world| {
-                    self.run(world, &faults)
-                });
-            let run = run.map_err(|mut failure| {
-                (failure.origin, failure.runs) = (Origin::Seed(seed), Some(total.runs));
-                failure.message =
-                    failure
-                        .message
-                        .replacen("the submission panics", "the node panics", 1);
-                failure
-            })?;
-            total.steps += run.steps;
-            total.delivered += run.delivered;
+        search: Search,
+        activity: &Activity,
+    ) -> Box<dyn Iterator<Item = Plan>> {
+        let mut random = Random::from_seed(self.seed.unwrap_or_else(|| seed_for("sim").as_u64()));
+        let mut next_plan = move || Plan::new(RunSeed::new(random.next()));
+        match search {
+            Search::Runs(count) => Box::new((0..count).map(move |_| next_plan())),
+            Search::For(time) => {
+                let began = Instant::now();
+                Box::new(
+                    std::iter::repeat_with(next_plan).take_while(move |_| began.elapsed() < time),
+                )
+            }
+            Search::EveryStep => Box::new(
+                self.every_step_plans(next_plan().seed, activity)
+                    .into_iter(),
+            ),
+            Search::Seed(seed) => Box::new(std::iter::once(self.plan_of(seed, activity))),
         }
-        total.undecided = self.undecided_runs.get();
-        assert!(
-            total.undecided <= total.runs.div_ceil(10),
-            "in {} of {} runs, the history was too hard to check for linearizability; lower `max_requests`, or use a \
-             model in which the order of the requests leads to fewer states",
-            total.undecided,
-            total.runs
-        );
-        Ok(total)
     }
 
-    fn faults_of(&self, seed: u64) -> Faults {
-        let Some(place) = (seed & FAULT_BITS).checked_sub(1) else {
-            return Faults::Random;
-        };
-        let faults = self
-            .single_faults(seed & !FAULT_BITS)
-            .into_iter()
-            .nth(place as usize);
-        Faults::Listed(faults.unwrap_or_default())
+    /// Returns the run that a printed seed stands for.
+    pub(super) fn plan_of(&self, seed: u64, activity: &Activity) -> Plan {
+        let seed = RunSeed::from_u64(seed);
+        seed.fault_number
+            .and_then(|number| {
+                self.every_step_plans(seed, activity)
+                    .into_iter()
+                    .nth(number)
+            })
+            .unwrap_or_else(|| Plan::new(seed))
     }
 
-    /// Lists the faults of each run of [`Search::EveryStep`]. The first run has none, and every other run has one.
-    fn single_faults(&self, seed: u64) -> Vec<Vec<PlannedFault>> {
-        let mix = self.fault_mix();
-        let (window, instant) = (mix.window / 2, Duration::from_micros(1));
-        let sent = Rc::new(RefCell::new(BTreeSet::new()));
-        let (mut world, own) = (self.cluster.steer(seed), sent.clone());
-        world.route(move |at, link, _| {
-            own.borrow_mut()
-                .extend(Some((at, link)).filter(|_| at < window));
-            Delivery::After(LATENCY)
-        });
-        let steps = Rc::new(RefCell::new(BTreeSet::new()));
-        let own = steps.clone();
-        world.invariant("the steps are listed", move |world| {
-            let step = world
-                .last_stepped()
-                .map(|node| (world.now() + instant, node));
-            own.borrow_mut().extend(step.filter(|(at, _)| *at < window));
-            Ok(())
-        });
-        // If this run fails, the search reports that when it makes its own first run.
-        let _ = catch_unwind(AssertUnwindSafe(|| {
-            self.run(&mut world, &Faults::Listed(Vec::new()))
-        }));
-        let mut runs = vec![Vec::new()];
-        let mut add = |fault, begins, ends, kind| {
-            if mix.kinds.contains(&fault) {
-                runs.push(vec![PlannedFault {
-                    index: 0,
-                    begins,
-                    ends,
-                    kind,
-                }]);
+    /// Makes runs until one fails. Each plan comes with its number in the search, counted from 1.
+    pub(super) fn make_runs(
+        &self,
+        plans: &mut dyn Iterator<Item = (u32, Plan)>,
+        activity: &Activity,
+    ) -> Result<Summary, Box<FailedRun>> {
+        let mut summary = Summary::new(self);
+        for (number, plan) in plans {
+            if plan.seed.fault_number > Some(0) && plan.single_fault.is_none() {
+                summary.warn(Warning::UnknownSeed, None);
             }
-        };
-        for (at, (from, to)) in sent.take() {
-            let burst = |is_copy| Effect::Burst {
-                at: window.min(at + window / 2),
-                is_copy,
-                is_shuffled: false,
-            };
-            for (fault, effect) in [
-                (Fault::Loss, Effect::Lose),
-                (Fault::Delay, burst(false)),
-                (Fault::Duplication, burst(true)),
-            ] {
-                let kind = MessageFault::new(Route::FromTo(from, to), Share::All, effect);
-                add(fault, at, at + instant, FaultKind::Messages(kind));
+
+            plan.save_for_replay();
+            let mut run = Run::new(self, plan.clone(), activity);
+            let report = run.execute();
+            if let Some(broken) = report.broken {
+                return Err(Box::new(FailedRun {
+                    number,
+                    plan,
+                    broken,
+                    steps: report.steps,
+                }));
             }
-        }
-        for (at, node) in steps.take() {
-            let ends = window.min(at + window / 2);
-            match mix.max_stopped {
-                None => add(
-                    Fault::Crash,
-                    at,
-                    window.min(at + window / 50),
-                    FaultKind::Crash(node),
-                ),
-                Some(0) => {}
-                Some(_) => add(Fault::Crash, at, window, FaultKind::Stop(node)),
-            }
-            add(Fault::Partition, at, ends, FaultKind::Partition(vec![node]));
-            add(Fault::Pause, at, ends, FaultKind::Pause(node));
-        }
-        runs
-    }
-}
 
-thread_local! {
-    /// The number of panics in the search that this thread is making, if it is making one.
-    static PANICS: Cell<Option<u32>> = const { Cell::new(None) };
-}
-
-/// While this exists, only the thread's first panic is printed. Shrinking repeats that panic hundreds of times.
-struct FirstPanicOnly;
-
-impl FirstPanicOnly {
-    fn begin() -> Self {
-        static HOOK: Once = Once::new();
-        HOOK.call_once(|| {
-            let print = std::panic::take_hook();
-            std::panic::set_hook(Box::new(move |panic| {
-                if PANICS
-                    .replace(PANICS.get().map(|count| count + 1))
-                    .unwrap_or(0)
-                    == 0
-                {
-                    print(panic);
+            if number.is_multiple_of(REPEAT_INTERVAL) {
+                let mut second = Run::new(self, plan, activity);
+                if second.execute().broken.is_some() || !second.is_same_as(&run) {
+                    run.environment.warn(Warning::Unrepeatable);
                 }
-            }));
-        });
-        PANICS.set(Some(0));
-        Self
+            }
+            summary.add_run(&run, &report);
+            activity.count_passed_run();
+        }
+        Ok(summary)
+    }
+
+    /// Decides whether a search in which no run failed has tested enough to pass.
+    pub(super) fn judge(
+        &self,
+        search: Search,
+        mut summary: Summary,
+    ) -> Result<Summary, Box<Failure>> {
+        let Explored {
+            runs, undecided, ..
+        } = summary.explored;
+        assert!(
+            undecided <= runs.div_ceil(10) && (undecided == 0 || undecided < runs),
+            "in {undecided} of {runs} runs, the history was too hard to check for \
+             linearizability; lower `max_requests`, use `keyed_by`, or use a model in which the \
+             order of the requests leads to fewer states"
+        );
+
+        // A single run is not expected to cover everything.
+        if matches!(search, Search::Seed(_)) {
+            return Ok(summary);
+        }
+        summary.warn_about_gaps(size_of::<S::Response>() > 0);
+        let Some((rule, message)) = self.missing_coverage(&summary) else {
+            return Ok(summary);
+        };
+        Err(Box::new(Failure {
+            origin: Origin::Search,
+            runs: Some(runs),
+            explanation: format!("what the search tried:\n{summary}"),
+            ..unshrunk(Broken::of_kind(Kind::Unreached, rule, message), 0)
+        }))
+    }
+
+    /// Returns something that the search should have tested but did not, and advice about it.
+    fn missing_coverage<'a>(&self, summary: &'a Summary) -> Option<(&'a str, &'static str)> {
+        if summary.explored.runs == 0 {
+            return Some((
+                "the search makes a run",
+                "nothing was tested; allow more runs or more time",
+            ));
+        }
+        if summary.checks_linearizability && !summary.has_response() {
+            let advice = if self.generators.is_empty() {
+                "there are no clients, so linearizability was not tested; add some with `request`"
+            } else {
+                "no client ever got a response, so linearizability was not tested; check that \
+                 your nodes reach `io.respond`"
+            };
+            return Some(("some request is answered", advice));
+        }
+        let (name, _) = summary.situations.iter().find(|(_, runs)| *runs == 0)?;
+        let advice = "no run reached this situation; check that your requests, faults and \
+                      timeouts allow it, or make more runs";
+        Some((name, advice))
     }
 }
 
-impl Drop for FirstPanicOnly {
-    fn drop(&mut self) {
-        PANICS.set(None);
+/// Prints the summary of a passing search, and returns its figures. A single seed is worth a
+/// summary only if it has warnings.
+pub(super) fn announce(search: Search, summary: &Summary) -> Explored {
+    if !matches!(search, Search::Seed(_)) || !summary.warnings().is_empty() {
+        print_uncaptured(format!("{}no failure was found\n{summary}", label()).trim_end());
     }
+    summary.explored
 }

@@ -6,7 +6,7 @@ use crate::chaos::Chaos;
 use crate::engine::Phase;
 use crate::event::What;
 use crate::failure::Check;
-use crate::fault::{FaultKind, PlannedFault};
+use crate::fault::{Fault, FaultKind, PlannedFault};
 use crate::fault_mix::FaultMix;
 use crate::message_fault::{Effect, MessageFault};
 use crate::network::Network;
@@ -169,13 +169,33 @@ impl<P: Process> World<P> {
         mix.draw(seed, self.engine.nodes(), self.now())
     }
 
-    pub(crate) fn plan_faults(&mut self, faults: Vec<PlannedFault>) {
-        for index in self.engine.plan_faults(faults) {
-            let fault = &self.engine.plan[index as usize].0;
-            let (begins, ends) = (micros(fault.begins), micros(fault.ends));
-            let (first, second) = (self.engine.local_tag(0), self.engine.local_tag(0));
-            self.schedule(first, Time::from_micros(begins), Pending::Begins(index));
-            self.schedule(second, Time::from_micros(ends), Pending::Ends(index));
+    /// Schedules these faults, and returns the indices of those that the shrinker has not removed.
+    pub(crate) fn plan_faults(&mut self, faults: Vec<PlannedFault>) -> Vec<u32> {
+        let indices = self.engine.plan_faults(faults);
+        for index in &indices {
+            self.schedule_fault(*index);
+        }
+        indices
+    }
+
+    /// Schedules a fault under an index that the engine has reserved for it.
+    pub(crate) fn plan_reserved_fault(&mut self, index: u32, mut fault: PlannedFault) {
+        fault.index = index;
+        if let Some(trace) = &mut self.engine.trace {
+            trace.blame(Fault::Planned(fault.clone()));
+        }
+        self.engine.plan[index as usize].0 = fault;
+        self.schedule_fault(index);
+    }
+
+    fn schedule_fault(&mut self, index: u32) {
+        let PlannedFault { begins, ends, .. } = self.engine.plan[index as usize].0;
+        for (at, event) in [
+            (begins, Pending::Begins(index)),
+            (ends, Pending::Ends(index)),
+        ] {
+            let tag = self.engine.local_tag(0);
+            self.schedule(tag, Time::from_micros(micros(at)), event);
         }
     }
 
@@ -219,9 +239,14 @@ impl<P: Process> World<P> {
             FaultKind::PowerFailure => self.ids().for_each(|id| self.crash(id)),
             FaultKind::Messages(fault) => self.announce(&fault, "from here on"),
             FaultKind::Pause(id) => self.pause(id),
+            // A `Sim` applies these two itself.
+            FaultKind::SlowDisk(..) | FaultKind::LateTimers(_) => {}
             FaultKind::Skew(id, ms) => self.skew(id, ms),
             FaultKind::Drift(id, ppm) => self.drift(id, ppm),
             FaultKind::Cut(from, to) => self.engine.cut(&[from], &[to], false, Some(index)),
+            FaultKind::PartialPartition(one, other) => {
+                self.engine.cut(&one, &other, true, Some(index))
+            }
             FaultKind::Partition(side) => {
                 let others: Vec<NodeId> = self.ids().filter(|id| !side.contains(id)).collect();
                 self.engine.cut(&side, &others, true, Some(index));
@@ -243,9 +268,10 @@ impl<P: Process> World<P> {
                 down.into_iter().for_each(|id| self.reboot(id));
             }
             FaultKind::Pause(id) => self.resume(id),
+            FaultKind::SlowDisk(..) | FaultKind::LateTimers(_) => {}
             FaultKind::Skew(id, ms) => self.skew(id, -ms),
             FaultKind::Drift(id, _) => self.drift(id, 0),
-            FaultKind::Cut(..) | FaultKind::Partition(_) => {
+            FaultKind::Cut(..) | FaultKind::Partition(_) | FaultKind::PartialPartition(..) => {
                 self.engine.links.end_planned(index);
                 self.engine.tell(0, What::CutEnded { planned: index });
             }

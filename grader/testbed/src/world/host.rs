@@ -124,7 +124,7 @@ impl<P: Process> World<P> {
     }
 
     /// The process dies: its disk stays, its timers do not.
-    pub(super) fn kill(&mut self, id: NodeId) {
+    pub(crate) fn kill(&mut self, id: NodeId) {
         let host = self.host_mut(id);
         let Some(process) = host.process.take() else {
             return;

@@ -275,6 +275,7 @@ impl<P: Process> World<P> {
             id,
             nodes: self.engine.nodes(),
             clock: self.engine.clock(id).show(self.engine.now),
+            time: self.engine.now,
             draws: self.engine.draws,
             drawn: self.host(id).drawn,
             noting: self.engine.is_recorded(),

@@ -7,7 +7,7 @@ use spacetime::failure::Kind;
 
 use super::World;
 use crate::compare::text_of;
-use crate::failure::{Broken, Check};
+use crate::failure::{Broken, Check, NO_PANICS};
 use crate::process::{NodeId, Process};
 
 type Holds<P> = Box<dyn FnMut(&World<P>) -> Result<(), String>>;
@@ -86,7 +86,7 @@ impl<P: Process> World<P> {
     }
 
     /// The last step broke a rule.
-    pub(super) fn fail_by_step(&mut self, broken: Broken) -> Check {
+    pub(crate) fn fail_by_step(&mut self, broken: Broken) -> Check {
         let marks = self.marks.get_mut();
         if marks.is_empty() && self.engine.last.is_some() {
             marks.push(self.engine.steps);
@@ -100,7 +100,7 @@ impl<P: Process> World<P> {
             resume_unwind(panic);
         }
         let message = Kind::Panic.mark(text_of(&*panic));
-        self.fail_by_step(Broken::of_kind(Kind::Panic, "no node panics", message))
+        self.fail_by_step(Broken::of_kind(Kind::Panic, NO_PANICS, message))
     }
 
     pub(crate) fn check_rules(&mut self) -> Check {

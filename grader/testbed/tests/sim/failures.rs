@@ -1,100 +1,10 @@
-//! Tries `Sim` on a register that has one server and two proxies, with one mistake at a time.
+//! The failures that a search finds, and their reports.
 
 use std::collections::BTreeSet;
 
-use testbed::Origin;
-use testbed::sim::{Boot, Failure, Fault, Io, NodeId, RequestId, Search, Service, Sim, ms};
+use testbed::sim::{Fault, Io, NodeId, RequestId, Search, Service, Sim, ms, search_in_parallel};
 
-#[derive(Clone, Copy, PartialEq)]
-enum Mistake {
-    None,
-    AppliesCopies,
-    AnswersBeforeSync,
-    ForgetsRepeatedWrites,
-    PanicsAfterRestart,
-}
-
-/// A write has a value, and a read has none.
-type Request = Option<u64>;
-
-struct Node {
-    mistake: Mistake,
-    restarts: u64,
-    /// The values in the order in which they were written. Each is its request's number.
-    writes: Vec<u64>,
-}
-
-impl Service for Node {
-    type Message = (RequestId, Request);
-    type Timer = (RequestId, u64);
-    type Request = Request;
-    type Response = u64;
-    type Record = u64;
-
-    fn on_request(&mut self, id: RequestId, request: Request, io: &mut Io<'_, Self>) {
-        io.send(1, (id, request));
-    }
-
-    fn on_message(&mut self, _: NodeId, (id, request): Self::Message, io: &mut Io<'_, Self>) {
-        assert!(
-            self.mistake != Mistake::PanicsAfterRestart || self.restarts == 0,
-            "restarted"
-        );
-        if let Some(value) = request {
-            if !self.writes.contains(&value) || self.mistake == Mistake::AppliesCopies {
-                self.writes.push(value);
-                io.write(value);
-            } else if self.mistake == Mistake::ForgetsRepeatedWrites {
-                return;
-            }
-        }
-        let response = request.or(self.writes.last().copied()).unwrap_or(0);
-        if self.mistake == Mistake::AnswersBeforeSync {
-            io.respond(id, response);
-        }
-        io.sync((id, response));
-    }
-
-    fn on_timer(&mut self, (id, response): Self::Timer, io: &mut Io<'_, Self>) {
-        io.respond(id, response);
-    }
-
-    fn facts(&self) -> Vec<(&'static str, String)> {
-        vec![("writes", self.writes.len().to_string())]
-    }
-}
-
-fn register(mistake: Mistake) -> Sim<Node> {
-    let boot = move |boot: Boot<Vec<u64>>| Node {
-        mistake,
-        restarts: boot.restarts,
-        writes: boot.durable,
-    };
-    Sim::new(3, boot)
-        .request(|_, _| None)
-        .request(|_, id| Some(id))
-        .linearizable(0, |value, request| {
-            *value = request.unwrap_or(*value);
-            *value
-        })
-}
-
-/// Returns the failure that the search finds, after checking that its seed repeats it.
-fn failure<S: Service>(sim: &Sim<S>, search: Search) -> Failure {
-    let mut failure = *sim
-        .search(search)
-        .expect_err("the search must find the mistake");
-    println!("{failure}");
-    let Origin::Seed(seed) = failure.origin else {
-        panic!("expected a seed")
-    };
-    let again = *sim
-        .search(Search::Seed(seed))
-        .expect_err("the seed must repeat the failure");
-    failure.runs = Some(1);
-    assert_eq!(again, failure);
-    failure
-}
+use crate::register::{Mistake, failure, register};
 
 #[test]
 fn a_correct_register_passes_with_and_without_retries() {
@@ -102,7 +12,7 @@ fn a_correct_register_passes_with_and_without_retries() {
         register(Mistake::None),
         register(Mistake::None).retry_after(ms(100)),
     ] {
-        let explored = sim.search(Search::Runs(300)).unwrap();
+        let explored = sim.search_quietly(Search::Runs(300)).unwrap().explored;
         assert_eq!((explored.runs, explored.undecided), (300, 0));
     }
     register(Mistake::None)
@@ -123,8 +33,9 @@ fn an_old_copy_is_found_and_shrunk_to_two_writes_and_a_read() {
         "expected the copy and at most one other fault"
     );
     let report = failure.to_string();
-    assert!(report.contains("arrive again at"));
-    // The diagram shows the step that applies the copy, and does not shorten `Some(7)` to `Some, 7`.
+    assert!(report.contains("arrive again"));
+    // The diagram shows the step that applies the copy, and does not shorten `Some(7)` to `Some,
+    // 7`.
     assert!(report.contains("writes 3") && !report.contains("Some, "));
 }
 
@@ -185,8 +96,8 @@ fn a_panic_is_reported_as_the_nodes_and_needs_a_restart() {
     let sim = register(Mistake::PanicsAfterRestart);
     let failure = failure(&sim, Search::Runs(1_000));
     assert_eq!(failure.message, "the node panics: restarted");
-    assert!(format!("{failure}").contains("node 1 before this step: writes 0"));
-    sim.crash_stop(3).search(Search::Runs(200)).unwrap();
+    assert!(format!("{failure}").contains("node 1 before this step: writes "));
+    sim.crash_stop(3).search_quietly(Search::Runs(200)).unwrap();
 }
 
 #[test]
@@ -212,7 +123,7 @@ fn the_faults_stay_within_the_chosen_model() {
                 .then_some(())
                 .ok_or(format!("the order is {:?}", server.writes))
         });
-    sim.search(Search::Runs(300)).unwrap();
+    sim.search_quietly(Search::Runs(300)).unwrap();
 }
 
 /// Answers only every tenth request, and wrongly.
@@ -246,7 +157,8 @@ fn histories_that_cannot_be_checked_do_not_pass() {
     let _ = sim.search(Search::Runs(3));
 }
 
-/// Only node 1 answers. Every node is busy for 1 ms in every 50 ms, starting at each multiple of 50 ms.
+/// Only node 1 answers. Every node is busy for 1 ms in every 50 ms, starting at each multiple of 50
+/// ms.
 struct Periodic {
     is_busy: bool,
 }
@@ -289,7 +201,7 @@ fn liveness_allows_for_slow_retries_and_for_a_goal_that_holds_only_between_timer
                 None => Ok(()),
             }
         });
-    sim.search(Search::Runs(5)).unwrap();
+    sim.search_quietly(Search::Runs(5)).unwrap();
 }
 
 #[test]
@@ -304,4 +216,48 @@ fn the_diagram_skips_idle_ticks_even_if_they_fill_a_very_long_run() {
     let report = failure(&sim, Search::Runs(50)).to_string();
     assert!(report.contains("at 1: a client: #") && report.contains("\n2 of "));
     assert!(report.contains("steps are shown."));
+}
+
+#[test]
+fn a_timeline_shows_the_retry_that_was_applied_twice_and_the_legal_response() {
+    let sim = register(Mistake::AppliesCopies)
+        .faults([Fault::Loss])
+        .retry_after(ms(100));
+    let report = failure(&sim, Search::Runs(3_000)).to_string();
+    for part in [
+        "  ✗ #",
+        "─┼─",
+        "was retried (┼) at node",
+        "could have returned",
+    ] {
+        assert!(report.contains(part), "expected `{part}` in the report");
+    }
+}
+
+#[test]
+fn all_cores_give_the_same_result_as_one() {
+    for mistake in [Mistake::None, Mistake::AnswersBeforeSync] {
+        let sim = || register(mistake).sometimes("a request", |view| !view.history().is_empty());
+        let search = Search::Runs(101);
+        let expected = sim().search(search);
+        assert_eq!(expected.is_ok(), mistake == Mistake::None);
+        assert_eq!(search_in_parallel(sim, search), expected);
+    }
+}
+
+#[test]
+fn a_goal_that_must_stay_true_fails_if_it_flickers() {
+    let sim = |is_allowed: fn(&Periodic) -> bool| {
+        Sim::new(1, |_| Periodic { is_busy: false }).eventually_always("idle", move |view| {
+            view.nodes()
+                .all(|(_, node)| is_allowed(node))
+                .then_some(())
+                .ok_or("busy".to_owned())
+        })
+    };
+    assert_eq!(
+        failure(&sim(|node| !node.is_busy), Search::Runs(1)).rule,
+        "idle"
+    );
+    sim(|_| true).search_quietly(Search::Runs(100)).unwrap();
 }

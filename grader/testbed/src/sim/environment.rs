@@ -1,0 +1,91 @@
+//! The state that all nodes of a run share with the simulator. Unlike a node, it outlives crashes.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use super::faults::Actions;
+use super::seed::Generation;
+use super::service::Service;
+use super::warning::Warning;
+use super::watchdog::Activity;
+use crate::fault::{FaultKind, PlannedFault};
+use crate::process::NodeId;
+use crate::rng::{below, mix};
+use crate::time::micros;
+
+pub(super) struct Environment<S: Service> {
+    pub(super) generation: Generation,
+    pub(super) activity: Activity,
+    /// The faults that slow down disks and timers in this run.
+    pub(super) slowdowns: RefCell<Vec<PlannedFault>>,
+    /// What the node did in the last step, for the faults that wait for something to aim at.
+    pub(super) actions: Cell<Actions>,
+    /// Each timer that has been set, and whether it has ever fired.
+    pub(super) timers: RefCell<BTreeMap<S::Timer, bool>>,
+    pub(super) warnings: RefCell<Vec<Warning>>,
+}
+
+impl<S: Service> Environment<S> {
+    pub(super) fn new(generation: Generation, activity: Activity) -> Self {
+        Self {
+            generation,
+            activity,
+            slowdowns: RefCell::default(),
+            actions: Cell::default(),
+            timers: RefCell::default(),
+            warnings: RefCell::default(),
+        }
+    }
+
+    /// Adds a warning, unless the run already has one like it.
+    pub(super) fn warn(&self, warning: Warning) {
+        let mut warnings = self.warnings.borrow_mut();
+        if !warnings.iter().any(|known| known.is_like(&warning)) {
+            warnings.push(warning);
+        }
+    }
+
+    pub(super) fn timer_is_set(&self, timer: &S::Timer) {
+        self.timers.borrow_mut().entry(timer.clone()).or_default();
+    }
+
+    pub(super) fn timer_fires(&self, timer: &S::Timer) {
+        self.timers.borrow_mut().insert(timer.clone(), true);
+    }
+
+    /// Returns how late a timer will be that `node` sets now.
+    pub(super) fn timer_lateness(&self, node: NodeId, now: Duration) -> Duration {
+        self.draw_delay(node, now, |kind| match *kind {
+            FaultKind::LateTimers(max) => Some(max),
+            _ => None,
+        })
+    }
+
+    /// Returns how much longer than usual a sync will take that `node` starts now.
+    pub(super) fn disk_slowdown(&self, node: NodeId, now: Duration) -> Duration {
+        self.draw_delay(node, now, |kind| match *kind {
+            FaultKind::SlowDisk(slow, max) if slow == node => Some(max),
+            _ => None,
+        })
+    }
+
+    /// A delay depends only on the fault, the node and the time, so it stays the same when the
+    /// shrinker removes earlier events.
+    fn draw_delay(
+        &self,
+        node: NodeId,
+        now: Duration,
+        max_of: impl Fn(&FaultKind) -> Option<Duration>,
+    ) -> Duration {
+        let slowdowns = self.slowdowns.borrow();
+        let mut in_force = slowdowns
+            .iter()
+            .filter(|fault| (fault.begins..fault.ends).contains(&now));
+        let Some(max) = in_force.find_map(|fault| max_of(&fault.kind)) else {
+            return Duration::ZERO;
+        };
+        let bits = mix(mix(micros(max) << 16 | node) ^ micros(now));
+        Duration::from_micros(below(bits, micros(max) + 1))
+    }
+}

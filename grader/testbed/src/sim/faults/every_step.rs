@@ -1,0 +1,119 @@
+//! The runs of [`Search::EveryStep`](crate::sim::Search::EveryStep), which have one fault each.
+
+use std::cell::RefCell;
+use std::collections::BTreeSet;
+use std::rc::Rc;
+use std::time::Duration;
+
+use super::INSTANT;
+use crate::fault::{FaultKind, PlannedFault};
+use crate::injection::Fault;
+use crate::message_fault::{Effect, MessageFault, Route, Share};
+use crate::network::LATENCY;
+use crate::process::NodeId;
+use crate::sim::panics::MutedPanics;
+use crate::sim::run::{Plan, Run};
+use crate::sim::seed::RunSeed;
+use crate::sim::watchdog::Activity;
+use crate::sim::{Service, Sim};
+use crate::world::Delivery;
+
+/// The places in a fault-free run at which a fault could strike.
+#[derive(Default)]
+struct Targets {
+    /// The time, the sender and the receiver of each message.
+    messages: BTreeSet<(Duration, NodeId, NodeId)>,
+    /// The moment after each step, with the node that made it.
+    steps: BTreeSet<(Duration, NodeId)>,
+}
+
+impl<S: Service> Sim<S> {
+    /// Returns how long faults strike. A run that is repeated for every step has to be short.
+    pub(in crate::sim) fn every_step_window(&self) -> Duration {
+        self.faults.window / 2
+    }
+
+    /// Lists a run without faults, and then that run with each single fault.
+    pub(in crate::sim) fn every_step_plans(&self, seed: RunSeed, activity: &Activity) -> Vec<Plan> {
+        let plan = |number, single_fault| Plan {
+            single_fault,
+            ..Plan::new(RunSeed {
+                fault_number: Some(number),
+                ..seed
+            })
+        };
+        let targets = self.find_targets(plan(0, None), activity);
+        let kinds = self.fault_mix().kinds;
+
+        let mut plans = vec![plan(0, None)];
+        for fault in targets.faults(self.every_step_window(), self.faults.max_stopped) {
+            if kinds.contains(&Fault::of(&fault.kind)) {
+                plans.push(plan(plans.len(), Some(fault)));
+            }
+        }
+        plans
+    }
+
+    fn find_targets(&self, plan: Plan, activity: &Activity) -> Targets {
+        // If this run fails, the search reports that when it makes its own first run.
+        let _muted = MutedPanics::new();
+        let targets = Rc::new(RefCell::new(Targets::default()));
+        plan.save_for_replay();
+        Run::new(self, plan, activity).execute_with(&|world| {
+            // `cargo xtask replay` would print the steps of a run that has a trace.
+            world.engine.trace = None;
+            let shared = targets.clone();
+            world.route(move |at, (from, to), _| {
+                shared.borrow_mut().messages.insert((at, from, to));
+                Delivery::After(LATENCY)
+            });
+            let shared = targets.clone();
+            world.invariant("the steps are listed", move |world| {
+                if let Some(node) = world.last_stepped() {
+                    shared
+                        .borrow_mut()
+                        .steps
+                        .insert((world.now() + INSTANT, node));
+                }
+                Ok(())
+            });
+        });
+        targets.take()
+    }
+}
+
+impl Targets {
+    /// Lists every kind of fault for every target within the window.
+    fn faults(&self, window: Duration, max_stopped: Option<usize>) -> Vec<PlannedFault> {
+        let long_after = |at: Duration| window.min(at + window / 2);
+        let mut faults = Vec::new();
+
+        for &(at, from, to) in self.messages.iter().filter(|(at, ..)| *at < window) {
+            let burst = |is_copy| Effect::Burst {
+                at: long_after(at),
+                is_copy,
+                is_shuffled: false,
+            };
+            for effect in [Effect::Lose, burst(false), burst(true)] {
+                let fault = MessageFault::new(Route::FromTo(from, to), Share::All, effect);
+                faults.push(PlannedFault::new(
+                    at,
+                    at + INSTANT,
+                    FaultKind::Messages(fault),
+                ));
+            }
+        }
+
+        for &(at, node) in self.steps.iter().filter(|(at, _)| *at < window) {
+            let mut add = |ends, kind| faults.push(PlannedFault::new(at, ends, kind));
+            match max_stopped {
+                None => add(window.min(at + window / 50), FaultKind::Crash(node)),
+                Some(0) => {}
+                Some(_) => add(window, FaultKind::Stop(node)),
+            }
+            add(long_after(at), FaultKind::Partition(vec![node]));
+            add(long_after(at), FaultKind::Pause(node));
+        }
+        faults
+    }
+}

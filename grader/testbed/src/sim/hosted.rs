@@ -1,0 +1,209 @@
+//! The adapter that runs a [`Service`] in a [`World`](crate::World), and gives it a disk and
+//! clients.
+
+use std::cell::RefCell;
+use std::fmt::{self, Debug};
+use std::rc::Rc;
+
+use super::BootFn;
+use super::disk::Disk;
+use super::environment::Environment;
+use super::faults::Actions;
+use super::service::{Io, RequestId, Service};
+use super::warning::Warning;
+use super::watchdog::Code;
+use crate::process::{Boot, Effect, Effects, NodeId, Process};
+
+/// A [`Service`] as a [`Process`], which the rest of the simulator and the package `stories` can
+/// run.
+#[doc(hidden)]
+pub struct Hosted<S: Service> {
+    pub service: S,
+    id: NodeId,
+    disk: Disk<S::Record, S::Timer>,
+    pub(super) environment: Rc<Environment<S>>,
+    /// The request of the last step, until the history takes it.
+    pub(super) request: RefCell<Option<Numbered<S::Request>>>,
+    /// The responses of the last step, until the history takes them.
+    pub(super) responses: RefCell<Vec<(RequestId, S::Response)>>,
+    /// The requests since the node booted, which the playground shows.
+    pub received: Vec<Numbered<S::Request>>,
+    /// The responses since the node booted, which the playground shows.
+    pub answered: Vec<Numbered<S::Response>>,
+    last_facts: Vec<(&'static str, String)>,
+}
+
+impl<S: Service> Hosted<S> {
+    /// Returns the function with which a world boots its nodes.
+    pub(super) fn factory(
+        boot: BootFn<S>,
+        environment: Rc<Environment<S>>,
+    ) -> impl Fn(Boot<Vec<S::Record>>) -> Self {
+        move |settings| {
+            environment.activity.enter(Code::Boot {
+                node: settings.id,
+                restarts: settings.restarts,
+            });
+            Self {
+                id: settings.id,
+                disk: Disk::new(settings.durable.clone(), settings.seed),
+                service: boot(settings),
+                environment: environment.clone(),
+                request: RefCell::default(),
+                responses: RefCell::default(),
+                received: Vec::new(),
+                answered: Vec::new(),
+                last_facts: Vec::new(),
+            }
+        }
+    }
+
+    /// Makes one step, in which `handler` calls the service's `method`.
+    fn step(
+        &mut self,
+        method: &'static str,
+        fx: &mut Effects<Self>,
+        handler: impl FnOnce(&mut S, &mut Io<'_, S>),
+    ) {
+        self.environment.activity.enter(Code::Node {
+            node: self.id,
+            method,
+        });
+        let mut responses = Vec::new();
+        let mut io = Io {
+            fx,
+            disk: &mut self.disk,
+            responses: &mut responses,
+            environment: &self.environment,
+        };
+        handler(&mut self.service, &mut io);
+
+        self.observe(fx, !responses.is_empty());
+        if fx.is_noting() {
+            self.note_changes(fx, &responses);
+        }
+        for (id, response) in responses {
+            self.answered.push(Numbered(id, response.clone()));
+            self.responses.get_mut().push((id, response));
+        }
+    }
+
+    /// Tells the environment what the node has done in this step.
+    fn observe(&self, fx: &Effects<Self>, has_responded: bool) {
+        let mut actions = Actions {
+            has_responded,
+            has_unsynced_records: self.disk.has_unsynced_records(),
+            ..Actions::default()
+        };
+        for effect in &fx.list {
+            if let Effect::Send(to, _) = effect {
+                if !(1..=fx.nodes()).contains(to) {
+                    self.environment.warn(Warning::UnknownNode {
+                        from: self.id,
+                        to: *to,
+                    });
+                }
+                if *to != self.id {
+                    actions.sent += 1;
+                }
+            }
+        }
+        self.environment.actions.set(actions);
+    }
+
+    /// Records the node's facts and responses for a report, unless there is nothing new.
+    fn note_changes(&mut self, fx: &mut Effects<Self>, responses: &[(RequestId, S::Response)]) {
+        let facts = self.service.facts();
+        if facts == self.last_facts && responses.is_empty() {
+            return;
+        }
+        let mut parts: Vec<String> = facts
+            .iter()
+            .map(|(name, value)| format!("{name} {value}"))
+            .collect();
+        for (id, response) in responses {
+            parts.push(format!("answers #{id} with {response:?}"));
+        }
+        fx.note(|| parts.join(", "));
+        self.last_facts = facts;
+    }
+}
+
+impl<S: Service> Process for Hosted<S> {
+    type Message = S::Message;
+    type Timer = Timer<S::Timer>;
+    type Input = Numbered<S::Request>;
+    type Durable = Vec<S::Record>;
+
+    fn on_start(&mut self, fx: &mut Effects<Self>) {
+        self.step("on_start", fx, S::on_start);
+    }
+
+    fn on_message(&mut self, from: NodeId, message: S::Message, fx: &mut Effects<Self>) {
+        self.step("on_message", fx, |service, io| {
+            service.on_message(from, message, io)
+        });
+    }
+
+    fn on_timer(&mut self, timer: Self::Timer, fx: &mut Effects<Self>) {
+        match timer {
+            Timer::Own(timer) => {
+                self.environment.timer_fires(&timer);
+                self.step("on_timer", fx, |service, io| service.on_timer(timer, io));
+            }
+            Timer::Sync => {
+                let timers = self.disk.finish_syncs(self.environment.generation);
+                if let Some(wait) = self.disk.next_wait(fx.elapsed()) {
+                    fx.set_timer(Timer::Sync, wait);
+                }
+                self.step("on_timer", fx, |service, io| {
+                    for timer in timers {
+                        service.on_timer(timer, io);
+                    }
+                });
+            }
+        }
+    }
+
+    fn on_input(&mut self, input: Self::Input, fx: &mut Effects<Self>) {
+        self.received.push(input.clone());
+        self.request.replace(Some(input.clone()));
+        let Numbered(id, request) = input;
+        self.step("on_request", fx, |service, io| {
+            service.on_request(id, request, io)
+        });
+    }
+
+    fn persist(self) -> Vec<S::Record> {
+        self.environment.activity.enter(Code::Drop);
+        self.disk.crash()
+    }
+}
+
+/// A timer of a [`Hosted`] service.
+#[doc(hidden)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Timer<T> {
+    Own(T),
+    Sync,
+}
+
+impl<T: Debug> Debug for Timer<T> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Own(timer) => timer.fmt(f),
+            Self::Sync => f.write_str("Sync"),
+        }
+    }
+}
+
+/// A request or a response, with the number of the request.
+#[doc(hidden)]
+#[derive(Clone)]
+pub struct Numbered<R>(pub RequestId, pub R);
+
+impl<R: Debug> Debug for Numbered<R> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "#{} {:?}", self.0, self.1)
+    }
+}

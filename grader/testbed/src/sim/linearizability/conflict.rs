@@ -1,0 +1,68 @@
+//! Explains a violation by the few calls that conflict, and by the responses that would not.
+
+use super::{Call, Model, Verdict, search, spans};
+
+/// A model can have countless responses, so only this many are tried.
+const MAX_CANDIDATES: usize = 50;
+
+/// Why a history has no order.
+pub(crate) struct Conflict<R> {
+    /// The indices of calls that cannot all have taken effect, whichever of the others did.
+    pub(crate) calls: Vec<usize>,
+    /// Responses to the culprit with which the history would have an order. There may be others.
+    pub(crate) legal_responses: Vec<R>,
+}
+
+impl<R: PartialEq> Conflict<R> {
+    pub(super) fn find<M: Clone + Ord, Q>(
+        model: &Model<M, Q, R>,
+        history: &[Call<'_, Q, R>],
+        culprit: usize,
+    ) -> Self {
+        let (indices, calls): (Vec<usize>, Vec<_>) = history
+            .iter()
+            .enumerate()
+            .filter(|(_, call)| call.key == history[culprit].key)
+            .unzip();
+        let culprit = indices.partition_point(|index| *index < culprit);
+
+        // Make one call after the other optional, as long as the violation remains.
+        let mut graph = model.graph(&calls);
+        let mut relaxed = spans(&calls);
+        search(relaxed.clone(), &mut graph);
+        for call in (0..calls.len()).filter(|call| *call != culprit) {
+            if relaxed[call].is_required {
+                relaxed[call].is_required = false;
+                relaxed[call].is_required =
+                    search(relaxed.clone(), &mut graph) != Verdict::Violation;
+            }
+        }
+
+        // Collect what the culprit returns in the states that those searches came across.
+        let mut responses = Vec::new();
+        for state in graph.states() {
+            let response = (model.apply)(&mut state.clone(), calls[culprit].request);
+            if responses.len() < MAX_CANDIDATES && !responses.contains(&response) {
+                responses.push(response);
+            }
+        }
+        responses.retain(|response| {
+            let corrected = Call {
+                finished: calls[culprit].finished.map(|(step, _)| (step, response)),
+                ..*calls[culprit]
+            };
+            let mut calls = calls.clone();
+            calls[culprit] = &corrected;
+            search(spans(&calls), &mut model.graph(&calls)) == Verdict::Linearizable
+        });
+
+        let required = indices
+            .into_iter()
+            .zip(relaxed)
+            .filter(|(_, span)| span.is_required);
+        Self {
+            calls: required.map(|(index, _)| index).collect(),
+            legal_responses: responses,
+        }
+    }
+}

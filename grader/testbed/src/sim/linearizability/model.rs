@@ -1,0 +1,97 @@
+//! The user's model of a single server, as a graph whose states are numbers.
+//!
+//! The search asks about the same states again and again, so each transition is computed once.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+/// The number of one of the model's states.
+pub(super) type StateId = u32;
+
+pub(super) const INITIAL_STATE: StateId = 0;
+
+/// What the search needs to know about a model and a history.
+pub(super) trait Transitions {
+    /// Returns the state after `call`, or `None` if the model would give the call another
+    /// response than its client got.
+    fn after(&mut self, state: StateId, call: usize) -> Option<StateId>;
+
+    /// Whether `call` gets the right response and leaves the state as it is.
+    fn keeps(&mut self, state: StateId, call: usize) -> bool {
+        self.after(state, call) == Some(state)
+    }
+
+    /// Returns the state after `call`, if it gets the right response and changes the state.
+    fn changes(&mut self, state: StateId, call: usize) -> Option<StateId> {
+        self.after(state, call).filter(|next| *next != state)
+    }
+
+    /// Returns the state after `first`, if `second` then has the same result as without `first`.
+    fn overwritten(&mut self, state: StateId, first: usize, second: usize) -> Option<StateId> {
+        let between = self.after(state, first)?;
+        (self.after(between, second) == self.after(state, second)).then_some(between)
+    }
+}
+
+/// The part of a model's graph that has been explored so far.
+pub(super) struct StateGraph<M, F> {
+    /// Applies a call to a state, and returns whether the response is the expected one.
+    apply: F,
+    states: Vec<State<M>>,
+    ids: BTreeMap<Rc<M>, StateId>,
+}
+
+struct State<M> {
+    value: Rc<M>,
+    /// The known results of [`Transitions::after`], sorted by call.
+    edges: Vec<(usize, Option<StateId>)>,
+}
+
+impl<M: Clone + Ord, F: Fn(&mut M, usize) -> bool> StateGraph<M, F> {
+    pub(super) fn new(initial: M, apply: F) -> Self {
+        let mut graph = Self {
+            apply,
+            states: Vec::new(),
+            ids: BTreeMap::new(),
+        };
+        graph.id_of(initial);
+        graph
+    }
+
+    /// Returns every state that has been reached.
+    pub(super) fn states(&self) -> impl Iterator<Item = &M> {
+        self.states.iter().map(|state| &*state.value)
+    }
+
+    fn id_of(&mut self, value: M) -> StateId {
+        *self.ids.entry(Rc::new(value)).or_insert_with_key(|value| {
+            self.states.push(State {
+                value: value.clone(),
+                edges: Vec::new(),
+            });
+            (self.states.len() - 1) as StateId
+        })
+    }
+}
+
+impl<M: Clone + Ord, F: Fn(&mut M, usize) -> bool> Transitions for StateGraph<M, F> {
+    fn after(&mut self, state: StateId, call: usize) -> Option<StateId> {
+        let State { value, edges } = &self.states[state as usize];
+        let position = match edges.binary_search_by_key(&call, |(call, _)| *call) {
+            Ok(known) => return edges[known].1,
+            Err(position) => position,
+        };
+
+        let mut next = M::clone(value);
+        let result = if !(self.apply)(&mut next, call) {
+            None
+        } else if next == **value {
+            Some(state)
+        } else {
+            Some(self.id_of(next))
+        };
+        let edges = &mut self.states[state as usize].edges;
+        edges.insert(position, (call, result));
+        result
+    }
+}

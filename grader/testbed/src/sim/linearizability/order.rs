@@ -1,0 +1,378 @@
+//! The search for an order of the calls that explains every response.
+//!
+//! Each response is a deadline, by which its call must have taken effect. The search meets the
+//! deadlines one after the other, and first tries to apply each call at the last moment. If it
+//! gets stuck, it goes back and applies other calls that were in progress.
+//!
+//! Three rules keep it from trying every permutation:
+//!
+//! 1. A call that gets the right response without changing the state, such as a read, is
+//!    *explained* at once. It may still be applied later, so this rules out no order.
+//! 2. A call is also explained if the next call would overwrite its effect. Two calls might each
+//!    be overwritten alone but not together, so a finished order is [confirmed](Search::confirm).
+//! 3. A partial order is dropped if another one [is at least as good](Prefix::is_as_good_as).
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BinaryHeap};
+
+use super::call_set::CallSet;
+use super::model::{INITIAL_STATE, StateId, Transitions};
+
+/// The search divides its time among at most this many deadlines. Earlier ones have to wait.
+const MAX_OPEN_DEADLINES: u64 = 64;
+
+/// The steps in which a call started and, if it has a response, finished.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Span {
+    pub(super) started: u64,
+    pub(super) finished: Option<u64>,
+    /// Whether the order must contain the call. Any other call may or may not have taken effect.
+    pub(super) is_required: bool,
+}
+
+/// The result of checking a history.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Verdict {
+    /// An order exists.
+    Linearizable,
+    /// No order exists.
+    Violation,
+    /// The checker gave up.
+    Undecided,
+}
+
+/// The moment at which a call gets its response.
+struct Deadline {
+    call: usize,
+    /// The calls that are in progress, in the order of their own deadlines.
+    in_progress: Vec<usize>,
+    /// The prefixes that have reached this deadline, by their state.
+    reached: BTreeMap<StateId, Vec<PrefixId>>,
+    /// The prefixes that have moves left to try, the most promising first.
+    open: BinaryHeap<(i64, Reverse<PrefixId>)>,
+    /// How many prefixes have been taken from `open`.
+    expanded: u64,
+}
+
+type PrefixId = usize;
+
+/// The beginning of an order. Its sets contain only calls that are in progress.
+#[derive(Clone)]
+struct Prefix {
+    /// The index of the next deadline to meet.
+    deadline: usize,
+    state: StateId,
+    /// The calls that need not be applied, because they already have a place in the order.
+    explained: CallSet,
+    /// The calls that have changed the state, and so cannot be applied again.
+    applied: CallSet,
+    /// The prefix that this one extends, and how.
+    origin: Option<(PrefixId, Move)>,
+    /// Whether a better prefix has been found since.
+    is_superseded: bool,
+}
+
+impl Prefix {
+    /// Rates how promising the prefix is. The best ones explain many calls and use up few.
+    fn rating(&self) -> i64 {
+        i64::from(self.explained.len()) - i64::from(self.applied.len())
+    }
+
+    /// Whether this prefix can be completed whenever `other` can. Both must have the same deadline
+    /// and the same state.
+    fn is_as_good_as(&self, other: &Self) -> bool {
+        other.explained.is_subset(&self.explained) && self.applied.is_subset(&other.applied)
+    }
+}
+
+#[derive(Clone, Copy)]
+enum Move {
+    /// Applies a call that changes the state.
+    Apply(usize),
+    /// Goes on to the next deadline.
+    Pass,
+}
+
+/// A search that can be interrupted and continued.
+pub(super) struct Search {
+    spans: Vec<Span>,
+    deadlines: Vec<Deadline>,
+    prefixes: Vec<Prefix>,
+    /// Prefixes whose other moves are tried last, because the next deadline offers them too.
+    postponed: Vec<PrefixId>,
+    /// The latest deadline that any prefix has reached.
+    furthest: usize,
+    /// A prefix that has met every deadline.
+    complete: Option<PrefixId>,
+    /// Whether rule 2 is in use.
+    skips_overwritten: bool,
+    moves: usize,
+}
+
+impl Search {
+    /// Prepares a search. The `spans` must be sorted by their start.
+    pub(super) fn new(spans: Vec<Span>) -> Self {
+        Self {
+            deadlines: deadlines(&spans),
+            spans,
+            prefixes: Vec::new(),
+            postponed: Vec::new(),
+            furthest: 0,
+            complete: None,
+            skips_overwritten: true,
+            moves: 0,
+        }
+    }
+
+    /// Continues until there is a verdict, or until the search has made `max_moves` in total.
+    pub(super) fn run(&mut self, model: &mut dyn Transitions, max_moves: usize) -> Verdict {
+        loop {
+            if self.prefixes.is_empty() {
+                self.start(model);
+            } else if let Some(complete) = self.complete {
+                if !self.skips_overwritten || self.confirm(complete, model) {
+                    return Verdict::Linearizable;
+                }
+                // Rule 2 does not suit this model, so start again without it.
+                *self = Self::new(self.spans.clone());
+                self.skips_overwritten = false;
+            } else if self.moves >= max_moves {
+                return Verdict::Undecided;
+            } else if let Some(id) = self.next_open() {
+                self.expand(id, model);
+            } else {
+                return Verdict::Violation;
+            }
+        }
+    }
+
+    /// Returns the call that is most likely to have a wrong response, once the search is stuck.
+    pub(super) fn suspect(&self) -> usize {
+        let deadline = &self.deadlines[self.furthest];
+        let is_unexplained = |call: &&usize| self.prefixes.iter().all(|it| self.lacks(it, **call));
+        *deadline
+            .in_progress
+            .iter()
+            .find(is_unexplained)
+            .unwrap_or(&deadline.call)
+    }
+
+    fn start(&mut self, model: &mut dyn Transitions) {
+        let empty = Prefix {
+            deadline: 0,
+            state: INITIAL_STATE,
+            explained: CallSet::new(self.spans.len()),
+            applied: CallSet::new(self.spans.len()),
+            origin: None,
+            is_superseded: false,
+        };
+        if let Some(id) = self.add(empty, model) {
+            self.follow_responses(id, model);
+        }
+    }
+
+    /// Chooses where to go back to. The wrong choice was probably made shortly before the furthest
+    /// deadline, so a deadline gets fewer turns the earlier it is.
+    fn next_open(&mut self) -> Option<PrefixId> {
+        let latest_first = self.deadlines[..=self.furthest].iter_mut().rev();
+        let next = latest_first
+            .filter(|deadline| !deadline.open.is_empty())
+            .zip(1..=MAX_OPEN_DEADLINES)
+            .min_by_key(|(deadline, rank)| (deadline.expanded + 1) * rank * rank);
+        let Some((deadline, _)) = next else {
+            return self.postponed.pop();
+        };
+        deadline.expanded += 1;
+        deadline.open.pop().map(|(_, Reverse(id))| id)
+    }
+
+    /// Tries every move from a prefix.
+    fn expand(&mut self, id: PrefixId, model: &mut dyn Transitions) {
+        let prefix = &self.prefixes[id];
+        if prefix.is_superseded {
+            return;
+        }
+        let calls = self.deadlines[prefix.deadline].in_progress.clone();
+        for next in std::iter::once(Move::Pass).chain(calls.into_iter().map(Move::Apply)) {
+            if self.complete.is_none()
+                && let Some(longer) = self.extend(id, next, model)
+            {
+                self.follow_responses(longer, model);
+            }
+        }
+    }
+
+    /// Applies the calls in the order of their responses for as long as that works, and leaves
+    /// the other moves along the way for later.
+    fn follow_responses(&mut self, mut id: PrefixId, model: &mut dyn Transitions) {
+        while let Some(deadline) = self.deadlines.get(self.prefixes[id].deadline) {
+            let prefix = &self.prefixes[id];
+            let call = deadline.call;
+            let next = if prefix.applied.contains(call) {
+                Move::Pass
+            } else if self.lacks(prefix, call) || model.changes(prefix.state, call).is_some() {
+                let open = &mut self.deadlines[prefix.deadline].open;
+                open.push((prefix.rating(), Reverse(id)));
+                Move::Apply(call)
+            } else {
+                self.postponed.push(id);
+                Move::Pass
+            };
+            match self.extend(id, next, model) {
+                Some(longer) => id = longer,
+                None => return,
+            }
+        }
+        self.complete = Some(id);
+    }
+
+    /// Whether the prefix still has to find a place for this call.
+    fn lacks(&self, prefix: &Prefix, call: usize) -> bool {
+        self.spans[call].is_required && !prefix.explained.contains(call)
+    }
+
+    /// Makes a move. Returns `None` if it is impossible, or if it leads to nothing new.
+    fn extend(
+        &mut self,
+        id: PrefixId,
+        next: Move,
+        model: &mut dyn Transitions,
+    ) -> Option<PrefixId> {
+        let mut longer = match next {
+            Move::Pass => self.pass(&self.prefixes[id])?,
+            Move::Apply(call) => self.apply(&self.prefixes[id], call, model)?,
+        };
+        longer.origin = Some((id, next));
+        self.add(longer, model)
+    }
+
+    fn pass(&self, prefix: &Prefix) -> Option<Prefix> {
+        let call = self.deadlines[prefix.deadline].call;
+        if self.lacks(prefix, call) {
+            return None;
+        }
+        let mut longer = prefix.clone();
+        longer.deadline += 1;
+        longer.explained.remove(call);
+        longer.applied.remove(call);
+        Some(longer)
+    }
+
+    fn apply(&self, prefix: &Prefix, call: usize, model: &mut dyn Transitions) -> Option<Prefix> {
+        if prefix.applied.contains(call) {
+            return None;
+        }
+        let mut longer = Prefix {
+            state: model.changes(prefix.state, call)?,
+            ..prefix.clone()
+        };
+        longer.applied.insert(call);
+        if self.spans[call].is_required {
+            longer.explained.insert(call);
+        }
+
+        // Rule 2.
+        for &other in &self.deadlines[prefix.deadline].in_progress {
+            if self.skips_overwritten
+                && self.lacks(&longer, other)
+                && model.overwritten(prefix.state, other, call).is_some()
+            {
+                longer.explained.insert(other);
+            }
+        }
+        Some(longer)
+    }
+
+    /// Stores a new prefix, unless a known one is at least as good.
+    fn add(&mut self, mut prefix: Prefix, model: &mut dyn Transitions) -> Option<PrefixId> {
+        self.moves += 1;
+        let id = self.prefixes.len();
+        if let Some(deadline) = self.deadlines.get(prefix.deadline) {
+            // Rule 1.
+            for &call in &deadline.in_progress {
+                if self.lacks(&prefix, call) && model.keeps(prefix.state, call) {
+                    prefix.explained.insert(call);
+                }
+            }
+
+            // Rule 3.
+            let reached = &mut self.deadlines[prefix.deadline].reached;
+            let rivals = reached.entry(prefix.state).or_default();
+            if rivals
+                .iter()
+                .any(|rival| self.prefixes[*rival].is_as_good_as(&prefix))
+            {
+                return None;
+            }
+            rivals.retain(|rival| {
+                let rival = &mut self.prefixes[*rival];
+                rival.is_superseded = prefix.is_as_good_as(rival);
+                !rival.is_superseded
+            });
+            rivals.push(id);
+            self.furthest = self.furthest.max(prefix.deadline);
+        }
+        self.prefixes.push(prefix);
+        Some(id)
+    }
+
+    /// Checks that the calls that were only explained really fit between those that were applied.
+    fn confirm(&self, complete: PrefixId, model: &mut dyn Transitions) -> bool {
+        let origin = |id: PrefixId| self.prefixes[id].origin;
+        let moves = std::iter::successors(origin(complete), |(id, _)| origin(*id));
+
+        let mut is_missing: Vec<bool> = self.spans.iter().map(|span| span.is_required).collect();
+        for (_, next) in moves.clone() {
+            if let Move::Apply(call) = next {
+                is_missing[call] = false;
+            }
+        }
+
+        for (id, next) in moves {
+            let prefix = &self.prefixes[id];
+            // The state after the overwritten calls that go directly before this move.
+            let mut state = prefix.state;
+            for &other in &self.deadlines[prefix.deadline].in_progress {
+                if !is_missing[other] || model.keeps(prefix.state, other) {
+                    is_missing[other] = false;
+                } else if let Move::Apply(call) = next
+                    && let Some(between) = model.overwritten(state, other, call)
+                {
+                    state = between;
+                    is_missing[other] = false;
+                }
+            }
+        }
+        !is_missing.contains(&true)
+    }
+}
+
+/// Lists the responses in order, each with the calls that are in progress when it arrives.
+fn deadlines(spans: &[Span]) -> Vec<Deadline> {
+    let deadline_of = |call: &usize| (spans[*call].finished.unwrap_or(u64::MAX), *call);
+    let mut answered: Vec<usize> = (0..spans.len())
+        .filter(|call| spans[*call].finished.is_some())
+        .collect();
+    answered.sort_by_key(deadline_of);
+
+    let mut not_started = (0..spans.len()).peekable();
+    let mut in_progress = Vec::new();
+    let mut deadlines = Vec::new();
+    for call in answered {
+        while let Some(next) =
+            not_started.next_if(|next| Some(spans[*next].started) <= spans[call].finished)
+        {
+            in_progress.push(next);
+        }
+        in_progress.sort_by_key(deadline_of);
+        deadlines.push(Deadline {
+            call,
+            in_progress: in_progress.clone(),
+            reached: BTreeMap::new(),
+            open: BinaryHeap::new(),
+            expanded: 0,
+        });
+        in_progress.retain(|other| *other != call);
+    }
+    deadlines
+}

@@ -1,0 +1,245 @@
+//! From a failing run to its report: shrinks the run, records it, and explains what went wrong.
+
+use super::Sim;
+use super::linearizability::Verdict;
+use super::panics::{MutedPanics, catch};
+use super::run::{Plan, Run};
+use super::service::Service;
+use super::timeline::Timeline;
+use super::watchdog::Activity;
+use crate::cluster::{described, description};
+use crate::engine::Settings;
+use crate::failure::{Broken, Failure};
+use crate::fault::Fault;
+use crate::rerun;
+use crate::shrink::{self, diagnose, is_same_violation, recorded_failure, unshrunk};
+
+/// The [size](ShrunkRun::size) of a run with three faults and four requests.
+const SIMPLE_SIZE: usize = 10;
+/// The search for a simpler failure ends after this many runs.
+const MAX_LATER_RUNS: usize = 1_000;
+/// It also ends after this many failures.
+const MAX_LATER_FAILURES: usize = 8;
+
+/// A run that has broken a guarantee, before it is shrunk.
+pub(super) struct FailedRun {
+    /// The run's place in the search, counted from 1.
+    pub(super) number: u32,
+    pub(super) plan: Plan,
+    pub(super) broken: Broken,
+    pub(super) steps: u64,
+}
+
+/// A failing run, without the faults and requests that it does not need.
+struct ShrunkRun {
+    number: u32,
+    plan: Plan,
+    failure: Failure,
+}
+
+impl ShrunkRun {
+    /// Estimates how hard the run is to understand.
+    fn size(&self) -> usize {
+        2 * self.failure.faults.len() + self.failure.requests.len()
+    }
+}
+
+impl<S: Service> Sim<S> {
+    /// Reports the first failure of a search, or a simpler one of the same kind from its `later`
+    /// runs.
+    pub(super) fn report(
+        &self,
+        failed: FailedRun,
+        later: &mut dyn Iterator<Item = (u32, Plan)>,
+        activity: &Activity,
+    ) -> Box<Failure> {
+        let _muted = MutedPanics::new();
+        activity.start_shrinking();
+        let ShrunkRun {
+            number,
+            plan,
+            mut failure,
+        } = self.simplest_failure(failed, later, activity);
+
+        // The shrinker does not record a run that is too long.
+        if failure.repeatable && plan.is_recorded {
+            match self.explain(plan, activity) {
+                Some(explained) => {
+                    failure = Failure {
+                        size_before: failure.size_before,
+                        reruns: failure.reruns,
+                        ..explained
+                    };
+                }
+                None => failure.repeatable = false,
+            }
+        }
+        failure.is_sim = true;
+        failure.runs = Some(number);
+        Box::new(failure)
+    }
+
+    /// Some runs hardly shrink, because removing anything changes the timing of all that follows.
+    /// It is then quicker to find the same failure again.
+    fn simplest_failure(
+        &self,
+        first: FailedRun,
+        later: &mut dyn Iterator<Item = (u32, Plan)>,
+        activity: &Activity,
+    ) -> ShrunkRun {
+        let broken = first.broken.clone();
+        let mut simplest = self.shrink(first, activity);
+        let mut later = later.take(MAX_LATER_RUNS);
+        for _ in 0..MAX_LATER_FAILURES {
+            if simplest.size() <= SIMPLE_SIZE || !shrink::is_wanted() {
+                break;
+            }
+            let Err(failed) = self.make_runs(&mut later, activity) else {
+                break;
+            };
+            if failed.broken.rule == broken.rule
+                && is_same_violation(&failed.broken.message, &broken.message)
+            {
+                let other = self.shrink(*failed, activity);
+                if other.failure.repeatable
+                    && other.plan.is_recorded
+                    && other.size() < simplest.size()
+                {
+                    simplest = other;
+                }
+            }
+        }
+        simplest
+    }
+
+    fn shrink(&self, failed: FailedRun, activity: &Activity) -> ShrunkRun {
+        let FailedRun {
+            number,
+            mut plan,
+            broken,
+            steps,
+        } = failed;
+        // The shrinker's last run is the smallest that fails, so `plan` ends up describing it.
+        let failure = diagnose(
+            plan.seed.to_u64(),
+            (broken, steps),
+            &mut |fates, is_recorded| {
+                plan.fates = fates;
+                plan.is_recorded = is_recorded;
+                plan.save_for_replay();
+                Run::new(self, plan.clone(), activity).execute()
+            },
+        );
+        ShrunkRun {
+            number,
+            plan,
+            failure,
+        }
+    }
+
+    /// If the plan's history is not linearizable, makes the plan end in the step that causes this.
+    pub(super) fn stop_at_violation(&self, plan: &mut Plan, activity: &Activity) {
+        let mut run = Run::new(
+            self,
+            Plan {
+                is_recorded: false,
+                ..plan.clone()
+            },
+            activity,
+        );
+        run.execute();
+        // The model may panic on an order that only this closer look tries.
+        if run.verdict == Verdict::Violation
+            && let Ok(Some(violation)) = catch(activity, || {
+                self.first_violation(&run.history.borrow(), activity)
+            })
+        {
+            plan.check_from = Some(violation.step);
+        }
+    }
+
+    /// Records the shrunk run, and adds what only a `Sim` knows. Returns `None` if it does not fail
+    /// again.
+    fn explain(&self, mut plan: Plan, activity: &Activity) -> Option<Failure> {
+        self.stop_at_violation(&mut plan, activity);
+        plan.save_for_replay();
+        let seed = plan.seed.to_u64();
+        let mut run = Run::new(self, plan, activity);
+        let report = run.execute();
+        let mut failure = recorded_failure(report.broken?, seed, report.trace.unwrap_or_default());
+        let history = run.history.borrow();
+
+        if run.plan.check_from.is_some()
+            && let Ok(Some(violation)) =
+                catch(activity, || self.first_violation(&history, activity))
+        {
+            failure.explanation = Timeline::new(&history.operations, &violation).to_string();
+
+            // The diagram also marks the latest response that the failing one contradicts.
+            let conflicting = violation.conflict.calls.iter();
+            let steps = conflicting.filter_map(|index| history.operations[*index].finished);
+            if let Some(earlier) = steps.filter(|step| *step < violation.step).max() {
+                failure.marks.insert(0, earlier);
+            }
+        }
+        for warning in run.environment.warnings.take() {
+            failure.explanation += &format!("warning: {warning}\n");
+        }
+
+        if self.independent_faults.is_none() {
+            failure.faults.sort_by_key(|fault| match fault {
+                Fault::Planned(planned) => Some(planned.begins),
+                _ => None,
+            });
+        }
+
+        // Some services never respond, and then a missing response is not worth mentioning.
+        if self.retry_after.is_some() || history.operations.iter().any(|it| it.response.is_some()) {
+            let lines = run
+                .clients
+                .iter()
+                .map(|client| match history.response(client.id()) {
+                    Some(response) => format!("{client} returns {response:?}"),
+                    None => format!("{client} gets no response"),
+                });
+            failure.requests = lines.collect();
+        }
+        Some(failure)
+    }
+
+    /// Makes only the run that [`Plan::save_for_replay`] described last.
+    pub(super) fn show_run(
+        &self,
+        description: &str,
+        activity: &Activity,
+    ) -> Result<(), Box<Failure>> {
+        let (check_from, settings) = description.split_once(';').unwrap_or_default();
+        let Settings { seed, fates, .. } = described(settings);
+        let plan = Plan {
+            fates,
+            check_from: check_from.parse().ok(),
+            ..self.plan_of(seed, activity)
+        };
+        match Run::new(self, plan, activity).execute().broken {
+            Some(broken) => Err(Box::new(unshrunk(broken, seed))),
+            None => Ok(()),
+        }
+    }
+}
+
+impl Plan {
+    /// Under `cargo xtask replay`, writes down this run before it is made, in case it never ends.
+    pub(super) fn save_for_replay(&self) {
+        rerun::start_run(&|| {
+            let check_from = self
+                .check_from
+                .map(|step| step.to_string())
+                .unwrap_or_default();
+            let settings = Settings {
+                seed: self.seed.to_u64(),
+                ..self.settings()
+            };
+            format!("{check_from};{}", description(&settings))
+        });
+    }
+}

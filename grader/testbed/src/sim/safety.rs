@@ -1,0 +1,242 @@
+//! The guarantees that must hold after every step: invariants and linearizability.
+//!
+//! A history that is linearizable at the end of a run was so all along, so a search checks it only
+//! once. The step that caused a violation is looked for afterwards, when a report needs it.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use super::Sim;
+use super::history::{History, Operation, View};
+use super::hosted::Hosted;
+use super::linearizability::{Checker, Conflict, Verdict};
+use super::service::Service;
+use super::watchdog::{Activity, Code};
+use crate::failure::Broken;
+use crate::world::World;
+
+pub(super) const LINEARIZABLE: &str = "linearizable";
+
+type Invariant<S> = Box<dyn FnMut(&View<'_, S>) -> Result<(), String>>;
+type Model<S> = Rc<dyn Checker<<S as Service>::Request, <S as Service>::Response>>;
+/// Returns a number for the key of each operation.
+pub(super) type Keys<S> = Rc<dyn Fn(&[Operation<S>]) -> Vec<usize>>;
+
+pub(super) enum Safety<S: Service> {
+    Invariant {
+        name: Arc<str>,
+        /// An invariant can remember earlier steps, so each run needs one of its own.
+        new_check: Box<dyn Fn() -> Invariant<S>>,
+    },
+    Linearizable(Model<S>),
+}
+
+/// The first response of a history that no order of the requests explains.
+pub(super) struct Violation<R> {
+    pub(super) step: u64,
+    /// The index of the operation that got the response.
+    pub(super) culprit: usize,
+    /// The indices of the operations that have the culprit's key.
+    pub(super) same_key: Vec<usize>,
+    pub(super) conflict: Conflict<R>,
+}
+
+/// Gives the same number to operations that have the same key.
+pub(super) fn number_keys<S: Service, K: Ord>(
+    operations: &[Operation<S>],
+    key: impl Fn(&S::Request) -> K,
+) -> Vec<usize> {
+    let mut numbers = BTreeMap::new();
+    let operations = operations.iter().enumerate();
+    operations
+        .map(|(index, it)| *numbers.entry(key(&it.request)).or_insert(index))
+        .collect()
+}
+
+/// The check of linearizability for one model.
+struct Linearizability<S: Service> {
+    model: Model<S>,
+    keys: Option<Keys<S>>,
+    activity: Activity,
+}
+
+impl<S: Service> Linearizability<S> {
+    fn keys(&self, history: &History<S>) -> Vec<usize> {
+        match &self.keys {
+            Some(keys) => keys(&history.operations),
+            None => vec![0; history.operations.len()],
+        }
+    }
+
+    /// Checks the history as it was after `step`.
+    fn check(&self, history: &History<S>, step: u64) -> Verdict {
+        self.activity.enter(Code::Model);
+        self.model.check(&history.calls(&self.keys(history), step))
+    }
+
+    /// Of the responses of a step that made the history a violation, finds one that is to blame.
+    fn culprit(&self, history: &History<S>, step: u64) -> Option<usize> {
+        let mut calls = history.calls(&self.keys(history), step);
+        let mut culprit = None;
+        for (index, operation) in history.operations.iter().enumerate().rev() {
+            if operation.finished == Some(step) {
+                culprit = Some(index);
+                calls[index].finished = None;
+                if self.model.check(&calls) != Verdict::Violation {
+                    break;
+                }
+            }
+        }
+        culprit
+    }
+
+    /// Fails if the world's last step had a response that no order explains.
+    fn check_last_step(
+        &self,
+        history: &History<S>,
+        world: &World<Hosted<S>>,
+    ) -> Result<(), String> {
+        let step = world.steps();
+        if history
+            .operations
+            .iter()
+            .any(|it| it.finished == Some(step))
+            && self.check(history, step) == Verdict::Violation
+            && let Some(culprit) = self.culprit(history, step)
+            && let operation @ Operation {
+                response: Some(response),
+                ..
+            } = &history.operations[culprit]
+        {
+            world.mark(step);
+            return Err(format!(
+                "request {operation:?} returned {response:?}, which no order of the requests \
+                 explains"
+            ));
+        }
+        Ok(())
+    }
+
+    fn first_violation(&self, history: &History<S>) -> Option<Violation<S::Response>> {
+        let mut steps: Vec<u64> = history
+            .operations
+            .iter()
+            .filter_map(|it| it.finished)
+            .collect();
+        steps.sort_unstable();
+        let first = steps.partition_point(|step| self.check(history, *step) != Verdict::Violation);
+        let step = *steps.get(first)?;
+        let culprit = self.culprit(history, step)?;
+        let calls = history.calls(&self.keys(history), step);
+        Some(Violation {
+            step,
+            culprit,
+            same_key: (0..calls.len())
+                .filter(|call| calls[*call].key == calls[culprit].key)
+                .collect(),
+            conflict: self.model.explain(&calls, culprit),
+        })
+    }
+}
+
+impl<S: Service> Sim<S> {
+    pub(super) fn models(&self) -> impl Iterator<Item = &Model<S>> {
+        self.safety.iter().filter_map(|guarantee| match guarantee {
+            Safety::Linearizable(model) => Some(model),
+            Safety::Invariant { .. } => None,
+        })
+    }
+
+    fn linearizability(&self, model: &Model<S>, activity: &Activity) -> Linearizability<S> {
+        Linearizability {
+            model: model.clone(),
+            keys: self.keys.clone(),
+            activity: activity.clone(),
+        }
+    }
+
+    /// Makes the world keep `history` up to date, and check the invariants after every step. From
+    /// the step `check_from` on, if there is one, it also checks linearizability after each
+    /// response.
+    pub(super) fn enforce_safety(
+        &self,
+        world: &mut World<Hosted<S>>,
+        history: &Rc<RefCell<History<S>>>,
+        check_from: Option<u64>,
+        activity: &Activity,
+    ) {
+        let observed = history.clone();
+        world.observer(move |world| observed.borrow_mut().observe(world));
+
+        for guarantee in &self.safety {
+            let history = history.clone();
+            match (guarantee, check_from) {
+                (Safety::Invariant { name, new_check }, _) => {
+                    let mut check = new_check();
+                    let code = Code::Guarantee(name.clone());
+                    let activity = activity.clone();
+                    world.invariant(name, move |world| {
+                        activity.enter(code.clone());
+                        check(&history.borrow().view(world))
+                    });
+                }
+                (Safety::Linearizable(model), Some(first_step)) => {
+                    let linearizability = self.linearizability(model, activity);
+                    world.invariant(LINEARIZABLE, move |world| {
+                        if world.steps() < first_step {
+                            return Ok(());
+                        }
+                        linearizability.check_last_step(&history.borrow(), world)
+                    });
+                }
+                (Safety::Linearizable(_), None) => {}
+            }
+        }
+    }
+
+    /// Checks the history of a run that has ended in `last_step`, perhaps with a `broken`
+    /// guarantee.
+    pub(super) fn check_history(
+        &self,
+        history: &History<S>,
+        mut last_step: u64,
+        broken: Option<&Broken>,
+        activity: &Activity,
+    ) -> Verdict {
+        let mut verdict = Verdict::Linearizable;
+        for guarantee in &self.safety {
+            match guarantee {
+                // If two guarantees break in the same step, the one that was added first counts.
+                Safety::Invariant { name, .. } => {
+                    if broken.is_some_and(|broken| broken.rule == **name) {
+                        last_step = last_step.saturating_sub(1);
+                    }
+                }
+                Safety::Linearizable(model) => match self
+                    .linearizability(model, activity)
+                    .check(history, last_step)
+                {
+                    Verdict::Linearizable => {}
+                    Verdict::Violation => return Verdict::Violation,
+                    Verdict::Undecided => verdict = Verdict::Undecided,
+                },
+            }
+        }
+        verdict
+    }
+
+    pub(super) fn first_violation(
+        &self,
+        history: &History<S>,
+        activity: &Activity,
+    ) -> Option<Violation<S::Response>> {
+        self.models()
+            .filter_map(|model| {
+                self.linearizability(model, activity)
+                    .first_violation(history)
+            })
+            .min_by_key(|violation| violation.step)
+    }
+}

@@ -1,0 +1,248 @@
+//! What the passing runs of a search have tried.
+
+use std::collections::BTreeMap;
+use std::fmt::{self, Debug};
+use std::sync::Arc;
+
+use super::Sim;
+use super::linearizability::Verdict;
+use super::run::Run;
+use super::seed::RunSeed;
+use super::service::Service;
+use super::warning::Warning;
+use crate::cluster::Explored;
+use crate::injection::Fault;
+use crate::shrink::Report;
+
+/// A kind of request needs this many attempts before a lack of responses is suspicious.
+const MIN_REQUESTS: u64 = 20;
+/// It is suspicious if fewer than one in this many requests of a kind are answered.
+const MAX_REQUESTS_PER_RESPONSE: u64 = 20;
+/// A line of the summary lists at most this many kinds.
+const MAX_KINDS: usize = 10;
+
+/// What a search tried without finding a failure. `Display` prints the figures and the warnings.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Summary {
+    /// The numbers of runs, steps, messages and undecided histories.
+    pub explored: Explored,
+    /// The requests by their name, and by the index of the generator that made them.
+    requests: BTreeMap<(String, usize), RequestCount>,
+    faults: BTreeMap<Fault, u64>,
+    /// The name of each timer that was set, and whether it ever fired.
+    timers: BTreeMap<String, bool>,
+    /// Each situation that `sometimes` names, and the number of runs that reached it.
+    pub(super) situations: Vec<(Arc<str>, u32)>,
+    pub(super) checks_linearizability: bool,
+    /// The warnings. One that is about a single run has the seed of an example.
+    warnings: Vec<(Warning, Option<RunSeed>)>,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+struct RequestCount {
+    sent: u64,
+    answered: u64,
+}
+
+impl Summary {
+    /// Describes everything that looked suspicious, such as a timer that never fired.
+    #[must_use]
+    pub fn warnings(&self) -> Vec<String> {
+        let mut texts: Vec<String> = self
+            .warnings
+            .iter()
+            .map(|(warning, seed)| match seed {
+                Some(seed) => format!("{warning} (seed {seed})"),
+                None => warning.to_string(),
+            })
+            .collect();
+        texts.sort();
+        texts
+    }
+
+    /// Makes the summary of no runs.
+    pub(super) fn new<S: Service>(sim: &Sim<S>) -> Self {
+        Self {
+            situations: sim
+                .situations
+                .iter()
+                .map(|(name, _)| (name.clone(), 0))
+                .collect(),
+            checks_linearizability: sim.models().next().is_some(),
+            warnings: sim
+                .check_settings()
+                .into_iter()
+                .map(|it| (it, None))
+                .collect(),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn add_run<S: Service>(&mut self, run: &Run<'_, S>, report: &Report) {
+        self.explored.runs += 1;
+        self.explored.steps += report.steps;
+        self.explored.delivered += report.delivered;
+        self.explored.undecided += u32::from(run.verdict == Verdict::Undecided);
+
+        let history = run.history.borrow();
+        for client in &run.clients {
+            let kind = (name_of(&client.request.1), client.generator);
+            let count = self.requests.entry(kind).or_default();
+            count.sent += 1;
+            count.answered += u64::from(history.response(client.id()).is_some());
+        }
+        for fault in &run.faults {
+            *self.faults.entry(*fault).or_default() += 1;
+        }
+        for (timer, has_fired) in run.environment.timers.take() {
+            *self.timers.entry(name_of(&timer)).or_default() |= has_fired;
+        }
+        for ((_, runs), is_reached) in self.situations.iter_mut().zip(&run.reached) {
+            *runs += u32::from(*is_reached);
+        }
+        for warning in run.environment.warnings.take() {
+            self.warn(warning, Some(run.plan.seed));
+        }
+    }
+
+    /// Adds the runs that another thread has made.
+    pub(super) fn merge(&mut self, other: Self) {
+        self.explored.runs += other.explored.runs;
+        self.explored.steps += other.explored.steps;
+        self.explored.delivered += other.explored.delivered;
+        self.explored.undecided += other.explored.undecided;
+
+        for (kind, theirs) in other.requests {
+            let count = self.requests.entry(kind).or_default();
+            count.sent += theirs.sent;
+            count.answered += theirs.answered;
+        }
+        for (fault, count) in other.faults {
+            *self.faults.entry(fault).or_default() += count;
+        }
+        for (timer, has_fired) in other.timers {
+            *self.timers.entry(timer).or_default() |= has_fired;
+        }
+        for ((_, runs), (_, theirs)) in self.situations.iter_mut().zip(other.situations) {
+            *runs += theirs;
+        }
+        for (warning, seed) in other.warnings {
+            self.warn(warning, seed);
+        }
+    }
+
+    /// Adds a warning. Of similar ones, that with the lowest seed stays, so that the result does
+    /// not depend on the number of threads.
+    pub(super) fn warn(&mut self, warning: Warning, seed: Option<RunSeed>) {
+        match self
+            .warnings
+            .iter_mut()
+            .find(|(known, _)| known.is_like(&warning))
+        {
+            Some(known) if seed < known.1 => *known = (warning, seed),
+            Some(_) => {}
+            None => self.warnings.push((warning, seed)),
+        }
+    }
+
+    /// Warns about the requests and timers that no run has exercised. A service whose response
+    /// carries no data need not respond at all, and then `expects_responses` is false.
+    pub(super) fn warn_about_gaps(&mut self, expects_responses: bool) {
+        let expects_responses = expects_responses || self.has_response();
+        let mut gaps = Vec::new();
+        for (kind, count) in self.request_kinds() {
+            if !expects_responses || count.sent < MIN_REQUESTS {
+                continue;
+            }
+            if count.answered == 0 {
+                gaps.push(Warning::NeverAnswered(kind));
+            } else if count.answered * MAX_REQUESTS_PER_RESPONSE < count.sent {
+                gaps.push(Warning::RarelyAnswered(kind));
+            }
+        }
+        for (timer, has_fired) in &self.timers {
+            if !has_fired {
+                gaps.push(Warning::NeverFired(format!("`{timer}`")));
+            }
+        }
+        self.warnings
+            .extend(gaps.into_iter().take(MAX_KINDS).map(|gap| (gap, None)));
+    }
+
+    pub(super) fn has_response(&self) -> bool {
+        self.requests.values().any(|count| count.answered > 0)
+    }
+
+    /// Labels each kind of request. If two generators make the same name, their numbers tell them
+    /// apart.
+    fn request_kinds(&self) -> impl Iterator<Item = (String, RequestCount)> {
+        self.requests.iter().map(|((name, generator), count)| {
+            let namesakes = self
+                .requests
+                .range((name.clone(), 0)..=(name.clone(), usize::MAX));
+            match namesakes.count() {
+                1 => (format!("`{name}`"), *count),
+                _ => (format!("`{name}` (no. {})", generator + 1), *count),
+            }
+        })
+    }
+}
+
+impl fmt::Display for Summary {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Explored {
+            runs,
+            steps,
+            delivered,
+            undecided,
+        } = self.explored;
+        writeln!(
+            f,
+            "  runs:      {runs}, with {steps} steps and {delivered} delivered messages"
+        )?;
+
+        let requests = self
+            .request_kinds()
+            .map(|(kind, it)| format!("{} of {} {kind}", it.answered, it.sent));
+        writeln!(f, "  answered:  {}", list(requests))?;
+        let faults = self
+            .faults
+            .iter()
+            .map(|(fault, count)| format!("{fault} {count}"));
+        writeln!(f, "  faults:    {}", list(faults))?;
+
+        if self.checks_linearizability {
+            writeln!(
+                f,
+                "  histories: {} linearizable, {undecided} undecided",
+                runs - undecided
+            )?;
+        }
+        for (name, count) in &self.situations {
+            writeln!(f, "  reached:   \"{name}\" in {count} of the runs")?;
+        }
+        for warning in self.warnings() {
+            writeln!(f, "warning: {warning}")?;
+        }
+        Ok(())
+    }
+}
+
+fn list(mut items: impl Iterator<Item = String>) -> String {
+    let shown: Vec<String> = items.by_ref().take(MAX_KINDS).collect();
+    match items.count() {
+        _ if shown.is_empty() => "none".to_owned(),
+        0 => shown.join(", "),
+        more => format!("{} and {more} more", shown.join(", ")),
+    }
+}
+
+/// Returns the first word of a value's `Debug` form, such as `Put` for `Put(7)`. A value without a
+/// word, such as a number, is named after its type.
+fn name_of<T: Debug>(value: &T) -> String {
+    let text = format!("{value:?}");
+    let mut words = text.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
+    let word = words.find(|word| word.starts_with(char::is_alphabetic));
+    word.unwrap_or(std::any::type_name::<T>()).to_owned()
+}

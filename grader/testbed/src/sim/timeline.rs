@@ -1,0 +1,192 @@
+//! Draws the requests that conflict in a history that is not linearizable.
+//!
+//! ```text
+//!   #1 Write(1)  ├──┤            returns 0
+//! ✗ #2 Write(2)        ├──┤      returns 1
+//! ✗ #3 Read                  ├┤  returns 1
+//! ```
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use super::history::Operation;
+use super::safety::Violation;
+use super::service::Service;
+
+/// Requests outside the conflict are drawn as long as there are fewer rows than this.
+const MAX_ROWS: usize = 8;
+/// A row shows this many retries, and a sentence lists this many responses.
+const MAX_ITEMS: usize = 4;
+/// The bars are stretched if they then still fit into this many columns.
+const MAX_WIDTH: usize = 48;
+
+/// What happens to a request. The order of the variants breaks ties within a step.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Mark {
+    Start,
+    Retry,
+    Response,
+}
+
+pub(super) struct Timeline<'a, S: Service> {
+    operations: &'a [Operation<S>],
+    violation: &'a Violation<S::Response>,
+    /// The indices of the operations that are drawn.
+    rows: BTreeSet<usize>,
+    /// Only the order of events matters, so each gets the same width, however long it took.
+    columns: BTreeSet<(u64, Mark)>,
+}
+
+impl<'a, S: Service> Timeline<'a, S> {
+    pub(super) fn new(
+        operations: &'a [Operation<S>],
+        violation: &'a Violation<S::Response>,
+    ) -> Self {
+        let mut rows: BTreeSet<usize> = violation.conflict.calls.iter().copied().collect();
+
+        // The spare rows go to the answered requests first, and of those to the latest.
+        let mut others = violation.same_key.clone();
+        others.sort_by_key(|index| operations[*index].finished);
+        while rows.len() < MAX_ROWS
+            && let Some(index) = others.pop()
+        {
+            rows.insert(index);
+        }
+        let columns = rows
+            .iter()
+            .flat_map(|index| marks(&operations[*index]))
+            .collect();
+        Self {
+            operations,
+            violation,
+            rows,
+            columns,
+        }
+    }
+
+    fn bar(&self, operation: &Operation<S>) -> String {
+        let marks = marks(operation);
+        let gap = (MAX_WIDTH / self.columns.len()).clamp(1, 3) - 1;
+        let mut bar = String::new();
+        let mut line = " ";
+        for column @ (_, mark) in &self.columns {
+            bar += match mark {
+                _ if !marks.contains(column) => line,
+                Mark::Start => {
+                    line = "─";
+                    "├"
+                }
+                Mark::Retry => "┼",
+                Mark::Response => {
+                    line = " ";
+                    "┤"
+                }
+            };
+            bar += &line.repeat(gap);
+        }
+        bar
+    }
+
+    fn write_rows(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let label = |index: &usize| format!("{:?}", self.operations[*index]);
+        let width = self
+            .rows
+            .iter()
+            .map(|index| label(index).chars().count())
+            .max()
+            .unwrap_or(0);
+        for index in &self.rows {
+            let operation = &self.operations[*index];
+            let sign = if self.violation.conflict.calls.contains(index) {
+                '✗'
+            } else {
+                ' '
+            };
+            write!(
+                f,
+                "  {sign} {:width$}  {} ",
+                label(index),
+                self.bar(operation)
+            )?;
+            match &operation.response {
+                Some(response) => writeln!(f, "returns {response:?}")?,
+                None => writeln!(f, "may or may not have taken effect")?,
+            }
+        }
+        match self.violation.same_key.len() - self.rows.len() {
+            0 => Ok(()),
+            more => writeln!(f, "    and {more} more"),
+        }
+    }
+}
+
+impl<S: Service> fmt::Display for Timeline<'_, S> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        writeln!(
+            f,
+            "each request must take effect within its bar, and no order suits those marked ✗:"
+        )?;
+        self.write_rows(f)?;
+
+        let legal = &self.violation.conflict.legal_responses;
+        if !legal.is_empty() {
+            let id = self.operations[self.violation.culprit].id;
+            let responses = list(legal.iter().map(|it| format!("{it:?}")), "or");
+            writeln!(f, "  #{id} could have returned {responses}.")?;
+        }
+        for index in &self.rows {
+            write_retries(f, &self.operations[*index])?;
+        }
+        Ok(())
+    }
+}
+
+/// Returns the events on an operation's bar.
+fn marks<S: Service>(operation: &Operation<S>) -> Vec<(u64, Mark)> {
+    let mut marks = vec![(operation.started, Mark::Start)];
+    for retry in operation.retries.iter().take(MAX_ITEMS) {
+        marks.push((retry.step, Mark::Retry));
+    }
+    marks.extend(operation.finished.map(|step| (step, Mark::Response)));
+    marks
+}
+
+/// Lists a request's retries, and a response that differs from the one that its client got. Such a
+/// response often means that the request was applied twice.
+fn write_retries<S: Service>(f: &mut fmt::Formatter<'_>, operation: &Operation<S>) -> fmt::Result {
+    let id = operation.id;
+    if !operation.retries.is_empty() {
+        let nodes = list(
+            operation
+                .retries
+                .iter()
+                .map(|retry| format!("node {}", retry.node)),
+            "and",
+        );
+        writeln!(f, "  #{id} was retried (┼) at {nodes}.")?;
+    }
+    let mut ignored = operation.ignored_responses.iter();
+    if let Some((node, response)) = ignored.find(|(_, it)| Some(it) != operation.response.as_ref())
+    {
+        writeln!(
+            f,
+            "  Node {node} answered #{id} with {response:?}, which its client did not see."
+        )?;
+    }
+    Ok(())
+}
+
+/// Joins items as in "1, 2 or 3".
+fn list(items: impl Iterator<Item = String>, conjunction: &str) -> String {
+    let mut items: Vec<String> = items.collect();
+    if items.len() > MAX_ITEMS {
+        items.truncate(MAX_ITEMS);
+        items.push("others".to_owned());
+    }
+    let last = items.pop().unwrap_or_default();
+    if items.is_empty() {
+        last
+    } else {
+        format!("{} {conjunction} {last}", items.join(", "))
+    }
+}

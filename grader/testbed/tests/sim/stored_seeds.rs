@@ -1,0 +1,35 @@
+//! Users keep seeds as regression tests, so each must go on replaying the same failure.
+//!
+//! `stored_seeds.txt` has a paragraph for each failure. The seeds whose last six digits are below
+//! `800000` were recorded with version 0.2.0. Add paragraphs, but never change one.
+
+use testbed::sim::{Search, ms};
+
+use crate::register::{Mistake, register};
+
+#[test]
+fn each_stored_seed_replays_its_failure() {
+    let stored = include_str!("stored_seeds.txt").replace('\r', "");
+    for paragraph in stored.split("\n\n") {
+        let mut lines = paragraph.lines();
+        let (name, seed) = lines.next().unwrap().split_once(" 0x").unwrap();
+        let sim = match name {
+            "copies" => register(Mistake::AppliesCopies),
+            "unsynced" => register(Mistake::AnswersBeforeSync),
+            "stall" => register(Mistake::ForgetsRepeatedWrites).retry_after(ms(100)),
+            "panic" => register(Mistake::PanicsAfterRestart),
+            _ => panic!("there is no mistake called {name}"),
+        };
+        let search = Search::Seed(u64::from_str_radix(seed, 16).unwrap());
+        let failure = sim.search(search).expect_err(paragraph);
+
+        let mut actual = vec![failure.message];
+        actual.extend(failure.faults.iter().map(ToString::to_string));
+        actual.extend(failure.requests);
+        assert_eq!(
+            actual,
+            lines.collect::<Vec<_>>(),
+            "{name} with the seed 0x{seed}"
+        );
+    }
+}
