@@ -32,14 +32,16 @@ use real_bugs::table::{self, Row};
 
 use bugs::{BUGS, Bug};
 
+const DEFAULT_MAX_RUNS: u32 = 50_000;
+
 const USAGE: &str = "\
 usage: cargo run --release -- [BUG...] [OPTION...]
 
   BUG              searches only for this bug, which is a number from 1 to 7
   --seeds N        searches with N seeds (default: 10)
   --first-seed N   starts with this seed (default: 0)
-  --seconds N      ends a search after N seconds (default: 60)
-  --runs N         ends a search after N runs
+  --seconds N      ends a search after N seconds
+  --runs N         ends a search after N runs (default: 50000, unless --seconds is given)
   --report         prints the report of each bug that is found
   --no-controls    leaves out the fixed versions
   --independent    injects independent faults at fixed rates, for comparison";
@@ -59,7 +61,7 @@ fn parse_options() -> Result<Options, lexopt::Error> {
         seeds: 10,
         first: Plan {
             seed: 0,
-            max_time: Duration::from_secs(60),
+            max_time: Duration::MAX,
             max_runs: u32::MAX,
             independent_faults: None,
         },
@@ -93,6 +95,9 @@ fn parse_options() -> Result<Options, lexopt::Error> {
             }
             _ => return Err(argument.unexpected()),
         }
+    }
+    if options.first.max_time == Duration::MAX && options.first.max_runs == u32::MAX {
+        options.first.max_runs = DEFAULT_MAX_RUNS;
     }
     Ok(options)
 }

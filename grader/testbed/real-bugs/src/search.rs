@@ -75,11 +75,11 @@ pub fn search<S: Service>(mut sim: Sim<S>, plan: Plan, shows_bug: fn(&Failure) -
     while outcome.finding.is_none() && outcome.runs < plan.max_runs && outcome.time < plan.max_time
     {
         sim = sim.seed(u64::from(plan.seed) << 32 | u64::from(outcome.batches));
-        let result = sim.search(Search::Runs(BATCH.min(plan.max_runs - outcome.runs)));
+        let result = sim.search_quietly(Search::Runs(BATCH.min(plan.max_runs - outcome.runs)));
         outcome.batches += 1;
         outcome.time = began.elapsed();
         match result {
-            Ok(explored) => outcome.runs += explored.runs,
+            Ok(summary) => outcome.runs += summary.explored.runs,
             Err(failure) => {
                 outcome.runs += failure.runs.expect("a search counts its runs");
                 if !failure.repeatable || !shows_bug(&failure) {

@@ -1,0 +1,100 @@
+//! Three small protocols, each with the mistakes that students typically make in it.
+//!
+//! All of them implement a register, and linearizability is their only guarantee. So a mistake
+//! counts as found only when a client can see it.
+
+mod abd;
+mod paxos;
+mod raft;
+
+use std::fmt::Debug;
+
+use testbed::sim::{Boot, Failure, Search, Service, Sim, Summary};
+
+type SearchResult = Result<Summary, Box<Failure>>;
+
+/// A protocol, with one mistake or none.
+pub struct Version {
+    pub name: String,
+    pub is_correct: bool,
+    /// Searches the series of runs that has this seed.
+    pub search: Box<dyn Fn(u64, Search) -> SearchResult>,
+}
+
+pub fn versions() -> Vec<Version> {
+    versions_of("ABD", abd::MISTAKES, abd::Node::boot)
+        .chain(versions_of("Paxos", paxos::MISTAKES, paxos::Node::boot))
+        .chain(versions_of("Raft", raft::MISTAKES, raft::Node::boot))
+        .collect()
+}
+
+fn versions_of<M: Copy + Debug, S: Service<Request = Request, Response = u64>>(
+    protocol: &str,
+    mistakes: &'static [M],
+    boot: impl Fn(Boot<Vec<S::Record>>, Option<M>) -> S + Copy + 'static,
+) -> impl Iterator<Item = Version> {
+    let mistakes = std::iter::once(None).chain(mistakes.iter().copied().map(Some));
+    mistakes.map(move |mistake| Version {
+        name: mistake.map_or(protocol.to_owned(), |it| format!("{protocol}: {it:?}")),
+        is_correct: mistake.is_none(),
+        search: Box::new(move |seed, search| {
+            Sim::new(3, move |settings| boot(settings, mistake))
+                .request(|_, _| Request::Read)
+                .request(|_, id| Request::Write(id))
+                .linearizable(0, apply)
+                .seed(seed)
+                .search_quietly(search)
+        }),
+    })
+}
+
+/// A majority of the three nodes.
+const QUORUM: usize = 2;
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum Request {
+    Read,
+    Write(u64),
+}
+
+/// Returns the register's value after the request.
+fn apply(value: &mut u64, request: &Request) -> u64 {
+    if let Request::Write(new) = request {
+        *value = *new;
+    }
+    *value
+}
+
+#[cfg(test)]
+mod tests {
+    use testbed::sim::Search;
+
+    const SEED: u64 = 0;
+    /// The default search often misses these mistakes.
+    const RARE: [&str; 3] = [
+        "Paxos: AcceptKeepsOldPromise",
+        "Raft: CommitsOldTerms",
+        "Raft: ComparesOnlyLogLengths",
+    ];
+
+    #[test]
+    fn the_search_finds_every_mistake_and_passes_the_correct_versions() {
+        for version in super::versions() {
+            let search = if RARE.contains(&version.name.as_str()) {
+                Search::Runs(100_000)
+            } else {
+                Search::default()
+            };
+            let broken = (version.search)(SEED, search)
+                .err()
+                .map(|failure| failure.rule);
+            let expected = (!version.is_correct).then_some("linearizable");
+            assert_eq!(
+                broken.as_deref(),
+                expected,
+                "{} with the seed {SEED}",
+                version.name
+            );
+        }
+    }
+}
