@@ -15,6 +15,7 @@ use super::linearizability::{Checker, Conflict, Verdict};
 use super::service::Service;
 use super::watchdog::{Activity, Code};
 use crate::failure::Broken;
+use crate::rerun;
 use crate::world::World;
 
 pub(super) const LINEARIZABLE: &str = "linearizable";
@@ -63,6 +64,12 @@ struct Linearizability<S: Service> {
 }
 
 impl<S: Service> Linearizability<S> {
+    /// Tells the watchdog and `cargo xtask replay` that the checker is not in an endless loop.
+    fn keep_alive(&self) {
+        self.activity.enter(Code::Model);
+        rerun::heartbeat();
+    }
+
     fn keys(&self, history: &History<S>) -> Vec<usize> {
         match &self.keys {
             Some(keys) => keys(&history.operations),
@@ -72,8 +79,9 @@ impl<S: Service> Linearizability<S> {
 
     /// Checks the history as it was after `step`.
     fn check(&self, history: &History<S>, step: u64) -> Verdict {
-        self.activity.enter(Code::Model);
-        self.model.check(&history.calls(&self.keys(history), step))
+        self.keep_alive();
+        let calls = history.calls(&self.keys(history), step);
+        self.model.check(&calls, &|| self.keep_alive())
     }
 
     /// Of the responses of a step that made the history a violation, finds one that is to blame.
@@ -84,7 +92,7 @@ impl<S: Service> Linearizability<S> {
             if operation.finished == Some(step) {
                 culprit = Some(index);
                 calls[index].finished = None;
-                if self.model.check(&calls) != Verdict::Violation {
+                if self.model.check(&calls, &|| self.keep_alive()) != Verdict::Violation {
                     break;
                 }
             }
@@ -136,7 +144,7 @@ impl<S: Service> Linearizability<S> {
             same_key: (0..calls.len())
                 .filter(|call| calls[*call].key == calls[culprit].key)
                 .collect(),
-            conflict: self.model.explain(&calls, culprit),
+            conflict: self.model.explain(&calls, culprit, &|| self.keep_alive()),
         })
     }
 }

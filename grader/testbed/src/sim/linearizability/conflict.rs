@@ -18,6 +18,7 @@ impl<R: PartialEq> Conflict<R> {
         model: &Model<M, Q, R>,
         history: &[Call<'_, Q, R>],
         culprit: usize,
+        on_progress: &dyn Fn(),
     ) -> Self {
         let (indices, calls): (Vec<usize>, Vec<_>) = history
             .iter()
@@ -27,7 +28,7 @@ impl<R: PartialEq> Conflict<R> {
         let culprit = indices.partition_point(|index| *index < culprit);
 
         // Make one call after the other optional, as long as the violation remains.
-        let mut graph = model.graph(&calls);
+        let mut graph = model.graph(&calls, on_progress);
         let mut relaxed = spans(&calls);
         search(relaxed.clone(), &mut graph);
         for call in (0..calls.len()).filter(|call| *call != culprit) {
@@ -53,7 +54,7 @@ impl<R: PartialEq> Conflict<R> {
             };
             let mut calls = calls.clone();
             calls[culprit] = &corrected;
-            search(spans(&calls), &mut model.graph(&calls)) == Verdict::Linearizable
+            search(spans(&calls), &mut model.graph(&calls, on_progress)) == Verdict::Linearizable
         });
 
         let required = indices

@@ -41,13 +41,19 @@ impl<Q, R> Call<'_, Q, R> {
     }
 }
 
-/// A [`Model`] with the type of its state hidden.
+/// A [`Model`] with the type of its state hidden. A check can take seconds, so it keeps calling
+/// `on_progress` to show that it is not stuck.
 pub(crate) trait Checker<Q, R> {
     /// Checks a whole history. If it is linearizable, then it was so at every earlier step too.
-    fn check(&self, history: &[Call<'_, Q, R>]) -> Verdict;
+    fn check(&self, history: &[Call<'_, Q, R>], on_progress: &dyn Fn()) -> Verdict;
 
     /// Explains a violation, given the index of the call whose response made it one.
-    fn explain(&self, history: &[Call<'_, Q, R>], culprit: usize) -> Conflict<R>;
+    fn explain(
+        &self,
+        history: &[Call<'_, Q, R>],
+        culprit: usize,
+        on_progress: &dyn Fn(),
+    ) -> Conflict<R>;
 }
 
 /// The single server that a cluster must behave like.
@@ -57,8 +63,12 @@ pub(crate) struct Model<M, Q, R> {
 }
 
 impl<M: Clone + Ord, Q, R: PartialEq> Model<M, Q, R> {
-    fn graph(&self, calls: &[&Call<'_, Q, R>]) -> StateGraph<M, impl Fn(&mut M, usize) -> bool> {
-        StateGraph::new(self.initial.clone(), |state, index| {
+    fn graph<'a>(
+        &self,
+        calls: &[&Call<'_, Q, R>],
+        on_progress: &'a dyn Fn(),
+    ) -> StateGraph<'a, M, impl Fn(&mut M, usize) -> bool> {
+        StateGraph::new(self.initial.clone(), on_progress, |state, index| {
             let call = calls[index];
             let response = (self.apply)(state, call.request);
             call.finished.is_none_or(|(_, actual)| *actual == response)
@@ -67,18 +77,23 @@ impl<M: Clone + Ord, Q, R: PartialEq> Model<M, Q, R> {
 }
 
 impl<M: Clone + Ord, Q, R: PartialEq> Checker<Q, R> for Model<M, Q, R> {
-    fn check(&self, history: &[Call<'_, Q, R>]) -> Verdict {
+    fn check(&self, history: &[Call<'_, Q, R>], on_progress: &dyn Fn()) -> Verdict {
         let mut calls: Vec<_> = history.iter().collect();
         calls.sort_by_key(|call| call.key);
         let keys = calls.chunk_by(|one, other| one.key == other.key);
         decide(
-            keys.map(|calls| Key::new(spans(calls), self.graph(calls)))
+            keys.map(|calls| Key::new(spans(calls), self.graph(calls, on_progress)))
                 .collect(),
         )
     }
 
-    fn explain(&self, history: &[Call<'_, Q, R>], culprit: usize) -> Conflict<R> {
-        Conflict::find(self, history, culprit)
+    fn explain(
+        &self,
+        history: &[Call<'_, Q, R>],
+        culprit: usize,
+        on_progress: &dyn Fn(),
+    ) -> Conflict<R> {
+        Conflict::find(self, history, culprit, on_progress)
     }
 }
 

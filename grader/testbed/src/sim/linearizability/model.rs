@@ -9,12 +9,17 @@ use std::rc::Rc;
 pub(super) type StateId = u32;
 
 pub(super) const INITIAL_STATE: StateId = 0;
+/// Limits the memory that one check can use.
+const MAX_STATES: usize = 300_000;
 
 /// What the search needs to know about a model and a history.
 pub(super) trait Transitions {
     /// Returns the state after `call`, or `None` if the model would give the call another
     /// response than its client got.
     fn after(&mut self, state: StateId, call: usize) -> Option<StateId>;
+
+    /// Reports that the search is still at work, and returns whether there is room for more states.
+    fn may_continue(&self) -> bool;
 
     /// Whether `call` gets the right response and leaves the state as it is.
     fn keeps(&mut self, state: StateId, call: usize) -> bool {
@@ -34,9 +39,10 @@ pub(super) trait Transitions {
 }
 
 /// The part of a model's graph that has been explored so far.
-pub(super) struct StateGraph<M, F> {
+pub(super) struct StateGraph<'a, M, F> {
     /// Applies a call to a state, and returns whether the response is the expected one.
     apply: F,
+    on_progress: &'a dyn Fn(),
     states: Vec<State<M>>,
     ids: BTreeMap<Rc<M>, StateId>,
 }
@@ -47,10 +53,11 @@ struct State<M> {
     edges: Vec<(usize, Option<StateId>)>,
 }
 
-impl<M: Clone + Ord, F: Fn(&mut M, usize) -> bool> StateGraph<M, F> {
-    pub(super) fn new(initial: M, apply: F) -> Self {
+impl<'a, M: Clone + Ord, F: Fn(&mut M, usize) -> bool> StateGraph<'a, M, F> {
+    pub(super) fn new(initial: M, on_progress: &'a dyn Fn(), apply: F) -> Self {
         let mut graph = Self {
             apply,
+            on_progress,
             states: Vec::new(),
             ids: BTreeMap::new(),
         };
@@ -74,7 +81,12 @@ impl<M: Clone + Ord, F: Fn(&mut M, usize) -> bool> StateGraph<M, F> {
     }
 }
 
-impl<M: Clone + Ord, F: Fn(&mut M, usize) -> bool> Transitions for StateGraph<M, F> {
+impl<M: Clone + Ord, F: Fn(&mut M, usize) -> bool> Transitions for StateGraph<'_, M, F> {
+    fn may_continue(&self) -> bool {
+        (self.on_progress)();
+        self.states.len() < MAX_STATES
+    }
+
     fn after(&mut self, state: StateId, call: usize) -> Option<StateId> {
         let State { value, edges } = &self.states[state as usize];
         let position = match edges.binary_search_by_key(&call, |(call, _)| *call) {

@@ -18,6 +18,8 @@ use std::collections::{BTreeMap, BinaryHeap};
 use super::call_set::CallSet;
 use super::model::{INITIAL_STATE, StateId, Transitions};
 
+/// Limits the memory that one search can use, however long its history is.
+const MAX_MOVES: usize = 300_000;
 /// The search divides its time among at most this many deadlines. Earlier ones have to wait.
 const MAX_OPEN_DEADLINES: u64 = 64;
 
@@ -136,7 +138,7 @@ impl Search {
                 // Rule 2 does not suit this model, so start again without it.
                 *self = Self::new(self.spans.clone());
                 self.skips_overwritten = false;
-            } else if self.moves >= max_moves {
+            } else if self.moves >= max_moves.min(MAX_MOVES) || !model.may_continue() {
                 return Verdict::Undecided;
             } else if let Some(id) = self.next_open() {
                 self.expand(id, model);

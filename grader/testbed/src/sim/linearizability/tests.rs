@@ -87,7 +87,7 @@ fn the_checker_agrees_with_brute_force_on_arbitrary_models() {
             Verdict::Violation
         };
         assert_eq!(
-            TABLES.check(&history(&rows)),
+            TABLES.check(&history(&rows), &|| {}),
             expected,
             "seed {seed}: {rows:?}"
         );
@@ -107,7 +107,7 @@ fn two_clients_cannot_take_one_lock_although_a_release_overwrites_either() {
         (take, 0, Some((2, 0))),
         (take, 0, Some((2, 0))),
     ];
-    assert_eq!(TABLES.check(&history(&rows)), Verdict::Violation);
+    assert_eq!(TABLES.check(&history(&rows), &|| {}), Verdict::Violation);
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn a_stale_read_is_found_at_the_end_of_a_thousand_calls() {
         rows.truncate(1_000);
         rows.push((None, 2_000, Some((2_001, value))));
         assert_eq!(
-            REGISTER.check(&history(&rows)),
+            REGISTER.check(&history(&rows), &|| {}),
             expected,
             "a read of {value}"
         );
@@ -132,9 +132,12 @@ fn a_value_that_no_client_wrote_is_found_among_sixty_overlapping_calls() {
         rows.push((Some(value), value, Some((100, 0))));
         rows.push((None, value, Some((100, value))));
     }
-    assert_eq!(REGISTER.check(&history(&rows)), Verdict::Linearizable);
+    assert_eq!(
+        REGISTER.check(&history(&rows), &|| {}),
+        Verdict::Linearizable
+    );
     rows[7].2 = Some((100, 999));
-    assert_eq!(REGISTER.check(&history(&rows)), Verdict::Violation);
+    assert_eq!(REGISTER.check(&history(&rows), &|| {}), Verdict::Violation);
 }
 
 #[test]
@@ -148,7 +151,7 @@ fn a_conflict_has_the_overwriting_call_and_the_legal_responses_of_its_own_key() 
     ];
     let mut calls = history(&rows);
     calls[2].key = 1;
-    let conflict = REGISTER.explain(&calls, 4);
+    let conflict = REGISTER.explain(&calls, 4, &|| {});
     assert_eq!(conflict.calls, [1, 4]);
     assert_eq!(conflict.legal_responses, [2, 4]);
 }
