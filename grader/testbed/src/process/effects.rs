@@ -47,8 +47,7 @@ pub(crate) enum Effect<P: Process> {
 /// ```
 pub struct Effects<P: Process> {
     pub(crate) list: Vec<Effect<P>>,
-    pub(crate) drawn: u64,
-    setting: Setting,
+    pub(crate) setting: Setting,
 }
 
 /// What a step's effects start from; see [`Effects`].
@@ -62,11 +61,18 @@ pub(crate) struct Setting {
     pub(crate) noting: bool,
 }
 
+impl Setting {
+    /// Draws the next 64 bits from the node's own stream.
+    pub(crate) fn random(&mut self) -> u64 {
+        self.drawn += 1;
+        self.draws.at(Purpose::Node, self.id, self.drawn)
+    }
+}
+
 impl<P: Process> Effects<P> {
     pub(crate) fn new(setting: Setting, buffer: Vec<Effect<P>>) -> Self {
         Self {
             list: buffer,
-            drawn: setting.drawn,
             setting,
         }
     }
@@ -115,10 +121,7 @@ impl<P: Process> Effects<P> {
 
     /// 64 random bits, from this node's own stream.
     pub fn random(&mut self) -> u64 {
-        self.drawn += 1;
-        self.setting
-            .draws
-            .at(Purpose::Node, self.setting.id, self.drawn)
+        self.setting.random()
     }
 
     /// Returns the true time since the start of the run, whatever the node's clock says.

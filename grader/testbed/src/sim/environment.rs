@@ -4,7 +4,6 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::faults::Actions;
 use super::seed::Generation;
 use super::service::Service;
 use super::warning::Warning;
@@ -13,6 +12,15 @@ use crate::fault::{FaultKind, PlannedFault};
 use crate::process::NodeId;
 use crate::rng::{below, mix};
 use crate::time::micros;
+
+/// What a node did in one step, as far as can be seen without knowing the protocol.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Actions {
+    /// The number of messages to other nodes.
+    pub(super) sent: usize,
+    pub(super) has_responded: bool,
+    pub(super) has_unsynced_records: bool,
+}
 
 pub(super) struct Environment<S: Service> {
     pub(super) generation: Generation,

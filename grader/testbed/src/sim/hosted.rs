@@ -7,12 +7,11 @@ use std::rc::Rc;
 
 use super::BootFn;
 use super::disk::Disk;
-use super::environment::Environment;
-use super::faults::Actions;
-use super::service::{Io, RequestId, Service};
+use super::environment::{Actions, Environment};
+use super::service::{Command, Io, RequestId, Service};
 use super::warning::Warning;
 use super::watchdog::Code;
-use crate::process::{Boot, Effect, Effects, NodeId, Process};
+use crate::process::{Boot, Effects, NodeId, Process};
 
 /// A [`Service`] as a [`Process`], which the rest of the simulator and the package `stories` can
 /// run.
@@ -69,50 +68,59 @@ impl<S: Service> Hosted<S> {
             node: self.id,
             method,
         });
-        let mut responses = Vec::new();
         let mut io = Io {
-            fx,
-            disk: &mut self.disk,
-            responses: &mut responses,
-            environment: &self.environment,
+            node: &mut fx.setting,
+            commands: Vec::new(),
         };
         handler(&mut self.service, &mut io);
 
-        self.observe(fx, !responses.is_empty());
-        if fx.is_noting() {
-            self.note_changes(fx, &responses);
+        let earlier_responses = self.answered.len();
+        let mut actions = Actions::default();
+        for command in io.commands {
+            self.carry_out(command, fx, &mut actions);
         }
-        for (id, response) in responses {
-            self.answered.push(Numbered(id, response.clone()));
-            self.responses.get_mut().push((id, response));
+        actions.has_unsynced_records = self.disk.has_unsynced_records();
+        self.environment.actions.set(actions);
+
+        if fx.is_noting() {
+            self.note_changes(fx, earlier_responses);
         }
     }
 
-    /// Tells the environment what the node has done in this step.
-    fn observe(&self, fx: &Effects<Self>, has_responded: bool) {
-        let mut actions = Actions {
-            has_responded,
-            has_unsynced_records: self.disk.has_unsynced_records(),
-            ..Actions::default()
-        };
-        for effect in &fx.list {
-            if let Effect::Send(to, _) = effect {
-                if !(1..=fx.nodes()).contains(to) {
-                    self.environment.warn(Warning::UnknownNode {
-                        from: self.id,
-                        to: *to,
-                    });
+    fn carry_out(&mut self, command: Command<S>, fx: &mut Effects<Self>, actions: &mut Actions) {
+        let environment = &self.environment;
+        match command {
+            Command::Send(to, message) => {
+                if !(1..=fx.nodes()).contains(&to) {
+                    environment.warn(Warning::UnknownNode { from: self.id, to });
                 }
-                if *to != self.id {
-                    actions.sent += 1;
+                actions.sent += usize::from(to != self.id);
+                fx.send(to, message);
+            }
+            Command::Respond(id, response) => {
+                actions.has_responded = true;
+                self.answered.push(Numbered(id, response.clone()));
+                self.responses.get_mut().push((id, response));
+            }
+            Command::SetTimer(timer, after) => {
+                environment.timer_is_set(&timer);
+                let lateness = environment.timer_lateness(self.id, fx.elapsed());
+                fx.set_timer(Timer::Own(timer), after.saturating_add(lateness));
+            }
+            Command::CancelTimer(timer) => fx.cancel_timer(&Timer::Own(timer)),
+            Command::Write(record) => self.disk.write(record),
+            Command::Sync(then) => {
+                let slowdown = environment.disk_slowdown(self.id, fx.elapsed());
+                if let Some(wait) = self.disk.start_sync(then, fx.elapsed(), slowdown) {
+                    fx.set_timer(Timer::Sync, wait);
                 }
             }
         }
-        self.environment.actions.set(actions);
     }
 
     /// Records the node's facts and responses for a report, unless there is nothing new.
-    fn note_changes(&mut self, fx: &mut Effects<Self>, responses: &[(RequestId, S::Response)]) {
+    fn note_changes(&mut self, fx: &mut Effects<Self>, earlier_responses: usize) {
+        let responses = &self.answered[earlier_responses..];
         let facts = self.service.facts();
         if facts == self.last_facts && responses.is_empty() {
             return;
@@ -121,7 +129,7 @@ impl<S: Service> Hosted<S> {
             .iter()
             .map(|(name, value)| format!("{name} {value}"))
             .collect();
-        for (id, response) in responses {
+        for Numbered(id, response) in responses {
             parts.push(format!("answers #{id} with {response:?}"));
         }
         fx.note(|| parts.join(", "));

@@ -12,7 +12,7 @@
 //! |---|---|
 //! | the nodes | `service.rs`, `hosted.rs`, `disk.rs`, `environment.rs` |
 //! | the clients | `clients.rs`, `history.rs` |
-//! | the faults | `seed.rs`, `faults/` |
+//! | the faults | `seed.rs`, `faults/`, `every_step.rs` |
 //! | the guarantees | `safety.rs`, `liveness.rs`, `linearizability/` |
 //!
 //! A failing run goes to `report.rs`, and the passing runs add up to `summary.rs`. The network and
@@ -21,6 +21,7 @@
 mod clients;
 mod disk;
 mod environment;
+mod every_step;
 mod faults;
 mod history;
 mod hosted;

@@ -285,7 +285,7 @@ impl<P: Process> World<P> {
         let host = self.host_mut(id);
         let process = host.process.as_mut().expect("only a node that is up acts");
         let value = act(process, &mut fx);
-        host.drawn = fx.drawn;
+        host.drawn = fx.setting.drawn;
         self.is_acting = false;
         let mut effects = fx.list;
         for effect in effects.drain(..) {

@@ -9,15 +9,7 @@ use super::INSTANT;
 use crate::engine::Engine;
 use crate::fault::{FaultKind, PlannedFault};
 use crate::process::NodeId;
-
-/// What a node did in one step, as far as can be seen without knowing the protocol.
-#[derive(Debug, Clone, Copy, Default)]
-pub(in crate::sim) struct Actions {
-    /// The number of messages to other nodes.
-    pub(in crate::sim) sent: usize,
-    pub(in crate::sim) has_responded: bool,
-    pub(in crate::sim) has_unsynced_records: bool,
-}
+use crate::sim::environment::Actions;
 
 /// The kind of step that an aimed fault waits for.
 #[derive(Debug, Clone, Copy)]

@@ -1,12 +1,11 @@
 //! Chooses the faults of a run, without knowing anything about the protocol.
 
 mod aimed;
-mod every_step;
 mod recipes;
 
 use std::time::Duration;
 
-pub(super) use aimed::{Actions, AimedFaults};
+pub(super) use aimed::AimedFaults;
 
 use super::Sim;
 use super::environment::Environment;
@@ -19,16 +18,22 @@ use crate::injection::Fault;
 use crate::world::World;
 
 /// The smallest step of the simulator's clock.
-const INSTANT: Duration = Duration::from_micros(1);
+pub(super) const INSTANT: Duration = Duration::from_micros(1);
 
 impl<S: Service> Sim<S> {
     /// Returns the faults that the settings allow.
-    fn fault_mix(&self) -> FaultMix {
+    pub(super) fn fault_mix(&self) -> FaultMix {
         let mut mix = self.faults.clone();
         if self.is_in_order {
             mix.kinds.retain(|kind| *kind != Fault::Duplication);
         }
         mix
+    }
+
+    /// Returns how long faults strike in a run that is repeated for every step, and so must be
+    /// short.
+    pub(super) fn every_step_window(&self) -> Duration {
+        self.faults.window / 2
     }
 
     /// Schedules the faults of a random run, and returns those that have to wait for their cue.

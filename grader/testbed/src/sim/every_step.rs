@@ -1,21 +1,21 @@
-//! The runs of [`Search::EveryStep`](crate::sim::Search::EveryStep), which have one fault each.
+//! The runs of [`Search::EveryStep`](super::Search::EveryStep), which have one fault each.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::time::Duration;
 
-use super::INSTANT;
+use super::faults::INSTANT;
+use super::panics::MutedPanics;
+use super::run::{Plan, Run};
+use super::seed::RunSeed;
+use super::watchdog::Activity;
+use super::{Service, Sim};
 use crate::fault::{FaultKind, PlannedFault};
 use crate::injection::Fault;
 use crate::message_fault::{Effect, MessageFault, Route, Share};
 use crate::network::LATENCY;
 use crate::process::NodeId;
-use crate::sim::panics::MutedPanics;
-use crate::sim::run::{Plan, Run};
-use crate::sim::seed::RunSeed;
-use crate::sim::watchdog::Activity;
-use crate::sim::{Service, Sim};
 use crate::world::Delivery;
 
 /// The places in a fault-free run at which a fault could strike.
@@ -28,13 +28,8 @@ struct Targets {
 }
 
 impl<S: Service> Sim<S> {
-    /// Returns how long faults strike. A run that is repeated for every step has to be short.
-    pub(in crate::sim) fn every_step_window(&self) -> Duration {
-        self.faults.window / 2
-    }
-
     /// Lists a run without faults, and then that run with each single fault.
-    pub(in crate::sim) fn every_step_plans(&self, seed: RunSeed, activity: &Activity) -> Vec<Plan> {
+    pub(super) fn every_step_plans(&self, seed: RunSeed, activity: &Activity) -> Vec<Plan> {
         let plan = |number, single_fault| Plan {
             single_fault,
             ..Plan::new(RunSeed {
