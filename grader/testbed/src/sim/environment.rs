@@ -62,38 +62,42 @@ impl<S: Service> Environment<S> {
         self.timers.borrow_mut().insert(timer.clone(), true);
     }
 
-    /// Returns how late a timer will be that `node` sets now.
-    pub(super) fn timer_lateness(&self, node: NodeId, now: Duration) -> Duration {
-        self.draw_delay(node, now, |kind| match *kind {
-            FaultKind::LateTimers(max) => Some(max),
-            _ => None,
-        })
+    /// Returns how late a timer of `node` will be. The lateness changes gradually with the time
+    /// at which the timer is `due`, so that a node's timers keep their order.
+    pub(super) fn timer_lateness(&self, node: NodeId, due: Duration) -> Duration {
+        for fault in self.slowdowns.borrow().iter() {
+            if let FaultKind::LateTimers(max) = fault.kind
+                && (fault.begins..fault.ends).contains(&due)
+            {
+                // Draw the lateness at regular points in time, and interpolate between them.
+                let position = due.div_duration_f64(2 * max);
+                let before = draw_delay(node, position as u64, max);
+                let after = draw_delay(node, position as u64 + 1, max);
+                let lateness =
+                    before.mul_f64(1.0 - position.fract()) + after.mul_f64(position.fract());
+                return lateness.min(fault.ends - due);
+            }
+        }
+        Duration::ZERO
     }
 
     /// Returns how much longer than usual a sync will take that `node` starts now.
     pub(super) fn disk_slowdown(&self, node: NodeId, now: Duration) -> Duration {
-        self.draw_delay(node, now, |kind| match *kind {
-            FaultKind::SlowDisk(slow, max) if slow == node => Some(max),
-            _ => None,
-        })
+        for fault in self.slowdowns.borrow().iter() {
+            if let FaultKind::SlowDisk(slow, max) = fault.kind
+                && slow == node
+                && (fault.begins..fault.ends).contains(&now)
+            {
+                return draw_delay(node, micros(now), max);
+            }
+        }
+        Duration::ZERO
     }
+}
 
-    /// A delay depends only on the fault, the node and the time, so it stays the same when the
-    /// shrinker removes earlier events.
-    fn draw_delay(
-        &self,
-        node: NodeId,
-        now: Duration,
-        max_of: impl Fn(&FaultKind) -> Option<Duration>,
-    ) -> Duration {
-        let slowdowns = self.slowdowns.borrow();
-        let mut in_force = slowdowns
-            .iter()
-            .filter(|fault| (fault.begins..fault.ends).contains(&now));
-        let Some(max) = in_force.find_map(|fault| max_of(&fault.kind)) else {
-            return Duration::ZERO;
-        };
-        let bits = mix(mix(micros(max) << 16 | node) ^ micros(now));
-        Duration::from_micros(below(bits, micros(max) + 1))
-    }
+/// Draws a delay of up to `max`. It depends only on the arguments, so it stays the same when the
+/// shrinker removes earlier events.
+fn draw_delay(node: NodeId, moment: u64, max: Duration) -> Duration {
+    let bits = mix(mix(micros(max) << 16 | node) ^ moment);
+    Duration::from_micros(below(bits, micros(max) + 1))
 }

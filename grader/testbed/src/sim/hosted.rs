@@ -104,7 +104,8 @@ impl<S: Service> Hosted<S> {
             }
             Command::SetTimer(timer, after) => {
                 environment.timer_is_set(&timer);
-                let lateness = environment.timer_lateness(self.id, fx.elapsed());
+                let due = fx.elapsed().saturating_add(after);
+                let lateness = environment.timer_lateness(self.id, due);
                 fx.set_timer(Timer::Own(timer), after.saturating_add(lateness));
             }
             Command::CancelTimer(timer) => fx.cancel_timer(&Timer::Own(timer)),

@@ -7,7 +7,6 @@ use super::Sim;
 use super::environment::Environment;
 use super::history::History;
 use super::hosted::Hosted;
-use super::panics::catch;
 use super::run::{Plan, Run};
 use super::seed::Generation;
 use super::service::{RequestId, Service};
@@ -50,8 +49,7 @@ impl<S: Service> Sim<S> {
             .collect()
     }
 
-    /// Stops the run of this seed before the step that fails. Returns `None` if there is no such
-    /// step.
+    /// Stops the run of this seed before the step that fails. Returns `None` if the run passes.
     #[must_use]
     pub fn steer_before_failure(&self, seed: u64) -> Option<BeforeFailure<Hosted<S>>> {
         let activity = Activity::default();
@@ -68,7 +66,8 @@ impl<S: Service> Sim<S> {
         .execute();
         let broken = report.broken?;
         let next = report
-            .trace?
+            .trace
+            .unwrap_or_default()
             .events
             .into_iter()
             .find(|event| event.step == report.steps);
@@ -78,7 +77,7 @@ impl<S: Service> Sim<S> {
         let run = RefCell::new(Run::new(self, plan, &activity));
         let mut world = run.borrow().new_world();
         let play = |world: &mut World<Hosted<S>>| run.borrow_mut().play(world);
-        catch(&activity, || world.run_up_to_step(report.steps, &play)).ok()?;
+        world.run_up_to_step(report.steps, &play);
         Some(BeforeFailure {
             world,
             next,

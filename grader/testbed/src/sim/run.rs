@@ -62,6 +62,11 @@ impl Plan {
         }
     }
 
+    /// Whether the seed names a fault that does not exist. Number 0 is the run without a fault.
+    pub(super) fn has_unknown_seed(&self) -> bool {
+        matches!(self.seed.fault_number, Some(1..)) && self.single_fault.is_none()
+    }
+
     pub(super) fn settings(&self) -> Settings {
         Settings {
             seed: self.seed.random_bits,
@@ -319,7 +324,7 @@ impl<'a, S: Service> Run<'a, S> {
             return Ok(false);
         }
 
-        // A client must have the time to try every node twice.
+        // A client needs time to try every node twice, and its tries can be 1.5 timeouts apart.
         let window = self.sim.faults.window;
         let retries = self.sim.retry_after.unwrap_or_default() * (3 * self.sim.nodes as u32);
         let deadline = self.quiet_from + retries.max(5 * window);

@@ -137,7 +137,12 @@ impl<S: Service> Linearizability<S> {
         let first = steps.partition_point(|step| self.check(history, *step) != Verdict::Violation);
         let step = *steps.get(first)?;
         let culprit = self.culprit(history, step)?;
-        let calls = history.calls(&self.keys(history), step);
+
+        // Later responses of the same step may be wrong too, and would hide the legal responses.
+        let mut calls = history.calls(&self.keys(history), step);
+        for call in &mut calls[culprit + 1..] {
+            call.finished.take_if(|(finished, _)| *finished == step);
+        }
         Some(Violation {
             step,
             culprit,

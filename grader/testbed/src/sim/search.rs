@@ -160,13 +160,23 @@ impl<S: Service> Sim<S> {
     ) -> Result<Summary, Box<FailedRun>> {
         let mut summary = Summary::new(self);
         for (number, plan) in plans {
-            if plan.seed.fault_number > Some(0) && plan.single_fault.is_none() {
+            if plan.has_unknown_seed() {
                 summary.warn(Warning::UnknownSeed, None);
             }
 
             plan.save_for_replay();
             let mut run = Run::new(self, plan.clone(), activity);
-            let report = run.execute();
+            let mut report = run.execute();
+
+            // The repeats begin with run 2, so that a single seed prints its output only once.
+            if report.broken.is_none() && number % REPEAT_INTERVAL == 2 {
+                let mut second = Run::new(self, plan.clone(), activity);
+                report = second.execute();
+                if !second.is_same_as(&run) {
+                    run.environment.warn(Warning::Unrepeatable);
+                }
+            }
+
             if let Some(broken) = report.broken {
                 return Err(Box::new(FailedRun {
                     number,
@@ -174,13 +184,6 @@ impl<S: Service> Sim<S> {
                     broken,
                     steps: report.steps,
                 }));
-            }
-
-            if number.is_multiple_of(REPEAT_INTERVAL) {
-                let mut second = Run::new(self, plan, activity);
-                if second.execute().broken.is_some() || !second.is_same_as(&run) {
-                    run.environment.warn(Warning::Unrepeatable);
-                }
             }
             summary.add_run(&run, &report);
             activity.count_passed_run();
@@ -194,6 +197,11 @@ impl<S: Service> Sim<S> {
         search: Search,
         mut summary: Summary,
     ) -> Result<Summary, Box<Failure>> {
+        // Neither a single run nor an interrupted search is expected to cover everything.
+        if matches!(search, Search::Seed(_)) || rerun::is_out_of_time() {
+            return Ok(summary);
+        }
+
         let Explored {
             runs, undecided, ..
         } = summary.explored;
@@ -204,11 +212,7 @@ impl<S: Service> Sim<S> {
              order of the requests leads to fewer states"
         );
 
-        // A single run is not expected to cover everything.
-        if matches!(search, Search::Seed(_)) {
-            return Ok(summary);
-        }
-        summary.warn_about_gaps(size_of::<S::Response>() > 0);
+        summary.warn_about_gaps(self);
         let Some((rule, message)) = self.missing_coverage(&summary) else {
             return Ok(summary);
         };

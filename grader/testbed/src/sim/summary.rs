@@ -9,7 +9,7 @@ use super::linearizability::Verdict;
 use super::run::Run;
 use super::seed::RunSeed;
 use super::service::Service;
-use super::warning::Warning;
+use super::warning::{Warning, is_unused};
 use crate::cluster::Explored;
 use crate::injection::Fault;
 use crate::shrink::Report;
@@ -146,11 +146,13 @@ impl Summary {
         }
     }
 
-    /// Warns about the requests and timers that no run has exercised. A service whose response
-    /// carries no data need not respond at all, and then `expects_responses` is false.
-    pub(super) fn warn_about_gaps(&mut self, expects_responses: bool) {
-        let expects_responses = expects_responses || self.has_response();
+    /// Warns about the faults, requests and timers that no run has exercised.
+    pub(super) fn warn_about_gaps<S: Service>(&mut self, sim: &Sim<S>) {
         let mut gaps = Vec::new();
+        if self.faults.is_empty() && !sim.faults.kinds.is_empty() {
+            gaps.push(Warning::NoFault);
+        }
+        let expects_responses = !is_unused::<S::Response>() || self.has_response();
         for (kind, count) in self.request_kinds() {
             if !expects_responses || count.sent < MIN_REQUESTS {
                 continue;

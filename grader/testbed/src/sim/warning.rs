@@ -1,5 +1,6 @@
 //! Signs that a search has tested less than its author thinks, although no guarantee broke.
 
+use std::any::TypeId;
 use std::fmt;
 use std::mem::discriminant;
 use std::sync::Arc;
@@ -16,7 +17,7 @@ pub(super) enum Warning {
     NoGuarantee,
     CrashStopWithoutCrashes,
     DuplicationInOrder,
-    RetriesWithoutRequests,
+    NoRequests,
     KeysWithoutModel,
     UnknownSeed,
 
@@ -29,6 +30,7 @@ pub(super) enum Warning {
     Undecided,
 
     // These come from all runs together.
+    NoFault,
     NeverAnswered(String),
     RarelyAnswered(String),
     NeverFired(String),
@@ -58,9 +60,7 @@ impl fmt::Display for Warning {
             Self::DuplicationInOrder => {
                 f.write_str("`in_order` rules out `Fault::Duplication`. Remove one of the two.")
             }
-            Self::RetriesWithoutRequests => {
-                f.write_str("`retry_after` has no effect without clients. Add some with `request`.")
-            }
+            Self::NoRequests => f.write_str("There are no clients. Add some with `request`."),
             Self::KeysWithoutModel => {
                 f.write_str("`keyed_by` has no effect without `linearizable`.")
             }
@@ -96,6 +96,7 @@ impl fmt::Display for Warning {
                 "A history was too hard to check for linearizability, and may hide a violation. \
                  Lower `max_requests`, or use `keyed_by`.",
             ),
+            Self::NoFault => f.write_str("No fault struck. Make more runs with random faults."),
             Self::NeverAnswered(kind) => write!(
                 f,
                 "No {kind} request was ever answered. With `retry_after`, you get a report of a \
@@ -115,6 +116,11 @@ impl fmt::Display for Warning {
     }
 }
 
+/// Whether `T` is `()`, which a service chooses for a type that it does not need.
+pub(super) fn is_unused<T: 'static>() -> bool {
+    TypeId::of::<T>() == TypeId::of::<()>()
+}
+
 impl<S: Service> Sim<S> {
     /// Returns a warning for each setting that cannot have the effect that it asks for.
     pub(super) fn check_settings(&self) -> Vec<Warning> {
@@ -132,8 +138,9 @@ impl<S: Service> Sim<S> {
         {
             warnings.push(Warning::DuplicationInOrder);
         }
-        if self.retry_after.is_some() && self.generators.is_empty() {
-            warnings.push(Warning::RetriesWithoutRequests);
+        if self.generators.is_empty() && (self.retry_after.is_some() || !is_unused::<S::Request>())
+        {
+            warnings.push(Warning::NoRequests);
         }
         if self.keys.is_some() && self.models().next().is_none() {
             warnings.push(Warning::KeysWithoutModel);

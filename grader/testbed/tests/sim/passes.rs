@@ -162,7 +162,7 @@ fn suspicious_nodes_get_a_warning() {
 fn settings_without_an_effect_get_a_warning() {
     let bare = || Sim::new(1, |_| Node::new(answer));
     assert_warns(bare(), "no guarantee");
-    assert_warns(bare().retry_after(ms(100)), "without clients");
+    assert_warns(bare(), "no clients");
     assert_warns(bare().keyed_by(|_| 0), "without `linearizable`");
     assert_warns(
         bare().faults([Fault::Delay]).crash_stop(1),
@@ -178,6 +178,21 @@ fn some_runs_last_long_enough_for_a_slow_timer_to_undo_a_goal() {
         is_fresh.then_some(()).ok_or_else(String::new)
     });
     assert_warns(sim, "\"fresh\" came true, but then became false");
+}
+
+#[test]
+fn late_timers_keep_their_order() {
+    let sim = sim(|id, _, io| io.set_timer(["a", "b", "c", "d"][id as usize - 1], ms(50)));
+    let sim = sim
+        .max_requests(4)
+        .faults([Fault::Pause])
+        .invariant("in order", |view| {
+            match view.nodes().find(|(_, node)| !node.fired.is_sorted()) {
+                Some((_, node)) => Err(format!("the order is {:?}", node.fired)),
+                None => Ok(()),
+            }
+        });
+    sim.search_quietly(Search::Runs(1_000)).unwrap();
 }
 
 #[test]

@@ -33,3 +33,16 @@ fn each_stored_seed_replays_its_failure() {
         );
     }
 }
+
+/// A change to any recipe for faults would change these totals, and so what stored seeds mean.
+#[test]
+fn the_runs_of_the_second_generation_stay_the_same() {
+    let sim = register(Mistake::None).retry_after(ms(100));
+    let mut totals = (0, 0);
+    for number in 0..200 {
+        let explored = sim.search(Search::Seed(number << 24 | 0x80_0000)).unwrap();
+        totals.0 += explored.steps;
+        totals.1 += explored.delivered;
+    }
+    assert_eq!(totals, (37786, 9770));
+}

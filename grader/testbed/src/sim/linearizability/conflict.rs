@@ -34,8 +34,9 @@ impl<R: PartialEq> Conflict<R> {
         for call in (0..calls.len()).filter(|call| *call != culprit) {
             if relaxed[call].is_required {
                 relaxed[call].is_required = false;
-                relaxed[call].is_required =
-                    search(relaxed.clone(), &mut graph) != Verdict::Violation;
+                if search(relaxed.clone(), &mut graph) != Verdict::Violation {
+                    relaxed[call].is_required = true;
+                }
             }
         }
 
