@@ -15,7 +15,14 @@ fn three_of_four_replicas_execute_a_request() {
     };
     let first = replicas[0].on_request(&request);
     let mut messages = VecDeque::from_iter(first);
+    let mut delivered = Vec::new();
     while let Some(message) = messages.pop_front() {
+        delivered.push(format!("{message:?}"));
+        assert!(
+            delivered.len() < 10_000,
+            "the replicas should stop sending, but these messages keep repeating:\n  {}",
+            delivered[delivered.len() - 4..].join("\n  ")
+        );
         for replica in &mut replicas {
             let answer = match &message {
                 PbftMessage::PrePrepare { .. } => replica.on_pre_prepare(&message),

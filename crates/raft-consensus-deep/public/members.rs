@@ -43,7 +43,14 @@ impl Cluster {
                 let effects = self.members[id as usize - 1].tick();
                 self.perform(id, effects);
             }
+            let mut delivered = Vec::new();
             while let Some((from, to, message)) = self.messages.pop_front() {
+                delivered.push(format!("{from} to {to}: {message:?}"));
+                assert!(
+                    delivered.len() < 10_000,
+                    "the members should stop sending, but these messages keep repeating:\n  {}",
+                    delivered[delivered.len() - 4..].join("\n  ")
+                );
                 let effects = self.members[to as usize - 1].receive(from, message);
                 self.perform(to, effects);
             }
