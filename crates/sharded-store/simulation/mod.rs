@@ -22,6 +22,7 @@ pub(crate) mod report;
 pub(crate) mod run;
 pub(crate) mod scenarios;
 pub(crate) mod search;
+pub(crate) mod serial_order;
 pub(crate) mod stall;
 pub(crate) mod sweep;
 pub(crate) mod violation;

@@ -174,15 +174,16 @@ fn both_checkers_agree_on_random_histories() {
 
 /// A game in the playground is checked after every answer.
 #[test]
-fn no_valid_history_is_rejected_however_many_answers_are_missing() {
+fn both_checkers_agree_however_many_answers_are_missing() {
     let mut random = Random::of("missing answers");
     for _ in 0..1_000 {
         let seed = random.next();
         let mut history = draw_history(&mut Random::from_seed(seed), 4, 4);
         history.truncate(history.len() - seed as usize % 2);
         let ours = check(&history);
-        assert!(
-            ours.is_ok() || !is_linearizable(&history),
+        assert_eq!(
+            ours.is_ok(),
+            is_linearizable(&history),
             "seed {seed:#x}: {ours:?}\n{history:#?}"
         );
     }
