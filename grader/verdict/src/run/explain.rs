@@ -191,6 +191,14 @@ pub(super) mod tests {
     }
 
     #[test]
+    fn a_timeout_during_an_endless_exchange_is_a_stall() {
+        let found = result(&printed(Ending::TimedOut, "51~mark~Sping\0pong\n"));
+        assert_eq!(found.failure_kind(), Some(FailureKind::Stall));
+        let expected = "ping\npong\n  The test ran out of time.";
+        assert_eq!(found.message.as_deref(), Some(expected));
+    }
+
+    #[test]
     fn a_panic_that_a_comparison_has_caught_keeps_its_place() {
         let line_of = |own: &str| {
             let quoting = PanicReport {

@@ -109,11 +109,19 @@ impl TestResult {
         let message = message.unwrap_or_else(|| explain::explain(status, deadline, observation));
         let (mut message, picture) = Run::of_message(&message);
         let (stderr, told) = Record::split_told(&observation.stderr.text, secret);
+        let mut timeout_kind = Kind::Hang;
         if let Some(told) = told
             && status == Status::TimedOut
-            && Record::read(&told, secret).0.kind == Kind::Hang
         {
-            message = format!("{told}\n{message}");
+            match Record::read(&told, secret).0.kind {
+                Kind::Hang => message = format!("{told}\n{message}"),
+                // Every call returned, but the nodes kept each other busy.
+                Kind::Stall => {
+                    timeout_kind = Kind::Stall;
+                    message = format!("{told}\n  The test ran out of time.");
+                }
+                _ => {}
+            }
         }
         let panic = submissions_panic(status, observation);
         if let Some(panic) = panic
@@ -128,7 +136,8 @@ impl TestResult {
             _ if panic.is_some() => Kind::Panic,
             Status::Failed => record.kind,
             Status::Swallowed => Kind::WrongValue,
-            Status::TimedOut | Status::OutOfMemory | Status::Flooded => Kind::Hang,
+            Status::TimedOut => timeout_kind,
+            Status::OutOfMemory | Status::Flooded => Kind::Hang,
             Status::Crashed if explain::has_overflowed(observation) => Kind::Hang,
             _ => Kind::Other,
         };
