@@ -12,6 +12,7 @@ use verdict::submission::needs_archives;
 
 use crate::cli::{GradeArgs, ResultsArgs};
 use crate::confinement;
+use crate::edited_reference;
 use crate::exit::{FINDINGS, Failure, SETUP_FAULT, SUCCESS};
 use crate::output;
 use crate::program::Program;
@@ -91,6 +92,7 @@ pub fn run(
     if format == Format::Github {
         output::summarise(&verdicts);
     }
+    edited_reference::warn(session.course(), &verdicts);
     let reference_fails = path.is_none() && verdicts.iter().any(|verdict| !verdict.is_full());
     // A reference solution that loses any point is a bug in the course, even if it passes.
     Ok(if reference_fails {
@@ -150,6 +152,7 @@ pub fn run_own(
     } else {
         output::print(&render(Format::Terminal))?;
     }
+    edited_reference::warn(session.course(), &verdicts);
     outlet
         .write(&render(Format::Json))
         .map_err(Failure::setup)?;
