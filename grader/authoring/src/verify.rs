@@ -1,4 +1,9 @@
 //! The author's gate: the laws that make a verdict defensible, checked for every exercise.
+//!
+//! Checking a mutant takes several steps. The module `mutant` reads its patch, and folds it into
+//! one shared binary if it changes only function bodies. `verify::mutants` then runs the public
+//! tests and the hidden tests that its header names. `costs` and `essential` check what the mistake
+//! costs, and `stories` plays each story on its mutant.
 
 use std::time::Instant;
 

@@ -69,6 +69,9 @@ pub enum Shape {
 ///
 /// The size of a figure follows from the first pictures of a run. So keep the tier and the links for the whole run, and
 /// add each part from the start, even while it is empty.
+///
+/// A story's figure leaves out any `items`, `bars`, `intervals` or `offsets` part that is still
+/// empty when the story ends.
 #[derive(Debug, Clone, Default, PartialEq, Serialize)]
 #[non_exhaustive]
 #[must_use]

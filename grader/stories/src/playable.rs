@@ -79,6 +79,8 @@ pub trait Playable: Process + 'static {
     /// The label and the input of each button that the page has for this node. They must suffice to win every hunt. In
     /// an input, `#` becomes a number that is new in each move, and the word `@` a letter. `{label=a|b}` lets the reader
     /// pick one word, and `[label=a|b]` one or more. If no node has a button, the page offers [`Playable::sample_inputs`].
+    ///
+    /// A node's buttons never change, but each is disabled while `input` would refuse it.
     fn buttons(_node: &str, _names: &[String]) -> Vec<(&'static str, String)> {
         Vec::new()
     }
@@ -103,6 +105,9 @@ pub trait Playable: Process + 'static {
 
     /// Says what the last event means for this node. The page calls it for the node that has taken the step, and for
     /// any other node whose facts have changed. It must not change the node. By default, it lists the changed facts.
+    ///
+    /// A restart always gets the default caption. This method must not panic, because in the book a
+    /// panic ends the simulation.
     fn caption(&self, step: &mut Step<'_, Self>) {
         if let Some(facts) = changed_facts(step.before, step.after) {
             step.announce(format!("ends up with {facts}"));
@@ -110,6 +115,9 @@ pub trait Playable: Process + 'static {
     }
 
     /// How the web page draws the node. It must not change the node, and no story depends on it.
+    ///
+    /// If this method panics, for example on a learner's `todo!()`, the node keeps its previous
+    /// picture and the run continues. A node that is down keeps its picture too, but is dimmed.
     fn picture(&self, _at: Viewpoint<'_>) -> Picture {
         Picture::default()
     }

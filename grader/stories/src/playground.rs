@@ -2,6 +2,11 @@
 //!
 //! A [`Run`] is a seed and what the visitor did when, and always plays the same way. Nodes cannot be copied, so going
 //! back in time plays the run again from its start. That stays cheap, and memory bounded, because every run ends.
+//!
+//! The page keeps one simulation alive, and animates timers and messages by itself between two
+//! events. To find a broken guarantee, `search` tries short runs with a different mix of faults for
+//! each seed. It then removes steps for as long as the same guarantee breaks, and the remaining
+//! ones become a story.
 
 mod cluster;
 mod frame;

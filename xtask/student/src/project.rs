@@ -1,5 +1,7 @@
 //! A student's own projects, which are crates that test a protocol with the simulator. This module
 //! creates, finds and checks them.
+//!
+//! The template is the example `project.rs` of the package `stories`.
 
 mod program;
 pub mod setup;

@@ -1,4 +1,9 @@
 //! What cargo compiles on a learner's way to the first grade. One more feature of `serde` could double the wait.
+//!
+//! `start`, `student` and `xtask-start` must not turn on extra features in a library that they
+//! share with `xtask`, except for `commands`. The feature `rules/sandbox` must stay off in all
+//! four, or `start` would wait for the sandbox to compile. Only `xtask-archives` may compile
+//! `verdict` a second time.
 
 use std::collections::BTreeSet;
 use std::process::Command;

@@ -1,4 +1,6 @@
 //! The front page of a book whose figures run, and the page of each exercise's playground.
+//!
+//! The front page loads none of mdBook's files, because they would double its size.
 
 use std::collections::BTreeMap;
 use std::path::Path;

@@ -1,4 +1,8 @@
 //! The lectures: a page of slides for each deck in `docs/lectures`, and a chapter that lists them.
+//!
+//! Slides use the book's interactive figures, which `assets/slides.js` advances by clicking their
+//! buttons. Each page also has static drawings of them, for printing and for a book that was built
+//! without WebAssembly.
 
 use std::io;
 use std::path::Path;

@@ -3,6 +3,9 @@
 //! A story's mutant shows which functions of the reference keep its rule. A student's counterparts may have other names,
 //! but they use the same fields and variants of the prototype, so functions are compared by their words. Only functions
 //! that decide something take part: a getter shares many words with a rule, and keeps none.
+//!
+//! A function counts as deciding something if it has two comparisons. If it changes state, one
+//! comparison or branch is enough.
 
 use std::collections::BTreeSet;
 

@@ -2,6 +2,8 @@
 //! sheet that may have been printed is carried over as text, and never drawn again.
 //!
 //! Text from outside is escaped in these files, so every `<` in them begins a tag that `pages` has written.
+//!
+//! If the markup changes, this module must still read the files that earlier versions wrote.
 
 use std::collections::{BTreeSet, HashMap};
 use std::io::ErrorKind;

@@ -1,4 +1,12 @@
 //! The runs of one scenario: a sweep and random faults, in turns.
+//!
+//! A third of the runs belong to sweeps. A fault that has a duration is tried twice at each step:
+//! once for a random time, and once until the run ends. After the last step, a new sweep starts
+//! from another fault-free run.
+//!
+//! Each of the other runs uses only some kinds of faults, and in half of them the faults happen
+//! close together. With a `Cluster`, half of the random runs take a few long, overlapping faults
+//! from a `FaultMix`.
 
 use std::collections::BTreeMap;
 use std::fmt;
