@@ -2,6 +2,7 @@
 //!
 //! A mutant is a candidate if the submission fails the tests that its header names. Candidates are run with the
 //! submission's seed, and `matching` decides by the messages of the failed tests. The submission does not run again.
+//! If no mutant fits, the comparison is repeated without the tests that simulate a cluster.
 
 mod matching;
 mod runs;
@@ -10,8 +11,10 @@ mod wording;
 use std::collections::BTreeMap;
 use std::error::Error;
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::time::Instant;
 
-use runs::MutantRuns;
+use matching::{Scope, Symptoms};
+use runs::{MutantRuns, TIME_LIMIT};
 use verdict::course::Course;
 use verdict::grade::Options;
 use verdict::report::sanitize;
@@ -69,12 +72,19 @@ impl<'a> Diagnoser<'a> {
         };
         let tests = verdict.criteria.iter().flat_map(|row| &row.tests);
         let symptoms = tests.filter_map(|test| Some((test.name.clone(), matching::symptom(test)?)));
-        let symptoms = symptoms.collect();
-        let alike = runs.failing_alike(&symptoms)?;
+        let mut symptoms: Symptoms = symptoms.collect();
         let folder = self.course.folder_of(name);
-        let chosen = matching::choose(&symptoms, &alike).into_iter();
-        Ok(chosen
-            .map(|mutant| wording::finding(mutant, verdict, &folder))
-            .collect())
+        let end = Instant::now() + TIME_LIMIT;
+
+        for scope in [Scope::AllTests, Scope::WithoutSimulations] {
+            symptoms.retain(|_, symptom| scope.covers(symptom));
+            let alike = runs.failing_alike(&symptoms, scope, end)?;
+            let chosen = matching::choose(&symptoms, &alike);
+            if !chosen.is_empty() {
+                let finding = |mutant| wording::finding(mutant, verdict, &folder);
+                return Ok(chosen.into_iter().map(finding).collect());
+            }
+        }
+        Ok(Vec::new())
     }
 }

@@ -7,16 +7,40 @@ use verdict::score::TestResult;
 /// The [`symptom`] of each failed test, by the test's name.
 pub(super) type Symptoms = BTreeMap<String, String>;
 
+/// Begins the symptom of a test that simulates a cluster.
+const SIMULATED: &str = "in a simulation: ";
+
+/// The tests on which a submission and a mutant are compared.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Scope {
+    AllTests,
+    /// Whether a random run exposes a mistake also depends on the rest of the solution, such as its
+    /// timeouts. Two solutions with the same mistake therefore often fail different simulations.
+    WithoutSimulations,
+}
+
+impl Scope {
+    pub(super) fn covers(self, symptom: &str) -> bool {
+        self == Self::AllTests || !symptom.starts_with(SIMULATED)
+    }
+}
+
 /// How a test failed: its message, which has the calls and the compared values. Of a simulation only the broken rule counts,
 /// because its steps depend on choices that the handout leaves open.
 pub(super) fn symptom(test: &TestResult) -> Option<String> {
     let record = test.failure()?;
     if test.picture.is_none() {
-        return test.message.clone();
+        // A simulation that stalls has no picture, but it names its seed.
+        let message = test.message.clone()?;
+        if message.contains("brings this run back") {
+            return Some(format!("{SIMULATED}{message}"));
+        }
+        return Some(message);
     }
     let what = record.what.lines().next().unwrap_or_default();
     let values = [record.found, record.expected, record.rule];
-    Some(format!("{} {what} {values:?}", record.calls.len()))
+    let calls = record.calls.len();
+    Some(format!("{SIMULATED}{calls} {what} {values:?}"))
 }
 
 /// Whether `whole` has each of the symptoms in `part`.
@@ -47,6 +71,9 @@ pub(super) fn choose<M: Copy>(submission: &Symptoms, alike: &[(M, Symptoms)]) ->
 
 #[cfg(test)]
 mod tests {
+    use super::Scope;
+    use verdict::score::{Status, TestResult};
+
     /// Each letter is a failed test.
     fn choose<'a>(submission: &str, mutants: &[&'a str]) -> Vec<&'a str> {
         let symptoms = |tests: &str| {
@@ -57,6 +84,21 @@ mod tests {
         };
         let alike: Vec<_> = mutants.iter().map(|it| (*it, symptoms(it))).collect();
         super::choose(&symptoms(submission), &alike)
+    }
+
+    #[test]
+    fn only_simulations_are_left_out_of_the_second_comparison() {
+        for (message, is_covered) in [
+            ("commit_index\n  got: 2", true),
+            ("no progress\nseed 0x1 brings this run back", false),
+        ] {
+            let mut test = TestResult::not_run("a::b");
+            test.status = Status::Failed;
+            test.message = Some(message.to_owned());
+            let symptom = super::symptom(&test).unwrap();
+            assert!(Scope::AllTests.covers(&symptom));
+            assert_eq!(Scope::WithoutSimulations.covers(&symptom), is_covered);
+        }
     }
 
     #[test]

@@ -5,7 +5,7 @@ use std::collections::btree_map::Entry;
 use std::error::Error;
 use std::time::{Duration, Instant};
 
-use super::matching::{Symptoms, includes, symptom};
+use super::matching::{Scope, Symptoms, includes, symptom};
 use crate::mutant::{self, DiesBy, Fit, Mutant};
 use rules::source::SourceTree;
 use verdict::cache::Cache;
@@ -18,7 +18,7 @@ use verdict::score::{Status, TestResult};
 use verdict::stage::Names;
 
 /// After this time a diagnosis starts no further build or test, and names nothing.
-const TIME_LIMIT: Duration = Duration::from_secs(60);
+pub(super) const TIME_LIMIT: Duration = Duration::from_secs(60);
 
 pub(super) struct MutantRuns {
     kit: BuildContext,
@@ -67,15 +67,20 @@ impl MutantRuns {
     pub(super) fn failing_alike(
         &mut self,
         submission: &Symptoms,
+        scope: Scope,
+        end: Instant,
     ) -> Result<Vec<(&Mutant, Symptoms)>, Box<dyn Error>> {
-        let end = Instant::now() + TIME_LIMIT;
         let mut alike = Vec::new();
         for index in 0..self.mutants.len() {
             let mut named = self.mutants[index].0.kills_by().iter();
-            if !named.all(|test| submission.contains_key(test)) {
+            let is_candidate = match scope {
+                Scope::AllTests => named.all(|test| submission.contains_key(test)),
+                Scope::WithoutSimulations => named.any(|test| submission.contains_key(test)),
+            };
+            if !is_candidate {
                 continue;
             }
-            let symptoms = self.symptoms_until_different(index, submission, end)?;
+            let symptoms = self.symptoms_until_different(index, submission, scope, end)?;
             if Instant::now() > end {
                 // A candidate that was not tried might fit as well as those that were.
                 return Ok(Vec::new());
@@ -95,6 +100,7 @@ impl MutantRuns {
         &mut self,
         index: usize,
         submission: &Symptoms,
+        scope: Scope,
         end: Instant,
     ) -> Result<Symptoms, Box<dyn Error>> {
         let (mutant, fit) = &self.mutants[index];
@@ -126,7 +132,11 @@ impl MutantRuns {
                     let _ = cache.put(&file, &fingerprint, &known);
                 }
             }
-            symptoms.extend(known[&test].clone().map(|symptom| (test, symptom)));
+            if let Some(symptom) = &known[&test]
+                && scope.covers(symptom)
+            {
+                symptoms.insert(test, symptom.clone());
+            }
         }
         Ok(symptoms)
     }
