@@ -170,7 +170,7 @@ fn show(
         return Ok(SUCCESS);
     }
     let mut text = render::end_of(&lines, &whole);
-    text += &render::failure(workspace, &rerun, &result, has_own_result);
+    text += &render::failure(workspace, package, &rerun, &result, has_own_result);
     let wanted = request
         .wanted
         .iter()

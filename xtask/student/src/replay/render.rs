@@ -1,11 +1,14 @@
 //! The text of a replay: the calls with the student's prints between them, and then how the run ended.
 
+use std::path::Path;
+
 use rules::rerun::{Line, Rerun, Transcript};
 use rules::source::{Enclosing, Place};
 
 use crate::excerpt::{self, last_lines};
 use crate::input;
 use crate::simulation::sources_folder;
+use crate::sources;
 use crate::terminal::{BAD, FAINT, wrap};
 use crate::workspace::Workspace;
 
@@ -58,7 +61,13 @@ pub fn result(rerun: &Rerun, has_all_lines: bool) -> String {
 }
 
 /// `has_own_result` says that the program's last words, which are its [`result`], tell more than a panic that it has caught.
-pub fn failure(workspace: &Workspace, rerun: &Rerun, result: &str, has_own_result: bool) -> String {
+pub fn failure(
+    workspace: &Workspace,
+    package: &str,
+    rerun: &Rerun,
+    result: &str,
+    has_own_result: bool,
+) -> String {
     let folder = sources_folder(&rerun.program);
     let heading = |text: &str| format!("{BAD}✗{BAD:#} {}", wrap(text, "  ").trim_start());
     let result = || match has_own_result {
@@ -103,12 +112,24 @@ pub fn failure(workspace: &Workspace, rerun: &Rerun, result: &str, has_own_resul
             "  ",
         ),
         None => "  To find the line, run it in a debugger and interrupt it.\n".to_owned(),
+        Some([]) if has_await(&workspace.root().join(folder).join(package)) => wrap(
+            "None of your functions is running. Look for an `.await` that never completes.",
+            "  ",
+        ),
         Some([]) => wrap(
-            "None of your functions is running. If your code is async, look for an `.await` that \
-             never completes.",
+            "None of your functions was running when the test was stopped, so the test may be \
+             calling them without end. Look for a result or a message that keeps it going.",
             "  ",
         ),
         Some(frames) => backtrace(workspace, folder, frames),
+    }
+}
+
+/// Whether the library of the crate in `folder` awaits anything.
+fn has_await(folder: &Path) -> bool {
+    match sources::library(folder) {
+        Ok(Ok(files)) => files.values().any(|text| text.contains(".await")),
+        _ => false,
     }
 }
 
