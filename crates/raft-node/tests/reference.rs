@@ -409,3 +409,15 @@ async fn a_snapshot_of_many_products_reaches_an_empty_node() {
     let (_, list) = ask(&cluster, 0, Method::GET, "/api/products", "", Value::Null).await;
     assert_eq!(list.as_array().map(Vec::len), Some(13_001));
 }
+
+/// The hidden tests check this rule only by comparing a solution with the reference.
+#[tokio::test(start_paused = true)]
+async fn the_lowest_price_is_one_cent() {
+    let cluster = cluster(|store| Arc::new(store));
+    create(&cluster, 0, "", "milk").await;
+    for (price, expected) in [(0.01, 201), (0.009, 400)] {
+        let body = json!({ "name": "tea", "price": price });
+        let (status, _) = ask(&cluster, 0, Method::POST, "/api/products", "", body).await;
+        assert_eq!(status, expected, "for the price {price}");
+    }
+}
