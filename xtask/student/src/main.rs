@@ -80,8 +80,12 @@ fn run() -> Result<u8, Failure> {
             None => watch::exercises(&workspace, exercise()?),
         },
         Command::Hint { section } => {
-            if let Some(name) = &project {
-                return Err(project::refusal(name));
+            // The first argument may also be a criterion, and then the current folder decides.
+            let named = request.exercise.as_deref();
+            if named.and_then(|name| workspace.named(name)).is_none()
+                && let Some(name) = project.or_else(|| project::find(&workspace, None))
+            {
+                return Err(project::refusal(&name));
             }
             let (exercise, section) =
                 hint::subject(&workspace, request.exercise.as_deref(), section.as_deref())?;

@@ -53,7 +53,15 @@ fn a_project_needs_a_free_name_and_leaves_the_exercises_alone() {
             .expect(2, &["`chain` is your own project"]);
     }
     for command in [
-        "grade", "hint", "hint 1.2", "hunt", "quiz", "reset ..", "solution", "submit",
+        "grade",
+        "hint",
+        "hint 1.2",
+        "hint merging",
+        "hunt",
+        "quiz",
+        "reset ..",
+        "solution",
+        "submit",
     ] {
         let inside = workspace.root().join("projects/chain/src");
         Answer::of(workspace.command(command).current_dir(inside))

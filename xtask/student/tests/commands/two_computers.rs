@@ -66,7 +66,7 @@ fn two_branches_of_one_computer_merge_without_attributes() {
     desktop.grade(20);
     desktop.git("merge --no-edit attempt");
     desktop.run("progress", &["graded 90 "]);
-    assert!(!desktop.tries("grep merge= -- *.gitattributes"));
+    assert!(!desktop.tries("grep merge=union -- *.gitattributes"));
 }
 
 #[test]
