@@ -34,10 +34,15 @@ pub(crate) struct After {
 
 impl After {
     /// Why the prices are not linearizable, if they are not.
+    ///
+    /// The check needs no budget, because few operations overlap: each of the three clients has one
+    /// in progress, and has time to give up on at most two.
     pub(crate) fn violation(&self) -> Option<String> {
-        match LinearizabilityChecker::new(RegisterModel { initial: 1 }).check(&self.prices) {
+        let checker = LinearizabilityChecker::new(RegisterModel { initial: 1 });
+        match checker.with_budget(u64::MAX).check(&self.prices) {
             Verdict::Violation { explanation, .. } => Some(explanation),
-            Verdict::Linearizable | Verdict::Unknown => None,
+            Verdict::Linearizable => None,
+            Verdict::Unknown => unreachable!("a checker with an unlimited budget never gives up"),
         }
     }
 }
