@@ -68,15 +68,16 @@ impl<S: Service> Hosted<S> {
             node: self.id,
             method,
         });
+        let mut commands = Vec::new();
         let mut io = Io {
             node: &mut fx.setting,
-            commands: Vec::new(),
+            commands: &mut commands,
         };
         handler(&mut self.service, &mut io);
 
         let earlier_responses = self.answered.len();
         let mut actions = Actions::default();
-        for command in io.commands {
+        for command in commands {
             self.carry_out(command, fx, &mut actions);
         }
         actions.has_unsynced_records = self.disk.has_unsynced_records();
