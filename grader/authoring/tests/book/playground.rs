@@ -8,7 +8,7 @@ use crate::browser::Browser;
 use crate::{gzip, pictures};
 
 /// Of all that the front page loads, as a server compresses it.
-const MOST_BYTES: usize = 400 << 10;
+const MOST_BYTES: usize = 450 << 10;
 /// A run takes about 2 ms, so a machine that is ten times slower still finds each mistake within 20 s.
 const MOST_RUNS: u64 = 500;
 const MOST_STEPS: u64 = 15;

@@ -14,6 +14,9 @@ use crate::failure::{Broken, Check};
 use crate::process::{Effect, NodeId, Process};
 use crate::rerun;
 
+/// The book runs no code of students, so its pages do not download the sampler.
+const IS_ENABLED: bool = !cfg!(target_family = "wasm");
+
 const SAMPLE_STEPS: u64 = 512;
 /// A run that is not recorded gets its first sample after this many steps.
 const FIRST_SAMPLE: u64 = 4_096;
@@ -52,7 +55,7 @@ impl<P: Process> World<P> {
     /// Finishes the current sample and starts the next one, if it is time to. Call it before each step.
     pub(super) fn advance_sampler(&mut self) -> Check {
         let steps = self.engine.steps;
-        if steps < self.sampler.next_step {
+        if !IS_ENABLED || steps < self.sampler.next_step {
             return Ok(());
         }
         self.sampler.next_step = steps + SAMPLE_STEPS;
@@ -98,7 +101,7 @@ impl<P: Process> World<P> {
 
     /// Hands a message to its receiver, and adds it to the current sample, if there is one.
     pub(super) fn receive(&mut self, from: NodeId, to: NodeId, message: P::Message) {
-        let Some(mut sample) = self.sampler.sample.take() else {
+        let (true, Some(mut sample)) = (IS_ENABLED, self.sampler.sample.take()) else {
             return self.act(to, |process, fx| process.on_message(from, message, fx));
         };
         let text = format!("{message:?}");
@@ -115,7 +118,7 @@ impl<P: Process> World<P> {
 
     /// Adds the ongoing exchange to `broken`, if it is a stall.
     pub(super) fn explain_stall(&self, broken: &mut Broken) {
-        if broken.kind != Kind::Stall {
+        if !IS_ENABLED || broken.kind != Kind::Stall {
             return;
         }
         match self.ongoing_exchange() {
