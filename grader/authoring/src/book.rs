@@ -21,17 +21,22 @@ mod story;
 mod unit;
 
 pub use links::{DeadLink, dead_links};
-pub use live::{Live, LiveFault};
+pub use live::{Live, LiveError};
+
+#[doc(hidden)]
+pub use BookError as BookFault;
+#[doc(hidden)]
+pub use LiveError as LiveFault;
 
 /// Why the book cannot be written.
 #[derive(Debug, thiserror::Error)]
-pub enum BookFault {
+pub enum BookError {
     /// An exercise, or the course, is not usable.
     #[error(transparent)]
-    Course(#[from] verdict::course::CourseFault),
+    Course(#[from] verdict::course::CourseError),
     /// The concept codes are not usable.
     #[error(transparent)]
-    Concepts(#[from] crate::concepts::ConceptsFault),
+    Concepts(#[from] crate::concepts::ConceptsError),
     /// A file cannot be read or written.
     #[error("{}: {error}", path.display())]
     File {
@@ -61,8 +66,8 @@ const MARK: &str =
 ///
 /// # Errors
 ///
-/// [`BookFault`].
-pub fn write(course: &Course, to: &Path) -> Result<(), BookFault> {
+/// [`BookError`].
+pub fn write(course: &Course, to: &Path) -> Result<(), BookError> {
     write_edition(course, Edition::Students, to)
 }
 
@@ -70,8 +75,8 @@ pub fn write(course: &Course, to: &Path) -> Result<(), BookFault> {
 ///
 /// # Errors
 ///
-/// [`BookFault`].
-pub fn write_edition(course: &Course, edition: Edition, to: &Path) -> Result<(), BookFault> {
+/// [`BookError`].
+pub fn write_edition(course: &Course, edition: Edition, to: &Path) -> Result<(), BookError> {
     write_live(course, edition, &Live::default(), to)
 }
 
@@ -79,13 +84,13 @@ pub fn write_edition(course: &Course, edition: Edition, to: &Path) -> Result<(),
 ///
 /// # Errors
 ///
-/// [`BookFault`].
+/// [`BookError`].
 pub fn write_live(
     course: &Course,
     edition: Edition,
     live: &Live,
     to: &Path,
-) -> Result<(), BookFault> {
+) -> Result<(), BookError> {
     let files = files(course, edition, live)?;
     if to.join("src").exists() {
         std::fs::remove_dir_all(to.join("src")).map_err(failed(to))?;
@@ -111,7 +116,7 @@ pub fn may_replace(folder: &Path) -> bool {
 }
 
 /// All sources by their path.
-fn files(course: &Course, edition: Edition, live: &Live) -> Result<Files, BookFault> {
+fn files(course: &Course, edition: Edition, live: &Live) -> Result<Files, BookError> {
     let mut pages = contents::pages(course, edition, live)?;
     // A missing description is no reason to withhold the book; a test asks for it.
     figures::describe(&mut pages, course.root())?;
@@ -138,17 +143,17 @@ fn files(course: &Course, edition: Edition, live: &Live) -> Result<Files, BookFa
     Ok(files)
 }
 
-fn read(path: &Path) -> Result<String, BookFault> {
+fn read(path: &Path) -> Result<String, BookError> {
     rules::text::read(path).map_err(failed(path))
 }
 
-fn read_json<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T, BookFault> {
+fn read_json<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T, BookError> {
     serde_json::from_str(&read(path)?).map_err(|error| failed(path)(error.into()))
 }
 
-fn failed(path: &Path) -> impl FnOnce(std::io::Error) -> BookFault {
+fn failed(path: &Path) -> impl FnOnce(std::io::Error) -> BookError {
     let path = path.to_owned();
-    move |error| BookFault::File { path, error }
+    move |error| BookError::File { path, error }
 }
 
 #[cfg(test)]

@@ -5,7 +5,10 @@ use std::path::{Path, PathBuf};
 
 use rules::spec::Spec;
 use rules::text::fill;
-use verdict::course::{Course, CourseFault};
+use verdict::course::{Course, CourseError};
+
+#[doc(hidden)]
+pub use ConceptsError as ConceptsFault;
 
 /// The columns of a terminal that the table keeps to.
 const WIDTH: usize = 80;
@@ -19,7 +22,7 @@ pub struct Concepts {
 /// A list of codes that cannot be used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{} {fault}", path.display())]
-pub struct ConceptsFault {
+pub struct ConceptsError {
     /// The file.
     pub path: PathBuf,
     /// What is wrong with it, and the remedy.
@@ -31,9 +34,9 @@ impl Concepts {
     ///
     /// # Errors
     ///
-    /// [`ConceptsFault`]: unreadable, not JSON of this shape, or a code twice in one package.
-    pub fn load(path: &Path) -> Result<Self, ConceptsFault> {
-        let fault = |fault: String| ConceptsFault {
+    /// [`ConceptsError`]: unreadable, not JSON of this shape, or a code twice in one package.
+    pub fn load(path: &Path) -> Result<Self, ConceptsError> {
+        let fault = |fault: String| ConceptsError {
             path: path.to_owned(),
             fault,
         };
@@ -163,9 +166,9 @@ fn covered_by<'a>(spec: &'a Spec, code: &str) -> Option<&'a str> {
 /// # Errors
 ///
 /// A name is unknown, or one of the files cannot be used.
-pub fn overview(course: &Course, names: &[String]) -> Result<String, CourseFault> {
+pub fn overview(course: &Course, names: &[String]) -> Result<String, CourseError> {
     let concepts = Concepts::load(&course.concepts_path())
-        .map_err(|ConceptsFault { path, fault }| CourseFault::Unreadable { path, fault })?;
+        .map_err(|ConceptsError { path, fault }| CourseError::Unreadable { path, fault })?;
     let has_spec = |name: &&str| course.spec_path_of(name).is_file();
     let load = |name: &str| course.exercise(name).map(|exercise| exercise.spec);
     let written: Vec<Spec> = course

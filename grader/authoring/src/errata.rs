@@ -8,6 +8,9 @@ use serde::{Deserialize, Serialize};
 
 use verdict::course::Course;
 
+#[doc(hidden)]
+pub use ErrataError as ErrataFault;
+
 /// The files that may hold errata of `exercise`, as far as they exist: its own, and the one that
 /// a course may keep for all exercises.
 pub(crate) fn files_of(course: &Course, exercise: &str) -> Vec<PathBuf> {
@@ -46,7 +49,7 @@ pub struct Errata {
 /// A list of errata that cannot be used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{} {fault}", path.display())]
-pub struct ErrataFault {
+pub struct ErrataError {
     /// The file.
     pub path: PathBuf,
     /// What is wrong with it, and the remedy.
@@ -58,10 +61,10 @@ impl Errata {
     ///
     /// # Errors
     ///
-    /// [`ErrataFault`]: unreadable, not JSON of this shape, an id given twice, or a text left
+    /// [`ErrataError`]: unreadable, not JSON of this shape, an id given twice, or a text left
     /// empty.
-    pub fn load(path: &Path) -> Result<Self, ErrataFault> {
-        let fault = |fault: String| ErrataFault {
+    pub fn load(path: &Path) -> Result<Self, ErrataError> {
+        let fault = |fault: String| ErrataError {
             path: path.to_owned(),
             fault,
         };

@@ -8,7 +8,7 @@ use crate::errata::Errata;
 use crate::marked;
 use crate::scaffold::MARKER;
 use rules::spec::Spec;
-use verdict::course::{Course, CourseFault, Exercise};
+use verdict::course::{Course, CourseError, Exercise};
 use verdict::report;
 
 mod handout;
@@ -17,14 +17,17 @@ mod overview;
 mod protobuf;
 
 pub use crate::marked::is_generated;
+
+#[doc(hidden)]
+pub use GenerateError as GenerateFault;
 pub(crate) use mutant_counts::PAGE as MUTANT_COUNTS_PAGE;
 
 /// Why nothing was generated.
 #[derive(Debug, thiserror::Error)]
-pub enum GenerateFault {
+pub enum GenerateError {
     /// What is generated would be wrong.
     #[error("nothing was generated, because {0}")]
-    Source(#[from] CourseFault),
+    Source(#[from] CourseError),
     /// The exercise has a contract that its author wrote.
     #[error("{path} exists already; delete it to generate it again from the reference")]
     Taken {
@@ -75,8 +78,8 @@ pub fn out_of_date(course: &Course) -> Vec<String> {
 ///
 /// # Errors
 ///
-/// [`GenerateFault`]: a spec is at fault, and nothing was written; or a file cannot be written.
-pub fn write(course: &Course) -> Result<Vec<String>, GenerateFault> {
+/// [`GenerateError`]: a spec is at fault, and nothing was written; or a file cannot be written.
+pub fn write(course: &Course) -> Result<Vec<String>, GenerateError> {
     let mut files = schemas();
     let mut modules = Vec::new();
     for exercise in exercises(course) {
@@ -89,7 +92,7 @@ pub fn write(course: &Course) -> Result<Vec<String>, GenerateFault> {
     files.retain(|file| !holds(course, file));
     for (path, text) in &files {
         let written = std::fs::write(course.root().join(path), text);
-        written.map_err(|error| GenerateFault::Write {
+        written.map_err(|error| GenerateError::Write {
             path: path.clone(),
             error,
         })?;
@@ -97,7 +100,7 @@ pub fn write(course: &Course) -> Result<Vec<String>, GenerateFault> {
     let mut written: Vec<String> = files.into_iter().map(|(path, _)| path).collect();
     for (path, exercise) in modules {
         if let Err(error) = protobuf::write(course, &exercise) {
-            return Err(GenerateFault::Write { path, error });
+            return Err(GenerateError::Write { path, error });
         }
         written.push(path);
     }
@@ -108,24 +111,24 @@ pub fn write(course: &Course) -> Result<Vec<String>, GenerateFault> {
 ///
 /// # Errors
 ///
-/// [`GenerateFault`]: there is a contract already, or the exercise cannot be read.
-pub fn write_contract(course: &Course, name: &str) -> Result<String, GenerateFault> {
+/// [`GenerateError`]: there is a contract already, or the exercise cannot be read.
+pub fn write_contract(course: &Course, name: &str) -> Result<String, GenerateError> {
     let exercise = course.exercise(name)?;
     let file = exercise.contract_path();
     let path = file.strip_prefix(course.root()).unwrap_or(&file);
     let path = path.display().to_string();
     let is_written = rules::text::read(&file).is_ok_and(|text| !text.contains(MARKER));
     if is_written {
-        return Err(GenerateFault::Taken { path });
+        return Err(GenerateError::Taken { path });
     }
     let text = contract_text(&exercise.reference()?.without_tests());
     match std::fs::write(&file, text) {
         Ok(()) => Ok(path),
-        Err(error) => Err(GenerateFault::Write { path, error }),
+        Err(error) => Err(GenerateError::Write { path, error }),
     }
 }
 
-fn exercises(course: &Course) -> impl Iterator<Item = Result<Exercise, CourseFault>> {
+fn exercises(course: &Course) -> impl Iterator<Item = Result<Exercise, CourseError>> {
     let written = course.written().into_iter();
     written.map(|name| course.exercise(name))
 }

@@ -4,7 +4,7 @@
 //! the platform builds its image, so that a submission waits for its own code alone.
 
 mod contents;
-mod fault;
+mod error;
 mod scripts;
 mod settings;
 mod workspace;
@@ -19,10 +19,13 @@ use zip::{CompressionMethod, ZipWriter};
 use verdict::course::Course;
 
 use contents::Contents;
-pub use fault::GradescopeFault;
+pub use error::GradescopeError;
 use scripts::{COURSE, OVERLAY};
 pub use settings::Settings;
 use workspace::Workspace;
+
+#[doc(hidden)]
+pub use GradescopeError as GradescopeFault;
 
 /// What the instructor should know about a zip that was written.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -40,8 +43,8 @@ pub struct Packed {
 ///
 /// # Errors
 ///
-/// [`GradescopeFault`].
-pub fn autograder(course: &Course, name: &str, to: &Path) -> Result<(), GradescopeFault> {
+/// [`GradescopeError`].
+pub fn autograder(course: &Course, name: &str, to: &Path) -> Result<(), GradescopeError> {
     write_autograder(course, name, to, &Settings::default()).map(drop)
 }
 
@@ -50,17 +53,17 @@ pub fn autograder(course: &Course, name: &str, to: &Path) -> Result<(), Gradesco
 ///
 /// # Errors
 ///
-/// [`GradescopeFault`]. No zip is written that cargo cannot load.
+/// [`GradescopeError`]. No zip is written that cargo cannot load.
 pub fn write_autograder(
     course: &Course,
     name: &str,
     to: &Path,
     settings: &Settings,
-) -> Result<Packed, GradescopeFault> {
+) -> Result<Packed, GradescopeError> {
     let mut archive = Archive::collect(course, name, settings)?;
     archive.reduce_lock_file()?;
     let zip = archive.zip(CompressionMethod::Deflated);
-    std::fs::write(to, zip).map_err(|error| GradescopeFault::write(to, error))?;
+    std::fs::write(to, zip).map_err(|error| GradescopeError::write(to, error))?;
     Ok(archive.summary(course))
 }
 
@@ -73,7 +76,7 @@ struct Archive {
 }
 
 impl Archive {
-    fn collect(course: &Course, name: &str, settings: &Settings) -> Result<Self, GradescopeFault> {
+    fn collect(course: &Course, name: &str, settings: &Settings) -> Result<Self, GradescopeError> {
         let exercise = course.exercise(name)?;
         // An overlay that collides with the hidden tests is refused here, and not after the upload.
         exercise.hidden_files()?;
@@ -92,7 +95,7 @@ impl Archive {
         })
     }
 
-    fn reduce_lock_file(&mut self) -> Result<(), GradescopeFault> {
+    fn reduce_lock_file(&mut self) -> Result<(), GradescopeError> {
         self.workspace.reduce_lock_file(&mut self.course.files)
     }
 

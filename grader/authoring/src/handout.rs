@@ -18,8 +18,11 @@ mod sections;
 mod words;
 
 pub use starter::handout::{
-    Block, Example, Handout, HandoutBreach, HandoutFault, Heading, Link, Passage, Span, Table,
+    Block, Example, Handout, HandoutBreach, HandoutError, Heading, Link, Passage, Span, Table,
 };
+
+#[doc(hidden)]
+pub use HandoutError as HandoutFault;
 pub(crate) use starter::handout::{anchors, section_number};
 
 /// Reports the lines of `handout` that are too long. If `max_words` is given, it also reports a

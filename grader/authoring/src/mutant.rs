@@ -12,7 +12,7 @@
 mod bodies;
 mod changes;
 mod convert;
-mod fault;
+mod error;
 mod fit;
 mod fold;
 mod folder;
@@ -32,8 +32,8 @@ mod survivor;
 mod walk;
 
 pub use changes::Fit;
-pub use convert::{ConvertFault, Converted, convert};
-pub use fault::MutantFault;
+pub use convert::{ConvertError, Converted, convert};
+pub use error::MutantError;
 pub use fit::{fit, fit_all, splice};
 pub use fold::fold;
 pub use folder::load_folder;
@@ -44,6 +44,13 @@ pub(crate) use letter::is_name;
 pub use misfit::Misfit;
 pub use read::Mutant;
 pub use reanchor::reanchor;
-pub use record::{RecordFault, record};
+pub use record::{RecordError, record};
 pub use rewrite::with_fields;
+
+#[doc(hidden)]
+pub use ConvertError as ConvertFault;
+#[doc(hidden)]
+pub use MutantError as MutantFault;
+#[doc(hidden)]
+pub use RecordError as RecordFault;
 pub(crate) use survivor::{SURVIVORS_FILE, Survivor, SurvivorKind};

@@ -2,18 +2,23 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::concepts::{Concepts, ConceptsFault};
+use crate::concepts::{Concepts, ConceptsError};
 use verdict::course::Course;
 
-mod fault;
+mod error;
 mod name;
 mod plan;
 mod template;
 mod unfilled;
 
-pub use fault::ScaffoldFault;
-pub use name::NameFault;
+pub use error::ScaffoldError;
+pub use name::NameError;
 pub use unfilled::{MARKER, Unfilled, unfilled};
+
+#[doc(hidden)]
+pub use NameError as NameFault;
+#[doc(hidden)]
+pub use ScaffoldError as ScaffoldFault;
 
 /// What was made.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -29,8 +34,8 @@ pub struct Created {
 ///
 /// # Errors
 ///
-/// [`ScaffoldFault`]. In every case the checkout is left as it was found.
-pub fn new(course: &Course, name: &str) -> Result<Created, ScaffoldFault> {
+/// [`ScaffoldError`]. In every case the checkout is left as it was found.
+pub fn new(course: &Course, name: &str) -> Result<Created, ScaffoldError> {
     name::check(course, name)?;
     let (entry, plan) = plan::entry(course, name)?;
     let concepts = concepts(course)?;
@@ -41,7 +46,7 @@ pub fn new(course: &Course, name: &str) -> Result<Created, ScaffoldFault> {
         .chain(spec_files)
         .find(|path| path.exists())
     {
-        return Err(ScaffoldFault::Taken { path });
+        return Err(ScaffoldError::Taken { path });
     }
 
     let mut written = Vec::new();
@@ -72,7 +77,7 @@ pub fn new(course: &Course, name: &str) -> Result<Created, ScaffoldFault> {
 }
 
 /// The course's codes; a course without the file has none.
-fn concepts(course: &Course) -> Result<Concepts, ConceptsFault> {
+fn concepts(course: &Course) -> Result<Concepts, ConceptsError> {
     let path = course.concepts_path();
     if path.exists() {
         Concepts::load(&path)
@@ -86,10 +91,10 @@ fn write_new(
     path: &str,
     text: &str,
     written: &mut Vec<PathBuf>,
-) -> Result<(), ScaffoldFault> {
+) -> Result<(), ScaffoldError> {
     let full = root.join(path);
     let parent = full.parent().expect("it lies in the checkout");
-    let fault = |error| ScaffoldFault::Write {
+    let fault = |error| ScaffoldError::Write {
         path: full.clone(),
         error,
     };
@@ -99,8 +104,8 @@ fn write_new(
     std::io::Write::write_all(&mut file, text.as_bytes()).map_err(fault)
 }
 
-fn overwrite(path: &Path, text: &str) -> Result<(), ScaffoldFault> {
-    std::fs::write(path, text).map_err(|error| ScaffoldFault::Write {
+fn overwrite(path: &Path, text: &str) -> Result<(), ScaffoldError> {
+    std::fs::write(path, text).map_err(|error| ScaffoldError::Write {
         path: path.to_owned(),
         error,
     })

@@ -54,12 +54,17 @@ pub use render::{render, render_matrix};
 pub use report::{Breach, Counts, ExerciseReport, Law, Report};
 pub use rows::{Matrix, MatrixRow};
 pub use student_result::{GradedTest, GradedTests, Section};
-pub use student_tests::{GradingFault, TestsFault, TestsGrader, grade_tests};
+pub use student_tests::{GradingError, TestsError, TestsGrader, grade_tests};
 
 use opening::{chosen, open};
 use under_test::ExerciseUnderTest;
-use verdict::course::{Course, CourseFault};
+use verdict::course::{Course, CourseError};
 use verdict::parallel;
+
+#[doc(hidden)]
+pub use GradingError as GradingFault;
+#[doc(hidden)]
+pub use TestsError as TestsFault;
 
 /// Runs the static checks of each exercise and opens it, in the order of the names: on as many
 /// threads as there are jobs, since matching mutants keeps a processor busy.
@@ -81,7 +86,7 @@ fn all_opened(
 /// # Errors
 ///
 /// A name that the course does not know. Everything else is in the report.
-pub fn verify(course: &Course, names: &[String], options: &Options) -> Result<Report, CourseFault> {
+pub fn verify(course: &Course, names: &[String], options: &Options) -> Result<Report, CourseError> {
     let began = Instant::now();
     let names = chosen(course, names)?;
     let mut exercises = Vec::new();

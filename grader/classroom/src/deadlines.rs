@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use gradebook::rules::Conditions;
 use gradebook::{
-    Attempt, Directory, Enrolment, Gradebook, GradebookFault, Rules, Student, StudentKey,
+    Attempt, Directory, Enrolment, Gradebook, GradebookError, Rules, Student, StudentKey,
 };
 use jiff::Timestamp;
 
@@ -77,7 +77,7 @@ pub(crate) fn share_extension(attempts: &mut [Attempt], enrolment: Option<&Enrol
 pub(crate) fn unmatched_extensions(
     gradebook: &Gradebook,
     rules: &Rules,
-) -> Result<Vec<String>, GradebookFault> {
+) -> Result<Vec<String>, GradebookError> {
     if rules.students_with_extensions().next().is_none() {
         return Ok(Vec::new());
     }
@@ -89,7 +89,7 @@ pub(crate) fn unmatched_extensions(
     let others = names.filter(|name| !groups.contains(&name.trim().to_lowercase()));
     let faults = others.filter_map(|name| directory.find(name).err());
     let lines = faults.map(|fault| match fault {
-        GradebookFault::Unknown(name) => name,
+        GradebookError::Unknown(name) => name,
         fault => fault.to_string(),
     });
     Ok(lines.collect())

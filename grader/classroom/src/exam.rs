@@ -20,12 +20,15 @@ use platforms::download::HandIn;
 use platforms::person::{Id, Person};
 use platforms::roster::attribute;
 
-use crate::fault::ClassFault;
+use crate::error::ClassError;
 use crate::opened::{Opened, told};
 use crate::order::Class;
 use crate::people;
 use edition::Edition;
 pub use printed::Printed;
+
+#[doc(hidden)]
+pub use ExamError as ExamFault;
 
 /// The students who take an exam.
 pub struct Exam {
@@ -54,7 +57,7 @@ pub struct Papers {
 /// Why there are no papers.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
-pub enum ExamFault {
+pub enum ExamError {
     /// The printed exam has another seed, or one of its files is lost and cannot be written again as it was.
     #[error("the printed sheets belong to another exam")]
     OtherExam,
@@ -69,7 +72,7 @@ impl Exam {
     /// # Errors
     ///
     /// One of them cannot be read.
-    pub fn new(rosters: &[PathBuf]) -> Result<Self, ClassFault> {
+    pub fn new(rosters: &[PathBuf]) -> Result<Self, ClassError> {
         let roster = people::roster(rosters, &TimeZone::UTC)?.unwrap_or_default();
         Ok(Self {
             students: roster.people.into_iter().map(|it| it.person).collect(),
@@ -93,7 +96,7 @@ impl Exam {
     /// # Errors
     ///
     /// The download cannot be read. What is wrong with one hand-in goes into the notes and the key.
-    pub fn add_hand_ins(&mut self, class: &Class<'_>) -> Result<(), ClassFault> {
+    pub fn add_hand_ins(&mut self, class: &Class<'_>) -> Result<(), ClassError> {
         let exercises = class.named_exercises()?;
         let (roster, download) = class.open()?;
         let found = attribute(download, roster.as_ref());
@@ -103,7 +106,7 @@ impl Exam {
                 .iter()
                 .map(|it| format!("{}: {}", it.hand_in.label, it.why)),
         );
-        let scratch = tempfile::tempdir().map_err(ClassFault::Scratch)?;
+        let scratch = tempfile::tempdir().map_err(ClassError::Scratch)?;
         let mut by_id: HashMap<&Id, Vec<&HandIn>> = HashMap::new();
         for hand_in in &found.hand_ins {
             for id in hand_in.counts_for().flat_map(|member| &member.ids) {
@@ -158,7 +161,7 @@ impl Exam {
     ///
     /// # Errors
     ///
-    /// [`ExamFault`].
+    /// [`ExamError`].
     pub fn papers_after(
         &self,
         printed: &Printed,
@@ -166,7 +169,7 @@ impl Exam {
         exercise: &Exercise,
         seed: &str,
         scope: &Scope,
-    ) -> Result<Papers, ExamFault> {
+    ) -> Result<Papers, ExamError> {
         let edition = Edition {
             exam: self,
             printed,
@@ -176,6 +179,6 @@ impl Exam {
         };
         let pool = || Pool::build(course, exercise, deal::hash(seed)).map_err(|it| it.to_string());
         on_a_deep_stack(|| edition.papers(pool))
-            .map_err(|fault| ExamFault::Course(fault.to_string()))?
+            .map_err(|fault| ExamError::Course(fault.to_string()))?
     }
 }

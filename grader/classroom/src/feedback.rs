@@ -11,7 +11,7 @@ use grader::report::{self, Format, Style, html};
 use grader::score::Verdict;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use platforms::download::{HandIn, Platform};
-use platforms::feedback::{Feedback, FeedbackFault, Layout, Writer, address};
+use platforms::feedback::{Feedback, FeedbackError, Layout, Writer, address};
 use platforms::note::Note;
 use platforms::person::Person;
 use platforms::table::Table;
@@ -77,12 +77,12 @@ pub fn write_feedback(
     standings: &[Standings],
     lists: &[impl AsRef<Path>],
     to: &Path,
-) -> Result<Vec<Note>, FeedbackFault> {
+) -> Result<Vec<Note>, FeedbackError> {
     write(run, standings, &|_, entry| Ok(entry.clone()), lists, to)
 }
 
 /// As [`write_feedback`], one hand-in at a time.
-pub(crate) fn write<E: From<FeedbackFault>>(
+pub(crate) fn write<E: From<FeedbackError>>(
     run: &Run,
     standings: &[Standings],
     detailed: Detailed<'_, E>,

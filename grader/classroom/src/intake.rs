@@ -2,14 +2,14 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use gradebook::{Enrolment, Gradebook, GradebookFault, Student, StudentKey, Ungraded};
+use gradebook::{Enrolment, Gradebook, GradebookError, Student, StudentKey, Ungraded};
 use grader::course::Exercise;
 use jiff::Timestamp;
 use platforms::download::Download;
 use platforms::person::{Id, IdKind, Person};
 use platforms::roster::Roster;
 
-use crate::fault::ClassFault;
+use crate::error::ClassError;
 use crate::order::{Class, check_names};
 use crate::upload::saved_at;
 
@@ -28,7 +28,7 @@ impl Intake {
     /// # Errors
     ///
     /// One of them cannot be used, or an exercise is unknown.
-    pub fn read(class: &Class<'_>) -> Result<Self, ClassFault> {
+    pub fn read(class: &Class<'_>) -> Result<Self, ClassError> {
         check_names(class.rules, class.course)?;
         for name in class.exercises {
             class.course.package_of(name)?;
@@ -56,7 +56,7 @@ pub(crate) fn record(
     ungraded: &[(&Person, Ungraded)],
     roster: Option<&Roster>,
     saved_at: Timestamp,
-) -> Result<(), GradebookFault> {
+) -> Result<(), GradebookError> {
     let students = gradebook.students()?;
     let keys = Keys::of(&students);
     let ungraded = ungraded

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use grader::course::Exercise;
 use grader::source::Files;
-use grader::submission::{self, Submission, SubmissionFault};
+use grader::submission::{self, Submission, SubmissionError};
 use platforms::download::HandIn;
 
 use crate::order::Class;
@@ -14,7 +14,7 @@ use crate::order::Class;
 pub(crate) struct Opened<'a> {
     /// Where it lies.
     pub(crate) path: PathBuf,
-    pub(crate) submissions: Vec<(&'a Exercise, Result<Submission, SubmissionFault>)>,
+    pub(crate) submissions: Vec<(&'a Exercise, Result<Submission, SubmissionError>)>,
     /// The files with the student's own tests, by the exercise whose spec has them graded.
     pub(crate) test_files: BTreeMap<String, Files>,
     /// What only the instructor can answer, one line or more each.
@@ -55,7 +55,7 @@ impl<'a> Opened<'a> {
             None => self.path.clone(),
         };
         let listed = submission::HandIn::open(&path);
-        if let Err(SubmissionFault::NoSuchPath(_)) = &listed {
+        if let Err(SubmissionError::NoSuchPath(_)) = &listed {
             return self.questions.push(format!(
                 "the rules choose the folder `{}`, which this submission does not have; correct the entry under [choose]",
                 told(&path.to_string_lossy(), &self.path, label)
@@ -98,7 +98,7 @@ impl<'a> Opened<'a> {
                 Err(fault) => Err(fault.clone()),
             };
             match &submission {
-                Err(SubmissionFault::Ambiguous { candidates, .. }) => {
+                Err(SubmissionError::Ambiguous { candidates, .. }) => {
                     self.questions.push(which(exercise, candidates, &path))
                 }
                 _ => self.submissions.push((exercise, submission)),

@@ -10,7 +10,7 @@ use grader::grade::Options;
 use platforms::download::{self, Download};
 use platforms::roster::Roster;
 
-use crate::fault::ClassFault;
+use crate::error::ClassError;
 use crate::people;
 
 /// A class to grade.
@@ -70,7 +70,7 @@ pub struct Class<'a> {
 
 impl Class<'_> {
     /// The exercises that may be in a hand-in, in course self.
-    pub(crate) fn named_exercises(&self) -> Result<Vec<Exercise>, ClassFault> {
+    pub(crate) fn named_exercises(&self) -> Result<Vec<Exercise>, ClassError> {
         let course: &Course = self.course;
         let written = course.written();
         check_names(self.rules, course)?;
@@ -87,7 +87,7 @@ impl Class<'_> {
     }
 
     /// The lists as one, and the download.
-    pub(crate) fn open(&self) -> Result<(Option<Roster>, Download), ClassFault> {
+    pub(crate) fn open(&self) -> Result<(Option<Roster>, Download), ClassError> {
         let roster = people::roster(self.rosters, &self.rules.zone())?;
         let entries = self.course.entries().iter();
         let listed = roster.as_ref().map_or(&[][..], |roster| &roster.people);
@@ -109,12 +109,12 @@ impl Class<'_> {
 }
 
 /// Fails if `rules` name an exercise that `course` lacks.
-pub(crate) fn check_names(rules: &Rules, course: &Course) -> Result<(), ClassFault> {
+pub(crate) fn check_names(rules: &Rules, course: &Course) -> Result<(), ClassError> {
     let unknown = rules.unknown_exercises(&course.written());
     let unknown: Vec<String> = unknown.iter().map(|name| format!("`{name}`")).collect();
     match unknown.is_empty() {
         true => Ok(()),
-        false => Err(ClassFault::UnknownExercises(unknown.join(", "))),
+        false => Err(ClassError::UnknownExercises(unknown.join(", "))),
     }
 }
 

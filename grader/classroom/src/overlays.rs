@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 use std::path::{Component, Path, PathBuf};
 
-use gradebook::{Gradebook, GradebookFault, Overlay};
-use grader::course::{Course, CourseFault};
+use gradebook::{Gradebook, GradebookError, Overlay};
+use grader::course::{Course, CourseError};
 use grader::source::Files;
 use grader::tools::command;
 use tempfile::TempDir;
@@ -15,13 +15,13 @@ use crate::run::Run;
 /// Why the overlays of a run cannot be used.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
-pub enum OverlayFault {
+pub enum OverlayError {
     /// A folder cannot be read, or holds something that belongs to no exercise.
     #[error(transparent)]
-    Course(#[from] CourseFault),
+    Course(#[from] CourseError),
     /// The gradebook cannot be used.
     #[error(transparent)]
-    Gradebook(#[from] GradebookFault),
+    Gradebook(#[from] GradebookError),
     /// Grades of an earlier release depend on an overlay that is not named.
     #[error(
         "`{exercise}` was graded with the overlay {}, but the gradebook has no copy of that overlay yet, so the \
@@ -44,7 +44,7 @@ pub enum OverlayFault {
     Scratch(#[from] std::io::Error),
 }
 
-impl OverlayFault {
+impl OverlayError {
     /// Whether the command or a file that it names is at fault, not the machine.
     #[must_use]
     pub fn is_usage(&self) -> bool {
@@ -86,14 +86,14 @@ impl Overlays {
     ///
     /// # Errors
     ///
-    /// [`OverlayFault`], which says what to do.
+    /// [`OverlayError`], which says what to do.
     pub fn choose(
         course: &Course,
         exercises: &[String],
         named: Option<&Path>,
         gradebook: &Gradebook,
         parts: &[Gradebook],
-    ) -> Result<Self, OverlayFault> {
+    ) -> Result<Self, OverlayError> {
         if let Some(folder) = named {
             course.clone().with_overlay(folder)?;
         }
@@ -124,7 +124,7 @@ impl Overlays {
                 && named.is_none_or(|named| named != folder && !choice.is_asked_for)
             {
                 let (exercise, folder) = (name.to_owned(), folder.clone());
-                return Err(OverlayFault::NotRecorded { exercise, folder });
+                return Err(OverlayError::NotRecorded { exercise, folder });
             }
             choices.insert(name.to_owned(), choice);
         }
@@ -140,7 +140,7 @@ impl Overlays {
     /// # Errors
     ///
     /// A copy cannot be unpacked.
-    pub fn course(&mut self) -> Result<Course, OverlayFault> {
+    pub fn course(&mut self) -> Result<Course, OverlayError> {
         let choices = self.choices.iter();
         let overlays = choices.map(|(name, choice)| (name, choice.for_grading()));
         apply(&self.course, overlays, &mut self.copies)
@@ -156,7 +156,7 @@ impl Overlays {
         &mut self,
         run: &Run,
         gradebook: &mut Gradebook,
-    ) -> Result<(Course, Vec<String>), OverlayFault> {
+    ) -> Result<(Course, Vec<String>), OverlayError> {
         let (mut overlays, mut notes) = (BTreeMap::new(), Vec::new());
         for (name, choice) in &self.choices {
             let is_graded = run.exercises.iter().any(|exercise| exercise.name == *name);
@@ -196,7 +196,7 @@ fn first_overlay(
     name: &str,
     choice: &Choice,
     of_parts: &[&Overlay],
-) -> Result<Overlay, OverlayFault> {
+) -> Result<Overlay, OverlayError> {
     let has_files = |overlay: &&Overlay| !overlay.files.is_empty();
     if let Some(named) = choice.named.as_ref().filter(has_files) {
         return Ok(named.clone());
@@ -207,7 +207,7 @@ fn first_overlay(
         .is_some_and(|first| used.any(|other| other != first))
         && choice.named.is_none()
     {
-        return Err(OverlayFault::Conflict(name.to_owned()));
+        return Err(OverlayError::Conflict(name.to_owned()));
     }
     let of_part = of_parts
         .iter()
@@ -230,7 +230,7 @@ fn first_overlay(
     Ok(named.unwrap_or(earlier))
 }
 
-fn read(folder: &Path, exercise: &str) -> Result<Overlay, CourseFault> {
+fn read(folder: &Path, exercise: &str) -> Result<Overlay, CourseError> {
     let mut overlay = Overlay::default();
     overlay.files = grader::course::overlay_files(folder, exercise)?;
     overlay.folder = Some(folder.canonicalize().unwrap_or_else(|_| folder.to_owned()));
@@ -247,7 +247,7 @@ fn apply<'a>(
     course: &Course,
     overlays: impl Iterator<Item = (&'a String, &'a Overlay)>,
     copies: &mut Vec<TempDir>,
-) -> Result<Course, OverlayFault> {
+) -> Result<Course, OverlayError> {
     let mut course = course.clone();
     for (name, overlay) in overlays.filter(|(_, overlay)| !overlay.files.is_empty()) {
         let origin = overlay.folder.clone().unwrap_or_default();

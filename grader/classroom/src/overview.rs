@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use gradebook::{Gradebook, GradebookFault, StudentKey, Ungraded};
+use gradebook::{Gradebook, GradebookError, StudentKey, Ungraded};
 use grader::report::html;
 use grader::score::{Outcome, Row, Status, Verdict};
 use jiff::Zoned;
@@ -25,7 +25,7 @@ pub fn overview(
     standings: &[Standings],
     asked: &str,
     open: &[Question],
-) -> Result<Overview, GradebookFault> {
+) -> Result<Overview, GradebookError> {
     let exercises = standings.iter().map(|one| {
         let entries = one.entries.iter().map(|entry| {
             let report = html::fragment(&entry.standing.attempt.verdict, REPORT_HEADING);
@@ -45,7 +45,7 @@ pub(crate) fn of_exercises(
     mut exercises: Vec<page::Exercise>,
     asked: &str,
     open: &[Question],
-) -> Result<Overview, GradebookFault> {
+) -> Result<Overview, GradebookError> {
     let place = standings.iter().position(|one| one.exercise.name == asked);
     if let Some(place) = place {
         for question in open {
@@ -82,7 +82,7 @@ fn add_ungraded(
     gradebook: &Gradebook,
     standings: &[Standings],
     exercises: &mut [page::Exercise],
-) -> Result<BTreeSet<StudentKey>, GradebookFault> {
+) -> Result<BTreeSet<StudentKey>, GradebookError> {
     let entries = standings.iter().flat_map(|one| &one.entries);
     let graded: BTreeSet<StudentKey> = entries.map(|entry| entry.student.key).collect();
     let mut elsewhere = BTreeSet::new();
@@ -115,8 +115,8 @@ fn add_ungraded(
 /// One exercise, from each of its `entries` with whole verdicts and with its report.
 pub(crate) fn exercise(
     standings: &Standings,
-    entries: impl Iterator<Item = Result<(Entry, String), GradebookFault>>,
-) -> Result<page::Exercise, GradebookFault> {
+    entries: impl Iterator<Item = Result<(Entry, String), GradebookError>>,
+) -> Result<page::Exercise, GradebookError> {
     let spec = &standings.exercise.spec;
     let (mut hand_ins, mut tally, mut last) = (Vec::new(), Tally::default(), None);
     for entry in entries {

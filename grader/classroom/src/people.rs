@@ -5,15 +5,15 @@ use std::path::PathBuf;
 
 use jiff::tz::TimeZone;
 use platforms::person::{Id, IdKind, Person};
-use platforms::roster::{Enrolled, Roster, RosterFault};
+use platforms::roster::{Enrolled, Roster, RosterError};
 
 /// Reads the `files` and [merges](merge) them.
-pub(crate) fn roster(files: &[PathBuf], zone: &TimeZone) -> Result<Option<Roster>, RosterFault> {
+pub(crate) fn roster(files: &[PathBuf], zone: &TimeZone) -> Result<Option<Roster>, RosterError> {
     read(files, zone).map(merge)
 }
 
 /// Reads each of the `files` as a list of its own.
-pub(crate) fn read(files: &[PathBuf], zone: &TimeZone) -> Result<Vec<Roster>, RosterFault> {
+pub(crate) fn read(files: &[PathBuf], zone: &TimeZone) -> Result<Vec<Roster>, RosterError> {
     let lists = files.iter().map(|file| Roster::read_in(file, zone));
     lists.collect()
 }

@@ -4,9 +4,9 @@
 use std::io::{self, Write};
 use std::path::Path;
 
-use gradebook::{Gradebook, GradebookFault};
+use gradebook::{Gradebook, GradebookError};
 use grader::report::{html, junit};
-use platforms::feedback::FeedbackFault;
+use platforms::feedback::FeedbackError;
 use platforms::note::Note;
 
 use crate::page::{self, Overview, REPORT_HEADING};
@@ -19,13 +19,13 @@ const PLACEHOLDER: &str = "<!--report ";
 
 /// Why the feedback is not written.
 #[derive(Debug, thiserror::Error)]
-pub enum ReportFault {
+pub enum ReportError {
     /// The gradebook cannot be read.
     #[error(transparent)]
-    Gradebook(#[from] GradebookFault),
+    Gradebook(#[from] GradebookError),
     /// A file cannot be written.
     #[error(transparent)]
-    Feedback(#[from] FeedbackFault),
+    Feedback(#[from] FeedbackError),
 }
 
 /// The reports of everybody in some standings.
@@ -48,7 +48,7 @@ impl Reports<'_> {
         title: &str,
         asked: &str,
         open: &[Question],
-    ) -> Result<Overview, GradebookFault> {
+    ) -> Result<Overview, GradebookError> {
         let exercises = self.standings.iter().enumerate().map(|(exercise, one)| {
             let entries = one.entries.iter().enumerate().map(|(index, entry)| {
                 let placeholder = format!("{PLACEHOLDER}{exercise} {index}-->");
@@ -120,18 +120,18 @@ impl Reports<'_> {
     ///
     /// # Errors
     ///
-    /// [`ReportFault`].
+    /// [`ReportError`].
     pub fn write_feedback(
         &self,
         run: &Run,
         lists: &[impl AsRef<Path>],
         to: &Path,
-    ) -> Result<Vec<Note>, ReportFault> {
+    ) -> Result<Vec<Note>, ReportError> {
         let detailed = |one: &Standings, entry: &Entry| Ok(self.with_details(one, entry)?);
         feedback::write(run, self.standings, &detailed, lists, to)
     }
 
-    fn with_details(&self, one: &Standings, entry: &Entry) -> Result<Entry, GradebookFault> {
+    fn with_details(&self, one: &Standings, entry: &Entry) -> Result<Entry, GradebookError> {
         entry.with_details(self.gradebook, &one.exercise)
     }
 }

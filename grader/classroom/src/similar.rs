@@ -10,27 +10,30 @@ use std::path::{Path, PathBuf};
 use gradebook::Rules;
 use grader::course::Exercise;
 use grader::deep_stack::on_a_deep_stack;
-use grader::export::ExportFault;
+use grader::export::ExportError;
 use grader::source::Files;
 use platforms::download::HandIn;
 use platforms::roster::attribute;
 
 pub use result::{Pair, Similarity, Work, read, summary};
 
-use crate::fault::ClassFault;
+use crate::error::ClassError;
 use crate::opened::Opened;
 use crate::order::Class;
 use corpus::Corpus;
 
+#[doc(hidden)]
+pub use SimilarError as SimilarFault;
+
 /// Why a class was not compared.
 #[derive(Debug, thiserror::Error)]
-pub enum SimilarFault {
+pub enum SimilarError {
     /// The class cannot be read.
     #[error(transparent)]
-    Class(#[from] ClassFault),
+    Class(#[from] ClassError),
     /// The starter cannot be derived.
     #[error(transparent)]
-    Starter(#[from] ExportFault),
+    Starter(#[from] ExportError),
     /// The folder for the result holds something else.
     #[error("{} holds files that `similar` has not written; name another folder with `--to`", .0.display())]
     Occupied(PathBuf),
@@ -64,7 +67,7 @@ pub enum SimilarFault {
     },
 }
 
-impl SimilarFault {
+impl SimilarError {
     /// Whether the command or a file that it names is at fault, not the course or the machine.
     #[must_use]
     pub fn is_usage(&self) -> bool {
@@ -100,8 +103,8 @@ pub struct OtherWork {
 ///
 /// # Errors
 ///
-/// [`SimilarFault`]. What is wrong with one hand-in is in [`Compared::left_out`].
-pub fn compare(class: &Class<'_>, to: &Path) -> Result<Compared, SimilarFault> {
+/// [`SimilarError`]. What is wrong with one hand-in is in [`Compared::left_out`].
+pub fn compare(class: &Class<'_>, to: &Path) -> Result<Compared, SimilarError> {
     compare_among(class, &OtherWork::default(), to)
 }
 
@@ -114,10 +117,10 @@ pub fn compare_among(
     class: &Class<'_>,
     others: &OtherWork,
     to: &Path,
-) -> Result<Compared, SimilarFault> {
+) -> Result<Compared, SimilarError> {
     let prepared = on_a_deep_stack(|| prepare(class, others, to));
     let (corpora, left_out) =
-        prepared.map_err(|fault| ClassFault::Scratch(std::io::Error::other(fault)))??;
+        prepared.map_err(|fault| ClassError::Scratch(std::io::Error::other(fault)))??;
     let mut exercises = Vec::new();
     for corpus in corpora {
         let similarity = detector::compare(&corpus)?;
@@ -134,7 +137,7 @@ fn prepare(
     class: &Class<'_>,
     others: &OtherWork,
     to: &Path,
-) -> Result<(Vec<Corpus>, Vec<String>), SimilarFault> {
+) -> Result<(Vec<Corpus>, Vec<String>), SimilarError> {
     let exercises = class.named_exercises()?;
     let mut corpora = BTreeMap::new();
     let mut left_out = read_class(class, &exercises, &mut |exercise, owners, files| {
@@ -145,7 +148,7 @@ fn prepare(
         corpus.add_hand_in(owners, files)
     })?;
     if corpora.is_empty() && class.exercises.is_empty() {
-        return Err(ClassFault::WhichExercise.into());
+        return Err(ClassError::WhichExercise.into());
     }
     for path in &others.earlier_terms {
         // This term's lists and choices are about other students.
@@ -172,7 +175,7 @@ fn prepare(
     }
     for exercise in exercises.iter().filter(|_| others.reference) {
         if let Some(corpus) = corpora.get_mut(&exercise.name) {
-            let reference = exercise.reference().map_err(ClassFault::from)?;
+            let reference = exercise.reference().map_err(ClassError::from)?;
             corpus.add_other("the reference solution".to_owned(), &reference.texts())?;
         }
     }
@@ -181,18 +184,18 @@ fn prepare(
     Ok((corpora, left_out))
 }
 
-type AddSubmission<'a> = dyn FnMut(&Exercise, String, &Files) -> Result<(), SimilarFault> + 'a;
+type AddSubmission<'a> = dyn FnMut(&Exercise, String, &Files) -> Result<(), SimilarError> + 'a;
 
 /// Calls `add` with each submission and the names of its students. Returns the hand-ins that cannot be read, with the reasons.
 fn read_class(
     class: &Class<'_>,
     exercises: &[Exercise],
     add: &mut AddSubmission<'_>,
-) -> Result<Vec<String>, SimilarFault> {
+) -> Result<Vec<String>, SimilarError> {
     let (roster, download) = class.open()?;
     let found = attribute(download, roster.as_ref());
     let unclear = found.unclear.iter().map(|unclear| &unclear.hand_in);
-    let scratch = tempfile::tempdir().map_err(ClassFault::Scratch)?;
+    let scratch = tempfile::tempdir().map_err(ClassError::Scratch)?;
     let mut left_out = Vec::new();
     for hand_in in found.hand_ins.iter().chain(unclear) {
         let opened = Opened::new(class, exercises, hand_in, scratch.path());

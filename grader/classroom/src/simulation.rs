@@ -21,8 +21,8 @@ mod canvas;
 mod chance;
 mod deck;
 mod download;
+mod error;
 mod expected;
-mod fault;
 mod form;
 mod functions;
 mod hand_in;
@@ -39,12 +39,15 @@ mod student;
 mod text;
 mod work;
 
+pub use error::SimulationError;
 pub use expected::{Answer, ExerciseExpectations, Expectations, ExpectedHandIn};
-pub use fault::SimulationFault;
 pub use kind::Kind;
 pub use student::Student;
 
 use expected::SCHEMA_VERSION;
+
+#[doc(hidden)]
+pub use SimulationError as SimulationFault;
 
 /// The file that says what a right grader says.
 pub const EXPECTED: &str = "expected.json";
@@ -139,10 +142,10 @@ impl fmt::Display for Summary {
 ///
 /// # Errors
 ///
-/// [`SimulationFault::is_usage`] tells a wrong command from a fault of the course or the machine.
-pub fn write(course: &Course, plan: &Plan, to: &Path) -> Result<Summary, SimulationFault> {
+/// [`SimulationError::is_usage`] tells a wrong command from a fault of the course or the machine.
+pub fn write(course: &Course, plan: &Plan, to: &Path) -> Result<Summary, SimulationError> {
     if plan.students == 0 || plan.students > MOST_STUDENTS {
-        return Err(SimulationFault::Students(plan.students));
+        return Err(SimulationError::Students(plan.students));
     }
     let packages = packages(course, &plan.exercises)?;
     make_empty(to)?;
@@ -163,7 +166,7 @@ pub fn write(course: &Course, plan: &Plan, to: &Path) -> Result<Summary, Simulat
     };
     let path = to.join(EXPECTED);
     let text = serde_json::to_string_pretty(&expectations).expect("it is plain data");
-    std::fs::write(&path, text + "\n").map_err(|error| SimulationFault::write(&path, &error))?;
+    std::fs::write(&path, text + "\n").map_err(|error| SimulationError::write(&path, &error))?;
     Ok(Summary {
         folder: to.to_owned(),
         students: plan.students,
@@ -172,14 +175,14 @@ pub fn write(course: &Course, plan: &Plan, to: &Path) -> Result<Summary, Simulat
 }
 
 /// The packages of the exercises that are asked for, each once.
-fn packages(course: &Course, names: &[String]) -> Result<Vec<String>, SimulationFault> {
+fn packages(course: &Course, names: &[String]) -> Result<Vec<String>, SimulationError> {
     let written = || course.written().into_iter().map(str::to_owned).collect();
     if names.is_empty() {
         return Ok(written());
     }
     let mut packages: Vec<String> = Vec::new();
     for name in names {
-        let package = course.package_of(name).map_err(SimulationFault::Exercise)?;
+        let package = course.package_of(name).map_err(SimulationError::Exercise)?;
         if !packages.iter().any(|known| known == package) {
             packages.push(package.to_owned());
         }
@@ -188,12 +191,12 @@ fn packages(course: &Course, names: &[String]) -> Result<Vec<String>, Simulation
 }
 
 /// What is there may be somebody's real class: nothing is ever written over.
-fn make_empty(folder: &Path) -> Result<(), SimulationFault> {
-    let fault = |error| SimulationFault::write(folder, &error);
+fn make_empty(folder: &Path) -> Result<(), SimulationError> {
+    let fault = |error| SimulationError::write(folder, &error);
     std::fs::create_dir_all(folder).map_err(fault)?;
     let mut entries = std::fs::read_dir(folder).map_err(fault)?;
     match entries.next() {
-        Some(_) => Err(SimulationFault::NotEmpty(folder.to_owned())),
+        Some(_) => Err(SimulationError::NotEmpty(folder.to_owned())),
         None => Ok(()),
     }
 }

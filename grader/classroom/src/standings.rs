@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use gradebook::rules::Scale;
 use gradebook::standing::standing;
 use gradebook::{
-    Attempt, Change, Correction, Directory, Gradebook, GradebookFault, Rules, Standing, Student,
+    Attempt, Change, Correction, Directory, Gradebook, GradebookError, Rules, Standing, Student,
     StudentKey,
 };
 use grader::course::{Course, Exercise};
@@ -14,7 +14,7 @@ use grader::grade::scored_anew;
 use grader::score::{Outcome, Points, Verdict};
 
 use crate::deadlines::{Deadlines, share_extension};
-use crate::fault::ClassFault;
+use crate::error::ClassError;
 
 /// An exercise with everybody who attempted it.
 #[derive(Debug, Clone)]
@@ -50,7 +50,7 @@ impl Entry {
         &self,
         gradebook: &Gradebook,
         exercise: &Exercise,
-    ) -> Result<Self, GradebookFault> {
+    ) -> Result<Self, GradebookError> {
         let stored = gradebook.attempts_of(&exercise.name, self.student.key)?;
         let mut entry = self.clone();
         for attempt in [&mut entry.standing.attempt, &mut entry.standing.latest] {
@@ -94,7 +94,7 @@ pub fn standings(
     gradebook: &mut Gradebook,
     rules: &Rules,
     exercises: &[Exercise],
-) -> Result<Vec<Standings>, GradebookFault> {
+) -> Result<Vec<Standings>, GradebookError> {
     let standings = read(
         gradebook,
         rules,
@@ -109,7 +109,7 @@ pub fn standings(
 fn with_changes(
     gradebook: &mut Gradebook,
     mut standings: Vec<Standings>,
-) -> Result<Vec<Standings>, GradebookFault> {
+) -> Result<Vec<Standings>, GradebookError> {
     for one in &mut standings {
         let corrected = one.absent.iter().filter_map(|absent| {
             let correction = absent.correction.as_ref()?;
@@ -132,7 +132,7 @@ fn read(
     exercises: &[Exercise],
     detail: Detail,
     excused: &BTreeSet<(StudentKey, String)>,
-) -> Result<Vec<Standings>, GradebookFault> {
+) -> Result<Vec<Standings>, GradebookError> {
     let mut students = gradebook.students()?;
     students.sort_by_cached_key(|student| student.person.name.to_lowercase());
     let mut deadlines = Deadlines::new(rules, &Directory::new(&students));
@@ -189,7 +189,7 @@ pub fn all_standings(
     gradebook: &mut Gradebook,
     rules: &Rules,
     course: &Course,
-) -> Result<Vec<Standings>, ClassFault> {
+) -> Result<Vec<Standings>, ClassError> {
     all_standings_with(gradebook, rules, course, Detail::Reports)
 }
 
@@ -203,7 +203,7 @@ pub fn all_standings_with(
     rules: &Rules,
     course: &Course,
     detail: Detail,
-) -> Result<Vec<Standings>, ClassFault> {
+) -> Result<Vec<Standings>, ClassError> {
     let attempted = gradebook.exercises()?;
     let written = course.written().into_iter();
     let known = written.filter(|name| attempted.iter().any(|other| other == name));
@@ -270,7 +270,7 @@ fn entries(
     corrections: &BTreeMap<StudentKey, Correction>,
     deadlines: &Deadlines<'_>,
     detail: Detail,
-) -> Result<Vec<Entry>, GradebookFault> {
+) -> Result<Vec<Entry>, GradebookError> {
     let enrolments = gradebook.enrolments(&exercise.name)?;
     let scale = rules.scale(&exercise.name);
     let entry = |student: &Student, mut own: Vec<Attempt>| {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use gradebook::standing::Lateness;
-use gradebook::{Gradebook, GradebookFault};
+use gradebook::{Gradebook, GradebookError};
 use grader::report::sanitize;
 use grader::score::{Outcome, Status};
 use grader::tools::command;
@@ -45,7 +45,7 @@ pub fn summary(run: &Run, standings: &[Standings], all: &[Standings], took: Dura
 /// # Errors
 ///
 /// The gradebook cannot be read.
-pub fn note_on_leavers(gradebook: &Gradebook) -> Result<String, GradebookFault> {
+pub fn note_on_leavers(gradebook: &Gradebook) -> Result<String, GradebookError> {
     let (left, mut students) = (gradebook.leavers()?, gradebook.students()?);
     students.retain(|student| left.contains(&student.key));
     if students.is_empty() {

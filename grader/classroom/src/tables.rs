@@ -5,18 +5,21 @@ use std::path::{Path, PathBuf};
 
 use gradebook::rules::Scale;
 use gradebook::standing::Lateness;
-use gradebook::{Gradebook, GradebookFault, Rules, Student, StudentKey, Ungraded};
+use gradebook::{Gradebook, GradebookError, Rules, Student, StudentKey, Ungraded};
 use grader::report::{junit, sanitize};
 use grader::score::{Outcome, Points, Verdict};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use platforms::grades::{self, Assignment, FillFault, Filled, Flavour, Grade, Value};
+use platforms::grades::{self, Assignment, FillError, Filled, Flavour, Grade, Value};
 use platforms::note::Note;
 use platforms::person::{IdKind, Person};
-use platforms::table::{Table, TableFault};
+use platforms::table::{Table, TableError};
 
 use crate::reasons;
 use crate::standings::{Absent, Entry, Standings};
+
+#[doc(hidden)]
+pub use GradesError as GradesFault;
 
 /// The ids in our own table, each in a column of its own.
 pub(crate) const IDS: [(&str, IdKind); 4] = [
@@ -31,17 +34,17 @@ const MOST_FINDINGS: usize = 3;
 
 /// Why a platform's file cannot be filled in.
 #[derive(Debug, thiserror::Error)]
-pub enum GradesFault {
+pub enum GradesError {
     /// It cannot be read.
     #[error(transparent)]
-    Table(#[from] TableFault),
+    Table(#[from] TableError),
     /// It is none that grades can be filled into.
     #[error("{}: {fault}", path.display())]
     Fill {
         /// The file.
         path: PathBuf,
         /// What is wrong with it.
-        fault: FillFault,
+        fault: FillError,
     },
     /// It has room for one exercise only.
     #[error(
@@ -60,10 +63,10 @@ pub enum GradesFault {
 ///
 /// # Errors
 ///
-/// [`GradesFault`]: the file takes no grades.
-pub fn maximum_in(file: &Path, column: Option<&str>) -> Result<Option<f64>, GradesFault> {
+/// [`GradesError`]: the file takes no grades.
+pub fn maximum_in(file: &Path, column: Option<&str>) -> Result<Option<f64>, GradesError> {
     let column = column.map(Assignment::new);
-    let in_file = |fault| GradesFault::Fill {
+    let in_file = |fault| GradesError::Fill {
         path: file.to_owned(),
         fault,
     };
@@ -80,13 +83,13 @@ pub fn maximum_in(file: &Path, column: Option<&str>) -> Result<Option<f64>, Grad
 ///
 /// # Errors
 ///
-/// [`GradesFault`], which says what to do.
+/// [`GradesError`], which says what to do.
 pub fn fill_grades(
     file: &Path,
     column: Option<&str>,
     standings: &[Standings],
     rules: &Rules,
-) -> Result<Filled, GradesFault> {
+) -> Result<Filled, GradesError> {
     let form = GradesFile::read(file, column, standings, rules)?;
     let grades = form.grades().map(|(_, grade)| grade);
     let grades: Vec<Grade> = grades.filter(|grade| grade.points.is_some()).collect();
@@ -113,10 +116,10 @@ impl<'a> GradesFile<'a> {
         column: Option<&str>,
         standings: &'a [Standings],
         rules: &Rules,
-    ) -> Result<Self, GradesFault> {
+    ) -> Result<Self, GradesError> {
         let [one] = standings else {
             let names = standings.iter().map(|one| one.exercise.name.as_str());
-            return Err(GradesFault::SeveralExercises {
+            return Err(GradesError::SeveralExercises {
                 path: path.to_owned(),
                 exercises: names.collect::<Vec<_>>().join(", "),
             });
@@ -140,8 +143,8 @@ impl<'a> GradesFile<'a> {
         Ok(file)
     }
 
-    pub(crate) fn fault(&self, fault: FillFault) -> GradesFault {
-        GradesFault::Fill {
+    pub(crate) fn fault(&self, fault: FillError) -> GradesError {
+        GradesError::Fill {
             path: self.path.to_owned(),
             fault,
         }
@@ -271,7 +274,7 @@ pub fn csv_of_gradebook(
     standings: &[Standings],
     flavour: Flavour,
     zone: &TimeZone,
-) -> Result<Vec<u8>, GradebookFault> {
+) -> Result<Vec<u8>, GradebookError> {
     let ungraded = standings
         .iter()
         .map(|one| gradebook.ungraded(&one.exercise.name));

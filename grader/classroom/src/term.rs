@@ -17,32 +17,35 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use gradebook::scheme::{Exact, Mark, Score, Weighting};
-use gradebook::{Contradiction, Directory, Gradebook, GradebookFault, Rules, Student, StudentKey};
+use gradebook::{Contradiction, Directory, Gradebook, GradebookError, Rules, Student, StudentKey};
 use grader::course::Course;
 use platforms::person::Person;
-use platforms::roster::{Roster, ScoresFault};
-use platforms::table::TableFault;
+use platforms::roster::{Roster, ScoresError};
+use platforms::table::TableError;
 
 use self::columns::Tables;
 use self::exercises::Exercises;
 use crate::deadlines::unmatched_extensions;
-use crate::fault::ClassFault;
+use crate::error::ClassError;
 use crate::people;
 use crate::summary::called;
+
+#[doc(hidden)]
+pub use TermError as TermFault;
 
 /// Why there are no marks.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
-pub enum TermFault {
+pub enum TermError {
     /// The gradebook, the course or a roster cannot be used.
     #[error(transparent)]
-    Class(#[from] ClassFault),
+    Class(#[from] ClassError),
     /// A table of results cannot be read.
     #[error(transparent)]
-    Scores(#[from] ScoresFault),
+    Scores(#[from] ScoresError),
     /// A platform's file is no table.
     #[error(transparent)]
-    Table(#[from] TableFault),
+    Table(#[from] TableError),
     /// A file says something that cannot hold.
     #[error("{}: {fault}", path.display())]
     Input {
@@ -53,13 +56,13 @@ pub enum TermFault {
     },
 }
 
-impl From<GradebookFault> for TermFault {
-    fn from(fault: GradebookFault) -> Self {
+impl From<GradebookError> for TermError {
+    fn from(fault: GradebookError) -> Self {
         Self::Class(fault.into())
     }
 }
 
-impl TermFault {
+impl TermError {
     fn input(path: &Path, fault: impl Into<String>) -> Self {
         Self::Input {
             path: path.to_owned(),
@@ -170,7 +173,7 @@ impl<'a> Term<'a> {
     ///
     /// # Errors
     ///
-    /// [`TermFault`], which says what to do.
+    /// [`TermError`], which says what to do.
     pub fn new(
         gradebook: &mut Gradebook,
         course: &Course,
@@ -178,7 +181,7 @@ impl<'a> Term<'a> {
         rules_path: &Path,
         rosters: &[PathBuf],
         contradiction: Contradiction,
-    ) -> Result<Self, TermFault> {
+    ) -> Result<Self, TermError> {
         gradebook.all_or_nothing(|gradebook| {
             let rosters = enter_rosters(gradebook, rules, rosters, contradiction)?;
             Self::compute(gradebook, course, rules, rules_path, &rosters)
@@ -191,8 +194,8 @@ impl<'a> Term<'a> {
         rules: &'a Rules,
         rules_path: &Path,
         rosters: &[Roster],
-    ) -> Result<Self, TermFault> {
-        let in_rules = |fault: String| TermFault::input(rules_path, fault);
+    ) -> Result<Self, TermError> {
+        let in_rules = |fault: String| TermError::input(rules_path, fault);
         let scheme = rules
             .scheme()
             .ok_or_else(|| in_rules(NO_SCHEME.to_owned()))?;
@@ -206,7 +209,7 @@ impl<'a> Term<'a> {
             .any(|it| !it.is_listed && it.is_named() && !left.contains(&it.key))
         {
             let fault = "the last roster hides the students' names; use --roster to pass a roster that shows them";
-            return Err(TermFault::input(gradebook.path(), fault));
+            return Err(TermError::input(gradebook.path(), fault));
         }
         let directory = Directory::new(&students);
         let mut excused = BTreeSet::new();
@@ -330,15 +333,15 @@ fn enter_rosters(
     rules: &Rules,
     rosters: &[PathBuf],
     contradiction: Contradiction,
-) -> Result<Vec<Roster>, TermFault> {
-    let lists = people::read(rosters, &rules.zone()).map_err(ClassFault::from)?;
+) -> Result<Vec<Roster>, TermError> {
+    let lists = people::read(rosters, &rules.zone()).map_err(ClassError::from)?;
     let Some(roster) = people::merge(lists.clone()) else {
         return Ok(lists);
     };
     let people: Vec<Person> = roster.people.into_iter().map(|it| it.person).collect();
     let entered = gradebook.enter(&[], Some(&people), contradiction)?;
     match entered.unclear.first() {
-        Some((person, why)) => Err(TermFault::input(
+        Some((person, why)) => Err(TermError::input(
             &rosters[0],
             format!("{}: {why}", called(person)),
         )),

@@ -12,7 +12,7 @@ use jiff::Timestamp;
 use platforms::grades::{self, Filled, Grade, Records, Timing};
 
 use crate::standings::Standings;
-use crate::tables::{GradesFault, GradesFile};
+use crate::tables::{GradesError, GradesFile};
 
 /// The students whose grades and comments on the platform are replaced, whatever they are.
 #[derive(Debug, Clone)]
@@ -57,7 +57,7 @@ impl Upload {
     ///
     /// # Errors
     ///
-    /// [`GradesFault`], which says what to do.
+    /// [`GradesError`], which says what to do.
     pub fn new(
         file: &Path,
         column: Option<&str>,
@@ -65,7 +65,7 @@ impl Upload {
         rules: &Rules,
         overwrite: &Overwrite,
         records: &mut Records,
-    ) -> Result<Self, GradesFault> {
+    ) -> Result<Self, GradesError> {
         let form = GradesFile::read(file, column, standings, rules)?;
         let (students, grades): (Vec<StudentKey>, Vec<Grade>) = form.grades().unzip();
         let is_overwritten = |index: usize| overwrite.includes(students[index]);

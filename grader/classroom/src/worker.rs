@@ -5,14 +5,14 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use gradebook::{Gradebook, GradebookFault, HandedIn};
+use gradebook::{Gradebook, GradebookError, HandedIn};
 use grader::authoring::diagnosis::Diagnoser;
 use grader::course::Exercise;
 use grader::grade::{self, Examiner, digest_of};
 use grader::run::ShortenedBecause;
 use grader::score::{Outcome, Provenance, Verdict};
 use grader::source::Files;
-use grader::submission::{Submission, SubmissionFault};
+use grader::submission::{Submission, SubmissionError};
 use grader::verify::{self, TestsGrader};
 use platforms::download::HandIn;
 
@@ -87,7 +87,7 @@ impl<'a> Worker<'a> {
 
     /// Grades every exercise in a hand-in. Only the gradebook can fail; whatever else goes wrong is a
     /// verdict or a question.
-    pub(crate) fn examine(&mut self, hand_in: &HandIn) -> Result<Examined, GradebookFault> {
+    pub(crate) fn examine(&mut self, hand_in: &HandIn) -> Result<Examined, GradebookError> {
         let mut examined = Examined::default();
         let bench = self.bench;
         let mut opened = Opened::new(
@@ -119,9 +119,9 @@ impl<'a> Worker<'a> {
         hand_in: &HandIn,
         exercise: &Exercise,
         path: &Path,
-        submission: Result<Submission, SubmissionFault>,
+        submission: Result<Submission, SubmissionError>,
         test_files: Option<&Files>,
-    ) -> Result<Option<(HandedIn, Way)>, GradebookFault> {
+    ) -> Result<Option<(HandedIn, Way)>, GradebookError> {
         let (content, fingerprint, mut verdict, way) = match submission {
             Ok(read) => {
                 let Some((fingerprint, mut verdict, way)) =
@@ -177,7 +177,7 @@ impl<'a> Worker<'a> {
         label: &str,
         read: &Submission,
         test_files: Option<&Files>,
-    ) -> Result<Option<(String, Verdict, Way)>, GradebookFault> {
+    ) -> Result<Option<(String, Verdict, Way)>, GradebookError> {
         let may_run = self.bench.sandbox.permits(exercise);
         // A fingerprint needs the exercise's libraries, which can take minutes to build.
         if !may_run && !self.gradebook().has_results(&exercise.name)? {
@@ -190,7 +190,7 @@ impl<'a> Worker<'a> {
             // The exercise itself is at fault: the verdict says so, and is not kept.
             let submission = match may_run {
                 true => Ok(read.clone()),
-                false => Err(SubmissionFault::Unreadable {
+                false => Err(SubmissionError::Unreadable {
                     path: path.to_owned(),
                     fault: "the exercise's files cannot be read".to_owned(),
                 }),
@@ -264,7 +264,7 @@ impl<'a> Worker<'a> {
         &mut self,
         exercise: &Exercise,
         path: &Path,
-        submission: Result<Submission, SubmissionFault>,
+        submission: Result<Submission, SubmissionError>,
     ) -> Verdict {
         let examiner = AssertUnwindSafe(&mut self.examiner);
         let graded = catch_unwind(move || {
@@ -272,7 +272,7 @@ impl<'a> Worker<'a> {
             examiner.0.examine(exercise, path, submission)
         });
         let mut verdict = graded.unwrap_or_else(|_| {
-            let fault = SubmissionFault::Unreadable {
+            let fault = SubmissionError::Unreadable {
                 path: path.to_owned(),
                 fault: BUG.to_owned(),
             };

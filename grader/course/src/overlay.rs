@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::spec_files::SPEC;
-use super::{CourseFault, Entry, Exercise, read, rust_files};
+use super::{CourseError, Entry, Exercise, read, rust_files};
 use rules::source::{Files, names_of_tests};
 use rules::spec::Spec;
 
@@ -28,7 +28,7 @@ impl Exercise {
     /// # Errors
     ///
     /// The spec or a hidden test file cannot be read.
-    pub fn spec_without_overlay(&self) -> Result<Spec, CourseFault> {
+    pub fn spec_without_overlay(&self) -> Result<Spec, CourseError> {
         let spec = Spec::load(&spec_path(&self.name, &self.spec_folder, None))?;
         Ok(spec.with_tests(&names_of_tests(&hidden_files(
             &self.name,
@@ -55,7 +55,7 @@ impl Exercise {
 /// # Errors
 ///
 /// A file cannot be read.
-pub fn files(overlay: &Path, package: &str) -> Result<Files, CourseFault> {
+pub fn files(overlay: &Path, package: &str) -> Result<Files, CourseError> {
     let mut files = Files::new();
     for spec in [format!("{package}.json"), format!("{package}/spec.json")] {
         let path = overlay.join(&spec);
@@ -72,8 +72,8 @@ pub fn files(overlay: &Path, package: &str) -> Result<Files, CourseFault> {
 }
 
 /// Whether all in the folder `overlay` belongs to an exercise, and is within the limits of size and nesting.
-pub(super) fn check(overlay: &Path, exercises: &[Entry]) -> Result<(), CourseFault> {
-    let fault = |path: &Path, fault: String| CourseFault::Unreadable {
+pub(super) fn check(overlay: &Path, exercises: &[Entry]) -> Result<(), CourseError> {
+    let fault = |path: &Path, fault: String| CourseError::Unreadable {
         path: path.to_owned(),
         fault,
     };
@@ -112,7 +112,7 @@ pub(super) fn hidden_files(
     name: &str,
     folder: &Path,
     overlay: Option<&Folder>,
-) -> Result<Files, CourseFault> {
+) -> Result<Files, CourseError> {
     let mut files = rust_files(&folder.join("hidden"))?;
     super::simulation::include(folder, &mut files)?;
     let Some(own) = overlay
@@ -123,7 +123,7 @@ pub(super) fn hidden_files(
     };
     for (path, text) in rust_files(&own)? {
         if files.contains_key(&path) {
-            return Err(CourseFault::Unreadable {
+            return Err(CourseError::Unreadable {
                 path: own.join(&path),
                 fault: "has the name of a hidden test file of the course; rename it".to_owned(),
             });

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use toml_edit::{DocumentMut, Item, TableLike};
 
-use super::{Course, CourseFault, read};
+use super::{Course, CourseError, read};
 
 /// Where a manifest lists what a package is built with, and what only its tests are.
 const BUILT_WITH: &str = "dependencies";
@@ -18,7 +18,7 @@ impl Course {
     /// # Errors
     ///
     /// A manifest cannot be read.
-    pub fn built_with(&self, user: &Path, tests: bool) -> Result<BTreeSet<PathBuf>, CourseFault> {
+    pub fn built_with(&self, user: &Path, tests: bool) -> Result<BTreeSet<PathBuf>, CourseError> {
         let shared = self.shared_folders()?;
         let mut found = BTreeSet::new();
         let mut next = Vec::new();
@@ -31,7 +31,7 @@ impl Course {
         while let Some(folder) = next.pop() {
             if found.insert(folder.clone()) {
                 let behind = neighbours(&folder, &[BUILT_WITH], &shared);
-                next.extend(behind.map_err(|fault| CourseFault::Unreadable {
+                next.extend(behind.map_err(|fault| CourseError::Unreadable {
                     path: user.join("Cargo.toml"),
                     fault: format!("needs a package that cannot be used: {fault}"),
                 })?);
@@ -45,7 +45,7 @@ impl Course {
     /// # Errors
     ///
     /// As for [`built_with`](Self::built_with).
-    pub fn exercises_used_by(&self, exercise: &str) -> Result<Vec<&str>, CourseFault> {
+    pub fn exercises_used_by(&self, exercise: &str) -> Result<Vec<&str>, CourseError> {
         let used = self.built_with(&self.folder_of_package(exercise)?, false)?;
         let entries = self.entries().iter().map(|entry| entry.package.as_str());
         Ok(entries
@@ -58,7 +58,7 @@ impl Course {
     /// # Errors
     ///
     /// The workspace's manifest cannot be read.
-    pub fn folder_of_package(&self, name: &str) -> Result<PathBuf, CourseFault> {
+    pub fn folder_of_package(&self, name: &str) -> Result<PathBuf, CourseError> {
         let found = self.find_package(name)?;
         Ok(found.unwrap_or_else(|| self.folder_of(name)))
     }
@@ -68,7 +68,7 @@ impl Course {
     /// # Errors
     ///
     /// The workspace's manifest cannot be read.
-    pub fn find_package(&self, name: &str) -> Result<Option<PathBuf>, CourseFault> {
+    pub fn find_package(&self, name: &str) -> Result<Option<PathBuf>, CourseError> {
         let manifest = parsed(&self.root().join("Cargo.toml"))?;
         let members = manifest.get("workspace").and_then(|it| it.get("members"));
         let members = members.and_then(Item::as_array).into_iter().flatten();
@@ -84,7 +84,7 @@ impl Course {
     }
 
     /// The folders that the workspace's manifest gives to names.
-    fn shared_folders(&self) -> Result<BTreeMap<String, PathBuf>, CourseFault> {
+    fn shared_folders(&self) -> Result<BTreeMap<String, PathBuf>, CourseError> {
         let manifest = parsed(&self.root().join("Cargo.toml"))?;
         let shared = manifest
             .get("workspace")
@@ -104,7 +104,7 @@ fn neighbours(
     folder: &Path,
     kinds: &[&str],
     shared: &BTreeMap<String, PathBuf>,
-) -> Result<Vec<PathBuf>, CourseFault> {
+) -> Result<Vec<PathBuf>, CourseError> {
     let manifest = parsed(&folder.join("Cargo.toml"))?;
     let lists = kinds
         .iter()
@@ -133,10 +133,10 @@ fn plain(path: &Path) -> PathBuf {
     plain
 }
 
-fn parsed(path: &Path) -> Result<DocumentMut, CourseFault> {
+fn parsed(path: &Path) -> Result<DocumentMut, CourseError> {
     read(path)?
         .parse()
-        .map_err(|error| CourseFault::Unreadable {
+        .map_err(|error| CourseError::Unreadable {
             path: path.to_owned(),
             fault: format!("is not TOML: {error}"),
         })

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use rules::source::Files;
 
-use super::{CourseFault, rust_files};
+use super::{CourseError, rust_files};
 
 /// Its folder inside the exercise.
 pub const FOLDER: &str = "simulation";
@@ -14,7 +14,7 @@ const MOUNT: &str = "#[path = \"../simulation/mod.rs\"]";
 const PROGRAM: [&str; 3] = ["main.rs", "play.rs", "play/"];
 
 /// If the `hidden` tests of the exercise in `folder` mount the simulation, makes its files part of them.
-pub(super) fn include(folder: &Path, hidden: &mut Files) -> Result<(), CourseFault> {
+pub(super) fn include(folder: &Path, hidden: &mut Files) -> Result<(), CourseError> {
     let Some(root) = hidden.get_mut("mod.rs").filter(|root| root.contains(MOUNT)) else {
         return Ok(());
     };

@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use super::CourseFault;
+use super::CourseError;
 
 /// One of an exercise's files.
 #[derive(Clone, Copy)]
@@ -49,13 +49,13 @@ impl SpecFile {
 }
 
 /// Refuses a file that exists in both layouts, since one of the two would be ignored.
-pub(super) fn check_unambiguous(specs: &Path, exercise: &str) -> Result<(), CourseFault> {
+pub(super) fn check_unambiguous(specs: &Path, exercise: &str) -> Result<(), CourseError> {
     for file in [SPEC, CONTRACT, SYLLABUS] {
         let in_folder = file.path_in_folder(specs, exercise);
         if let Some(flat) = file.find_flat(specs, exercise)
             && in_folder.exists()
         {
-            return Err(CourseFault::Unreadable {
+            return Err(CourseError::Unreadable {
                 path: flat,
                 fault: format!(
                     "and {} are two versions of one file; keep the one that should count, and remove the other",

@@ -7,7 +7,7 @@ use grader::score::Verdict;
 use jiff::Timestamp;
 use rusqlite::{Connection, OptionalExtension, Row, params};
 
-use crate::fault::GradebookFault;
+use crate::error::GradebookError;
 use crate::identity::StudentKey;
 use crate::results;
 use crate::store::Gradebook;
@@ -72,7 +72,7 @@ impl Gradebook {
     pub fn record(
         &mut self,
         handed_in: &BTreeMap<StudentKey, Vec<HandedIn>>,
-    ) -> Result<(), GradebookFault> {
+    ) -> Result<(), GradebookError> {
         self.in_one_step(|step| record(step, handed_in))
     }
 
@@ -84,7 +84,7 @@ impl Gradebook {
     pub fn attempts(
         &self,
         exercise: &str,
-    ) -> Result<BTreeMap<StudentKey, Vec<Attempt>>, GradebookFault> {
+    ) -> Result<BTreeMap<StudentKey, Vec<Attempt>>, GradebookError> {
         self.attempts_between(exercise, StudentKey::MIN, StudentKey::MAX)
     }
 
@@ -97,7 +97,7 @@ impl Gradebook {
         &self,
         exercise: &str,
         student: StudentKey,
-    ) -> Result<Vec<Attempt>, GradebookFault> {
+    ) -> Result<Vec<Attempt>, GradebookError> {
         let mut attempts = self.attempts_between(exercise, student, student)?;
         Ok(attempts.remove(&student).unwrap_or_default())
     }
@@ -114,7 +114,7 @@ impl Gradebook {
         &self,
         exercise: &str,
         score: impl Fn(&Verdict) -> Option<Verdict>,
-    ) -> Result<BTreeMap<StudentKey, Vec<Attempt>>, GradebookFault> {
+    ) -> Result<BTreeMap<StudentKey, Vec<Attempt>>, GradebookError> {
         // The score of a student's own tests is only in the report.
         let sql = "SELECT attempt.*, report, iif(instr(report, '\"student_tests\"'), NULL, outcome || ( \
                  SELECT group_concat(test || ':' || status) FROM test_outcome t \
@@ -122,7 +122,7 @@ impl Gradebook {
              FROM attempt JOIN result USING (fingerprint) \
              WHERE +attempt.exercise = ? ORDER BY student, number, content";
         let mut shared: HashMap<String, Verdict> = HashMap::new();
-        let rows: Vec<Result<Attempt, GradebookFault>> = self.select(sql, [exercise], |row| {
+        let rows: Vec<Result<Attempt, GradebookError>> = self.select(sql, [exercise], |row| {
             let statuses: Option<String> = row.get("statuses")?;
             if let Some(verdict) = statuses.as_ref().and_then(|statuses| shared.get(statuses)) {
                 return attempt(row, verdict.clone()).map(Ok);
@@ -150,11 +150,11 @@ impl Gradebook {
         exercise: &str,
         first: StudentKey,
         last: StudentKey,
-    ) -> Result<BTreeMap<StudentKey, Vec<Attempt>>, GradebookFault> {
+    ) -> Result<BTreeMap<StudentKey, Vec<Attempt>>, GradebookError> {
         // With `+`, SQLite searches by student and not by exercise, which all rows may share.
         let sql = "SELECT * FROM attempt JOIN result USING (fingerprint) \
              WHERE +attempt.exercise = ? AND student BETWEEN ? AND ? ORDER BY student, number, content";
-        let rows: Vec<Result<Attempt, GradebookFault>> =
+        let rows: Vec<Result<Attempt, GradebookError>> =
             self.select(sql, params![exercise, first, last], |row| {
                 match self.verdict(&row.get::<_, String>("report")?) {
                     Ok(verdict) => attempt(row, verdict).map(Ok),
@@ -169,7 +169,7 @@ impl Gradebook {
     /// # Errors
     ///
     /// The file cannot be read.
-    pub fn exercises(&self) -> Result<Vec<String>, GradebookFault> {
+    pub fn exercises(&self) -> Result<Vec<String>, GradebookError> {
         let sql = "SELECT exercise FROM attempt UNION SELECT exercise FROM correction ORDER BY 1";
         self.select(sql, [], |row| row.get(0))
     }
@@ -179,7 +179,7 @@ impl Gradebook {
     /// # Errors
     ///
     /// The file cannot be read.
-    pub fn has_group(&self, name: &str) -> Result<bool, GradebookFault> {
+    pub fn has_group(&self, name: &str) -> Result<bool, GradebookError> {
         self.connection
             .prepare("SELECT 1 FROM attempt WHERE lower(handed_in_by) = lower(?)")
             .and_then(|mut query| query.exists([name.trim()]))
@@ -188,8 +188,8 @@ impl Gradebook {
 }
 
 fn by_student(
-    rows: Vec<Result<Attempt, GradebookFault>>,
-) -> Result<BTreeMap<StudentKey, Vec<Attempt>>, GradebookFault> {
+    rows: Vec<Result<Attempt, GradebookError>>,
+) -> Result<BTreeMap<StudentKey, Vec<Attempt>>, GradebookError> {
     let mut attempts: BTreeMap<StudentKey, Vec<Attempt>> = BTreeMap::new();
     for attempt in rows {
         let attempt = attempt?;

@@ -6,7 +6,7 @@ use grader::score::Points;
 use jiff::Timestamp;
 use rusqlite::params;
 
-use crate::fault::GradebookFault;
+use crate::error::GradebookError;
 use crate::identity::StudentKey;
 use crate::store::Gradebook;
 
@@ -32,7 +32,7 @@ impl Gradebook {
         student: StudentKey,
         exercise: &str,
         correction: &Correction,
-    ) -> Result<(), GradebookFault> {
+    ) -> Result<(), GradebookError> {
         self.in_one_step(|step| {
             step.execute(
                 "INSERT OR REPLACE INTO correction (student, exercise, points, reason, made_at) \
@@ -58,7 +58,7 @@ impl Gradebook {
         &mut self,
         student: StudentKey,
         exercise: &str,
-    ) -> Result<bool, GradebookFault> {
+    ) -> Result<bool, GradebookError> {
         let removed = self.in_one_step(|step| {
             step.execute(
                 "DELETE FROM correction WHERE student = ? AND exercise = ?",
@@ -76,7 +76,7 @@ impl Gradebook {
     pub fn corrections(
         &self,
         exercise: &str,
-    ) -> Result<BTreeMap<StudentKey, Correction>, GradebookFault> {
+    ) -> Result<BTreeMap<StudentKey, Correction>, GradebookError> {
         let sql = "SELECT student, points, reason, made_at FROM correction WHERE exercise = ?";
         self.select(sql, [exercise], |row| {
             let made_at: String = row.get(3)?;

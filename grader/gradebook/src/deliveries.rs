@@ -6,7 +6,7 @@ use platforms::person::Person;
 use rusqlite::{Connection, params};
 
 use crate::attempts::{HandedIn, record};
-use crate::fault::GradebookFault;
+use crate::error::GradebookError;
 use crate::identity::{Contradiction, StudentKey};
 use crate::people::enrol;
 use crate::store::Gradebook;
@@ -44,7 +44,7 @@ impl Gradebook {
         deliveries: &[Delivery<'_>],
         others: Option<&[Person]>,
         contradiction: Contradiction,
-    ) -> Result<Entered, GradebookFault> {
+    ) -> Result<Entered, GradebookError> {
         self.in_one_step(|step| enter(step, deliveries, others, contradiction))
     }
 }

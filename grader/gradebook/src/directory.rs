@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use platforms::person::IdKind;
 
-use crate::fault::GradebookFault;
+use crate::error::GradebookError;
 use crate::people::Student;
 use crate::store::Gradebook;
 
@@ -52,7 +52,7 @@ impl<'a> Directory<'a> {
     /// # Errors
     ///
     /// No student has the id, or several do.
-    pub fn find(&self, id: &str) -> Result<&'a Student, GradebookFault> {
+    pub fn find(&self, id: &str) -> Result<&'a Student, GradebookError> {
         let wanted = id.trim().to_lowercase();
         // Moodle's worksheet has `Participant 53`, in the words of its language.
         let number = wanted.rsplit(' ').next().unwrap_or_default();
@@ -61,11 +61,11 @@ impl<'a> Directory<'a> {
             .into_iter()
             .chain([(Way::Participant, number.to_owned())]);
         match ways.find_map(|way| self.0.get(&way)).map(Vec::as_slice) {
-            None => Err(GradebookFault::Unknown(id.to_owned())),
+            None => Err(GradebookError::Unknown(id.to_owned())),
             Some([student]) => Ok(student),
             Some(several) => {
                 let names = several.iter().map(|student| student.person.name.as_str());
-                Err(GradebookFault::Ambiguous {
+                Err(GradebookError::Ambiguous {
                     id: id.to_owned(),
                     names: names.collect::<Vec<_>>().join(", "),
                 })
@@ -80,7 +80,7 @@ impl Gradebook {
     /// # Errors
     ///
     /// No student has the id, or several do.
-    pub fn student(&self, id: &str) -> Result<Student, GradebookFault> {
+    pub fn student(&self, id: &str) -> Result<Student, GradebookError> {
         Directory::new(&self.students()?).find(id).cloned()
     }
 }

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use rusqlite::params;
 
-use crate::fault::GradebookFault;
+use crate::error::GradebookError;
 use crate::identity::StudentKey;
 use crate::store::Gradebook;
 
@@ -26,7 +26,7 @@ impl Gradebook {
     /// # Errors
     ///
     /// The file cannot be read.
-    pub fn downloaded_at(&self, exercise: &str) -> Result<Option<Timestamp>, GradebookFault> {
+    pub fn downloaded_at(&self, exercise: &str) -> Result<Option<Timestamp>, GradebookError> {
         let sql = "SELECT saved_at FROM download WHERE exercise = ?";
         let times: Vec<String> = self.select(sql, [exercise], |row| row.get(0))?;
         Ok(times.first().and_then(|time| time.parse().ok()))
@@ -37,7 +37,7 @@ impl Gradebook {
     /// # Errors
     ///
     /// The file cannot be read.
-    pub fn graded_at(&self, exercise: &str) -> Result<Option<Timestamp>, GradebookFault> {
+    pub fn graded_at(&self, exercise: &str) -> Result<Option<Timestamp>, GradebookError> {
         let sql = "SELECT DISTINCT graded_at FROM attempt JOIN result USING (fingerprint) WHERE attempt.exercise = ?";
         let times: Vec<String> = self.select(sql, [exercise], |row| row.get(0))?;
         Ok(times.iter().filter_map(|time| time.parse().ok()).max())
@@ -51,7 +51,7 @@ impl Gradebook {
     pub fn enrolments(
         &self,
         exercise: &str,
-    ) -> Result<BTreeMap<StudentKey, Enrolment>, GradebookFault> {
+    ) -> Result<BTreeMap<StudentKey, Enrolment>, GradebookError> {
         let sql = "SELECT student, group_name, extended_until FROM enrolment WHERE exercise = ?";
         self.select(sql, [exercise], |row| {
             let time: Option<String> = row.get(2)?;
@@ -68,7 +68,7 @@ impl Gradebook {
     /// # Errors
     ///
     /// The file cannot be read.
-    pub fn groups(&self) -> Result<Vec<String>, GradebookFault> {
+    pub fn groups(&self) -> Result<Vec<String>, GradebookError> {
         let sql = "SELECT handed_in_by FROM attempt WHERE handed_in_by IS NOT NULL \
              UNION SELECT group_name FROM enrolment WHERE group_name IS NOT NULL";
         self.select(sql, [], |row| row.get(0))
@@ -84,7 +84,7 @@ impl Gradebook {
         exercise: &str,
         saved_at: Timestamp,
         enrolments: &BTreeMap<StudentKey, Enrolment>,
-    ) -> Result<(), GradebookFault> {
+    ) -> Result<(), GradebookError> {
         let newest = self
             .downloaded_at(exercise)?
             .unwrap_or(saved_at)

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use grader::score::Points;
 use rusqlite::params;
 
-use crate::fault::GradebookFault;
+use crate::error::GradebookError;
 use crate::identity::StudentKey;
 use crate::store::Gradebook;
 
@@ -31,7 +31,7 @@ impl Gradebook {
         &mut self,
         exercise: &str,
         points: &BTreeMap<StudentKey, Points>,
-    ) -> Result<Vec<Change>, GradebookFault> {
+    ) -> Result<Vec<Change>, GradebookError> {
         let mut told = self.told_points(exercise)?;
         let last = |told: &Vec<Points>| told.last().copied();
         let before: BTreeMap<StudentKey, Points> = told
@@ -81,7 +81,7 @@ impl Gradebook {
     pub fn told_points(
         &self,
         exercise: &str,
-    ) -> Result<BTreeMap<StudentKey, Vec<Points>>, GradebookFault> {
+    ) -> Result<BTreeMap<StudentKey, Vec<Points>>, GradebookError> {
         let sql = "SELECT student, earlier, points FROM grade WHERE exercise = ?";
         self.select(sql, [exercise], |row| {
             let earlier: String = row.get(1)?;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use grader::source::Files;
 use rusqlite::params;
 
-use crate::fault::GradebookFault;
+use crate::error::GradebookError;
 use crate::store::Gradebook;
 
 /// What precedes an overlay's folder in the provenance of a result.
@@ -30,7 +30,7 @@ impl Gradebook {
     /// # Errors
     ///
     /// The file cannot be read.
-    pub fn overlays(&self) -> Result<BTreeMap<String, Overlay>, GradebookFault> {
+    pub fn overlays(&self) -> Result<BTreeMap<String, Overlay>, GradebookError> {
         let sql = "SELECT exercise, folder, files, is_used FROM overlay";
         let rows: Vec<(String, Option<String>, String, bool)> =
             self.select(sql, [], |row| row.try_into())?;
@@ -55,7 +55,7 @@ impl Gradebook {
     pub fn keep_overlays(
         &mut self,
         overlays: &BTreeMap<String, Overlay>,
-    ) -> Result<(), GradebookFault> {
+    ) -> Result<(), GradebookError> {
         let around = self.folder();
         self.in_one_step(|step| {
             for (exercise, overlay) in overlays {
@@ -81,7 +81,7 @@ impl Gradebook {
     /// # Errors
     ///
     /// The file cannot be read.
-    pub fn unrecorded_overlays(&self) -> Result<BTreeMap<String, Option<PathBuf>>, GradebookFault> {
+    pub fn unrecorded_overlays(&self) -> Result<BTreeMap<String, Option<PathBuf>>, GradebookError> {
         let sql = "SELECT attempt.exercise, course, max(graded_at) FROM attempt JOIN result USING (fingerprint) \
              WHERE attempt.exercise NOT IN (SELECT exercise FROM overlay WHERE is_used) GROUP BY 1";
         self.select(sql, [], |row| {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use platforms::person::{Id, IdKind, Person};
 use rusqlite::{Connection, params};
 
-use crate::fault::GradebookFault;
+use crate::error::GradebookError;
 use crate::identity::{Contradiction, Identity, Known, StudentKey, identify};
 use crate::store::{Gradebook, word};
 
@@ -41,7 +41,7 @@ impl Gradebook {
     /// # Errors
     ///
     /// The file cannot be written.
-    pub fn enrol(&mut self, people: &[Person]) -> Result<Vec<StudentKey>, GradebookFault> {
+    pub fn enrol(&mut self, people: &[Person]) -> Result<Vec<StudentKey>, GradebookError> {
         let people: Vec<&Person> = people.iter().collect();
         self.in_one_step(|step| {
             let enrolled = enrol(step, &people, Contradiction::TrustTheList)?;
@@ -57,7 +57,7 @@ impl Gradebook {
     /// # Errors
     ///
     /// The file cannot be read.
-    pub fn students(&self) -> Result<Vec<Student>, GradebookFault> {
+    pub fn students(&self) -> Result<Vec<Student>, GradebookError> {
         let known = known(&self.connection).map_err(|error| self.fault(error))?;
         Ok(known.into_iter().map(Student::from).collect())
     }
@@ -68,7 +68,7 @@ impl Gradebook {
     /// # Errors
     ///
     /// The file cannot be read.
-    pub fn leavers(&self) -> Result<BTreeSet<StudentKey>, GradebookFault> {
+    pub fn leavers(&self) -> Result<BTreeSet<StudentKey>, GradebookError> {
         let mut named = self.students()?;
         named.retain(Student::is_named);
         let has_names = named.iter().any(|student| student.is_listed);

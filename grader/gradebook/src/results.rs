@@ -4,7 +4,7 @@ use grader::report::{Format, Style, json, render};
 use grader::score::Verdict;
 use rusqlite::{Connection, OptionalExtension, params};
 
-use crate::fault::GradebookFault;
+use crate::error::GradebookError;
 use crate::store::{Gradebook, word};
 
 /// How many results of another gradebook are in memory at a time.
@@ -16,7 +16,7 @@ impl Gradebook {
     /// # Errors
     ///
     /// The file cannot be read.
-    pub fn result(&self, fingerprint: &str) -> Result<Option<Verdict>, GradebookFault> {
+    pub fn result(&self, fingerprint: &str) -> Result<Option<Verdict>, GradebookError> {
         let report: Option<String> = self
             .connection
             .prepare_cached("SELECT report FROM result WHERE fingerprint = ?")
@@ -30,7 +30,7 @@ impl Gradebook {
     /// # Errors
     ///
     /// The file cannot be read.
-    pub fn has_results(&self, exercise: &str) -> Result<bool, GradebookFault> {
+    pub fn has_results(&self, exercise: &str) -> Result<bool, GradebookError> {
         self.connection
             .prepare_cached("SELECT 1 FROM result WHERE exercise = ?")
             .and_then(|mut query| query.exists([exercise]))
@@ -46,7 +46,7 @@ impl Gradebook {
         &mut self,
         fingerprint: &str,
         verdict: &Verdict,
-    ) -> Result<(), GradebookFault> {
+    ) -> Result<(), GradebookError> {
         self.in_one_step(|step| keep(step, fingerprint, verdict))
     }
 
@@ -56,7 +56,7 @@ impl Gradebook {
     /// # Errors
     ///
     /// One of the files cannot be used. The results that were taken until then stay.
-    pub fn take_results_of(&mut self, other: &Self) -> Result<usize, GradebookFault> {
+    pub fn take_results_of(&mut self, other: &Self) -> Result<usize, GradebookError> {
         let mut query = other
             .connection
             .prepare("SELECT fingerprint, report FROM result")
@@ -72,7 +72,7 @@ impl Gradebook {
         let mut taken = 0;
         loop {
             let batch = verdicts.by_ref().take(RESULTS_AT_ONCE);
-            let batch = batch.collect::<Result<Vec<_>, GradebookFault>>()?;
+            let batch = batch.collect::<Result<Vec<_>, GradebookError>>()?;
             if batch.is_empty() {
                 return Ok(taken);
             }
@@ -84,8 +84,8 @@ impl Gradebook {
         }
     }
 
-    pub(crate) fn verdict(&self, report: &str) -> Result<Verdict, GradebookFault> {
-        let fault = |fault: String| GradebookFault::Damaged {
+    pub(crate) fn verdict(&self, report: &str) -> Result<Verdict, GradebookError> {
+        let fault = |fault: String| GradebookError::Damaged {
             path: self.path().to_owned(),
             fault,
         };

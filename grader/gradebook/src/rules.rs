@@ -1,7 +1,7 @@
 //! The rules of a class: deadlines, what being late costs, which attempt counts, the platform's scale.
 //! They stand in one file, `class.toml`, and every part of it may be left out.
 
-mod fault;
+mod error;
 mod file;
 
 use std::collections::BTreeMap;
@@ -11,11 +11,14 @@ use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
 
-pub use fault::RulesFault;
+pub use error::RulesError;
 pub use file::{Counting, Late};
 use file::{Extension, File, Terms, check};
 
 use crate::scheme::Scheme;
+
+#[doc(hidden)]
+pub use RulesError as RulesFault;
 
 /// The points of every exercise before they are put on the platform's scale.
 pub const COURSE_MAXIMUM: f64 = 100.0;
@@ -70,10 +73,10 @@ impl Rules {
     ///
     /// # Errors
     ///
-    /// [`RulesFault`], which names the line or the entry.
-    pub fn read(path: &Path) -> Result<Self, RulesFault> {
+    /// [`RulesError`], which names the line or the entry.
+    pub fn read(path: &Path) -> Result<Self, RulesError> {
         let bytes = grader::text::read_at_most(path, LARGEST_MB).map_err(|fault| {
-            RulesFault::Unreadable {
+            RulesError::Unreadable {
                 path: path.to_owned(),
                 fault,
             }
@@ -87,12 +90,12 @@ impl Rules {
     /// # Errors
     ///
     /// As for [`read`](Self::read).
-    pub fn parse(text: &str, path: &Path) -> Result<Self, RulesFault> {
-        let file: File = toml::from_str(text).map_err(|fault| RulesFault::NotUnderstood {
+    pub fn parse(text: &str, path: &Path) -> Result<Self, RulesError> {
+        let file: File = toml::from_str(text).map_err(|fault| RulesError::NotUnderstood {
             path: path.to_owned(),
             fault,
         })?;
-        Self::of(file).map_err(|fault| RulesFault::Impossible {
+        Self::of(file).map_err(|fault| RulesError::Impossible {
             path: path.to_owned(),
             fault,
         })

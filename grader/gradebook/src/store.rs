@@ -6,7 +6,7 @@ use std::time::Duration;
 use rusqlite::{Connection, ErrorCode, Params, Row, TransactionBehavior};
 use serde::de::DeserializeOwned;
 
-use crate::fault::GradebookFault;
+use crate::error::GradebookError;
 use crate::schema::{APPLICATION_ID, MIGRATIONS, VERSION};
 
 /// How long to wait for another program that writes.
@@ -25,8 +25,8 @@ impl Gradebook {
     ///
     /// # Errors
     ///
-    /// [`GradebookFault`], which says what to do.
-    pub fn open(path: &Path) -> Result<Self, GradebookFault> {
+    /// [`GradebookError`], which says what to do.
+    pub fn open(path: &Path) -> Result<Self, GradebookError> {
         let fault = |error| told(path, error);
         create_if_missing(path);
         let mut connection = Connection::open(path).map_err(fault)?;
@@ -44,10 +44,10 @@ impl Gradebook {
             .query_row("SELECT count(*) FROM sqlite_schema", [], |row| row.get(0))
             .map_err(fault)?;
         if mark != APPLICATION_ID && (mark != 0 || tables > 0) {
-            return Err(GradebookFault::NotAGradebook(path.to_owned()));
+            return Err(GradebookError::NotAGradebook(path.to_owned()));
         }
         if version > VERSION {
-            return Err(GradebookFault::Newer {
+            return Err(GradebookError::Newer {
                 path: path.to_owned(),
                 found: version,
             });
@@ -76,7 +76,7 @@ impl Gradebook {
     pub fn all_or_nothing<T, E>(
         &mut self,
         work: impl FnOnce(&mut Self) -> Result<T, E>,
-    ) -> Result<Result<T, E>, GradebookFault> {
+    ) -> Result<Result<T, E>, GradebookError> {
         let [begin, keep, undo] = if self.connection.is_autocommit() {
             ["BEGIN IMMEDIATE", "COMMIT", "ROLLBACK"]
         } else {
@@ -100,7 +100,7 @@ impl Gradebook {
         kept.map(|()| done)
     }
 
-    fn execute(&self, sql: &str) -> Result<(), GradebookFault> {
+    fn execute(&self, sql: &str) -> Result<(), GradebookError> {
         let done = self.connection.execute_batch(sql);
         done.map_err(|error| self.fault(error))
     }
@@ -109,7 +109,7 @@ impl Gradebook {
     pub(crate) fn in_one_step<T>(
         &mut self,
         work: impl FnOnce(&Connection) -> rusqlite::Result<T>,
-    ) -> Result<T, GradebookFault> {
+    ) -> Result<T, GradebookError> {
         let done = if self.connection.is_autocommit() {
             // A writer asks for the lock at once: two that both read first would wait for each other.
             let step = self
@@ -129,7 +129,7 @@ impl Gradebook {
         sql: &str,
         parameters: impl Params,
         read: impl FnMut(&Row<'_>) -> rusqlite::Result<T>,
-    ) -> Result<C, GradebookFault> {
+    ) -> Result<C, GradebookError> {
         self.connection
             .prepare_cached(sql)
             .and_then(|mut query| query.query_map(parameters, read)?.collect())
@@ -137,15 +137,15 @@ impl Gradebook {
     }
 
     /// The value in a column of JSON.
-    pub(crate) fn parse<T: DeserializeOwned>(&self, json: &str) -> Result<T, GradebookFault> {
-        serde_json::from_str(json).map_err(|error| GradebookFault::Damaged {
+    pub(crate) fn parse<T: DeserializeOwned>(&self, json: &str) -> Result<T, GradebookError> {
+        serde_json::from_str(json).map_err(|error| GradebookError::Damaged {
             path: self.path.clone(),
             fault: error.to_string(),
         })
     }
 
     /// What SQLite said, in our words.
-    pub(crate) fn fault(&self, error: rusqlite::Error) -> GradebookFault {
+    pub(crate) fn fault(&self, error: rusqlite::Error) -> GradebookError {
         told(&self.path, error)
     }
 }
@@ -180,13 +180,13 @@ fn migrate(connection: &mut Connection) -> rusqlite::Result<()> {
     step.commit()
 }
 
-fn told(path: &Path, fault: rusqlite::Error) -> GradebookFault {
+fn told(path: &Path, fault: rusqlite::Error) -> GradebookError {
     let path = path.to_owned();
     match fault.sqlite_error_code() {
-        Some(ErrorCode::NotADatabase) => GradebookFault::NotAGradebook(path),
-        Some(ErrorCode::DiskFull) => GradebookFault::Full(path),
-        Some(ErrorCode::DatabaseBusy | ErrorCode::DatabaseLocked) => GradebookFault::InUse(path),
-        _ => GradebookFault::Sqlite { path, fault },
+        Some(ErrorCode::NotADatabase) => GradebookError::NotAGradebook(path),
+        Some(ErrorCode::DiskFull) => GradebookError::Full(path),
+        Some(ErrorCode::DatabaseBusy | ErrorCode::DatabaseLocked) => GradebookError::InUse(path),
+        _ => GradebookError::Sqlite { path, fault },
     }
 }
 

@@ -8,7 +8,7 @@ use platforms::person::{Id, IdKind, Person};
 use crate::rules::Counting;
 use crate::standing::{Lateness, standing};
 use crate::{
-    Attempt, Contradiction, Correction, Delivery, Gradebook, GradebookFault, HandedIn, Rules,
+    Attempt, Contradiction, Correction, Delivery, Gradebook, GradebookError, HandedIn, Rules,
     StudentKey,
 };
 
@@ -93,7 +93,7 @@ fn whoever_shares_an_id_is_one_person_also_if_that_turns_out_late() {
     assert_eq!(book.student("ADA@example.org").unwrap().key, keys[1]);
     assert!(matches!(
         book.student("bob"),
-        Err(GradebookFault::Unknown(_))
+        Err(GradebookError::Unknown(_))
     ));
 }
 
@@ -165,7 +165,7 @@ fn what_is_no_gradebook_or_comes_from_a_later_release_is_left_alone() {
     std::fs::write(&text, &notes).unwrap();
     assert!(matches!(
         Gradebook::open(&text),
-        Err(GradebookFault::NotAGradebook(_))
+        Err(GradebookError::NotAGradebook(_))
     ));
     assert_eq!(std::fs::read_to_string(&text).unwrap(), notes);
 
@@ -176,7 +176,7 @@ fn what_is_no_gradebook_or_comes_from_a_later_release_is_left_alone() {
         .unwrap();
     assert!(matches!(
         Gradebook::open(&foreign),
-        Err(GradebookFault::NotAGradebook(_))
+        Err(GradebookError::NotAGradebook(_))
     ));
 
     let newer = folder.path().join("newer.db");

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use rusqlite::params;
 
-use crate::fault::GradebookFault;
+use crate::error::GradebookError;
 use crate::identity::StudentKey;
 use crate::store::Gradebook;
 
@@ -43,7 +43,7 @@ impl Gradebook {
     pub fn ungraded(
         &self,
         exercise: &str,
-    ) -> Result<BTreeMap<StudentKey, Ungraded>, GradebookFault> {
+    ) -> Result<BTreeMap<StudentKey, Ungraded>, GradebookError> {
         let sql = "SELECT student, reason FROM ungraded WHERE exercise = ?";
         self.select(sql, [exercise], |row| {
             let reason: String = row.get(1)?;
@@ -63,7 +63,7 @@ impl Gradebook {
         &mut self,
         exercise: &str,
         students: &BTreeMap<StudentKey, Ungraded>,
-    ) -> Result<(), GradebookFault> {
+    ) -> Result<(), GradebookError> {
         self.in_one_step(|step| {
             step.execute("DELETE FROM ungraded WHERE exercise = ?", [exercise])?;
             let mut insert =

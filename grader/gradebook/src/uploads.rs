@@ -3,7 +3,7 @@
 use platforms::grades::Records;
 use rusqlite::params;
 
-use crate::fault::GradebookFault;
+use crate::error::GradebookError;
 use crate::store::Gradebook;
 
 impl Gradebook {
@@ -12,7 +12,7 @@ impl Gradebook {
     /// # Errors
     ///
     /// The file cannot be read.
-    pub fn upload_records(&self, exercise: &str) -> Result<Records, GradebookFault> {
+    pub fn upload_records(&self, exercise: &str) -> Result<Records, GradebookError> {
         let sql = "SELECT platform_row, record FROM upload WHERE exercise = ?";
         let rows: Vec<(String, String)> = self.select(sql, [exercise], |row| row.try_into())?;
         rows.into_iter()
@@ -29,7 +29,7 @@ impl Gradebook {
         &mut self,
         exercise: &str,
         records: &Records,
-    ) -> Result<(), GradebookFault> {
+    ) -> Result<(), GradebookError> {
         self.in_one_step(|step| {
             let mut insert = step.prepare(
                 "INSERT OR REPLACE INTO upload (exercise, platform_row, record) VALUES (?, ?, ?)",

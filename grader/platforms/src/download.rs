@@ -7,7 +7,7 @@ mod blackboard;
 mod brightspace;
 mod canvas;
 mod claim;
-mod fault;
+mod error;
 mod form;
 mod gather;
 mod gradescope;
@@ -26,8 +26,11 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
 use crate::person::{Id, Person};
-pub use fault::DownloadFault;
+pub use error::DownloadError;
 use lay_out::Content;
+
+#[doc(hidden)]
+pub use DownloadError as DownloadFault;
 
 /// What a download does not say of itself.
 #[derive(Debug, Clone)]
@@ -172,7 +175,7 @@ impl HandIn {
     /// # Errors
     ///
     /// If this hand-in is damaged or far too large, or `scratch` cannot be written.
-    pub fn lay_out(&self, scratch: &Path) -> Result<PathBuf, DownloadFault> {
+    pub fn lay_out(&self, scratch: &Path) -> Result<PathBuf, DownloadError> {
         lay_out::lay_out(&self.label, &self.content, scratch)
     }
 }
@@ -182,6 +185,6 @@ impl HandIn {
 /// # Errors
 ///
 /// If there is nothing to read, or no hand-in in it.
-pub fn open(path: &Path, options: &Options) -> Result<Download, DownloadFault> {
+pub fn open(path: &Path, options: &Options) -> Result<Download, DownloadError> {
     open::open(path, options)
 }

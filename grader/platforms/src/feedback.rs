@@ -9,10 +9,13 @@ use std::path::{Path, PathBuf};
 pub use writer::Writer;
 
 use crate::download::HandIn;
-use crate::grades::{FillFault, participants};
+use crate::grades::{FillError, participants};
 use crate::note::Note;
 use crate::person::Person;
 use crate::table::Table;
+
+#[doc(hidden)]
+pub use FeedbackError as FeedbackFault;
 
 /// Who shall read the feedback back.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -79,7 +82,7 @@ impl Feedback {
 /// The feedback cannot be written.
 #[derive(Debug, thiserror::Error)]
 #[error("cannot write the feedback to {}: {cause}", path.display())]
-pub struct FeedbackFault {
+pub struct FeedbackError {
     path: PathBuf,
     #[source]
     cause: io::Error,
@@ -91,7 +94,7 @@ pub struct FeedbackFault {
 /// # Errors
 ///
 /// If this is no worksheet of Moodle's.
-pub fn address(items: &mut [Feedback], worksheet: &Table) -> Result<Vec<Note>, FillFault> {
+pub fn address(items: &mut [Feedback], worksheet: &Table) -> Result<Vec<Note>, FillError> {
     let without_folder = items.iter_mut().filter(|item| !item.has_moodle_folder());
     let mut people: Vec<&mut Person> = without_folder.map(|item| &mut item.person).collect();
     participants(worksheet, &mut people)
@@ -106,7 +109,7 @@ pub fn write_zip(
     layout: Layout,
     items: &[Feedback],
     to: &Path,
-) -> Result<Vec<Note>, FeedbackFault> {
+) -> Result<Vec<Note>, FeedbackError> {
     write_all(Writer::zip(layout, to)?, items)
 }
 
@@ -119,11 +122,11 @@ pub fn write_folder(
     layout: Layout,
     items: &[Feedback],
     to: &Path,
-) -> Result<Vec<Note>, FeedbackFault> {
+) -> Result<Vec<Note>, FeedbackError> {
     write_all(Writer::folder(layout, to), items)
 }
 
-fn write_all(mut writer: Writer, items: &[Feedback]) -> Result<Vec<Note>, FeedbackFault> {
+fn write_all(mut writer: Writer, items: &[Feedback]) -> Result<Vec<Note>, FeedbackError> {
     items.iter().try_for_each(|item| writer.add(item))?;
     writer.finish()
 }

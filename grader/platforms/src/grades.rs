@@ -7,7 +7,7 @@ mod blackboard;
 mod brightspace;
 mod canvas;
 mod entry;
-mod fault;
+mod error;
 mod gradebook;
 mod matching;
 mod moodle;
@@ -16,7 +16,7 @@ mod sheet;
 mod update;
 
 use entry::Entry;
-pub use fault::FillFault;
+pub use error::FillError;
 pub use gradebook::Assignment;
 pub use number::parse_number;
 pub use sheet::{Flavour, Value, csv, read_csv};
@@ -25,6 +25,9 @@ pub use update::{Kept, Record, Records, Sent, Timing, Updated, note_scores, upda
 pub use crate::note::Note;
 use crate::person::Person;
 use crate::table::Table;
+
+#[doc(hidden)]
+pub use FillError as FillFault;
 
 /// What one person gets.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -56,7 +59,7 @@ pub struct Filled {
 /// # Errors
 ///
 /// If this is no such worksheet, or one that Moodle would refuse whole.
-pub fn fill_moodle(worksheet: Table, grades: &[Grade]) -> Result<Filled, FillFault> {
+pub fn fill_moodle(worksheet: Table, grades: &[Grade]) -> Result<Filled, FillError> {
     moodle::fill(worksheet, grades, &[])
 }
 
@@ -64,7 +67,7 @@ pub fn fill_moodle(worksheet: Table, grades: &[Grade]) -> Result<Filled, FillFau
 pub(crate) fn participants(
     worksheet: &Table,
     people: &mut [&mut Person],
-) -> Result<Vec<Note>, FillFault> {
+) -> Result<Vec<Note>, FillError> {
     moodle::participants(worksheet, people)
 }
 
@@ -77,7 +80,7 @@ pub fn fill_canvas(
     gradebook: Table,
     column: &Assignment,
     grades: &[Grade],
-) -> Result<Filled, FillFault> {
+) -> Result<Filled, FillError> {
     let mut table = gradebook.header_where(canvas::is_header);
     let entry = canvas::entry(&table, Some(column))?;
     canvas::put_right(&mut table);
@@ -94,7 +97,7 @@ pub fn fill(
     table: Table,
     column: Option<&Assignment>,
     grades: &[Grade],
-) -> Result<Filled, FillFault> {
+) -> Result<Filled, FillError> {
     let Some((mut table, entry)) = gradebook(&table, column)? else {
         return moodle::fill(table, grades, &[]);
     };
@@ -110,7 +113,7 @@ pub fn fill(
 /// # Errors
 ///
 /// As for [`fill`].
-pub fn maximum(table: &Table, column: Option<&Assignment>) -> Result<Option<f64>, FillFault> {
+pub fn maximum(table: &Table, column: Option<&Assignment>) -> Result<Option<f64>, FillError> {
     match gradebook(table, column)? {
         Some((_, entry)) => Ok(entry.maximum),
         None => moodle::maximum(table.clone()),
@@ -121,10 +124,10 @@ pub fn maximum(table: &Table, column: Option<&Assignment>) -> Result<Option<f64>
 fn gradebook(
     table: &Table,
     column: Option<&Assignment>,
-) -> Result<Option<(Table, Entry)>, FillFault> {
+) -> Result<Option<(Table, Entry)>, FillError> {
     type Platform = (
         fn(&[String]) -> bool,
-        fn(&Table, Option<&Assignment>) -> Result<Entry, FillFault>,
+        fn(&Table, Option<&Assignment>) -> Result<Entry, FillError>,
     );
     let platforms: [Platform; 3] = [
         (canvas::is_header, canvas::entry),
@@ -145,6 +148,6 @@ fn gradebook(
     if moodle::was_worksheet(table) {
         Ok(None)
     } else {
-        Err(FillFault::unknown(table))
+        Err(FillError::unknown(table))
     }
 }

@@ -6,7 +6,7 @@
 mod attribution;
 mod cells;
 mod columns;
-mod fault;
+mod error;
 mod groups;
 mod layout;
 mod lookup;
@@ -24,8 +24,13 @@ use jiff::tz::TimeZone;
 use crate::person::Person;
 use crate::table::Table;
 pub use attribution::{Attribution, Unclear, attribute};
-pub use fault::RosterFault;
-pub use scores::{ScoreRow, ScoreTable, ScoresFault, read_scores};
+pub use error::RosterError;
+pub use scores::{ScoreRow, ScoreTable, ScoresError, read_scores};
+
+#[doc(hidden)]
+pub use RosterError as RosterFault;
+#[doc(hidden)]
+pub use ScoresError as ScoresFault;
 
 /// Everybody who may hand in.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -64,7 +69,7 @@ impl Roster {
     /// # Errors
     ///
     /// If the file is no table, has no column with ids, or says something that can be read in two ways.
-    pub fn read(path: &Path) -> Result<Self, RosterFault> {
+    pub fn read(path: &Path) -> Result<Self, RosterError> {
         Self::read_in(path, &TimeZone::system())
     }
 
@@ -73,9 +78,9 @@ impl Roster {
     /// # Errors
     ///
     /// As for [`Roster::read`].
-    pub fn read_in(path: &Path, zone: &TimeZone) -> Result<Self, RosterFault> {
+    pub fn read_in(path: &Path, zone: &TimeZone) -> Result<Self, RosterError> {
         let table = Table::read(path)?.header_where(columns::is_header);
-        rows::read(&table, zone).map_err(|cause| RosterFault::File {
+        rows::read(&table, zone).map_err(|cause| RosterError::File {
             path: path.to_owned(),
             cause: Box::new(cause),
         })

@@ -5,7 +5,7 @@
 
 mod detect;
 mod encoding;
-mod fault;
+mod error;
 mod guard;
 mod limits;
 mod records;
@@ -17,13 +17,16 @@ use std::io::Read;
 use std::path::Path;
 
 pub use encoding::{Encoding, text_of};
-pub use fault::TableFault;
-use fault::{LARGEST_MB, refuse_other_formats};
+pub use error::TableError;
+use error::{LARGEST_MB, refuse_other_formats};
 pub(crate) use guard::{guarded, is_formula};
 pub use records::Dialect;
 use records::{Cell, Lines, Quotes, Records, records};
 pub use row::Row;
 use write::lengthen;
+
+#[doc(hidden)]
+pub use TableError as TableFault;
 pub(crate) use write::part_backslashes;
 
 /// A table with a header.
@@ -58,7 +61,7 @@ impl Table {
     /// # Errors
     ///
     /// If it is no table, with the file's name in the message.
-    pub fn read(path: &Path) -> Result<Self, TableFault> {
+    pub fn read(path: &Path) -> Result<Self, TableError> {
         let read = || {
             let mut bytes = Vec::new();
             File::open(path)?
@@ -66,7 +69,7 @@ impl Table {
                 .read_to_end(&mut bytes)?;
             Self::from_bytes(&bytes)
         };
-        read().map_err(|cause| TableFault::File {
+        read().map_err(|cause| TableError::File {
             path: path.to_owned(),
             cause: Box::new(cause),
         })
@@ -77,7 +80,7 @@ impl Table {
     /// # Errors
     ///
     /// If it is no table.
-    pub fn from_bytes(bytes: &[u8]) -> Result<Self, TableFault> {
+    pub fn from_bytes(bytes: &[u8]) -> Result<Self, TableError> {
         refuse_other_formats(bytes)?;
         let (text, encoding) = encoding::decode(bytes)?;
         limits::check_text(&text, &detect::SEPARATORS)?;
@@ -104,18 +107,18 @@ impl Table {
                 Quotes::Open => true,
             };
             if swallows_rows {
-                return Err(TableFault::OpenQuote {
+                return Err(TableError::OpenQuote {
                     line: lines.number(cell.place.start),
                 });
             }
         }
-        let header = detect::header(&records).ok_or(TableFault::Empty)?;
+        let header = detect::header(&records).ok_or(TableError::Empty)?;
         let is_binary = |char: char| char.is_control() && !char.is_whitespace();
         if records[header]
             .iter()
             .any(|cell| cell.text.contains(is_binary))
         {
-            return Err(TableFault::NotText);
+            return Err(TableError::NotText);
         }
         let mut cells = records
             .iter()

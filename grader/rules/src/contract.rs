@@ -34,10 +34,13 @@ pub use model::{Contract, Data, Function, Implementation, Item, Methods};
 pub use probe::{Probe, Probes, probes};
 pub use shadowing::{hide_shadowing_methods, shadows_trait_methods};
 
+#[doc(hidden)]
+pub use ContractError as ContractFault;
+
 /// The error for an invalid contract file. The exercise's author has to fix it, not a student.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{}:{line}: {fault}", path.display())]
-pub struct ContractFault {
+pub struct ContractError {
     /// The contract's file.
     pub path: PathBuf,
     /// The line, counted from 1.
@@ -52,8 +55,8 @@ impl Contract {
     /// # Errors
     ///
     /// Fails if the file cannot be read or is not a valid contract.
-    pub fn load(path: &Path) -> Result<Self, ContractFault> {
-        let text = crate::text::read(path).map_err(|error| ContractFault {
+    pub fn load(path: &Path) -> Result<Self, ContractError> {
+        let text = crate::text::read(path).map_err(|error| ContractError {
             path: path.to_owned(),
             line: 1,
             fault: format!("cannot be read: {error}; every exercise needs a contract"),
@@ -66,8 +69,8 @@ impl Contract {
     /// # Errors
     ///
     /// Fails if the text is not a valid contract.
-    pub fn parse(text: &str, path: &Path) -> Result<Self, ContractFault> {
-        parse::contract(text).map_err(|(line, fault)| ContractFault {
+    pub fn parse(text: &str, path: &Path) -> Result<Self, ContractError> {
+        parse::contract(text).map_err(|(line, fault)| ContractError {
             path: path.to_owned(),
             line,
             fault,

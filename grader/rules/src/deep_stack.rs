@@ -7,13 +7,16 @@ use std::any::Any;
 use std::io;
 use std::thread;
 
+#[doc(hidden)]
+pub use DeepStackError as DeepStackFault;
+
 /// Four times the stack that the worst accepted input needs in a debug build. This only reserves
 /// address space; memory is allocated as the stack is used.
 const STACK_BYTES: usize = 128 << 20;
 
 /// The reason why [`on_a_deep_stack`] returned no result.
 #[derive(Debug, thiserror::Error)]
-pub enum DeepStackFault {
+pub enum DeepStackError {
     /// The thread could not be started.
     #[error("this machine could not start a thread with a 128 MiB stack: {0}")]
     NoThread(#[from] io::Error),
@@ -28,21 +31,21 @@ pub enum DeepStackFault {
 /// # Errors
 ///
 /// Fails if the thread cannot be started, or if `work` panics.
-pub fn on_a_deep_stack<T: Send>(work: impl FnOnce() -> T + Send) -> Result<T, DeepStackFault> {
+pub fn on_a_deep_stack<T: Send>(work: impl FnOnce() -> T + Send) -> Result<T, DeepStackError> {
     let mut result = None;
     spawn_and_join(Box::new(|| result = Some(work())))?;
     Ok(result.expect("the work has returned"))
 }
 
 /// This is not generic, so that the threading code is compiled once instead of for each caller.
-fn spawn_and_join(work: Box<dyn FnOnce() + Send + '_>) -> Result<(), DeepStackFault> {
+fn spawn_and_join(work: Box<dyn FnOnce() + Send + '_>) -> Result<(), DeepStackError> {
     thread::scope(|scope| {
         let worker = thread::Builder::new()
             .stack_size(STACK_BYTES)
             .spawn_scoped(scope, work)?;
         worker
             .join()
-            .map_err(|panic| DeepStackFault::Panicked(panic_message(panic.as_ref())))
+            .map_err(|panic| DeepStackError::Panicked(panic_message(panic.as_ref())))
     })
 }
 
@@ -57,7 +60,7 @@ fn panic_message(panic: &(dyn Any + Send)) -> String {
 mod tests {
     use std::path::Path;
 
-    use super::{DeepStackFault, on_a_deep_stack};
+    use super::{DeepStackError, on_a_deep_stack};
     use crate::contract::{self, Contract};
     use crate::policy::{self, Rules};
     use crate::source::depth::tests::{BRANCHING_FORMS, FORMS, deepest};
@@ -84,7 +87,7 @@ mod tests {
     #[test]
     fn work_that_panics_costs_only_its_own_result() {
         let fault = on_a_deep_stack(|| -> u8 { panic!("no room for {}", 7) }).unwrap_err();
-        assert!(matches!(&fault, DeepStackFault::Panicked(said) if said == "no room for 7"));
+        assert!(matches!(&fault, DeepStackError::Panicked(said) if said == "no room for 7"));
         assert_eq!(on_a_deep_stack(|| 8).unwrap(), 8);
     }
 }

@@ -6,15 +6,18 @@
 use std::path::Path;
 
 mod check;
-mod fault;
+mod error;
 mod model;
 mod naming;
 
-pub use fault::SpecFault;
+pub use error::SpecError;
 pub use model::{
     CoveredBy, Credit, Criterion, Deploy, EssentialRule, Limits, Permission, PolicyException,
     Question, Spec,
 };
+
+#[doc(hidden)]
+pub use SpecError as SpecFault;
 
 impl Spec {
     /// Reads and checks a spec.
@@ -22,10 +25,10 @@ impl Spec {
     /// # Errors
     ///
     /// Fails if the file cannot be read, does not match the format, or breaks a rule, such as that
-    /// the points must sum to 100. The [`SpecFault`] lists each problem and how to fix it.
-    pub fn load(path: &Path) -> Result<Self, SpecFault> {
+    /// the points must sum to 100. The [`SpecError`] lists each problem and how to fix it.
+    pub fn load(path: &Path) -> Result<Self, SpecError> {
         let text = crate::text::read(path)
-            .map_err(|error| SpecFault::new(path, vec![format!("cannot be read: {error}")]))?;
+            .map_err(|error| SpecError::new(path, vec![format!("cannot be read: {error}")]))?;
         Self::from_json(&text, path)
     }
 
@@ -35,9 +38,9 @@ impl Spec {
     /// # Errors
     ///
     /// Fails in the same cases as [`Spec::load`].
-    pub fn from_json(text: &str, path: &Path) -> Result<Self, SpecFault> {
+    pub fn from_json(text: &str, path: &Path) -> Result<Self, SpecError> {
         let mut spec: Self = serde_json::from_str(text)
-            .map_err(|error| SpecFault::new(path, vec![format!("is not a valid spec: {error}")]))?;
+            .map_err(|error| SpecError::new(path, vec![format!("is not a valid spec: {error}")]))?;
         if spec.name.is_empty() {
             spec.name = spec.package.replace('-', "_");
         }
@@ -55,7 +58,7 @@ impl Spec {
         if faults.is_empty() {
             Ok(spec)
         } else {
-            Err(SpecFault::new(path, faults))
+            Err(SpecError::new(path, faults))
         }
     }
 

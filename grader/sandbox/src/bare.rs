@@ -12,7 +12,7 @@ use nix::unistd::Pid;
 
 use super::ask::{Ask, RunnerSpec};
 use super::command;
-use super::fault::{During, SandboxFault, Trouble};
+use super::error::{During, SandboxError, Trouble};
 use super::limits::Limits;
 use super::outcome::{Observation, Output};
 use super::proof;
@@ -29,8 +29,8 @@ pub(super) struct Bench {
 }
 
 impl Bench {
-    pub(super) fn open(spec: &RunnerSpec) -> Result<Self, SandboxFault> {
-        let unusable = |error| SandboxFault::Binary {
+    pub(super) fn open(spec: &RunnerSpec) -> Result<Self, SandboxError> {
+        let unusable = |error| SandboxError::Binary {
             path: spec.binary.clone(),
             error,
         };
@@ -40,7 +40,7 @@ impl Bench {
             binary,
             environment: spec.environment.clone(),
             limits: spec.limits,
-            urandom: urandom.map_err(SandboxFault::Broken)?,
+            urandom: urandom.map_err(SandboxError::Broken)?,
         })
     }
 
@@ -48,8 +48,8 @@ impl Bench {
         &mut self,
         ask: &Ask,
         arguments: &[&str],
-    ) -> Result<Observation, SandboxFault> {
-        self.observe(ask, arguments).map_err(SandboxFault::Broken)
+    ) -> Result<Observation, SandboxError> {
+        self.observe(ask, arguments).map_err(SandboxError::Broken)
     }
 
     fn observe(&mut self, ask: &Ask, arguments: &[&str]) -> Result<Observation, Trouble> {
@@ -67,7 +67,7 @@ impl Bench {
 }
 
 /// Runs a command as a plain process.
-pub(super) fn run_command(wanted: &command::Command) -> Result<Output, SandboxFault> {
+pub(super) fn run_command(wanted: &command::Command) -> Result<Output, SandboxError> {
     let mut command = Command::new(&wanted.program);
     command
         .args(&wanted.arguments)
@@ -77,7 +77,7 @@ pub(super) fn run_command(wanted: &command::Command) -> Result<Output, SandboxFa
         .env_clear()
         .envs(wanted.environment.iter().map(|(name, value)| (name, value)));
     let bounds = Bounds::new(&wanted.limits, wanted.deadline);
-    let watched = watch(&mut command, None, bounds).map_err(SandboxFault::Broken)?;
+    let watched = watch(&mut command, None, bounds).map_err(SandboxError::Broken)?;
     Ok(watched.into_output())
 }
 

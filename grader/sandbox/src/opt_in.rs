@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 #[cfg(target_os = "linux")]
-use super::fault::SandboxFault;
+use super::error::SandboxError;
 
 /// Whether `main` called `become_worker_if_asked`. If it did not, a copy of this program started as a
 /// worker would do the program's own work again.
@@ -16,12 +16,12 @@ pub(super) fn record() {
 
 /// # Errors
 ///
-/// [`SandboxFault::NotPrepared`] without that call.
+/// [`SandboxError::NotPrepared`] without that call.
 #[cfg(target_os = "linux")]
-pub(super) fn check() -> Result<(), SandboxFault> {
+pub(super) fn check() -> Result<(), SandboxError> {
     if DONE.load(Ordering::Relaxed) {
         Ok(())
     } else {
-        Err(SandboxFault::NotPrepared)
+        Err(SandboxError::NotPrepared)
     }
 }

@@ -10,7 +10,7 @@ use std::process::{Child, Command};
 use std::time::{Duration, Instant};
 
 use super::ask::{Ask, RunnerSpec};
-use super::fault::{During, SandboxFault};
+use super::error::{During, SandboxError};
 use super::outcome::{Captured, Ending, Observation, Output};
 use super::watched::{Bounds, FLOOD_BYTES, Watched};
 use super::{command, proof};
@@ -26,14 +26,14 @@ const ABORTED: i32 = 6;
 pub(super) struct Bench(RunnerSpec);
 
 impl Bench {
-    pub(super) fn open(spec: &RunnerSpec) -> Result<Self, SandboxFault> {
+    pub(super) fn open(spec: &RunnerSpec) -> Result<Self, SandboxError> {
         let path = spec.binary.clone();
         path.metadata()
-            .map_err(|error| SandboxFault::Binary { path, error })?;
+            .map_err(|error| SandboxError::Binary { path, error })?;
         Ok(Self(spec.clone()))
     }
 
-    pub(super) fn run(&self, ask: &Ask, arguments: &[&str]) -> Result<Observation, SandboxFault> {
+    pub(super) fn run(&self, ask: &Ask, arguments: &[&str]) -> Result<Observation, SandboxError> {
         let random = RandomState::new();
         let nonce = std::array::from_fn(|index| random.hash_one(index).to_le_bytes()[0]);
         let inherited = INHERITED
@@ -46,20 +46,20 @@ impl Bench {
         let watched = watch(command, &request, Bounds::new(&self.0.limits, ask.deadline));
         let watched = watched
             .during("running a test")
-            .map_err(SandboxFault::Broken)?;
+            .map_err(SandboxError::Broken)?;
         Ok(proof::observation(watched, &nonce))
     }
 }
 
 /// The command keeps this process's environment, by which the compiler finds Visual Studio's linker.
-pub(super) fn run_command(wanted: &command::Command) -> Result<Output, SandboxFault> {
+pub(super) fn run_command(wanted: &command::Command) -> Result<Output, SandboxError> {
     let mut command = Command::new(&wanted.program);
     command.args(&wanted.arguments).current_dir(&wanted.folder);
     command.envs(wanted.environment.iter().cloned());
     watch(command, &[], Bounds::new(&wanted.limits, wanted.deadline))
         .map(Watched::into_output)
         .during(&format!("running {}", wanted.program.display()))
-        .map_err(SandboxFault::Broken)
+        .map_err(SandboxError::Broken)
 }
 
 fn watch(mut command: Command, request: &[u8], bounds: Bounds) -> io::Result<Watched> {

@@ -2,9 +2,9 @@
 
 use serde::Serialize;
 
-use super::fault::SandboxFault;
+use super::error::SandboxError;
 #[cfg(target_os = "linux")]
-use super::fault::Trouble;
+use super::error::Trouble;
 use super::profile::Profile;
 
 /// What this machine can do.
@@ -52,10 +52,10 @@ impl Capabilities {
 ///
 /// # Errors
 ///
-/// [`SandboxFault::NotPrepared`] if this program did not call `become_worker_if_asked`; else the worker
+/// [`SandboxError::NotPrepared`] if this program did not call `become_worker_if_asked`; else the worker
 /// could not be started at all.
 #[cfg(target_os = "linux")]
-pub fn probe() -> Result<Capabilities, SandboxFault> {
+pub fn probe() -> Result<Capabilities, SandboxError> {
     use super::wire::{Job, Reply};
     use super::worker_link::{Worker, unexpected};
 
@@ -67,7 +67,7 @@ pub fn probe() -> Result<Capabilities, SandboxFault> {
         open,
     } = worker.first_reply()?
     else {
-        return Err(SandboxFault::Lost("it did not describe the machine".into()));
+        return Err(SandboxError::Lost("it did not describe the machine".into()));
     };
     let mut missing = Vec::new();
     let both = [Profile::Full, Profile::Contained];
@@ -89,7 +89,7 @@ pub fn probe() -> Result<Capabilities, SandboxFault> {
     }
     let private_proc = match worker.first_reply() {
         Ok(Reply::Ready { private_proc }) => private_proc,
-        Err(SandboxFault::Unsupported { trouble, .. }) => {
+        Err(SandboxError::Unsupported { trouble, .. }) => {
             missing.push(lacking("namespaces", &[Profile::Full], &trouble));
             false
         }
@@ -129,7 +129,7 @@ fn lacking(feature: &str, needed_by: &[Profile], trouble: &Trouble) -> Missing {
 ///
 /// None, here.
 #[cfg(not(target_os = "linux"))]
-pub fn probe() -> Result<Capabilities, SandboxFault> {
+pub fn probe() -> Result<Capabilities, SandboxError> {
     let linux = Missing {
         feature: "Linux".to_owned(),
         needed_by: vec![Profile::Full, Profile::Contained],

@@ -28,7 +28,7 @@ use super::watched::{CHANNEL_BYTES_MAX, Watched};
 #[cfg(unix)]
 use super::{
     ask::Ask,
-    fault::{During, Trouble},
+    error::{During, Trouble},
 };
 
 /// The longest payload of a frame.

@@ -1,8 +1,8 @@
 //! What to do about a machine that refuses what a sandbox needs.
 
 #[cfg(not(target_os = "linux"))]
-use super::fault::SandboxFault;
-use super::fault::Trouble;
+use super::error::SandboxError;
+use super::error::Trouble;
 #[cfg(target_os = "linux")]
 use super::linux::settings;
 #[cfg(not(target_os = "linux"))]
@@ -48,12 +48,12 @@ pub(super) const LINUX_ONLY: &str =
 
 /// The fault of a system that has no sandbox.
 #[cfg(not(target_os = "linux"))]
-pub(super) fn not_here(profile: Profile) -> SandboxFault {
+pub(super) fn not_here(profile: Profile) -> SandboxError {
     let trouble = Trouble::new(
         "looking for a sandbox",
         format!("none on {}", std::env::consts::OS),
     );
-    SandboxFault::Unsupported {
+    SandboxError::Unsupported {
         profile,
         trouble,
         remedy: LINUX_ONLY.to_owned(),

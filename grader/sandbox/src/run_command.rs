@@ -6,7 +6,7 @@ use std::time::Duration;
 #[cfg(unix)]
 use super::bare;
 use super::command::Command;
-use super::fault::SandboxFault;
+use super::error::SandboxError;
 use super::outcome::Output;
 #[cfg(not(unix))]
 use super::portable as bare;
@@ -20,8 +20,8 @@ impl Command {
     ///
     /// # Errors
     ///
-    /// [`SandboxFault`]: the sandbox failed, not the command.
-    pub fn run(&self, profile: Profile) -> Result<Output, SandboxFault> {
+    /// [`SandboxError`]: the sandbox failed, not the command.
+    pub fn run(&self, profile: Profile) -> Result<Output, SandboxError> {
         match profile {
             Profile::Off => bare::run_command(self),
             #[cfg(target_os = "linux")]
@@ -32,7 +32,7 @@ impl Command {
     }
 
     #[cfg(target_os = "linux")]
-    fn run_in_worker(&self, profile: Profile) -> Result<Output, SandboxFault> {
+    fn run_in_worker(&self, profile: Profile) -> Result<Output, SandboxError> {
         use super::wire::{Job, Reply};
         use super::worker_link::{Worker, unexpected};
 

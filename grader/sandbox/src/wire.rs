@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::ask::RunnerSpec;
 use super::command::Command;
-use super::fault::Trouble;
+use super::error::Trouble;
 use super::outcome::{Observation, Output};
 use super::profile::Profile;
 

@@ -7,7 +7,7 @@ use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-use super::fault::{SandboxFault, Trouble};
+use super::error::{SandboxError, Trouble};
 use super::opt_in;
 use super::profile::Profile;
 use super::remedy::remedy;
@@ -29,12 +29,12 @@ pub(super) struct Worker {
 
 impl Worker {
     /// Starts a worker and gives it its job.
-    pub(super) fn start(profile: Profile, job: &Job) -> Result<Self, SandboxFault> {
+    pub(super) fn start(profile: Profile, job: &Job) -> Result<Self, SandboxError> {
         opt_in::check()?;
         let broken = |error: io::Error| {
             let errno = error.raw_os_error();
             let (step, cause) = ("starting a worker".to_owned(), error.to_string());
-            SandboxFault::Broken(Trouble { step, cause, errno })
+            SandboxError::Broken(Trouble { step, cause, errno })
         };
         let (socket, theirs) = UnixStream::pair().map_err(broken)?;
         let process = Command::new("/proc/self/exe")
@@ -57,7 +57,7 @@ impl Worker {
     }
 
     /// Waits until the sandbox stands, or for another first reply.
-    pub(super) fn first_reply(&mut self) -> Result<Reply, SandboxFault> {
+    pub(super) fn first_reply(&mut self) -> Result<Reply, SandboxError> {
         self.reply(SETUP_TIMEOUT)
     }
 
@@ -66,13 +66,13 @@ impl Worker {
         &mut self,
         question: &impl serde::Serialize,
         timeout: Duration,
-    ) -> Result<Reply, SandboxFault> {
+    ) -> Result<Reply, SandboxError> {
         wire::send(&mut self.socket, question).map_err(|error| self.lost(&error))?;
         self.reply(timeout)
     }
 
     /// Waits for the next reply.
-    pub(super) fn reply(&mut self, timeout: Duration) -> Result<Reply, SandboxFault> {
+    pub(super) fn reply(&mut self, timeout: Duration) -> Result<Reply, SandboxError> {
         let reply = self
             .socket
             .set_read_timeout(Some(timeout))
@@ -81,24 +81,24 @@ impl Worker {
         match reply {
             Reply::Refused(trouble) => {
                 let remedy = remedy(&trouble);
-                Err(SandboxFault::Unsupported {
+                Err(SandboxError::Unsupported {
                     profile: self.profile,
                     trouble,
                     remedy,
                 })
             }
-            Reply::Failed(trouble) => Err(SandboxFault::Broken(trouble)),
+            Reply::Failed(trouble) => Err(SandboxError::Broken(trouble)),
             reply => Ok(reply),
         }
     }
 
-    fn lost(&mut self, error: &io::Error) -> SandboxFault {
+    fn lost(&mut self, error: &io::Error) -> SandboxError {
         let _ = self.process.kill();
         let ended = self
             .process
             .wait()
             .map_or_else(|error| error.to_string(), |s| s.to_string());
-        SandboxFault::Lost(format!("{error}; the worker ended with {ended}"))
+        SandboxError::Lost(format!("{error}; the worker ended with {ended}"))
     }
 }
 
@@ -111,6 +111,6 @@ impl Drop for Worker {
 }
 
 /// The fault of a worker that answers what was not asked.
-pub(super) fn unexpected(reply: &Reply) -> SandboxFault {
-    SandboxFault::Lost(format!("unexpected reply {reply:?}"))
+pub(super) fn unexpected(reply: &Reply) -> SandboxError {
+    SandboxError::Lost(format!("unexpected reply {reply:?}"))
 }

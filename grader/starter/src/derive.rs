@@ -23,7 +23,7 @@ mod comments;
 mod cut;
 mod dangling;
 mod empty;
-mod fault;
+mod error;
 mod imports;
 mod kept;
 mod marks;
@@ -36,11 +36,14 @@ mod retention;
 mod tidy;
 mod unread;
 
-pub use fault::DeriveFault;
+pub use error::DeriveError;
 pub use kept::{Kept, PublicTests};
 pub use prototype::contract_text;
 
 use bodies::Filling;
+
+#[doc(hidden)]
+pub use DeriveError as DeriveFault;
 
 /// The lints that a starter cannot keep: a function that is still to be written does not use its
 /// parameters. Of all others it must be free, or the student's first build begins with warnings.
@@ -50,13 +53,13 @@ pub const UNKEPT_LINTS: [&str; 1] = ["unused_variables"];
 ///
 /// # Errors
 ///
-/// Every [`DeriveFault`] found: markers that do not pair, a body that cannot be `todo!()`, kept
+/// Every [`DeriveError`] found: markers that do not pair, a body that cannot be `todo!()`, kept
 /// code that mentions what goes.
 pub fn starter(
     reference: &SourceTree,
     kept: &Kept,
     public: PublicTests,
-) -> Result<Files, Vec<DeriveFault>> {
+) -> Result<Files, Vec<DeriveError>> {
     derive(reference, kept, public, Filling::Todo)
 }
 
@@ -70,7 +73,7 @@ pub fn default_stub(
     reference: &SourceTree,
     kept: &Kept,
     public: PublicTests,
-) -> Result<Files, Vec<DeriveFault>> {
+) -> Result<Files, Vec<DeriveError>> {
     derive(reference, kept, public, Filling::Empty)
 }
 
@@ -86,7 +89,7 @@ pub fn starter_and_stub(
     reference: &SourceTree,
     kept: &Kept,
     selector: &str,
-) -> Result<Files, Vec<DeriveFault>> {
+) -> Result<Files, Vec<DeriveError>> {
     let filling = Filling::Either(selector);
     derive(reference, kept, PublicTests::Removed, filling)
 }
@@ -96,7 +99,7 @@ fn derive(
     kept: &Kept,
     public: PublicTests,
     filling: Filling<'_>,
-) -> Result<Files, Vec<DeriveFault>> {
+) -> Result<Files, Vec<DeriveError>> {
     let opened = regions::open(reference)?;
     let lexed: BTreeMap<&str, Lexed<'_>> = opened
         .tree
@@ -117,7 +120,7 @@ fn derive(
         let cut = cut::cut(file, lexed, &written, &plan, &book, filling);
         let dangling = dangling::check(file, lexed, &cut.edits, &plan);
         for (at, message, remedy) in cut.faults.into_iter().chain(dangling) {
-            faults.push(DeriveFault {
+            faults.push(DeriveError {
                 path: file.path.clone(),
                 line: opened.line_in_reference(reference, &file.path, at),
                 message,

@@ -8,5 +8,8 @@ mod parse;
 
 pub use breach::HandoutBreach;
 pub use contents::{Block, Heading, Link, Passage, Span, Table};
-pub use document::{Handout, HandoutFault, SECTIONS, anchors, section_number};
+pub use document::{Handout, HandoutError, SECTIONS, anchors, section_number};
 pub use example::Example;
+
+#[doc(hidden)]
+pub use HandoutError as HandoutFault;

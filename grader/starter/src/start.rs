@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use course::Course;
 use course::files::{repository_around, run_git};
 
-use crate::export::{self, ExportFault};
+use crate::export::{self, ExportError};
 use crate::renewal::describe;
 
 /// Writes or updates the workspace at `to`, and returns the text that tells the learner what to do next. `path` is the
@@ -14,7 +14,7 @@ use crate::renewal::describe;
 /// # Errors
 ///
 /// As for [`export::start`].
-pub fn run(course: &Course, to: &Path, path: Option<PathBuf>) -> Result<String, ExportFault> {
+pub fn run(course: &Course, to: &Path, path: Option<PathBuf>) -> Result<String, ExportError> {
     eprintln!("Preparing starters, lessons and tests…");
     let (exported, renewal) = export::start(course, to, path.as_deref())?;
     export::remember_course(course, path.as_deref());

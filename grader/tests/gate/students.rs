@@ -1,7 +1,7 @@
 //! Tests that a student has written, graded against the mutants of the tiny course.
 
 use grader::deep_stack::on_a_deep_stack;
-use grader::verify::{GradedTests, GradingFault, TestsGrader, grade_tests};
+use grader::verify::{GradedTests, GradingError, TestsGrader, grade_tests};
 use libtest_mimic::Trial;
 
 use super::tiny::Tiny;
@@ -76,7 +76,7 @@ fn patient(changes: &[(&str, &str, &str)]) -> Tiny {
     tiny
 }
 
-fn grade(tiny: &Tiny, files: &[(&str, &str)]) -> Result<GradedTests, GradingFault> {
+fn grade(tiny: &Tiny, files: &[(&str, &str)]) -> Result<GradedTests, GradingError> {
     let work = tiny.root().join("work");
     for (path, text) in files {
         support::write(&work.join(path), text);
@@ -84,7 +84,7 @@ fn grade(tiny: &Tiny, files: &[(&str, &str)]) -> Result<GradedTests, GradingFaul
     grade_tests(&tiny.course(), "quorum", &work, &tiny.options())
 }
 
-fn grade_nodes(tiny: &Tiny, tests: &str) -> Result<GradedTests, GradingFault> {
+fn grade_nodes(tiny: &Tiny, tests: &str) -> Result<GradedTests, GradingError> {
     grade(
         tiny,
         &[("tests/common/mod.rs", SHARED), ("tests/nodes.rs", tests)],
@@ -122,7 +122,7 @@ fn tests_that_cannot_run_are_told_with_their_place() {
     ];
     for (tests, place) in cases {
         match grade_nodes(&tiny, tests) {
-            Err(GradingFault::Tests(fault)) if fault.to_string().contains(place) => {}
+            Err(GradingError::Tests(fault)) if fault.to_string().contains(place) => {}
             other => panic!("{other:?}, expected a fault at {place}"),
         }
     }
@@ -168,7 +168,7 @@ fn test_modules_in_the_sources_are_graded() {
 
 /// `expected` has the beginning of a line for each test, and then for each piece that was left out.
 #[track_caller]
-fn expect(graded: Result<GradedTests, GradingFault>, points: u32, expected: &[&str]) {
+fn expect(graded: Result<GradedTests, GradingError>, points: u32, expected: &[&str]) {
     let graded = graded.unwrap();
     let tests = graded.tests.iter().map(|test| match &test.wrong {
         Some(why) => format!("{} {why}", test.name),

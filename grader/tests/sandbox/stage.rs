@@ -7,7 +7,7 @@ use grader::run::{
     Case, NegativeControls, Plan, Progress, ReferenceTimes, ShortenedBecause, Status,
     TestDeadlines, TestResult, run,
 };
-use grader::sandbox::{Profile, RunnerSpec, SandboxFault};
+use grader::sandbox::{Profile, RunnerSpec, SandboxError};
 use grader::stage::StagedTest;
 use libtest_mimic::Trial;
 
@@ -55,7 +55,7 @@ fn plan(profile: Profile, jobs: usize, cases: Vec<Case>) -> Plan {
 }
 
 /// With the tests' own deadlines, and without a listener.
-fn run_plainly(plan: &Plan) -> Result<Vec<TestResult>, SandboxFault> {
+fn run_plainly(plan: &Plan) -> Result<Vec<TestResult>, SandboxError> {
     run(plan, &TestDeadlines::endless(), None)
 }
 

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use grader::sandbox::{
-    Ask, Ending, Limits, Observation, Profile, Runner, RunnerSpec, SandboxFault,
+    Ask, Ending, Limits, Observation, Profile, Runner, RunnerSpec, SandboxError,
 };
 use libtest_mimic::Trial;
 
@@ -299,7 +299,7 @@ fn sockets_need_a_permission() {
     assert!(see(&mut runner, "uses what every program needs").proves_completion());
 }
 
-fn open(binary: impl Into<PathBuf>, profile: Profile) -> Result<Runner, SandboxFault> {
+fn open(binary: impl Into<PathBuf>, profile: Profile) -> Result<Runner, SandboxError> {
     Runner::open(&RunnerSpec {
         binary: binary.into(),
         ..spec(profile)
@@ -309,7 +309,7 @@ fn open(binary: impl Into<PathBuf>, profile: Profile) -> Result<Runner, SandboxF
 fn a_missing_binary_is_our_fault() {
     for profile in Profile::ALL {
         let fault = open("/no/such/binary", profile).unwrap_err();
-        assert!(matches!(fault, SandboxFault::Binary { .. }), "{fault}");
+        assert!(matches!(fault, SandboxError::Binary { .. }), "{fault}");
     }
 }
 
@@ -317,7 +317,7 @@ fn a_binary_that_is_none_is_our_fault() {
     for profile in Profile::ALL {
         let mut runner = open("/etc/passwd", profile).unwrap();
         let fault = runner.run(&ask("finishes")).unwrap_err();
-        assert!(matches!(fault, SandboxFault::Broken(_)), "{fault}");
+        assert!(matches!(fault, SandboxError::Broken(_)), "{fault}");
     }
 }
 

@@ -22,7 +22,7 @@ mod warnings;
 mod without_proc;
 
 pub use diagnostics::{CrateError, Diagnostic, Side};
-pub use error::CompileFault;
+pub use error::CompileError;
 pub use recipe::Recipe;
 pub use record::become_recorder_if_asked;
 pub use test_crate::{CompiledCrate, CrateCompiler};
@@ -31,6 +31,9 @@ pub use warnings::warnings;
 
 use crate::stage::Staged;
 use sandbox::{Command, Ending, Output, Profile};
+
+#[doc(hidden)]
+pub use CompileError as CompileFault;
 
 /// `SIGKILL`, which the system sends to a process when it runs out of memory.
 const SIGKILL: i32 = 9;
@@ -44,11 +47,11 @@ pub struct Binary {
 
 impl Binary {
     /// Creates a temporary folder in which the compiler can write a file called `name`.
-    fn reserve(work_folder: &Path, name: &str) -> Result<Self, CompileFault> {
+    fn reserve(work_folder: &Path, name: &str) -> Result<Self, CompileError> {
         let parent = work_folder.join("out");
         let folder = std::fs::create_dir_all(&parent)
             .and_then(|()| tempfile::Builder::new().prefix("b-").tempdir_in(&parent))
-            .map_err(|error| CompileFault::io(&parent, &error))?;
+            .map_err(|error| CompileError::io(&parent, &error))?;
         Ok(Self {
             path: folder.path().join(name),
             _folder: folder,
@@ -84,7 +87,7 @@ pub fn compile(
     staged: &Staged,
     profile: Profile,
     work_folder: &Path,
-) -> Result<Compiled, CompileFault> {
+) -> Result<Compiled, CompileError> {
     let name = format!("tests{}", std::env::consts::EXE_SUFFIX);
     let binary = Binary::reserve(work_folder, &name)?;
     let command = command(recipe, staged, Kind::Program, &binary.path);
@@ -94,14 +97,14 @@ pub fn compile(
         return Ok(Compiled::Binary(binary));
     }
     if let Some(path) = recipe.lost_library() {
-        return Err(CompileFault::lost(path));
+        return Err(CompileError::lost(path));
     }
     let found = diagnostics::read(&output.stderr.text, staged);
     if let Some(ours) = found.iter().find(|found| found.is_about_a_library()) {
-        return Err(CompileFault::Dependency(ours.message.clone()));
+        return Err(CompileError::Dependency(ours.message.clone()));
     }
     if let Some(ours) = found.iter().find(|found| found.is_about_the_machine()) {
-        return Err(CompileFault::Compiler(ours.to_string()));
+        return Err(CompileError::Compiler(ours.to_string()));
     }
     if !found.is_empty() {
         return Ok(Compiled::Rejected(found));
@@ -115,9 +118,9 @@ pub(crate) fn for_replay(
     recipe: &Recipe,
     staged: &Staged,
     to: &Path,
-) -> Result<bool, CompileFault> {
+) -> Result<bool, CompileError> {
     let folder = to.parent().expect("what is compiled lies in a folder");
-    std::fs::create_dir_all(folder).map_err(|error| CompileFault::io(folder, &error))?;
+    std::fs::create_dir_all(folder).map_err(|error| CompileError::io(folder, &error))?;
     let command = command(recipe, staged, Kind::Program, to);
     let command = command.args(["--cfg=splitbrain_replay", "-Cdebuginfo=2", "-Cstrip=none"]);
     Ok(command.run(Profile::Off)?.success())
@@ -145,7 +148,7 @@ enum Kind {
     Library,
 }
 
-fn why_stopped(output: &Output) -> Result<String, CompileFault> {
+fn why_stopped(output: &Output) -> Result<String, CompileError> {
     let why = match output.ending {
         Ending::TimedOut | Ending::CpuExhausted => "did not finish in time",
         Ending::OutOfMemory | Ending::Signalled(SIGKILL) => "exceeded its memory limit",
@@ -154,7 +157,7 @@ fn why_stopped(output: &Output) -> Result<String, CompileFault> {
         Ending::Exited(_) if output.stderr.text.contains("internal compiler error") => "crashed",
         Ending::Flooded => "exceeded its output limit",
         Ending::Exited(_) => {
-            return Err(CompileFault::Compiler(output.stderr.text.clone()));
+            return Err(CompileError::Compiler(output.stderr.text.clone()));
         }
     };
     Ok(format!("the compiler {why} on these sources"))

@@ -29,16 +29,16 @@ mod syntax_hints;
 mod verdict;
 mod wording;
 
-pub use batch::{BatchFault, grade_all};
+pub use batch::{BatchError, grade_all};
 pub use build_context::BuildContext;
-pub use debug_build::{DebugBuild, ReplayFault};
+pub use debug_build::{DebugBuild, ReplayError};
 pub use examiner::{Examiner, digest_of};
 pub use instances::notes;
-pub use judge::{BuildFault, BuildRequest, Built, HIDDEN, TestBinary, build, run, runner_spec};
+pub use judge::{BuildError, BuildRequest, Built, HIDDEN, TestBinary, build, run, runner_spec};
 pub use options::{Options, Step};
 pub use own_code::add_backtraces_and_commands;
 pub use pipeline::{admit, grade, grade_ours};
-pub use prepared::{Prepared, PreparedFault};
+pub use prepared::{Prepared, PreparedError};
 pub use provenance::now as provenance;
 pub use stopped::Stopped;
 pub use verdict::{scored_anew, with_student_tests};
@@ -51,6 +51,15 @@ pub use build_context::BuildContext as Kit;
 pub use judge::BuildRequest as Order;
 /// The name of [`TestBinary`] in version 0.1.0.
 pub use judge::TestBinary as Ready;
+
+#[doc(hidden)]
+pub use BatchError as BatchFault;
+#[doc(hidden)]
+pub use BuildError as BuildFault;
+#[doc(hidden)]
+pub use PreparedError as PreparedFault;
+#[doc(hidden)]
+pub use ReplayError as ReplayFault;
 
 #[cfg(test)]
 mod tests;

@@ -7,6 +7,9 @@ use std::path::{Path, PathBuf};
 
 use tempfile::{Builder, NamedTempFile};
 
+#[doc(hidden)]
+pub use OutputFileError as OutletFault;
+
 /// The maximum number of symbolic links that are followed.
 const MAX_LINKS: usize = 40;
 
@@ -31,7 +34,7 @@ enum WriteMode {
 
 /// Why a report cannot be written to a file.
 #[derive(Debug, thiserror::Error)]
-pub enum OutletFault {
+pub enum OutputFileError {
     /// The file's folder does not exist.
     #[error("there is no folder {} for the report; create it, or correct the path", .0.display())]
     NoFolder(PathBuf),
@@ -53,15 +56,15 @@ impl Outlet {
     ///
     /// # Errors
     ///
-    /// Returns an [`OutletFault`], whose message says what to fix.
-    pub fn open(path: &Path) -> Result<Self, OutletFault> {
+    /// Returns an [`OutputFileError`], whose message says what to fix.
+    pub fn open(path: &Path) -> Result<Self, OutputFileError> {
         let path = resolve_links(path);
-        let io_error = |error| OutletFault::Io {
+        let io_error = |error| OutputFileError::Io {
             path: path.clone(),
             error,
         };
         let mode = match fs::metadata(&path) {
-            Ok(found) if found.is_dir() => return Err(OutletFault::IsFolder(path)),
+            Ok(found) if found.is_dir() => return Err(OutputFileError::IsFolder(path)),
             Ok(found) if !found.is_file() || is_open_descriptor(&path) => WriteMode::Appended,
             Ok(found) => {
                 OpenOptions::new()
@@ -76,7 +79,7 @@ impl Outlet {
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
                 let folder = folder_of(&path);
                 if !folder.is_dir() {
-                    return Err(OutletFault::NoFolder(folder.to_owned()));
+                    return Err(OutputFileError::NoFolder(folder.to_owned()));
                 }
                 temp_file_beside(&path, None).map_err(io_error)?;
                 WriteMode::Moved(None)
@@ -90,9 +93,9 @@ impl Outlet {
     ///
     /// # Errors
     ///
-    /// Returns [`OutletFault::Io`] if writing fails. The file then keeps its old contents, unless
+    /// Returns [`OutputFileError::Io`] if writing fails. The file then keeps its old contents, unless
     /// it had to be overwritten in place.
-    pub fn write(&self, text: &str) -> Result<(), OutletFault> {
+    pub fn write(&self, text: &str) -> Result<(), OutputFileError> {
         self.write_bytes(text.as_bytes())
     }
 
@@ -101,7 +104,7 @@ impl Outlet {
     /// # Errors
     ///
     /// Fails in the same cases as [`write`](Self::write).
-    pub fn write_bytes(&self, bytes: &[u8]) -> Result<(), OutletFault> {
+    pub fn write_bytes(&self, bytes: &[u8]) -> Result<(), OutputFileError> {
         self.write_with(|file| file.write_all(bytes))
     }
 
@@ -113,11 +116,12 @@ impl Outlet {
     pub fn write_with(
         &self,
         content: impl FnOnce(&mut dyn Write) -> io::Result<()>,
-    ) -> Result<(), OutletFault> {
-        self.try_write(content).map_err(|error| OutletFault::Io {
-            path: self.path.clone(),
-            error,
-        })
+    ) -> Result<(), OutputFileError> {
+        self.try_write(content)
+            .map_err(|error| OutputFileError::Io {
+                path: self.path.clone(),
+                error,
+            })
     }
 
     fn try_write(&self, content: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {

@@ -19,9 +19,14 @@ pub(crate) use harness::{IN_THE_BACKGROUND, with_selector};
 pub use mount::Insertion;
 pub use names::Names;
 pub use plan::{Plan, StagedTest};
-pub use suite::{Suite, SuiteFault, TestFn};
+pub use suite::{Suite, SuiteError, TestFn};
 
 use rules::source::{Files, ROOT_FILE};
+
+#[doc(hidden)]
+pub use StageError as StageFault;
+#[doc(hidden)]
+pub use SuiteError as SuiteFault;
 
 /// A submission that has been written to disk for the compiler. Dropping it deletes the folder.
 #[derive(Debug)]
@@ -49,7 +54,7 @@ pub struct Staged {
 /// An I/O error while staging the files. It is never the student's fault.
 #[derive(Debug, thiserror::Error)]
 #[error("cannot stage the submission in {}: {error}; check its permissions and the free space", path.display())]
-pub struct StageFault {
+pub struct StageError {
     path: PathBuf,
     error: std::io::Error,
 }
@@ -103,7 +108,7 @@ const STUDENT: &str = "student";
 /// # Errors
 ///
 /// Fails if the files cannot be written.
-pub fn stage(parent: &Path, plan: &Plan<'_>) -> Result<Staged, StageFault> {
+pub fn stage(parent: &Path, plan: &Plan<'_>) -> Result<Staged, StageError> {
     let folder = fresh_folder(parent)?;
     let hidden = folder.path().join(&plan.names.folder);
     let hidden_side = harness::hidden_side(plan.suites, plan.probes, plan.names);
@@ -134,7 +139,7 @@ pub fn stage(parent: &Path, plan: &Plan<'_>) -> Result<Staged, StageFault> {
 }
 
 /// Writes `files` as they are into a fresh folder below `parent`.
-pub(crate) fn lay_out(parent: &Path, files: &Files) -> Result<tempfile::TempDir, StageFault> {
+pub(crate) fn lay_out(parent: &Path, files: &Files) -> Result<tempfile::TempDir, StageError> {
     let folder = fresh_folder(parent)?;
     for (path, text) in files {
         write(&folder.path().join(path), text)?;
@@ -142,19 +147,19 @@ pub(crate) fn lay_out(parent: &Path, files: &Files) -> Result<tempfile::TempDir,
     Ok(folder)
 }
 
-fn fresh_folder(parent: &Path) -> Result<tempfile::TempDir, StageFault> {
+fn fresh_folder(parent: &Path) -> Result<tempfile::TempDir, StageError> {
     std::fs::create_dir_all(parent)
         .and_then(|()| tempfile::Builder::new().prefix("s-").tempdir_in(parent))
-        .map_err(|error| StageFault {
+        .map_err(|error| StageError {
             path: parent.to_owned(),
             error,
         })
 }
 
-fn write(path: &Path, text: &str) -> Result<(), StageFault> {
+fn write(path: &Path, text: &str) -> Result<(), StageError> {
     std::fs::create_dir_all(path.parent().expect("a staged file lies in a folder"))
         .and_then(|()| std::fs::write(path, text))
-        .map_err(|error| StageFault {
+        .map_err(|error| StageError {
             path: path.to_owned(),
             error,
         })

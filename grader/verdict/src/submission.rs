@@ -27,8 +27,11 @@ mod text;
 mod unused;
 
 pub use bounds::{LARGEST_FILE, LARGEST_SUBMISSION, MOST_FILES};
-pub use error::{SubmissionFault, Unusable};
+pub use error::{SubmissionError, Unusable};
 use listing::{Content, Listing};
+
+#[doc(hidden)]
+pub use SubmissionError as SubmissionFault;
 
 /// The sources that a student submitted for one exercise.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -49,7 +52,7 @@ impl Submission {
     /// # Errors
     ///
     /// Fails in the same cases as [`HandIn::open`] and [`HandIn::submission`].
-    pub fn read(path: &Path, exercise: &str, known: &[Entry]) -> Result<Self, SubmissionFault> {
+    pub fn read(path: &Path, exercise: &str, known: &[Entry]) -> Result<Self, SubmissionError> {
         HandIn::open(path)?.submission(exercise, known)
     }
 }
@@ -67,9 +70,9 @@ impl HandIn {
     ///
     /// # Errors
     ///
-    /// [`SubmissionFault::Unusable`] is a problem that the student must fix. The other variants are
+    /// [`SubmissionError::Unusable`] is a problem that the student must fix. The other variants are
     /// caused by the caller or the machine.
-    pub fn open(path: &Path) -> Result<Self, SubmissionFault> {
+    pub fn open(path: &Path) -> Result<Self, SubmissionError> {
         Ok(Self {
             path: path.to_owned(),
             listing: list(path)?,
@@ -86,19 +89,19 @@ impl HandIn {
     ///
     /// # Errors
     ///
-    /// Fails in the same cases as [`HandIn::open`], and with [`SubmissionFault::Ambiguous`] if
+    /// Fails in the same cases as [`HandIn::open`], and with [`SubmissionError::Ambiguous`] if
     /// several crates could be meant.
     pub fn submission(
         &self,
         exercise: &str,
         known: &[Entry],
-    ) -> Result<Submission, SubmissionFault> {
+    ) -> Result<Submission, SubmissionError> {
         let chosen = choice::choose(&self.listing, exercise, known);
         let (candidate, files) = chosen.map_err(|fault| match fault {
-            SubmissionFault::Ambiguous {
+            SubmissionError::Ambiguous {
                 exercise,
                 candidates,
-            } => SubmissionFault::Ambiguous {
+            } => SubmissionError::Ambiguous {
                 exercise,
                 candidates: candidates.iter().map(|folder| self.at(folder)).collect(),
             },
@@ -118,7 +121,7 @@ impl HandIn {
     /// # Errors
     ///
     /// Fails in the same cases as [`HandIn::submission`].
-    pub fn test_files(&self, exercise: &str, known: &[Entry]) -> Result<Files, SubmissionFault> {
+    pub fn test_files(&self, exercise: &str, known: &[Entry]) -> Result<Files, SubmissionError> {
         let (candidate, library) = choice::choose(&self.listing, exercise, known)?;
         test_files::read(&self.listing, &candidate, library)
     }
@@ -132,12 +135,12 @@ impl HandIn {
         &self,
         exercise: &str,
         known: &[Entry],
-    ) -> Result<Files, SubmissionFault> {
+    ) -> Result<Files, SubmissionError> {
         if candidate::all(&self.listing).is_empty() {
             return tests_alone::read(&self.listing);
         }
         match self.test_files(exercise, known) {
-            Err(SubmissionFault::Unusable(_)) => tests_alone::read(&self.listing),
+            Err(SubmissionError::Unusable(_)) => tests_alone::read(&self.listing),
             files => files,
         }
     }
@@ -164,7 +167,7 @@ pub fn needs_archives(path: &Path) -> bool {
     }
 }
 
-fn list(path: &Path) -> Result<Listing, SubmissionFault> {
+fn list(path: &Path) -> Result<Listing, SubmissionError> {
     if path.is_dir() {
         return folder::list(path);
     }
@@ -173,7 +176,7 @@ fn list(path: &Path) -> Result<Listing, SubmissionFault> {
         .ancestors()
         .find(|path| path.exists())
         .filter(|found| found.is_file())
-        .ok_or_else(|| SubmissionFault::NoSuchPath(path.to_owned()))?;
+        .ok_or_else(|| SubmissionError::NoSuchPath(path.to_owned()))?;
     if file
         .extension()
         .is_some_and(|end| end.eq_ignore_ascii_case("rs"))
@@ -187,7 +190,7 @@ fn list(path: &Path) -> Result<Listing, SubmissionFault> {
     }
     let listing = listing.below(&inner.to_string_lossy().replace('\\', "/"));
     if listing.entries.is_empty() {
-        return Err(SubmissionFault::NoSuchPath(path.to_owned()));
+        return Err(SubmissionError::NoSuchPath(path.to_owned()));
     }
     Ok(listing)
 }

@@ -9,6 +9,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
+#[doc(hidden)]
+pub use WorkplaceError as WorkplaceFault;
+
 /// The folder that contains the folders of all runs.
 const RUNS: &str = "runs";
 /// The file that a run keeps locked while it is alive.
@@ -35,7 +38,7 @@ pub struct Workplace {
      folder that can be written",
     folder.display()
 )]
-pub struct WorkplaceFault {
+pub struct WorkplaceError {
     folder: PathBuf,
     error: io::Error,
 }
@@ -47,8 +50,8 @@ impl Workplace {
     /// # Errors
     ///
     /// Fails if `work_folder` cannot be written to.
-    pub fn open(work_folder: &Path) -> Result<Self, WorkplaceFault> {
-        Self::try_open(work_folder).map_err(|error| WorkplaceFault {
+    pub fn open(work_folder: &Path) -> Result<Self, WorkplaceError> {
+        Self::try_open(work_folder).map_err(|error| WorkplaceError {
             folder: work_folder.to_owned(),
             error,
         })

@@ -3,7 +3,7 @@
 use std::io::ErrorKind;
 use std::process::Command;
 
-use authoring::book::{self, Edition, Live, LiveFault};
+use authoring::book::{self, Edition, Live, LiveError};
 
 use crate::cli::BookArgs;
 use crate::exit::{FINDINGS, Failure, SUCCESS};
@@ -41,7 +41,7 @@ pub fn run(arguments: &BookArgs, program: &dyn Program) -> Result<u8, Failure> {
         Live::build(course, !arguments.no_hunts, &begins)
     });
     let live = match live {
-        Err(fault @ LiveFault::MissingTarget) => {
+        Err(fault @ LiveError::MissingTarget) => {
             anstream::eprintln!(
                 "note: this book shows the stories as drawings only, so readers cannot run them. \
                  {fault}"

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use rules::deep_stack::on_a_deep_stack;
 use verdict::course::Course;
-use verdict::grade::{self, BatchFault, DebugBuild, ReplayFault};
+use verdict::grade::{self, BatchError, DebugBuild, ReplayError};
 use verdict::output_file::Outlet;
 use verdict::report::{self, Format};
 use verdict::score::{Finding, Verdict};
@@ -187,7 +187,7 @@ pub fn build_own(
             outlet.write(&text).map_err(Failure::setup)?;
             Ok(SUCCESS)
         }
-        Err(fault @ ReplayFault::NotBuilt) => {
+        Err(fault @ ReplayError::NotBuilt) => {
             anstream::eprintln!("error: {fault}");
             Ok(FINDINGS)
         }
@@ -219,7 +219,7 @@ fn verdicts(
     };
     session
         .with_progress(jobs, work)
-        .map_err(|fault: BatchFault| Failure::usage_if(fault.is_usage(), fault))
+        .map_err(|fault: BatchError| Failure::usage_if(fault.is_usage(), fault))
 }
 
 /// Whether any of the named exercises grades the student's own tests. If `names` is empty, all

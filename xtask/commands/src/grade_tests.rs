@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use authoring::verify::{self, GradingFault};
+use authoring::verify::{self, GradingError};
 use rules::deep_stack::on_a_deep_stack;
 use verdict::course::Course;
 use verdict::grade;
@@ -45,12 +45,12 @@ pub fn run(arguments: &GradeArgs, tests: &Path, program: &dyn Program) -> Result
         )
     });
     let graded = graded.map_err(|fault| match fault {
-        GradingFault::Course(fault) => session.failure(&fault),
-        GradingFault::Tests(fault) => Failure {
+        GradingError::Course(fault) => session.failure(&fault),
+        GradingError::Tests(fault) => Failure {
             code: FINDINGS,
             message: fault.to_string(),
         },
-        GradingFault::Ours(fault) => Failure::setup(fault),
+        GradingError::Ours(fault) => Failure::setup(fault),
     })?;
     let text = match format.unwrap_or_default() {
         Format::Terminal => graded.render(),

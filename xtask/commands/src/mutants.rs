@@ -2,7 +2,7 @@
 
 use authoring::verify::Matrix;
 use authoring::{mutant, verify};
-use verdict::course::{Course, CourseFault, Exercise};
+use verdict::course::{Course, CourseError, Exercise};
 
 use crate::cli::MutantsArgs;
 use crate::exit::{FINDINGS, Failure, SUCCESS};
@@ -77,7 +77,7 @@ pub(crate) fn print_public_coverage(
 fn with_options<T>(
     session: &Session,
     arguments: &MutantsArgs,
-    work: impl FnOnce(&verify::Options) -> Result<T, CourseFault>,
+    work: impl FnOnce(&verify::Options) -> Result<T, CourseError>,
 ) -> Result<T, Failure> {
     let work = |grading| work(&verify::Options::once(grading));
     session

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use verdict::course::{Course, CourseFault};
+use verdict::course::{Course, CourseError};
 
 use crate::cli::{
     CorrectArgs, ExamArgs, GradeArgs, Invocation, OtherWorkArgs, SimilarArgs, SimulateArgs,
@@ -29,7 +29,7 @@ pub trait Program {
     /// Fails if there is no course, or it cannot be read.
     fn course(&self, here: &Path) -> Result<Course, Failure> {
         Course::find(here).map_err(|fault| match fault {
-            CourseFault::NoCourse { .. } => Failure::usage(fault),
+            CourseError::NoCourse { .. } => Failure::usage(fault),
             _ => Failure::setup(fault),
         })
     }

@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use starter::export::{self, ExportFault};
+use starter::export::{self, ExportError};
 
 use crate::exit::{Failure, SUCCESS};
 use crate::output;
@@ -28,6 +28,6 @@ pub fn write_solution(exercise: &str, to: &Path, program: &dyn Program) -> Resul
     Ok(SUCCESS)
 }
 
-pub fn failure(fault: ExportFault) -> Failure {
+pub fn failure(fault: ExportError) -> Failure {
     Failure::usage_if(fault.is_usage(), fault)
 }

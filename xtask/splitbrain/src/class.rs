@@ -6,7 +6,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use classroom::{
-    Class, ClassFault, Intake, Order, OverlayFault, Overlays, Part, Progress, Run, Sandbox,
+    Class, ClassError, Intake, Order, OverlayError, Overlays, Part, Progress, Run, Sandbox,
     Standings, without_leavers,
 };
 use commands::cli::{ClassArgs, GradeArgs, OverwriteArgs};
@@ -31,8 +31,8 @@ const MISSING_RESULTS: &str = "\nSome submissions have no result in the gradeboo
 /// Why a run has entered nothing.
 struct Stop(Failure);
 
-impl From<ClassFault> for Stop {
-    fn from(fault: ClassFault) -> Self {
+impl From<ClassError> for Stop {
+    fn from(fault: ClassError) -> Self {
         Self(failure(fault))
     }
 }
@@ -235,11 +235,11 @@ pub fn rules(named: Option<&Path>, class: &Path) -> Result<Rules, Failure> {
     Rules::read(&path).map_err(Failure::usage)
 }
 
-pub fn failure(fault: ClassFault) -> Failure {
+pub fn failure(fault: ClassError) -> Failure {
     usage_or_setup(fault.is_usage(), fault)
 }
 
-pub fn overlay_failure(fault: OverlayFault) -> Failure {
+pub fn overlay_failure(fault: OverlayError) -> Failure {
     usage_or_setup(fault.is_usage(), fault)
 }
 

@@ -4,7 +4,7 @@ use std::fs;
 use std::hash::{BuildHasher, RandomState};
 
 use classroom::Class;
-use classroom::exam::{Exam, ExamFault, Papers, Printed};
+use classroom::exam::{Exam, ExamError, Papers, Printed};
 use commands::cli::ExamArgs;
 use commands::exit::{Failure, SUCCESS};
 use commands::session::Session;
@@ -82,7 +82,7 @@ pub fn run(arguments: &ExamArgs, program: &dyn Program) -> Result<u8, Failure> {
         exam.papers_after(&printed, session.course(), &exercise, &seed, &scope)
     });
     let papers = papers.map_err(|fault| match fault {
-        ExamFault::OtherExam => other_exam(),
+        ExamError::OtherExam => other_exam(),
         fault => Failure::setup(fault),
     })?;
     let lost = [&sheets, &key]

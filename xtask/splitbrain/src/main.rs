@@ -22,7 +22,7 @@ use commands::cli::{
     SimulateArgs,
 };
 use commands::exit::Failure;
-use grader::course::{Course, CourseFault};
+use grader::course::{Course, CourseError};
 
 /// False if `cargo xtask` has built this program, to hand commands over to it.
 const STANDS_ALONE: bool = cfg!(feature = "built-in-course");
@@ -44,8 +44,8 @@ impl Program for Splitbrain {
 
     fn course(&self, here: &Path) -> Result<Course, Failure> {
         match Course::find(here) {
-            Err(CourseFault::NoCourse { .. }) if STANDS_ALONE => built_in::course(),
-            Err(CourseFault::NoCourse { .. }) => {
+            Err(CourseError::NoCourse { .. }) if STANDS_ALONE => built_in::course(),
+            Err(CourseError::NoCourse { .. }) => {
                 Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).map_err(Failure::setup)
             }
             found => found.map_err(Failure::setup),

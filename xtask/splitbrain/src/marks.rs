@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use classroom::Overlays;
-use classroom::term::{Term, TermFault};
+use classroom::term::{Term, TermError};
 use commands::cli::{ClassArgs, OverwriteArgs};
 use commands::exit::{FINDINGS, Failure, SUCCESS};
 use commands::session::Session;
@@ -141,9 +141,9 @@ fn refuse_input(to: &Path, mut inputs: impl Iterator<Item = PathBuf>) -> Result<
     }
 }
 
-fn failure(fault: TermFault) -> Failure {
+fn failure(fault: TermError) -> Failure {
     match fault {
-        TermFault::Class(fault) => class::failure(fault),
+        TermError::Class(fault) => class::failure(fault),
         _ => Failure::usage(fault),
     }
 }

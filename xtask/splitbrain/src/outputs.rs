@@ -4,7 +4,7 @@ use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
 use classroom::similar::{self, Similarity};
-use classroom::tables::GradesFault;
+use classroom::tables::GradesError;
 use classroom::{Reports, Run, Standings, Upload, tables};
 use commands::cli::{ClassArgs, Decimal};
 use commands::exit::Failure;
@@ -35,7 +35,7 @@ pub struct Results<'a> {
     pub gradebook: &'a Gradebook,
     pub rules: &'a Rules,
     /// See [`crate::upload::prepare`].
-    pub upload: Option<&'a Result<Upload, GradesFault>>,
+    pub upload: Option<&'a Result<Upload, GradesError>>,
 }
 
 impl<'a> Outputs<'a> {

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use classroom::tables::GradesFault;
+use classroom::tables::GradesError;
 use classroom::{Overwrite, Run, Standings, Upload};
 use commands::cli::{ClassArgs, OverwriteArgs};
 use commands::exit::Failure;
@@ -35,7 +35,7 @@ pub fn check(
     };
     if run.exercises.len() > 1 {
         let names = run.exercises.iter().map(|exercise| exercise.name.as_str());
-        return Err(Failure::usage(GradesFault::SeveralExercises {
+        return Err(Failure::usage(GradesError::SeveralExercises {
             path: file.clone(),
             exercises: names.collect::<Vec<_>>().join(", "),
         }));
@@ -51,7 +51,7 @@ pub fn prepare(
     rules: &Rules,
     overwrite: &Overwrite,
     gradebook: &mut Gradebook,
-) -> Result<Option<Result<Upload, GradesFault>>, Failure> {
+) -> Result<Option<Result<Upload, GradesError>>, Failure> {
     let exercise = standings.first().map_or("", |one| &one.exercise.name);
     let mut records: Records = gradebook.upload_records(exercise).map_err(Failure::setup)?;
     let fill = |file: &Path, column: Option<&str>, records: &mut Records| {

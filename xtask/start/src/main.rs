@@ -9,8 +9,8 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::process::ExitCode;
 
-use course::{Course, CourseFault};
-use starter::export::{self, ExportFault};
+use course::{Course, CourseError};
+use starter::export::{self, ExportError};
 
 // These exit codes match those in `commands::exit`.
 const USAGE: u8 = 2;
@@ -32,8 +32,8 @@ impl Failure {
     }
 }
 
-impl From<ExportFault> for Failure {
-    fn from(fault: ExportFault) -> Self {
+impl From<ExportError> for Failure {
+    fn from(fault: ExportError) -> Self {
         Self::new(if fault.is_usage() { USAGE } else { SETUP_FAULT }, fault)
     }
 }
@@ -74,7 +74,7 @@ fn find_course() -> Result<Course, Failure> {
         Failure::new(SETUP_FAULT, message)
     })?;
     Course::find(&here).map_err(|fault| match fault {
-        CourseFault::NoCourse { .. } => Failure::new(USAGE, fault),
+        CourseError::NoCourse { .. } => Failure::new(USAGE, fault),
         _ => Failure::new(SETUP_FAULT, fault),
     })
 }

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use super::markdown::cell;
 use super::unit::Unit;
-use super::{BookFault, read_json};
+use super::{BookError, read_json};
 use crate::concepts::Concepts;
 use verdict::course::Course;
 
@@ -13,7 +13,7 @@ use verdict::course::Course;
 type Names = BTreeMap<String, Vec<String>>;
 
 /// `names` is a file with the [`Names`] of each exercise. A course need not have it.
-pub(super) fn page(course: &Course, units: &[Unit], names: &Path) -> Result<String, BookFault> {
+pub(super) fn page(course: &Course, units: &[Unit], names: &Path) -> Result<String, BookError> {
     let concepts = Concepts::load(&course.concepts_path())?;
     let names = names.exists().then(|| read_json(names)).transpose()?;
     let mut names: BTreeMap<String, Names> = names.unwrap_or_default();

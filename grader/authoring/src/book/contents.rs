@@ -5,7 +5,7 @@ use std::path::Path;
 use super::markdown::{self, cell, escaped};
 use super::unit::Unit;
 use super::{
-    BookFault, Edition, Live, concepts, failed, front, lectures, notes, read, repository, run,
+    BookError, Edition, Live, concepts, failed, front, lectures, notes, read, repository, run,
     story,
 };
 use crate::chapter;
@@ -25,10 +25,10 @@ const UNLISTED_CHAPTERS: [&str; 5] = [
 ];
 
 /// The files of mdBook's folder `src`.
-pub(super) fn pages(course: &Course, edition: Edition, live: &Live) -> Result<Files, BookFault> {
+pub(super) fn pages(course: &Course, edition: Edition, live: &Live) -> Result<Files, BookError> {
     let folder = course.root().join(Chapter::FOLDER);
     let cards = front::cards(&folder)?;
-    let load = |name| -> Result<Unit, BookFault> {
+    let load = |name| -> Result<Unit, BookError> {
         let mut unit = Unit::load(course.exercise(name)?)?;
         unit.live_hunts = live.hunts.get(name).copied();
         if let Some([topic, _]) = cards.get(name) {
@@ -109,12 +109,12 @@ impl Contents<'_> {
         self.files.insert(page.to_owned(), text);
     }
 
-    fn read(&self, page: &str) -> Result<String, BookFault> {
+    fn read(&self, page: &str) -> Result<String, BookError> {
         let text = read(&self.folder.join(page))?.replace("{{run}}", &run::example().text());
         Ok(markdown::with_links(&text, self.folder, self.units))
     }
 
-    fn add_existing(&mut self, pages: &[&str]) -> Result<(), BookFault> {
+    fn add_existing(&mut self, pages: &[&str]) -> Result<(), BookError> {
         for page in pages.iter().filter(|page| self.folder.join(page).exists()) {
             let text = self.read(page)?;
             self.add(chapter::title(&text).unwrap_or(page), page, text.clone());
@@ -127,7 +127,7 @@ impl Contents<'_> {
         unit: &Unit,
         is_elective: bool,
         edition: Edition,
-    ) -> Result<(), BookFault> {
+    ) -> Result<(), BookError> {
         let (name, topic) = (unit.name(), unit.topic.as_str());
         let linked = |text| markdown::with_links(text, &unit.exercise.folder, self.units);
         let mut pages = Vec::new();
@@ -192,7 +192,7 @@ fn find<'a>(units: &'a [Unit], name: &str) -> Option<&'a Unit> {
     units.iter().find(|it| it.name() == name)
 }
 
-fn title_and_page(course: &Course, chapter: &Chapter) -> Result<(String, String), BookFault> {
+fn title_and_page(course: &Course, chapter: &Chapter) -> Result<(String, String), BookError> {
     let path = course.root().join(chapter.path());
     let text = chapter::read(course, chapter).map_err(failed(&path))?;
     let title = chapter::title(&text).unwrap_or(&chapter.name);
@@ -200,7 +200,7 @@ fn title_and_page(course: &Course, chapter: &Chapter) -> Result<(String, String)
 }
 
 /// The exercises and chapters in the order of the course, with what each exercise needs.
-fn path(course: &Course, units: &[Unit]) -> Result<String, BookFault> {
+fn path(course: &Course, units: &[Unit]) -> Result<String, BookError> {
     let mut page = "# The path\n\nTake the exercises in this order. Those in **bold** are the core of the course, and you can \
                     leave out any that is marked as an elective. All times are estimates.\n"
         .to_owned();

@@ -7,7 +7,7 @@ use std::path::Path;
 use rules::source::Files;
 
 use super::story::entities;
-use super::{BookFault, failed, read_json};
+use super::{BookError, failed, read_json};
 use crate::chapter::DRAWINGS;
 
 /// By page and by the first words of a figure, its description.
@@ -17,7 +17,7 @@ const FENCE: &str = "```text\n";
 type Descriptions = BTreeMap<String, BTreeMap<String, String>>;
 
 /// Copies the drawings of the `course`, if it has any, into the folder `drawings` of the book's `sources`.
-pub(super) fn copy_drawings(course: &Path, sources: &Path) -> Result<(), BookFault> {
+pub(super) fn copy_drawings(course: &Path, sources: &Path) -> Result<(), BookError> {
     let to = sources.join("drawings");
     std::fs::create_dir_all(&to).map_err(failed(&to))?;
     let entries = std::fs::read_dir(course.join(DRAWINGS))
@@ -31,7 +31,7 @@ pub(super) fn copy_drawings(course: &Path, sources: &Path) -> Result<(), BookFau
 
 /// Puts its description before each drawing of the `pages`, where only a screen reader shows it. Returns the drawings that
 /// have none, and the descriptions that have no drawing.
-pub(super) fn describe(pages: &mut Files, course: &Path) -> Result<Vec<String>, BookFault> {
+pub(super) fn describe(pages: &mut Files, course: &Path) -> Result<Vec<String>, BookError> {
     let path = course.join(FILE);
     let mut unused: Descriptions = match path.exists() {
         true => read_json(&path)?,

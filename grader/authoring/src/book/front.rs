@@ -10,7 +10,7 @@ use serde_json::Value;
 use super::markdown::escaped;
 use super::story::entities;
 use super::unit::Unit;
-use super::{BookFault, read, read_json, repository};
+use super::{BookError, read, read_json, repository};
 use rules::source::Files;
 
 /// Beside the chapters. It takes the place of the copy of the first chapter that mdBook writes as `index.html`.
@@ -24,7 +24,7 @@ pub(super) const PREVIEW: &str = "preview.png";
 const ADDRESS: &str = "SPLITBRAIN_BOOK_URL";
 
 /// Returns the topic and the sentence of each exercise in the gallery. A course need not have a gallery.
-pub(super) fn cards(folder: &Path) -> Result<BTreeMap<String, [String; 2]>, BookFault> {
+pub(super) fn cards(folder: &Path) -> Result<BTreeMap<String, [String; 2]>, BookError> {
     match folder.join(CARDS) {
         path if path.exists() => read_json(&path),
         _ => Ok(BTreeMap::new()),
@@ -36,7 +36,7 @@ pub(super) fn files(
     title: &str,
     folder: &Path,
     units: &[Unit],
-) -> Result<Option<Files>, BookFault> {
+) -> Result<Option<Files>, BookError> {
     if !folder.join(TEMPLATE).exists() {
         return Ok(None);
     }

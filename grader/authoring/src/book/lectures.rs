@@ -10,7 +10,7 @@ use std::path::Path;
 use super::markdown::{LECTURES as FOLDER, cell, deck_page};
 use super::story::entities;
 use super::unit::Unit;
-use super::{BookFault, failed, read};
+use super::{BookError, failed, read};
 use crate::chapter;
 use rules::source::Files;
 use verdict::course::Course;
@@ -25,7 +25,7 @@ mod tests;
 pub(super) const INDEX: &str = "lectures.md";
 
 /// Returns the decks' pages, their assets and [`INDEX`], or no files if the course has no decks.
-pub(super) fn files(course: &Course, units: &[Unit]) -> Result<Files, BookFault> {
+pub(super) fn files(course: &Course, units: &[Unit]) -> Result<Files, BookError> {
     let folder = course.root().join(FOLDER);
     let plans = &course.outline().plans;
     let mut index = include_str!("assets/lectures.md").to_owned() + "\n| Lecture |";

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::{Path, PathBuf};
 
-use super::BookFault;
+use super::BookError;
 use crate::markdown::plain;
 
 /// A link of a page whose file or place does not exist.
@@ -32,7 +32,7 @@ impl fmt::Display for DeadLink {
 /// # Errors
 ///
 /// The folder or a page cannot be read.
-pub fn dead_links(html: &Path) -> Result<Vec<DeadLink>, BookFault> {
+pub fn dead_links(html: &Path) -> Result<Vec<DeadLink>, BookError> {
     // Pages are looked up by their path, which therefore has no `.` or `..`.
     let html = &html.canonicalize().map_err(super::failed(html))?;
     let mut pages = BTreeMap::new();

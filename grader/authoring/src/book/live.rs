@@ -61,7 +61,7 @@ pub struct Live {
 /// Why a book's figures cannot run.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
-pub enum LiveFault {
+pub enum LiveError {
     /// Rust's standard library for WebAssembly is not installed.
     #[error("{MissingTarget}")]
     MissingTarget,
@@ -155,18 +155,18 @@ impl Live {
     ///
     /// # Errors
     ///
-    /// [`LiveFault`].
+    /// [`LiveError`].
     pub fn build(
         course: &Course,
         has_hunts: bool,
         begins: &dyn Fn(&str),
-    ) -> Result<Self, LiveFault> {
+    ) -> Result<Self, LiveError> {
         let mut live = Self::default();
         for name in course.written() {
             live.add(course, name, has_hunts, begins).map_err(|error| {
                 match error.is::<MissingTarget>() {
-                    true => LiveFault::MissingTarget,
-                    false => LiveFault::Build(name.to_owned(), error.to_string()),
+                    true => LiveError::MissingTarget,
+                    false => LiveError::Build(name.to_owned(), error.to_string()),
                 }
             })?;
         }

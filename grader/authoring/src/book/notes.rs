@@ -2,11 +2,11 @@
 
 use super::markdown::escaped;
 use super::unit::Unit;
-use super::{BookFault, failed, read};
+use super::{BookError, failed, read};
 use crate::mutant::{Cost, DiesBy, Mutant, load_folder};
 use rules::spec::Criterion;
 
-pub(super) fn page(unit: &Unit) -> Result<String, BookFault> {
+pub(super) fn page(unit: &Unit) -> Result<String, BookError> {
     let folder = unit.exercise.folder.join("mutants");
     let (mut mutants, faults) = load_folder(&folder);
     if let Some(fault) = faults.first() {

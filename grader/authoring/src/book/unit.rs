@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 use spacetime::story::{FOLDER, Finding, RECORDED, Recording, main_finding};
 
-use super::{BookFault, failed, read, read_json};
+use super::{BookError, failed, read, read_json};
 use crate::handout::Handout;
 use crate::lesson;
 use rules::catalogue::section_number;
@@ -26,7 +26,7 @@ pub(super) struct Unit {
 }
 
 impl Unit {
-    pub(super) fn load(exercise: Exercise) -> Result<Self, BookFault> {
+    pub(super) fn load(exercise: Exercise) -> Result<Self, BookError> {
         let path = exercise.handout_path();
         let handout = Handout::from_markdown(read(&path)?, &path);
         let anchors: Vec<_> = crate::handout::anchors(&handout)

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use walkdir::WalkDir;
 
-use super::fault::GradescopeFault;
+use super::error::GradescopeError;
 use super::workspace::{Files, Workspace};
 use verdict::course::{Course, Exercise};
 
@@ -31,7 +31,7 @@ pub(super) fn of_course(
     course: &Course,
     exercise: &Exercise,
     workspace: &Workspace,
-) -> Result<Contents, GradescopeFault> {
+) -> Result<Contents, GradescopeError> {
     let root = course.root();
     let own_folder = format!("crates/{}", exercise.name);
     let is_left_out = |name: &str| {
@@ -55,7 +55,7 @@ pub(super) fn of_course(
     collect(root, is_needed)
 }
 
-pub(super) fn of_overlay(folder: &Path, exercise: &Exercise) -> Result<Contents, GradescopeFault> {
+pub(super) fn of_overlay(folder: &Path, exercise: &Exercise) -> Result<Contents, GradescopeError> {
     collect(folder, |path| {
         path.split(['/', '.']).next() == Some(&exercise.name)
     })
@@ -73,7 +73,7 @@ fn is_within(path: &str, folder: &str) -> bool {
 }
 
 /// Reads what `is_needed` below `root`, but no hidden files and no build results. Links are followed.
-fn collect(root: &Path, is_needed: impl Fn(&str) -> bool) -> Result<Contents, GradescopeFault> {
+fn collect(root: &Path, is_needed: impl Fn(&str) -> bool) -> Result<Contents, GradescopeError> {
     let relative = |path: &Path| {
         let inner = path.strip_prefix(root).unwrap_or(path);
         inner.to_string_lossy().replace('\\', "/")
@@ -92,7 +92,7 @@ fn collect(root: &Path, is_needed: impl Fn(&str) -> bool) -> Result<Contents, Gr
             Err(error) => {
                 let path = error.path().unwrap_or(root).to_owned();
                 if path == root || is_packed(&path) {
-                    return Err(GradescopeFault::read(&path, error.into()));
+                    return Err(GradescopeError::read(&path, error.into()));
                 }
                 contents.left_out.push(relative(&path));
                 continue;
@@ -105,7 +105,7 @@ fn collect(root: &Path, is_needed: impl Fn(&str) -> bool) -> Result<Contents, Gr
                 entries.skip_current_dir();
             }
         } else if entry.file_type().is_file() {
-            let bytes = std::fs::read(path).map_err(|error| GradescopeFault::read(path, error))?;
+            let bytes = std::fs::read(path).map_err(|error| GradescopeError::read(path, error))?;
             contents.files.insert(relative(path), bytes);
         }
     }

@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 use serde::Deserialize;
 use toml_edit::{Array, DocumentMut, Item, TableLike, value};
 
-use super::fault::GradescopeFault;
+use super::error::GradescopeError;
 use verdict::course::{Course, Exercise};
 
 /// The package of the program that `setup.sh` builds.
@@ -52,9 +52,9 @@ impl Workspace {
     pub(super) fn for_exercise(
         course: &Course,
         exercise: &Exercise,
-    ) -> Result<Self, GradescopeFault> {
+    ) -> Result<Self, GradescopeError> {
         let manifest = course.root().join(MANIFEST);
-        let unusable = |fault| GradescopeFault::unusable(&manifest, fault);
+        let unusable = |fault| GradescopeError::unusable(&manifest, fault);
         let metadata = metadata(course.root(), &manifest).map_err(unusable)?;
         let root = &metadata.workspace_root;
         let folder_of = |name: &str| {
@@ -111,7 +111,7 @@ impl Workspace {
     }
 
     /// Makes the manifests among the course's `files` those of this workspace.
-    pub(super) fn rewrite_manifests(&self, files: &mut Files) -> Result<(), GradescopeFault> {
+    pub(super) fn rewrite_manifests(&self, files: &mut Files) -> Result<(), GradescopeError> {
         self.edit(files, MANIFEST, |manifest| {
             manifest["workspace"]["members"] = value(Array::from_iter(&self.members));
             if let Some(workspace) = manifest["workspace"].as_table_like_mut() {
@@ -127,10 +127,10 @@ impl Workspace {
     }
 
     /// Makes the lock file among `files` fit their manifests, for `cargo build --locked`.
-    pub(super) fn reduce_lock_file(&self, files: &mut Files) -> Result<(), GradescopeFault> {
+    pub(super) fn reduce_lock_file(&self, files: &mut Files) -> Result<(), GradescopeError> {
         let lock = self.lock_file(files).map_err(|fault| {
             let fault = format!("cannot be reduced to what the autograder needs: {fault}");
-            GradescopeFault::unusable(&self.root.join(LOCK), fault)
+            GradescopeError::unusable(&self.root.join(LOCK), fault)
         })?;
         files.insert(LOCK.to_owned(), lock);
         Ok(())
@@ -141,7 +141,7 @@ impl Workspace {
         files: &mut Files,
         path: &str,
         change: impl FnOnce(&mut DocumentMut),
-    ) -> Result<(), GradescopeFault> {
+    ) -> Result<(), GradescopeError> {
         let mut manifest = parse(&self.root.join(path))?;
         change(&mut manifest);
         files.insert(path.to_owned(), manifest.to_string().into_bytes());
@@ -187,15 +187,15 @@ fn cargo(root: &Path, manifest: &Path, arguments: &[&str]) -> Result<Vec<u8>, St
     Err(format!("cargo reports:\n{}", errors.trim_end()))
 }
 
-fn parse(manifest: &Path) -> Result<DocumentMut, GradescopeFault> {
+fn parse(manifest: &Path) -> Result<DocumentMut, GradescopeError> {
     rules::text::read(manifest)
-        .map_err(|error| GradescopeFault::read(manifest, error))?
+        .map_err(|error| GradescopeError::read(manifest, error))?
         .parse()
-        .map_err(|error| GradescopeFault::unusable(manifest, format!("is not TOML: {error}")))
+        .map_err(|error| GradescopeError::unusable(manifest, format!("is not TOML: {error}")))
 }
 
 /// The folders that the `[patch.…]` tables of the root manifest name.
-fn patches(manifest: &Path) -> Result<Vec<String>, GradescopeFault> {
+fn patches(manifest: &Path) -> Result<Vec<String>, GradescopeError> {
     fn values(table: &Item) -> impl Iterator<Item = &Item> {
         let entries = table.as_table_like().into_iter().flat_map(TableLike::iter);
         entries.map(|(_, item)| item)

@@ -11,7 +11,7 @@ use similar::{Algorithm, DiffOp, capture_diff_slices};
 use crate::lexed::Lexed;
 use rules::source::{Edit, SourceTree, apply};
 
-use super::fault::MutantFault;
+use super::error::MutantError;
 use super::fit::{fit_all, splice};
 use super::folder::load_folder;
 use super::header::lines;
@@ -32,10 +32,10 @@ pub struct Converted {
 
 /// Why a mutant could not be converted. Those before it are.
 #[derive(Debug, thiserror::Error)]
-pub enum ConvertFault {
+pub enum ConvertError {
     /// It cannot be read.
     #[error(transparent)]
-    Unreadable(#[from] MutantFault),
+    Unreadable(#[from] MutantError),
     /// It does not match the reference.
     #[error("{0}; correct it first")]
     Misfit(Misfit),
@@ -62,10 +62,10 @@ pub enum ConvertFault {
 ///
 /// # Errors
 ///
-/// The first [`ConvertFault`].
-pub fn convert(folder: &Path, reference: &SourceTree) -> Result<Vec<Converted>, ConvertFault> {
+/// The first [`ConvertError`].
+pub fn convert(folder: &Path, reference: &SourceTree) -> Result<Vec<Converted>, ConvertError> {
     let (mutants, faults) = load_folder(folder);
-    let is_about_items = |fault: &MutantFault| !matches!(fault, MutantFault::Letter { .. });
+    let is_about_items = |fault: &MutantError| !matches!(fault, MutantError::Letter { .. });
     if let Some(fault) = faults.into_iter().find(is_about_items) {
         return Err(fault.into());
     }
@@ -75,7 +75,7 @@ pub fn convert(folder: &Path, reference: &SourceTree) -> Result<Vec<Converted>, 
         let Mistake::Items(items) = &mutant.mistake else {
             continue;
         };
-        let fit = fit.map_err(|mut misfits| ConvertFault::Misfit(misfits.remove(0)))?;
+        let fit = fit.map_err(|mut misfits| ConvertError::Misfit(misfits.remove(0)))?;
         let mut versions = BTreeMap::new();
         for (path, text) in splice(reference, &fit) {
             let old = &reference
@@ -83,7 +83,7 @@ pub fn convert(folder: &Path, reference: &SourceTree) -> Result<Vec<Converted>, 
                 .expect("it has the reference's files")
                 .text;
             if *old != text {
-                let new = tidied(old, &text, folder).map_err(|error| ConvertFault::Format {
+                let new = tidied(old, &text, folder).map_err(|error| ConvertError::Format {
                     path: mutant.path.clone(),
                     error,
                 })?;
@@ -92,7 +92,7 @@ pub fn convert(folder: &Path, reference: &SourceTree) -> Result<Vec<Converted>, 
         }
         let text = format!("{}\n{}", header(&items.text), patch::between(&versions));
         let to = free_path(folder, mutant);
-        let write = |error| ConvertFault::Write {
+        let write = |error| ConvertError::Write {
             path: to.clone(),
             error,
         };

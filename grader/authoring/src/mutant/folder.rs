@@ -2,18 +2,18 @@
 
 use std::path::{Path, PathBuf};
 
-use super::fault::MutantFault;
+use super::error::MutantError;
 use super::letter::letter_of;
 use super::read::{Mistake, Mutant, is_patch};
 
 /// Reads every mutant of a folder, in the order of their names, and says what is wrong with the
 /// files that are none. Files that are neither patches nor Rust are left alone. Those of the released
 /// form come last, in the order of their letters (`z` before `aa`).
-pub fn load_folder(folder: &Path) -> (Vec<Mutant>, Vec<MutantFault>) {
+pub fn load_folder(folder: &Path) -> (Vec<Mutant>, Vec<MutantError>) {
     let mut mutants: Vec<Mutant> = Vec::new();
     let mut faults = Vec::new();
     let paths = paths_in(folder).unwrap_or_else(|error| {
-        faults.push(MutantFault::Unreadable {
+        faults.push(MutantError::Unreadable {
             path: folder.to_owned(),
             error: error.to_string(),
         });
@@ -26,7 +26,7 @@ pub fn load_folder(folder: &Path) -> (Vec<Mutant>, Vec<MutantFault>) {
                 if letter(&mutant).is_some()
                     && let Some(other) = mutants.iter().find(same_letter)
                 {
-                    faults.push(MutantFault::Letter {
+                    faults.push(MutantError::Letter {
                         path,
                         other: other.name.clone(),
                     });

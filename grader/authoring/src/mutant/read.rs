@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use super::fault::MutantFault;
+use super::error::MutantError;
 use super::header::{self, Cost, DiesBy, Removal};
 use super::letter::{is_name, letter_of};
 use super::patch;
@@ -54,9 +54,9 @@ impl Mutant {
     ///
     /// # Errors
     ///
-    /// The first [`MutantFault`] of the file.
-    pub fn load(path: &Path) -> Result<Self, MutantFault> {
-        let text = rules::text::read(path).map_err(|error| MutantFault::Unreadable {
+    /// The first [`MutantError`] of the file.
+    pub fn load(path: &Path) -> Result<Self, MutantError> {
+        let text = rules::text::read(path).map_err(|error| MutantError::Unreadable {
             path: path.to_owned(),
             error: error.to_string(),
         })?;
@@ -67,17 +67,17 @@ impl Mutant {
     ///
     /// # Errors
     ///
-    /// The first [`MutantFault`] of the text.
-    pub fn parse(path: &Path, text: &str) -> Result<Self, MutantFault> {
+    /// The first [`MutantError`] of the text.
+    pub fn parse(path: &Path, text: &str) -> Result<Self, MutantError> {
         let is_patch = is_patch(path);
         let name = path
             .file_stem()
             .and_then(|stem| stem.to_str())
             .filter(|stem| is_name(stem) && (is_patch || letter_of(stem).is_some()))
-            .ok_or_else(|| MutantFault::Name {
+            .ok_or_else(|| MutantError::Name {
                 path: path.to_owned(),
             })?;
-        let refused = |fault: header::Fault| MutantFault::Header {
+        let refused = |fault: header::Fault| MutantError::Header {
             path: path.to_owned(),
             line: fault.line,
             message: fault.message,
@@ -88,14 +88,14 @@ impl Mutant {
             let header = header::read(text).map_err(refused)?;
             (header, Mistake::Patch(text.to_owned()))
         } else {
-            let ast = rules::source::parse_file(text).map_err(|error| MutantFault::Syntax {
+            let ast = rules::source::parse_file(text).map_err(|error| MutantError::Syntax {
                 path: path.to_owned(),
                 line: error.span().start().line,
                 message: error.to_string(),
             })?;
             let header = header::read(text).map_err(refused)?;
             if ast.items.is_empty() && header.removes.is_empty() {
-                return Err(MutantFault::Empty {
+                return Err(MutantError::Empty {
                     path: path.to_owned(),
                 });
             }
@@ -147,7 +147,7 @@ pub(super) fn is_patch(path: &Path) -> bool {
 mod tests {
     use std::path::Path;
 
-    use super::{Mutant, MutantFault};
+    use super::{Mutant, MutantError};
 
     const FIELDS: &str = "# T\n\nWhat is wrong: w\nWhy people write it: y\n\nKilled by: a::b\n";
     const DIFF: &str = "--- a/src/lib.rs\n+++ b/src/lib.rs\n@@ -1 +1 @@\n-a\n+b\n";
@@ -181,7 +181,7 @@ mod tests {
         let text = format!("{FIELDS}\n{DIFF}");
         for wrong in ["Half-is-enough", "half_is_enough", "half--is", "-half"] {
             let fault = Mutant::parse(Path::new(&format!("{wrong}.patch")), &text).unwrap_err();
-            assert!(matches!(fault, MutantFault::Name { .. }), "{wrong}");
+            assert!(matches!(fault, MutantError::Name { .. }), "{wrong}");
         }
     }
 
@@ -200,6 +200,6 @@ mod tests {
     #[test]
     fn a_mutant_of_the_released_form_that_changes_nothing_is_refused() {
         let fault = Mutant::parse(Path::new("a-b.rs"), &as_comments()).unwrap_err();
-        assert!(matches!(fault, MutantFault::Empty { .. }));
+        assert!(matches!(fault, MutantError::Empty { .. }));
     }
 }

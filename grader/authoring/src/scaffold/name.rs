@@ -9,7 +9,7 @@ use verdict::course::Course;
 /// A name that no exercise can have.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{name}` cannot be the name of an exercise: {reason}")]
-pub struct NameFault {
+pub struct NameError {
     /// The name.
     pub name: String,
     /// Why, and what would do.
@@ -37,9 +37,9 @@ const RESERVED: [&str; 16] = [
 ];
 
 /// Whether `name` can be a new exercise's.
-pub(super) fn check(course: &Course, name: &str) -> Result<(), NameFault> {
+pub(super) fn check(course: &Course, name: &str) -> Result<(), NameError> {
     let refuse = |reason: &str| {
-        Err(NameFault {
+        Err(NameError {
             name: name.to_owned(),
             reason: reason.to_owned(),
         })

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use super::fault::ScaffoldFault;
+use super::error::ScaffoldError;
 use verdict::course::{Course, CourseFile, Entry};
 
 pub(super) fn path(course: &Course) -> PathBuf {
@@ -10,7 +10,7 @@ pub(super) fn path(course: &Course) -> PathBuf {
 }
 
 /// The plan's entry for `name`; if it has none yet, a new one, and the plan's text with it.
-pub(super) fn entry(course: &Course, name: &str) -> Result<(Entry, Option<String>), ScaffoldFault> {
+pub(super) fn entry(course: &Course, name: &str) -> Result<(Entry, Option<String>), ScaffoldError> {
     if let Some(entry) = course.entries().iter().find(|entry| entry.package == name) {
         return Ok((entry.clone(), None));
     }
@@ -20,7 +20,7 @@ pub(super) fn entry(course: &Course, name: &str) -> Result<(Entry, Option<String
         title: title(name),
     };
     let path = path(course);
-    let fault = |fault: String| ScaffoldFault::Unreadable {
+    let fault = |fault: String| ScaffoldError::Unreadable {
         path: path.clone(),
         fault,
     };

@@ -1,6 +1,6 @@
 use std::process::Command;
 
-use super::{MARKER, ScaffoldFault, new, unfilled};
+use super::{MARKER, ScaffoldError, new, unfilled};
 use crate::concepts;
 use crate::fixtures::{folder_with, run, write};
 use crate::generated;
@@ -215,7 +215,7 @@ fn nothing_is_overwritten() {
     write(course.root(), "spec/vote-count.contract.rs", "mine");
     let fault = new(&course, "vote-count").unwrap_err();
     assert!(
-        matches!(&fault, ScaffoldFault::Taken { path } if path.ends_with("vote-count.contract.rs"))
+        matches!(&fault, ScaffoldError::Taken { path } if path.ends_with("vote-count.contract.rs"))
     );
     assert!(!course.folder_of("vote-count").exists());
     write(course.root(), "crates/leader-lease/notes.md", "mine");
@@ -237,7 +237,7 @@ fn a_write_that_fails_leaves_the_checkout_as_it_was() {
     write(course.root(), "crates", "a file");
     let fault = new(&course, "leader-lease").unwrap_err();
     assert!(
-        matches!(fault, ScaffoldFault::Write { .. }) && !fault.is_usage(),
+        matches!(fault, ScaffoldError::Write { .. }) && !fault.is_usage(),
         "{fault}"
     );
     assert_eq!(plan(&course), PLAN);

@@ -11,7 +11,7 @@ use super::under_test::{ExerciseUnderTest, PUBLIC, PreparedMutant};
 use super::{costs, essential};
 use crate::mutant::Cost;
 use rules::source::Files;
-use verdict::course::{Course, CourseFault};
+use verdict::course::{Course, CourseError};
 use verdict::grade::TestBinary;
 use verdict::parallel;
 use verdict::score::TestResult;
@@ -37,7 +37,7 @@ pub fn at_home(
     names: &[String],
     options: &Options,
     write: bool,
-) -> Result<Vec<AtHome>, CourseFault> {
+) -> Result<Vec<AtHome>, CourseError> {
     let of_exercise = |name: &String| {
         let (mut report, mut text) = (ExerciseReport::new(name), format!("{name}\n"));
         if let Some(exercise) = open(course, name, options, &mut report) {

@@ -17,7 +17,7 @@ use explanations::{Explanations, Tally};
 use record::Record;
 use rules::source::SourceTree;
 use trial::Fate;
-use verdict::course::{Course, CourseFault};
+use verdict::course::{Course, CourseError};
 
 /// What came of the generated mutants of one exercise.
 #[derive(Debug)]
@@ -82,7 +82,7 @@ pub fn try_generated(
     course: &Course,
     names: &[String],
     options: &Options,
-) -> Result<Vec<Generated>, CourseFault> {
+) -> Result<Vec<Generated>, CourseError> {
     try_exercises(course, names, options, Survivors::Retry)
 }
 
@@ -96,7 +96,7 @@ pub fn try_generated_keeping_survivors(
     course: &Course,
     names: &[String],
     options: &Options,
-) -> Result<Vec<Generated>, CourseFault> {
+) -> Result<Vec<Generated>, CourseError> {
     try_exercises(course, names, options, Survivors::Keep)
 }
 
@@ -111,7 +111,7 @@ fn try_exercises(
     names: &[String],
     options: &Options,
     survivors: Survivors,
-) -> Result<Vec<Generated>, CourseFault> {
+) -> Result<Vec<Generated>, CourseError> {
     let names = chosen(course, names)?;
     Ok(names
         .iter()

@@ -8,7 +8,7 @@ use super::report::ExerciseReport;
 use super::rows::{Matrix, MatrixRow};
 use super::under_test::{ExerciseUnderTest, PUBLIC, PreparedMutant};
 use crate::mutant::DiesBy;
-use verdict::course::{Course, CourseFault};
+use verdict::course::{Course, CourseError};
 use verdict::grade::{HIDDEN, Options as Grading, TestBinary};
 use verdict::score::{self, Status, TestResult};
 use verdict::stage::{Names, StagedTest};
@@ -22,7 +22,7 @@ pub fn matrix(
     course: &Course,
     names: &[String],
     options: &Options,
-) -> Result<Vec<Matrix>, CourseFault> {
+) -> Result<Vec<Matrix>, CourseError> {
     let names = chosen(course, names)?;
     let of_all = |name: &String| of_exercise(course, name, &Selection::All, options);
     Ok(names.iter().map(of_all).collect())
@@ -39,7 +39,7 @@ pub fn matrix_for_headers(
     course: &Course,
     names: &[String],
     options: &Options,
-) -> Result<Vec<Matrix>, CourseFault> {
+) -> Result<Vec<Matrix>, CourseError> {
     let names = chosen(course, names)?;
     let of_headers = |name: &String| of_exercise(course, name, &Selection::Headers, options);
     Ok(names.iter().map(of_headers).collect())
@@ -55,7 +55,7 @@ pub fn matrix_of(
     exercise: &str,
     mutant: &str,
     options: &Options,
-) -> Result<Matrix, CourseFault> {
+) -> Result<Matrix, CourseError> {
     let names = chosen(course, &[exercise.to_owned()])?;
     let selection = Selection::Mutant(mutant);
     Ok(of_exercise(course, &names[0], &selection, options))

@@ -7,7 +7,7 @@ use super::opening::{chosen, open};
 use super::options::Options;
 use super::report::ExerciseReport;
 use super::under_test::{ExerciseUnderTest, PreparedMutant};
-use verdict::course::{Course, CourseFault};
+use verdict::course::{Course, CourseError};
 use verdict::grade::{HIDDEN, TestBinary};
 use verdict::report::sanitize::{self, Limit};
 use verdict::stage::Names;
@@ -31,7 +31,7 @@ pub fn messages(
     course: &Course,
     names: &[String],
     options: &Options,
-) -> Result<Vec<Messages>, CourseFault> {
+) -> Result<Vec<Messages>, CourseError> {
     let of_exercise = |name: &String| {
         let mut report = ExerciseReport::new(name);
         let mut text = format!("# {name}\n");

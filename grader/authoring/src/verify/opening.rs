@@ -4,11 +4,11 @@ use super::options::Options;
 use super::report::{ExerciseReport, Law};
 use super::static_checks;
 use super::under_test::ExerciseUnderTest;
-use verdict::course::{Course, CourseFault};
-use verdict::grade::{Prepared, PreparedFault};
+use verdict::course::{Course, CourseError};
+use verdict::grade::{Prepared, PreparedError};
 
 /// The packages that `names` stand for; all that there are, if there are none.
-pub(super) fn chosen(course: &Course, names: &[String]) -> Result<Vec<String>, CourseFault> {
+pub(super) fn chosen(course: &Course, names: &[String]) -> Result<Vec<String>, CourseError> {
     if names.is_empty() {
         return Ok(course.written().into_iter().map(str::to_owned).collect());
     }
@@ -36,7 +36,7 @@ pub(super) fn open(
     options.grading.report_step(name, "preparing");
     let mut prepared = match Prepared::of(course, &exercise) {
         Ok(prepared) => prepared,
-        Err(PreparedFault::Compile(fault)) => {
+        Err(PreparedError::Compile(fault)) => {
             report.fault = Some(fault.to_string());
             return None;
         }

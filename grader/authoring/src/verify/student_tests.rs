@@ -28,7 +28,7 @@ mod suite;
 mod unit_tests;
 mod versions;
 
-pub use hand_in::TestsFault;
+pub use hand_in::TestsError;
 
 use super::opening::open;
 use super::options::Options;
@@ -41,7 +41,7 @@ use program::Builder;
 use rules::policy::Rules;
 use rules::source::{Files, SourceTree};
 use suite::Suite;
-use verdict::course::{Course, CourseFault};
+use verdict::course::{Course, CourseError};
 use verdict::grade::digest_of;
 use verdict::score::Finding;
 use versions::Versions;
@@ -51,13 +51,13 @@ const JUDGEMENT: u32 = 2;
 
 /// Why a student's tests have no result.
 #[derive(Debug, thiserror::Error)]
-pub enum GradingFault {
+pub enum GradingError {
     /// The exercise is not known, or not usable.
     #[error(transparent)]
-    Course(#[from] CourseFault),
+    Course(#[from] CourseError),
     /// The student's to mend.
     #[error(transparent)]
-    Tests(#[from] TestsFault),
+    Tests(#[from] TestsError),
     /// The grader or the machine failed.
     #[error("{0}")]
     Ours(String),
@@ -67,24 +67,24 @@ pub enum GradingFault {
 ///
 /// # Errors
 ///
-/// [`GradingFault`].
+/// [`GradingError`].
 pub fn grade_tests(
     course: &Course,
     name: &str,
     path: &Path,
     options: &Options,
-) -> Result<GradedTests, GradingFault> {
+) -> Result<GradedTests, GradingError> {
     let name = course.package_of(name)?;
     let files = hand_in::files_at(path, course, name)?;
     let grade = || {
         TestsGrader::new(course, name, options)
-            .map_err(GradingFault::Ours)?
+            .map_err(GradingError::Ours)?
             .grade(&files)
     };
     let graded = rules::deep_stack::on_a_deep_stack(grade)
-        .map_err(|fault| GradingFault::Ours(fault.to_string()))??;
+        .map_err(|fault| GradingError::Ours(fault.to_string()))??;
     graded.ok_or_else(|| {
-        TestsFault::Nothing {
+        TestsError::Nothing {
             path: path.to_owned(),
         }
         .into()
@@ -157,7 +157,7 @@ impl TestsGrader {
                 let remedy = "write them in tests/*.rs, or in a `#[cfg(test)]` module in src/";
                 Ok((0, vec![finding("none were submitted".to_owned(), remedy)]))
             }
-            Err(GradingFault::Tests(TestsFault::Unfit { faults })) => {
+            Err(GradingError::Tests(TestsError::Unfit { faults })) => {
                 Ok((0, faults.iter().map(|why| not_graded(why)).collect()))
             }
             Err(fault) => Err(fault.to_string()),
@@ -165,7 +165,7 @@ impl TestsGrader {
     }
 
     /// `None` if the files have no test.
-    fn grade(&self, files: &Files) -> Result<Option<GradedTests>, GradingFault> {
+    fn grade(&self, files: &Files) -> Result<Option<GradedTests>, GradingError> {
         let mut left_out = Vec::new();
         let crates = crates::of(
             files,
@@ -185,17 +185,17 @@ impl TestsGrader {
             let suite = self
                 .versions()
                 .and_then(|it| Suite::new(builder, it, crates, jobs));
-            let mut suite = suite.map_err(GradingFault::Ours)?;
+            let mut suite = suite.map_err(GradingError::Ours)?;
             suite.left_out.splice(..0, left_out);
             if !suite.tests.is_empty() {
-                let found = search::search(&mut suite).map_err(GradingFault::Ours)?;
+                let found = search::search(&mut suite).map_err(GradingError::Ours)?;
                 return Ok(Some(score::of(&self.exercise, &suite, &found)));
             }
             left_out = suite.left_out;
         }
         match score::for_the_report(&left_out) {
             faults if faults.is_empty() => Ok(None),
-            faults => Err(TestsFault::Unfit { faults }.into()),
+            faults => Err(TestsError::Unfit { faults }.into()),
         }
     }
 

@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::options::Options;
 use super::report::{ExerciseReport, Law};
-use crate::derive::{self, DeriveFault, Kept, PublicTests};
+use crate::derive::{self, DeriveError, Kept, PublicTests};
 use crate::handout::Handout;
 use crate::modules;
-use crate::mutant::{self, Cost, DiesBy, Fit, Mutant, MutantFault};
+use crate::mutant::{self, Cost, DiesBy, Fit, Mutant, MutantError};
 use rules::source::{Files, ROOT_FILE, SourceTree};
 use rules::text::nearest;
 use verdict::grade::{
@@ -224,7 +224,7 @@ fn derived(
     report: &mut ExerciseReport,
 ) -> Derived {
     let kept = Kept::of(&prepared.contract);
-    let derivations: [(&'static str, Result<Files, Vec<DeriveFault>>); 2] = [
+    let derivations: [(&'static str, Result<Files, Vec<DeriveError>>); 2] = [
         (
             "the starter",
             derive::starter(tree, &kept, PublicTests::Removed),
@@ -283,7 +283,7 @@ fn fitting(
     report.counts.mutants = mutants.len();
     for fault in &faults {
         report.breach(Law::Mutants, "mutants", fault.to_string());
-        report.counts.mutants += usize::from(!matches!(fault, MutantFault::Letter { .. }));
+        report.counts.mutants += usize::from(!matches!(fault, MutantError::Letter { .. }));
         named.extend(named_in(fault, hidden));
     }
     for mutant in &mutants {
@@ -331,7 +331,7 @@ fn fit_all(
 
 /// The hidden tests that a file which is no mutant may be meant for: those whose names stand in it,
 /// or all if it cannot even be read.
-fn named_in(fault: &MutantFault, hidden: &Suite) -> Vec<String> {
+fn named_in(fault: &MutantError, hidden: &Suite) -> Vec<String> {
     let text = std::fs::read_to_string(fault.path()).ok();
     let stands = |name: &&str| text.as_ref().is_none_or(|text| text.contains(name));
     hidden.names().filter(stands).map(str::to_owned).collect()

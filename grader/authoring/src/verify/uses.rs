@@ -3,7 +3,7 @@
 //! A capstone may use earlier exercises through their prototypes: the reference when it is graded, the
 //! student's own at home. Where chains of them were possible, one mistake would break half a course.
 
-use verdict::course::{Course, CourseFault};
+use verdict::course::{Course, CourseError};
 
 /// The tier of a capstone.
 const CAPSTONE: u8 = 3;
@@ -13,7 +13,7 @@ pub(super) fn faults(
     course: &Course,
     exercise: &str,
     tier: u8,
-) -> Result<Vec<String>, CourseFault> {
+) -> Result<Vec<String>, CourseError> {
     let used = course.exercises_used_by(exercise)?;
     let place = |name: &str| {
         course

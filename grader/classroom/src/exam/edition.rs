@@ -7,7 +7,7 @@ use platforms::person::Person;
 
 use super::deal::{self, Sheet};
 use super::printed::{Entry, Printed};
-use super::{Exam, ExamFault, Papers, pages};
+use super::{Exam, ExamError, Papers, pages};
 
 /// So many names are listed in a note.
 const NAMED: usize = 5;
@@ -25,7 +25,7 @@ impl Edition<'_> {
     pub(super) fn papers(
         &self,
         pool: impl FnOnce() -> Result<Pool, String>,
-    ) -> Result<Papers, ExamFault> {
+    ) -> Result<Papers, ExamError> {
         let Self {
             exam,
             printed,
@@ -34,7 +34,7 @@ impl Edition<'_> {
             ..
         } = *self;
         if printed.seed().is_some_and(|it| it != seed) {
-            return Err(ExamFault::OtherExam);
+            return Err(ExamError::OtherExam);
         }
         let mut places = printed.entries_of(&exam.students);
         let students = exam.students.iter().zip(&places);
@@ -42,7 +42,7 @@ impl Edition<'_> {
         let (mut entries, mut notes) = (printed.entries.clone(), self.notes(&places, &late));
         if !late.is_empty() || !exam.submissions.is_empty() || !entries.iter().all(Entry::is_whole)
         {
-            let pool = pool().map_err(ExamFault::Course)?;
+            let pool = pool().map_err(ExamError::Course)?;
             // Only the key lists all ids of a student, so a key that is written again takes them from the roster.
             for (student, place) in exam.students.iter().zip(&places) {
                 if let Some(place) = place.filter(|&place| entries[place].answers.is_none()) {
@@ -82,7 +82,7 @@ impl Edition<'_> {
         })
     }
 
-    fn deal(&self, pool: &Pool, students: &[&Person]) -> Result<Vec<Entry>, ExamFault> {
+    fn deal(&self, pool: &Pool, students: &[&Person]) -> Result<Vec<Entry>, ExamError> {
         let open = Vec::from_iter(
             pool.open_questions
                 .iter()
@@ -90,7 +90,7 @@ impl Edition<'_> {
         );
         let taken = Vec::from_iter(self.printed.entries.iter().map(|entry| &*entry.code));
         let sheets = deal::deal(pool, &open, students, &self.dealing_seed(), &taken)
-            .map_err(ExamFault::Course)?;
+            .map_err(ExamError::Course)?;
         let entries = students.iter().zip(sheets).map(|(student, sheet)| {
             let mut entry = Entry {
                 label: pages::label(student),
@@ -105,7 +105,7 @@ impl Edition<'_> {
     }
 
     /// Writes the half of an entry that was lost with its file. The code proves that the runs are the same ones.
-    fn restore(&self, pool: &Pool, entry: &mut Entry) -> Result<Option<String>, ExamFault> {
+    fn restore(&self, pool: &Pool, entry: &mut Entry) -> Result<Option<String>, ExamError> {
         let seed = self.dealing_seed();
         let mut drawn = entry
             .main_ids()
@@ -113,7 +113,7 @@ impl Edition<'_> {
             .flat_map(|id| deal::draws(pool, &[], &seed, id));
         let mut sheet = drawn
             .find(|sheet| sheet.code == deal::code_of_runs(&entry.code))
-            .ok_or(ExamFault::OtherExam)?;
+            .ok_or(ExamError::OtherExam)?;
         drop(drawn);
         let half = entry
             .sheet
@@ -125,7 +125,7 @@ impl Edition<'_> {
         sheet.open = pool.open_questions.iter().find(is_asked);
         let is_gone = sheet.open.is_none() && half.contains("<p><b>3. </b>");
         if is_gone && entry.sheet.is_none() {
-            return Err(ExamFault::OtherExam);
+            return Err(ExamError::OtherExam);
         }
         self.complete(entry, pool, &sheet);
         Ok(is_gone.then(|| {

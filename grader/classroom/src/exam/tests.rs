@@ -8,7 +8,7 @@ use spacetime::story::{Event, Node, Step};
 
 use super::deal::code_of_runs;
 use super::edition::Edition;
-use super::{Exam, ExamFault, Papers, Printed};
+use super::{Exam, ExamError, Papers, Printed};
 
 #[cfg(unix)]
 #[path = "../../tests/parts/page/browser.rs"]
@@ -88,7 +88,7 @@ fn exam(students: Vec<Person>) -> Exam {
     }
 }
 
-fn edit(exam: &Exam, earlier: [&str; 2], seed: &str, pool: Pool) -> Result<Papers, ExamFault> {
+fn edit(exam: &Exam, earlier: [&str; 2], seed: &str, pool: Pool) -> Result<Papers, ExamError> {
     let course = Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap();
     let (printed, exercise) = (&read(earlier).unwrap(), "raft-core");
     let scope = &Scope::of_exercise(course.outline(), exercise);
@@ -169,7 +169,7 @@ fn a_printed_sheet_stays_when_the_roster_or_the_course_changes() {
         "other",
         pool(5, 6),
     );
-    assert!(matches!(refusal, Err(ExamFault::OtherExam)));
+    assert!(matches!(refusal, Err(ExamError::OtherExam)));
 }
 
 #[test]
@@ -253,7 +253,7 @@ fn a_lost_file_is_written_again_only_with_the_same_runs() {
         7
     );
     let refusal = edit(&class, [&old.sheets, ""], "s", pool(2, 7));
-    assert!(matches!(refusal, Err(ExamFault::OtherExam)));
+    assert!(matches!(refusal, Err(ExamError::OtherExam)));
 }
 
 #[test]

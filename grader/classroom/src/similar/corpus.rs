@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use grader::course::Exercise;
 use grader::source::{Files, SourceTree};
 
-use super::SimilarFault;
+use super::SimilarError;
 
 /// Says whose each number is. A folder with this file was written here, and may be replaced.
 const KEY: &str = "key.json";
@@ -21,16 +21,16 @@ pub(super) struct Corpus {
 
 impl Corpus {
     /// Begins the exercise's folder in `to` anew, with the starter as base code.
-    pub(super) fn create(exercise: &Exercise, to: &Path) -> Result<Self, SimilarFault> {
+    pub(super) fn create(exercise: &Exercise, to: &Path) -> Result<Self, SimilarError> {
         let folder = to.join(&exercise.name);
         if folder.join(KEY).is_file() {
             let removed = std::fs::remove_dir_all(&folder);
-            removed.map_err(|error| SimilarFault::Write {
+            removed.map_err(|error| SimilarError::Write {
                 path: folder.clone(),
                 error,
             })?;
         } else if std::fs::read_dir(&folder).is_ok_and(|mut entries| entries.next().is_some()) {
-            return Err(SimilarFault::Occupied(folder));
+            return Err(SimilarError::Occupied(folder));
         }
         let corpus = Self {
             exercise: exercise.name.clone(),
@@ -47,18 +47,18 @@ impl Corpus {
         &mut self,
         owners: String,
         files: &Files,
-    ) -> Result<(), SimilarFault> {
+    ) -> Result<(), SimilarError> {
         self.hand_ins += 1;
         self.add_other(owners, files)
     }
 
     /// Adds work that is compared only with the class's hand-ins, after the last of them.
-    pub(super) fn add_other(&mut self, owners: String, files: &Files) -> Result<(), SimilarFault> {
+    pub(super) fn add_other(&mut self, owners: String, files: &Files) -> Result<(), SimilarError> {
         self.owners.push(owners);
         self.write_sources(&format!("submissions/{}", self.owners.len()), files)
     }
 
-    pub(super) fn write_key(&self) -> Result<(), SimilarFault> {
+    pub(super) fn write_key(&self) -> Result<(), SimilarError> {
         let key: std::collections::BTreeMap<usize, &String> = (1..).zip(&self.owners).collect();
         write(
             &self.folder.join(KEY),
@@ -66,7 +66,7 @@ impl Corpus {
         )
     }
 
-    fn write_sources(&self, inner: &str, files: &Files) -> Result<(), SimilarFault> {
+    fn write_sources(&self, inner: &str, files: &Files) -> Result<(), SimilarError> {
         // Code that does not parse can be copied too.
         let files =
             SourceTree::parse(files).map_or(files.clone(), |tree| tree.without_tests().texts());
@@ -76,10 +76,10 @@ impl Corpus {
     }
 }
 
-pub(super) fn write(path: &Path, text: &str) -> Result<(), SimilarFault> {
+pub(super) fn write(path: &Path, text: &str) -> Result<(), SimilarError> {
     let folder = path.parent().expect("it lies in the folder of an exercise");
     let written = std::fs::create_dir_all(folder).and_then(|()| std::fs::write(path, text));
-    written.map_err(|error| SimilarFault::Write {
+    written.map_err(|error| SimilarError::Write {
         path: path.to_owned(),
         error,
     })

@@ -5,7 +5,7 @@ use std::path::Path;
 use grader::report::sanitize;
 use serde::{Deserialize, Serialize};
 
-use super::{Compared, SimilarFault, corpus};
+use super::{Compared, SimilarError, corpus};
 
 const FILE: &str = "pairs.json";
 /// Some 500,000 pairs.
@@ -41,7 +41,7 @@ pub struct Work {
     pub share: u8,
 }
 
-pub(super) fn write(folder: &Path, similarity: &Similarity) -> Result<(), SimilarFault> {
+pub(super) fn write(folder: &Path, similarity: &Similarity) -> Result<(), SimilarError> {
     corpus::write(
         &folder.join(FILE),
         &serde_json::to_string_pretty(similarity).expect("a result is JSON"),
@@ -52,9 +52,9 @@ pub(super) fn write(folder: &Path, similarity: &Similarity) -> Result<(), Simila
 ///
 /// # Errors
 ///
-/// [`SimilarFault::NoResult`].
-pub fn read(folder: &Path) -> Result<Vec<Similarity>, SimilarFault> {
-    let fault = |path: &Path, cause: String| SimilarFault::NoResult {
+/// [`SimilarError::NoResult`].
+pub fn read(folder: &Path) -> Result<Vec<Similarity>, SimilarError> {
+    let fault = |path: &Path, cause: String| SimilarError::NoResult {
         path: path.to_owned(),
         cause,
     };

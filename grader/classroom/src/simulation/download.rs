@@ -7,8 +7,8 @@ use jiff::civil::DateTime;
 
 use super::archive::Press;
 use super::chance::Chance;
+use super::error::SimulationError;
 use super::expected::{ExerciseExpectations, ExpectedHandIn};
-use super::fault::SimulationFault;
 use super::hand_in::{HandIn, Stored};
 use super::kind::Kind;
 use super::packing::Packer;
@@ -24,7 +24,7 @@ pub(super) fn write(
     students: &[Student],
     package: &str,
     to: &Path,
-) -> Result<(Download, ExerciseExpectations), SimulationFault> {
+) -> Result<(Download, ExerciseExpectations), SimulationError> {
     let place = course.entries().iter().position(|it| it.package == package);
     let due = calendar::due(place.unwrap_or(0));
     let workshop = Workshop::open(course, plan.seed, package)?;
@@ -76,7 +76,7 @@ pub(super) fn write(
         Platform::Moodle => worksheet(students, &hand_ins, &times, due),
         Platform::Canvas => canvas::gradebook(students, &workshop.title(), counter.assignment),
     };
-    std::fs::write(&roster, text).map_err(|error| SimulationFault::write(&roster, &error))?;
+    std::fs::write(&roster, text).map_err(|error| SimulationError::write(&roster, &error))?;
     let download = Download {
         exercise: package.to_owned(),
         folder: shelf.folder.clone(),

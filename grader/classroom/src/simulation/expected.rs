@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::kind::Kind;
 use super::student::Student;
-use super::{EXPECTED, Platform, SimulationFault};
+use super::{EXPECTED, Platform, SimulationError};
 
 pub(super) const SCHEMA_VERSION: u32 = 1;
 
@@ -106,10 +106,10 @@ impl Expectations {
     ///
     /// # Errors
     ///
-    /// [`SimulationFault::Expectations`] if the file is missing or of another format.
-    pub fn read(folder: &Path) -> Result<Self, SimulationFault> {
+    /// [`SimulationError::Expectations`] if the file is missing or of another format.
+    pub fn read(folder: &Path) -> Result<Self, SimulationError> {
         let path = folder.join(EXPECTED);
-        let fault = |fault: String| SimulationFault::Expectations {
+        let fault = |fault: String| SimulationError::Expectations {
             path: path.clone(),
             fault,
         };

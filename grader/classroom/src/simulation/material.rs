@@ -11,7 +11,7 @@ use grader::score::{self, Points, Status, TestResult};
 use grader::source::{Edit, Files, SourceTree, apply};
 use grader::spec::Spec;
 
-use super::fault::SimulationFault;
+use super::error::SimulationError;
 use super::functions::{self, Function};
 use super::text;
 
@@ -51,7 +51,7 @@ pub(super) struct Mutant {
 }
 
 impl Material {
-    pub(super) fn load(exercise: &Exercise) -> Result<Self, SimulationFault> {
+    pub(super) fn load(exercise: &Exercise) -> Result<Self, SimulationError> {
         let contract = Contract::load(&exercise.contract_path())?;
         let reference = exercise.reference()?;
         let tree = reference.without_tests();

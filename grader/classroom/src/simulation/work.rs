@@ -9,8 +9,8 @@ use grader::source::{Edit, Files};
 
 use super::chance::Chance;
 use super::deck;
+use super::error::SimulationError;
 use super::expected::Answer;
-use super::fault::SimulationFault;
 use super::hand_in::{HandIn, Wrapping, stored};
 use super::kind::Kind;
 use super::material::{Material, Mutant};
@@ -42,7 +42,7 @@ impl<'a> Workshop<'a> {
         course: &'a Course,
         seed: u64,
         package: &'a str,
-    ) -> Result<Self, SimulationFault> {
+    ) -> Result<Self, SimulationError> {
         Ok(Self {
             course,
             seed,

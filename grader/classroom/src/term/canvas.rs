@@ -8,7 +8,7 @@ use grader::score::Points;
 use platforms::grades::{Record, Records, Sent, note_scores};
 use platforms::table::Table;
 
-use super::{Term, TermFault};
+use super::{Term, TermError};
 use crate::upload::saved_at;
 
 /// What Canvas's late policy has done to a late hand-in.
@@ -61,7 +61,7 @@ impl Term<'_> {
     /// # Errors
     ///
     /// The file is no table, or the gradebook cannot be used.
-    pub fn note_scores(gradebook: &mut Gradebook, file: &Path) -> Result<(), TermFault> {
+    pub fn note_scores(gradebook: &mut Gradebook, file: &Path) -> Result<(), TermError> {
         let mut export = None;
         for exercise in gradebook.exercises()? {
             let before = gradebook.upload_records(&exercise)?;

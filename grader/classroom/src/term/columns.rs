@@ -10,7 +10,7 @@ use platforms::number::Number;
 use platforms::person::Id;
 use platforms::roster::{ScoreRow, ScoreTable};
 
-use super::{Cell, Notes, Sources, TermFault, Topic};
+use super::{Cell, Notes, Sources, TermError, Topic};
 use crate::summary::called;
 
 /// What a cell says.
@@ -58,7 +58,7 @@ impl<'a> Tables<'a> {
         column: &Column,
         is_bonus: bool,
         notes: &mut Notes,
-    ) -> Result<BTreeMap<StudentKey, Cell>, TermFault> {
+    ) -> Result<BTreeMap<StudentKey, Cell>, TermError> {
         let sources = self.sources;
         let mut all_open = |why: String| {
             notes.add(Topic::NotGraded, format!("{name}: {why}"));
@@ -123,7 +123,7 @@ impl<'a> Tables<'a> {
         &mut self,
         path: &Path,
         header: &str,
-    ) -> Result<(Vec<ScoreRow>, &[Option<&'a Student>]), TermFault> {
+    ) -> Result<(Vec<ScoreRow>, &[Option<&'a Student>]), TermError> {
         if !self
             .files
             .get(path)
@@ -141,7 +141,7 @@ impl<'a> Tables<'a> {
         &self,
         path: &Path,
         rows: &[ScoreRow],
-    ) -> Result<Vec<Option<&'a Student>>, TermFault> {
+    ) -> Result<Vec<Option<&'a Student>>, TermError> {
         let mut owners = Vec::new();
         for row in rows {
             let ids = row.person.ids.iter();
@@ -159,14 +159,14 @@ impl<'a> Tables<'a> {
                     called(&one.person),
                     called(&other.person)
                 );
-                return Err(TermFault::input(path, fault));
+                return Err(TermError::input(path, fault));
             }
             owners.push(owner);
         }
         if owners.iter().all(Option::is_none) {
             let fault = "no row has an id that the gradebook knows; add a column `email`, `student number` or \
                          `username` with the same ids as the roster, or pass a --roster that has both kinds of id";
-            return Err(TermFault::input(path, fault));
+            return Err(TermError::input(path, fault));
         }
         Ok(owners)
     }
@@ -179,7 +179,7 @@ fn values(
     owners: &[Option<&Student>],
     column: &Column,
     notes: &mut Notes,
-) -> Result<BTreeMap<StudentKey, Vec<(usize, Value)>>, TermFault> {
+) -> Result<BTreeMap<StudentKey, Vec<(usize, Value)>>, TermError> {
     let mut values = BTreeMap::<_, Vec<_>>::new();
     for (row, owner) in rows.iter().zip(owners) {
         let line = row.line;
@@ -187,7 +187,7 @@ fn values(
         match owner {
             Some(student) if student.is_listed => {
                 let value = value
-                    .map_err(|fault| TermFault::input(path, format!("line {line}: {fault}")))?;
+                    .map_err(|fault| TermError::input(path, format!("line {line}: {fault}")))?;
                 values
                     .entry(student.key)
                     .or_default()

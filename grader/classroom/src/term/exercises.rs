@@ -16,7 +16,7 @@ use super::graded::Graded;
 use super::late_days::{self, Choice, Counted, Work, rank};
 use super::{Cell, Notes, Sources, Topic, worksheets};
 use crate::deadlines::{Deadlines, share_extension};
-use crate::fault::ClassFault;
+use crate::error::ClassError;
 use crate::summary::called;
 
 /// A student's cells, by the item's name. An item that the student is excused from has no cell.
@@ -47,7 +47,7 @@ impl<'a> Exercises<'a> {
         sources: &'a Sources<'a>,
         rosters: &[Roster],
         notes: &mut Notes,
-    ) -> Result<Self, ClassFault> {
+    ) -> Result<Self, ClassError> {
         let directory = Directory::new(sources.students);
         let deadlines = Deadlines::new(sources.rules, &directory);
         let attempted = gradebook.exercises()?;

@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use gradebook::{Attempt, Correction, Enrolment, Gradebook, GradebookFault, StudentKey, Ungraded};
+use gradebook::{Attempt, Correction, Enrolment, Gradebook, GradebookError, StudentKey, Ungraded};
 use grader::course::Course;
 use grader::score::Outcome;
 use jiff::Timestamp;
 
 use super::platform::OnPlatform;
-use crate::fault::ClassFault;
+use crate::error::ClassError;
 use crate::standings::rescored;
 
 /// What the Moodle worksheets say about one exercise.
@@ -55,7 +55,7 @@ impl<'a> Graded<'a> {
         gradebook: &Gradebook,
         course: &Course,
         name: &'a str,
-    ) -> Result<Self, ClassFault> {
+    ) -> Result<Self, ClassError> {
         let exercise = course.exercise(name)?;
         let attempts = gradebook.scored_attempts(name, |verdict| rescored(&exercise, verdict))?;
         let enrolments = gradebook.enrolments(name)?;
@@ -99,7 +99,7 @@ impl Download {
         gradebook: &Gradebook,
         exercise: &str,
         attempts: &BTreeMap<StudentKey, Vec<Attempt>>,
-    ) -> Result<Self, GradebookFault> {
+    ) -> Result<Self, GradebookError> {
         if let Some(time) = gradebook.downloaded_at(exercise)? {
             return Ok(Self::SavedAt(time));
         }

@@ -8,7 +8,7 @@ use platforms::person::IdKind;
 use platforms::table::Table;
 
 use super::explanation::{explain, word};
-use super::{Row, Term, TermFault, Topic};
+use super::{Row, Term, TermError, Topic};
 use crate::page::stats::median;
 use crate::summary::{Group, attention, called};
 use crate::tables::{IDS, whose};
@@ -136,13 +136,13 @@ impl Term<'_> {
         column: Option<&str>,
         overwrite: &Overwrite,
         records: &mut Records,
-    ) -> Result<Filled, TermFault> {
-        let in_file = |fault: grades::FillFault| TermFault::input(file, fault.to_string());
+    ) -> Result<Filled, TermError> {
+        let in_file = |fault: grades::FillError| TermError::input(file, fault.to_string());
         let table = Table::read(file)?;
         let (column, ours) = (column.map(Assignment::new), &self.weighting.scheme.maximum);
         let theirs = grades::maximum(&table, column.as_ref()).map_err(in_file)?;
         if let Some(theirs) = theirs.filter(|theirs| *theirs != ours.to_f64()) {
-            return Err(TermFault::input(
+            return Err(TermError::input(
                 file,
                 format!(
                     "the assignment has {theirs} points, but the marks go up to {ours}; change the assignment's \

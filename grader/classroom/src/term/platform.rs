@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap};
 
 use gradebook::scheme::Score;
-use gradebook::{Gradebook, GradebookFault, Rules, Student, StudentKey};
+use gradebook::{Gradebook, GradebookError, Rules, Student, StudentKey};
 use grader::score::Points;
 use platforms::grades::{Kept, Record};
 use platforms::person::{Id, IdKind};
@@ -19,7 +19,7 @@ pub(super) struct OnPlatform {
 }
 
 impl OnPlatform {
-    pub(super) fn read(gradebook: &Gradebook, exercise: &str) -> Result<Self, GradebookFault> {
+    pub(super) fn read(gradebook: &Gradebook, exercise: &str) -> Result<Self, GradebookError> {
         let records = gradebook.upload_records(exercise)?;
         let mut by_id = HashMap::new();
         for kept in records.values().filter_map(Record::kept) {

@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 
 use classroom::Class;
 use classroom::page::{self, Overview};
-use classroom::similar::{self, OtherWork, SimilarFault};
+use classroom::similar::{self, OtherWork, SimilarError};
 use grader::course::Course;
 use grader::source::Files;
 
@@ -34,7 +34,7 @@ fn independent() -> Files {
     )])
 }
 
-fn compare(course: &Course, class: &Path, to: &Path) -> Result<similar::Compared, SimilarFault> {
+fn compare(course: &Course, class: &Path, to: &Path) -> Result<similar::Compared, SimilarError> {
     compare_among(course, "vector-clock", class, &OtherWork::default(), to)
 }
 
@@ -44,7 +44,7 @@ fn compare_among(
     class: &Path,
     others: &OtherWork,
     to: &Path,
-) -> Result<similar::Compared, SimilarFault> {
+) -> Result<similar::Compared, SimilarError> {
     let class = Class {
         course,
         exercises: &[exercise.to_owned()],
@@ -225,7 +225,7 @@ fn a_folder_with_other_files_is_not_replaced() {
     hand_in(&class, "bob", &files);
     hand_in(&to, "vector-clock", &files);
     let fault = compare(&course, &class, &to).unwrap_err();
-    assert!(matches!(fault, SimilarFault::Occupied(_)), "{fault}");
+    assert!(matches!(fault, SimilarError::Occupied(_)), "{fault}");
     assert!(
         to.join("vector-clock/src/lib.rs").is_file(),
         "the instructor's file is still there"

@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::ErrorKind;
 use std::path::{Component, Path, PathBuf};
 
-use super::fault::DownloadFault;
+use super::error::DownloadError;
 use super::form::stem;
 use super::item::Item;
 
@@ -37,12 +37,12 @@ pub(super) fn lay_out(
     label: &str,
     content: &Content,
     scratch: &Path,
-) -> Result<PathBuf, DownloadFault> {
+) -> Result<PathBuf, DownloadError> {
     if let Some(path) = in_place(content) {
         return Ok(alone(&Item::on_disk(path)).unwrap_or_else(|| path.to_owned()));
     }
     let folder = scratch.join(format!("hand-in-{}", content.number));
-    let unwritable = |cause| DownloadFault::unwritable(&folder, cause);
+    let unwritable = |cause| DownloadError::unwritable(&folder, cause);
     match std::fs::remove_dir_all(&folder) {
         Err(error) if error.kind() != ErrorKind::NotFound => return Err(unwritable(error)),
         _ => std::fs::create_dir_all(&folder).map_err(unwritable)?,
@@ -54,9 +54,9 @@ pub(super) fn lay_out(
             continue;
         };
         let around = path.parent().unwrap_or(&folder);
-        std::fs::create_dir_all(around).map_err(|cause| DownloadFault::unwritable(&path, cause))?;
+        std::fs::create_dir_all(around).map_err(|cause| DownloadError::unwritable(&path, cause))?;
         let mut file =
-            File::create(&path).map_err(|cause| DownloadFault::unwritable(&path, cause))?;
+            File::create(&path).map_err(|cause| DownloadError::unwritable(&path, cause))?;
         let most = match files.len() {
             1 => left + 1,
             _ => (left + 1).min(LARGEST_FILE_MIB << 20),
@@ -93,7 +93,7 @@ fn alone(folder: &Item) -> Option<PathBuf> {
 }
 
 /// All files of a hand-in with their paths in it, but for what tools make.
-fn files(label: &str, content: &Content) -> Result<Vec<(String, Item)>, DownloadFault> {
+fn files(label: &str, content: &Content) -> Result<Vec<(String, Item)>, DownloadError> {
     let mut files = Vec::new();
     let mut open: Vec<(String, usize, Item)> = content
         .pieces
@@ -146,15 +146,15 @@ fn below(folder: &Path, name: &str) -> Option<PathBuf> {
     Some(path)
 }
 
-fn too_large(label: &str, limit: &str) -> DownloadFault {
-    DownloadFault::HandInTooLarge {
+fn too_large(label: &str, limit: &str) -> DownloadError {
+    DownloadError::HandInTooLarge {
         label: label.to_owned(),
         limit: limit.to_owned(),
     }
 }
 
-fn damaged(label: &str, file: &str, cause: std::io::Error) -> DownloadFault {
-    DownloadFault::HandInDamaged {
+fn damaged(label: &str, file: &str, cause: std::io::Error) -> DownloadError {
+    DownloadError::HandInDamaged {
         label: label.to_owned(),
         file: file.to_owned(),
         cause,

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use zip::result::ZipError;
 
-use super::fault::DownloadFault;
+use super::error::DownloadError;
 use super::gather::gather;
 use super::item::{Inside, Item};
 use super::packed::{Archive, Refused};
@@ -20,7 +20,7 @@ const MANIFEST: &str = "Cargo.toml";
 /// A crate's name stands at the top.
 const LONGEST_MANIFEST: u64 = 16 << 10;
 
-pub(super) fn open(path: &Path, options: &Options) -> Result<Download, DownloadFault> {
+pub(super) fn open(path: &Path, options: &Options) -> Result<Download, DownloadError> {
     let (whole, refused) = start(path)?;
     let mut aside: Vec<LeftAside> = refused
         .into_iter()
@@ -45,10 +45,10 @@ pub(super) fn open(path: &Path, options: &Options) -> Result<Download, DownloadF
         why: (*why).to_owned(),
     }));
     let (hand_ins, more) = gather(platform, folder, &inside.items, options)
-        .map_err(|cause| DownloadFault::unreadable(path, cause))?;
+        .map_err(|cause| DownloadError::unreadable(path, cause))?;
     aside.extend(more);
     if hand_ins.is_empty() {
-        return Err(DownloadFault::NoHandIns {
+        return Err(DownloadError::NoHandIns {
             path: path.to_owned(),
             found: aside.first().map_or_else(
                 || "it is empty".to_owned(),
@@ -67,11 +67,11 @@ pub(super) fn open(path: &Path, options: &Options) -> Result<Download, DownloadF
 }
 
 /// The whole download as one folder.
-fn start(path: &Path) -> Result<(Item, Refused), DownloadFault> {
-    let unreadable = |cause| DownloadFault::unreadable(path, cause);
+fn start(path: &Path) -> Result<(Item, Refused), DownloadError> {
+    let unreadable = |cause| DownloadError::unreadable(path, cause);
     match std::fs::metadata(path) {
         Err(error) if error.kind() == ErrorKind::NotFound => {
-            return Err(DownloadFault::NoSuchPath(path.to_owned()));
+            return Err(DownloadError::NoSuchPath(path.to_owned()));
         }
         Err(error) => return Err(unreadable(error)),
         Ok(metadata) if metadata.is_dir() => return Ok((Item::on_disk(path), Vec::new())),
@@ -81,14 +81,14 @@ fn start(path: &Path) -> Result<(Item, Refused), DownloadFault> {
     let file = File::open(path).map_err(unreadable)?;
     file.take(512).read_to_end(&mut begin).map_err(unreadable)?;
     if let Some(what) = no_zip(&begin) {
-        return Err(DownloadFault::NotZip {
+        return Err(DownloadError::NotZip {
             path: path.to_owned(),
             what,
         });
     }
     let (archive, refused) = Archive::open(path).map_err(|error| match error {
         ZipError::Io(cause) if cause.kind() == ErrorKind::FileTooLarge => unreadable(cause),
-        error => DownloadFault::Damaged {
+        error => DownloadError::Damaged {
             path: path.to_owned(),
             cause: error.to_string(),
         },
@@ -110,13 +110,13 @@ fn no_zip(begin: &[u8]) -> Option<&'static str> {
 }
 
 /// The folder itself, and those inside it for as long as there is only one to go into.
-fn levels(path: &Path, whole: &Item) -> Result<Vec<(Item, Inside)>, DownloadFault> {
+fn levels(path: &Path, whole: &Item) -> Result<Vec<(Item, Inside)>, DownloadError> {
     let mut folder = whole.clone();
     let mut levels = Vec::new();
     loop {
         let inside = folder
             .inside()
-            .map_err(|cause| DownloadFault::unreadable(folder.path().unwrap_or(path), cause))?;
+            .map_err(|cause| DownloadError::unreadable(folder.path().unwrap_or(path), cause))?;
         let mut hand_ins = inside
             .items
             .iter()
@@ -136,7 +136,7 @@ fn choose(
     path: &Path,
     levels: &[(Item, Inside)],
     options: &Options,
-) -> Result<(Platform, usize), DownloadFault> {
+) -> Result<(Platform, usize), DownloadError> {
     if let Some(prefix) = options.prefix.as_deref() {
         let begins = |item: &Item| form::without_prefix(&item.name, prefix).is_some();
         let found = levels
@@ -160,7 +160,7 @@ fn choose(
         return Ok(known);
     }
     if let Some(prefix) = &options.prefix {
-        return Err(DownloadFault::PrefixUnknown {
+        return Err(DownloadError::PrefixUnknown {
             path: path.to_owned(),
             prefix: prefix.clone(),
             found: some_names(&levels[0].1.items),
@@ -174,7 +174,7 @@ fn plain(
     path: &Path,
     levels: &[(Item, Inside)],
     options: &Options,
-) -> Result<(Platform, usize), DownloadFault> {
+) -> Result<(Platform, usize), DownloadError> {
     let is_among = |item: &Item, names: &[String]| {
         let own = form::stem(&item.name).unwrap_or(&item.name);
         names.iter().any(|name| name.eq_ignore_ascii_case(own))
@@ -182,7 +182,7 @@ fn plain(
     for (level, (_, inside)) in levels.iter().enumerate() {
         let part = inside.items.iter().find(|item| is_part_of_crate(item));
         if let (0, Some(part)) = (level, part) {
-            return Err(DownloadFault::OneHandIn {
+            return Err(DownloadError::OneHandIn {
                 path: path.to_owned(),
                 found: part.name.clone(),
             });

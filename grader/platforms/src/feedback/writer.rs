@@ -11,7 +11,7 @@ use tempfile::NamedTempFile;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
-use super::{Feedback, FeedbackFault, Layout, names};
+use super::{Feedback, FeedbackError, Layout, names};
 use crate::note::{Causes, Note};
 use crate::person::Person;
 
@@ -52,7 +52,7 @@ impl Writer {
     /// # Errors
     ///
     /// If no file can be made beside `to`.
-    pub fn zip(layout: Layout, to: &Path) -> Result<Self, FeedbackFault> {
+    pub fn zip(layout: Layout, to: &Path) -> Result<Self, FeedbackError> {
         let file = beside(to).map_err(fault_at(to))?;
         Ok(Self {
             zip: Some(ZipWriter::new(file)),
@@ -65,7 +65,7 @@ impl Writer {
     /// # Errors
     ///
     /// If a file cannot be written.
-    pub fn add(&mut self, item: &Feedback) -> Result<(), FeedbackFault> {
+    pub fn add(&mut self, item: &Feedback) -> Result<(), FeedbackError> {
         self.people.push(item.person.clone());
         let prefix = match names::prefix(self.layout, item) {
             Ok(prefix) => prefix,
@@ -87,7 +87,7 @@ impl Writer {
         Ok(())
     }
 
-    fn write(&mut self, path: &str, content: &[u8]) -> Result<(), FeedbackFault> {
+    fn write(&mut self, path: &str, content: &[u8]) -> Result<(), FeedbackError> {
         if let Some(zip) = &mut self.zip {
             let options = SimpleFileOptions::default().unix_permissions(0o644);
             let started = zip.start_file(path, options).map_err(io::Error::from);
@@ -105,7 +105,7 @@ impl Writer {
     /// # Errors
     ///
     /// If the zip cannot be written.
-    pub fn finish(mut self) -> Result<Vec<Note>, FeedbackFault> {
+    pub fn finish(mut self) -> Result<Vec<Note>, FeedbackError> {
         if let Some(zip) = self.zip {
             let file = zip.finish().map_err(io::Error::from);
             file.and_then(|file| Ok(file.persist(&self.to)?))
@@ -143,7 +143,7 @@ fn beside(path: &Path) -> io::Result<NamedTempFile> {
     builder.tempfile_in(folder)
 }
 
-fn fault_at(path: &Path) -> impl FnOnce(io::Error) -> FeedbackFault {
+fn fault_at(path: &Path) -> impl FnOnce(io::Error) -> FeedbackError {
     let path = path.to_owned();
-    |cause| FeedbackFault { path, cause }
+    |cause| FeedbackError { path, cause }
 }

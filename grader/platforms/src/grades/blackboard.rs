@@ -7,7 +7,7 @@ use super::entry::Entry;
 use super::gradebook::{Column, choose};
 use super::moodle::USERNAME;
 use super::number::{self, Decimals, first_number};
-use super::{Assignment, FillFault};
+use super::{Assignment, FillError};
 use crate::names::is_number;
 use crate::person::{Id, IdKind, Person};
 use crate::roster::no_student::is_preview_user;
@@ -33,7 +33,7 @@ pub(super) fn is_header(headers: &[String]) -> bool {
 }
 
 /// Where the grades belong in a table under this header.
-pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry, FillFault> {
+pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry, FillError> {
     let items = || table.headers().iter().enumerate().filter_map(item);
     // Totals are worked out and have no fixed number of points.
     let columns: Vec<Column<'_>> = items()
@@ -43,7 +43,7 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
     let first = items().map(|column| column.at).next().unwrap_or_default();
     let Some(username) = table.column(&USERNAME).filter(|&username| username < first) else {
         let missing = "it has no column \"Username\" before the assignments".to_owned();
-        return Err(FillFault::NotThis {
+        return Err(FillError::NotThis {
             expected: "a Blackboard Grade Center file",
             missing,
         });

@@ -5,7 +5,7 @@
 use super::entry::Entry;
 use super::gradebook::{Column, choose};
 use super::number::{self, Decimals, first_number};
-use super::{Assignment, FillFault};
+use super::{Assignment, FillError};
 use crate::person::{Id, IdKind, Person};
 use crate::table::{Row, Table};
 
@@ -35,7 +35,7 @@ fn item((at, header): (usize, &String)) -> Option<Column<'_>> {
 }
 
 /// Where the grades belong in a table under this header.
-pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry, FillFault> {
+pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry, FillError> {
     let (column, assignment) = choose(
         &table
             .headers()

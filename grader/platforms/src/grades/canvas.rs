@@ -6,7 +6,7 @@
 use super::entry::Entry;
 use super::gradebook::{Column, choose};
 use super::number::{self, Decimals};
-use super::{Assignment, FillFault};
+use super::{Assignment, FillError};
 use crate::names::is_number;
 use crate::person::{Id, IdKind, Person};
 use crate::roster::no_student::is_canvas_test_student;
@@ -58,11 +58,11 @@ fn assignment((at, header): (usize, &String)) -> Option<Column<'_>> {
 }
 
 /// Where the grades belong in a table under this header.
-pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry, FillFault> {
+pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry, FillError> {
     let Some(section) = section(table.headers()).filter(|_| is_header(table.headers())) else {
         let missing =
             "its header must begin with \"Student\" and \"ID\", and have a column \"Section\"";
-        return Err(FillFault::NotThis {
+        return Err(FillError::NotThis {
             expected: "a gradebook that Canvas exported",
             missing: missing.to_owned(),
         });
@@ -76,7 +76,7 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
         .map(|row| row[column].to_owned())
         .unwrap_or_default();
     if possible.contains("read only") {
-        return Err(FillFault::ReadOnly {
+        return Err(FillError::ReadOnly {
             assignment: table.headers()[column].clone(),
         });
     }

@@ -1,6 +1,6 @@
 //! Gradebooks with one column for each assignment.
 
-use super::fault::{FillFault, listed};
+use super::error::{FillError, listed};
 use crate::names::is_number;
 
 /// Which assignment of a gradebook is meant.
@@ -37,7 +37,7 @@ pub(super) struct Column<'t> {
 pub(super) fn choose(
     columns: &[Column<'_>],
     wanted: Option<&Assignment>,
-) -> Result<(usize, String), FillFault> {
+) -> Result<(usize, String), FillError> {
     let same = |one: &str, other: &str| one.trim().to_lowercase() == other.trim().to_lowercase();
     let fits = |column: &&Column<'_>| match wanted {
         None => true,
@@ -59,12 +59,12 @@ pub(super) fn choose(
         ([column], _) if column.id.is_empty() => Ok((column.at, column.title.to_owned())),
         ([column], _) => Ok((column.at, column.id.to_owned())),
         ([], Some(Assignment::Id(wanted) | Assignment::Title(wanted))) => {
-            Err(FillFault::NoAssignment {
+            Err(FillError::NoAssignment {
                 wanted: wanted.clone(),
                 known: names(&columns.iter().collect::<Vec<_>>()),
             })
         }
-        (several, _) => Err(FillFault::WhichAssignment {
+        (several, _) => Err(FillError::WhichAssignment {
             known: names(several),
         }),
     }

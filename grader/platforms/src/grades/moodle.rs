@@ -8,7 +8,7 @@ pub(super) mod comment;
 
 pub(super) use self::columns::{Columns, USERNAME, under_its_header};
 use super::matching::{Rows, Unmatched};
-use super::{FillFault, Filled, Grade, number, parse_number};
+use super::{FillError, Filled, Grade, number, parse_number};
 use crate::note::{Causes, Note};
 use crate::person::{IdKind, Person};
 use crate::table::{Table, is_formula};
@@ -41,7 +41,7 @@ const BACKSLASH: &str =
 pub(super) fn is_worksheet(table: &Table) -> bool {
     matches!(
         Columns::find(&under_its_header(table.clone())),
-        Ok(_) | Err(FillFault::Words { .. } | FillFault::NoGrades)
+        Ok(_) | Err(FillError::Words { .. } | FillError::NoGrades)
     )
 }
 
@@ -51,7 +51,7 @@ pub(super) fn was_worksheet(table: &Table) -> bool {
 }
 
 /// The most points that the assignment gives, if the worksheet tells.
-pub(super) fn maximum(worksheet: Table) -> Result<Option<f64>, FillFault> {
+pub(super) fn maximum(worksheet: Table) -> Result<Option<f64>, FillError> {
     let table = under_its_header(worksheet);
     let column = Columns::find(&table)?.maximum;
     let cell = |column| {
@@ -65,7 +65,7 @@ pub(super) fn maximum(worksheet: Table) -> Result<Option<f64>, FillFault> {
 pub(super) fn participants(
     worksheet: &Table,
     wanted: &mut [&mut Person],
-) -> Result<Vec<Note>, FillFault> {
+) -> Result<Vec<Note>, FillError> {
     let table = under_its_header(worksheet.clone());
     let people = Columns::find(&table)?.people(&table);
     let rows = Rows::new(&people, FILE);
@@ -92,7 +92,7 @@ pub(super) fn fill(
     worksheet: Table,
     grades: &[Grade],
     left_out: &[usize],
-) -> Result<Filled, FillFault> {
+) -> Result<Filled, FillError> {
     let mut table = under_its_header(worksheet);
     let mut notes = Vec::new();
     put_right(&mut table, &mut notes)?;
@@ -139,13 +139,13 @@ fn guard_formulas(table: &mut Table, columns: &Columns) {
 }
 
 /// Undoes what spreadsheets do to a worksheet, as far as Moodle minds.
-fn put_right(table: &mut Table, notes: &mut Vec<Note>) -> Result<(), FillFault> {
+fn put_right(table: &mut Table, notes: &mut Vec<Note>) -> Result<(), FillError> {
     if table.drop_titles() {
         notes.push(Note::on_file(
             "The lines above the header were left out, because Moodle would otherwise refuse the file",
         ));
     }
-    let short = table.fill_up().map_err(|line| FillFault::WideRow {
+    let short = table.fill_up().map_err(|line| FillError::WideRow {
         line,
         platform: "Moodle",
     })?;

@@ -1,6 +1,6 @@
 //! Points as text.
 
-use super::FillFault;
+use super::FillError;
 use crate::number::Number;
 use crate::table::Table;
 
@@ -46,7 +46,7 @@ pub(super) fn maximum(
     decimals: Decimals,
     table: &Table,
     first_grades: usize,
-) -> Result<Option<f64>, FillFault> {
+) -> Result<Option<f64>, FillError> {
     let number = text.parse::<Number>().ok();
     let as_decimals = number.as_ref().map(Number::to_f64);
     let as_thousands = number
@@ -64,7 +64,7 @@ pub(super) fn maximum(
         (true, false, true) | (false, _, _) => false,
         _ if decimals == Decimals::AtMostTwo => true,
         _ => {
-            return Err(FillFault::NotThis {
+            return Err(FillError::NotThis {
                 expected: "a file with a clear maximum",
                 missing: format!(
                     "the assignment's maximum `{text}` can mean {as_thousands} or {as_decimals}. Enter a grade with one \

@@ -1,7 +1,7 @@
 //! Our own table of results, for machines or for spreadsheets.
 
 use super::number;
-use crate::table::{Table, TableFault, guarded, is_formula};
+use crate::table::{Table, TableError, guarded, is_formula};
 
 /// Whom a table is for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -100,6 +100,6 @@ where
 /// # Errors
 ///
 /// If it is no table.
-pub fn read_csv(bytes: &[u8]) -> Result<Table, TableFault> {
+pub fn read_csv(bytes: &[u8]) -> Result<Table, TableError> {
     Table::from_bytes(bytes).map(Table::without_guards)
 }

@@ -17,7 +17,7 @@ pub use self::record::{Kept, Record, Sent};
 pub use self::sent::note_scores;
 use self::shown::Shown;
 use super::matching::{Rows, Unmatched};
-use super::{Assignment, FillFault, Filled, Grade, moodle, number};
+use super::{Assignment, FillError, Filled, Grade, moodle, number};
 use crate::note::{Namesakes, Note};
 use crate::table::Table;
 
@@ -52,7 +52,7 @@ pub fn update(
     grades: &[Grade],
     overwrite: &dyn Fn(usize) -> bool,
     records: &mut Records,
-) -> Result<Updated, FillFault> {
+) -> Result<Updated, FillError> {
     update_timed(table, column, saved_at, grades, &[], overwrite, records)
 }
 
@@ -70,7 +70,7 @@ pub fn update_timed(
     timings: &[Timing],
     overwrite: &dyn Fn(usize) -> bool,
     records: &mut Records,
-) -> Result<Updated, FillFault> {
+) -> Result<Updated, FillError> {
     let maximum = super::maximum(&table, column)?.filter(|maximum| *maximum > 0.0);
     let mut form = Form::read(table, column)?;
     let students = 0..form.people.len();

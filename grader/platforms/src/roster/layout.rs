@@ -6,7 +6,7 @@ use super::cells::{
     clean, is_address, is_formula_error, is_nothing, is_rounded, number_at_end, whole,
 };
 use super::columns::{self, Column, find, plain};
-use super::fault::RosterFault;
+use super::error::RosterError;
 use super::no_student::{is_canvas_test_student, is_preview_user, is_summary};
 use crate::person::{Id, IdKind, Person};
 use crate::table::{Row, Table};
@@ -22,7 +22,7 @@ pub(super) struct Layout {
 }
 
 impl Layout {
-    pub(super) fn of(table: &Table) -> Result<Self, RosterFault> {
+    pub(super) fn of(table: &Table) -> Result<Self, RosterError> {
         let headers = table.headers();
         let is_canvas = columns::is_canvas(headers);
         let participant = participants(table).filter(|_| !is_canvas);
@@ -65,12 +65,12 @@ impl Layout {
         let addresses = (0..headers.len()).find(addresses);
         ids.extend(addresses.map(|at| (IdKind::Email, at)));
         if headers.iter().any(|header| is_address(header)) {
-            return Err(RosterFault::NoHeader {
+            return Err(RosterError::NoHeader {
                 first: headers.join(", "),
             });
         }
         if ids.is_empty() {
-            return Err(RosterFault::NoIds {
+            return Err(RosterError::NoIds {
                 headers: headers.to_vec(),
             });
         }
@@ -88,7 +88,7 @@ impl Layout {
         &self,
         table: &Table,
         row: Row<'_>,
-    ) -> Result<Option<Person>, RosterFault> {
+    ) -> Result<Option<Person>, RosterError> {
         let name = self.name_in(row);
         let has_number = |&(kind, at): &(IdKind, usize)| {
             kind == IdKind::MoodleParticipant && word_before_number(&row[at]).is_some()
@@ -123,7 +123,7 @@ impl Layout {
     }
 
     /// The ids in a row, the ones that a university gives first.
-    fn ids_in(&self, table: &Table, row: Row<'_>) -> Result<Vec<Id>, RosterFault> {
+    fn ids_in(&self, table: &Table, row: Row<'_>) -> Result<Vec<Id>, RosterError> {
         let mut ids = Vec::new();
         for &(kind, at) in &self.ids {
             let text = clean(&row[at]);
@@ -131,7 +131,7 @@ impl Layout {
                 continue;
             }
             if is_rounded(&text) {
-                return Err(RosterFault::Rounded {
+                return Err(RosterError::Rounded {
                     line: row.line(),
                     column: table.headers()[at].clone(),
                     value: text,

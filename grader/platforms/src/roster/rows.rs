@@ -9,14 +9,14 @@ use super::cells::{
     clean, extended_until, is_nothing, says_draft, says_late, status_says_late, whole,
 };
 use super::columns::{Column, find, in_words};
-use super::fault::RosterFault;
+use super::error::RosterError;
 use super::layout::Layout;
 use super::time::{self, Unclear};
 use super::{Enrolled, Roster, worksheet};
 use crate::person::{Id, IdKind, Person};
 use crate::table::Table;
 
-pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterFault> {
+pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError> {
     let layout = Layout::of(table)?;
     let times = times(table, &layout, zone)?;
     let column = |kind| find(table.headers(), kind);
@@ -87,7 +87,7 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterFault
         lines.push(row.line());
     }
     if roster.people.is_empty() {
-        return Err(RosterFault::Nobody);
+        return Err(RosterError::Nobody);
     }
     Ok(roster)
 }
@@ -112,7 +112,7 @@ fn known(
     roster: &Roster,
     lines: &[usize],
     line: usize,
-) -> Result<Option<usize>, RosterFault> {
+) -> Result<Option<usize>, RosterError> {
     // A folder may be a group's.
     let own = |id: &&Id| id.kind != IdKind::Folder;
     for id in enrolled.person.ids.iter().filter(own) {
@@ -122,7 +122,7 @@ fn known(
         if roster.people[first].person == enrolled.person {
             return Ok(Some(first));
         }
-        return Err(RosterFault::SameId {
+        return Err(RosterError::SameId {
             first: lines[first],
             first_name: roster.people[first].person.name.clone(),
             second: line,
@@ -141,7 +141,7 @@ fn times(
     table: &Table,
     layout: &Layout,
     zone: &TimeZone,
-) -> Result<Vec<Option<Timestamp>>, RosterFault> {
+) -> Result<Vec<Option<Timestamp>>, RosterError> {
     let none = vec![None; table.rows().len()];
     let Some(at) = find(table.headers(), Column::HandedIn) else {
         return Ok(none);
@@ -165,12 +165,12 @@ fn times(
             Ok(time) => Ok(time),
             // Moodle writes dates in any language, and they are no more than welcome.
             Err(_) if layout.participant.is_some() => Ok(None),
-            Err(Unclear::TwoDays) => Err(RosterFault::TwoDays {
+            Err(Unclear::TwoDays) => Err(RosterError::TwoDays {
                 line,
                 column,
                 value,
             }),
-            Err(Unclear::NoTime) => Err(RosterFault::NoTime {
+            Err(Unclear::NoTime) => Err(RosterError::NoTime {
                 line,
                 column,
                 value,

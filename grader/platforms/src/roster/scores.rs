@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::cells::clean;
 use super::columns::plain;
-use super::fault::RosterFault;
+use super::error::RosterError;
 use super::layout::Layout;
 use super::no_student::is_summary;
 use crate::note::excerpt;
@@ -28,10 +28,10 @@ pub struct ScoreRow {
 /// Why a column of results cannot be read.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
-pub enum ScoresFault {
+pub enum ScoresError {
     /// The file is no table, or its ids cannot be read.
     #[error(transparent)]
-    Roster(#[from] RosterFault),
+    Roster(#[from] RosterError),
     /// It is not clear which cells hold the results.
     #[error("{}: {fault}", path.display())]
     Column {
@@ -47,8 +47,8 @@ pub enum ScoresFault {
 ///
 /// # Errors
 ///
-/// [`ScoresFault`], which says what to do.
-pub fn read_scores(path: &Path, header: &str) -> Result<Vec<ScoreRow>, ScoresFault> {
+/// [`ScoresError`], which says what to do.
+pub fn read_scores(path: &Path, header: &str) -> Result<Vec<ScoreRow>, ScoresError> {
     ScoreTable::read(path, header)?.column(header)
 }
 
@@ -67,8 +67,8 @@ impl ScoreTable {
     /// # Errors
     ///
     /// As for [`read_scores`].
-    pub fn read(path: &Path, header: &str) -> Result<Self, ScoresFault> {
-        let in_file = |cause| RosterFault::File {
+    pub fn read(path: &Path, header: &str) -> Result<Self, ScoresError> {
+        let in_file = |cause| RosterError::File {
             path: path.to_owned(),
             cause: Box::new(cause),
         };
@@ -78,7 +78,7 @@ impl ScoreTable {
             let filled = || cells.iter().filter(|cell| !cell.is_empty());
             filled().count() > 1 && filled().any(|cell| plain(cell) == wanted)
         };
-        let table = Table::read(path).map_err(RosterFault::from)?;
+        let table = Table::read(path).map_err(RosterError::from)?;
         let mut scores = Self {
             path: path.to_owned(),
             table: table.header_where(is_header),
@@ -123,7 +123,7 @@ impl ScoreTable {
     /// # Errors
     ///
     /// The table has no such column, or several.
-    pub fn column(&self, header: &str) -> Result<Vec<ScoreRow>, ScoresFault> {
+    pub fn column(&self, header: &str) -> Result<Vec<ScoreRow>, ScoresError> {
         let column = self.find(header)?;
         let is_pending = self.pending_rule(column);
         let rows: Vec<Row<'_>> = self.table.rows().collect();
@@ -154,7 +154,7 @@ impl ScoreTable {
         }
     }
 
-    fn find(&self, header: &str) -> Result<usize, ScoresFault> {
+    fn find(&self, header: &str) -> Result<usize, ScoresError> {
         /// So many columns are named in a message.
         const NAMED: usize = 100;
         let headers = self.table.headers();
@@ -180,8 +180,8 @@ impl ScoreTable {
         )))
     }
 
-    fn fault(&self, fault: String) -> ScoresFault {
-        ScoresFault::Column {
+    fn fault(&self, fault: String) -> ScoresError {
+        ScoresError::Column {
             path: self.path.clone(),
             fault,
         }

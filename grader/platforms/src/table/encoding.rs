@@ -2,7 +2,7 @@
 
 use encoding_rs::{UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 
-use super::TableFault;
+use super::TableError;
 
 /// How the text of a file is stored.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -60,7 +60,7 @@ impl Encoding {
 }
 
 /// The text of a file without its byte order mark, and how it was stored.
-pub(super) fn decode(bytes: &[u8]) -> Result<(String, Encoding), TableFault> {
+pub(super) fn decode(bytes: &[u8]) -> Result<(String, Encoding), TableError> {
     let encoding = Encoding::of(bytes);
     let codec = match encoding {
         Encoding::Utf8 | Encoding::Utf8Marked => UTF_8,
@@ -73,7 +73,7 @@ pub(super) fn decode(bytes: &[u8]) -> Result<(String, Encoding), TableFault> {
     codec
         .decode_without_bom_handling_and_without_replacement(body)
         .map(|text| (text.into_owned(), encoding))
-        .ok_or(TableFault::Damaged {
+        .ok_or(TableError::Damaged {
             encoding: codec.name(),
         })
 }

@@ -2,7 +2,7 @@
 
 use std::io;
 
-use super::TableFault;
+use super::TableError;
 
 /// In bytes.
 pub(super) const LONGEST_CELL: usize = 1 << 20;
@@ -19,7 +19,7 @@ pub(super) enum Excess {
 }
 
 impl Excess {
-    pub(super) fn fault(self, line: usize) -> TableFault {
+    pub(super) fn fault(self, line: usize) -> TableError {
         too_large(match self {
             Self::LongCell => format!(
                 "line {line} has a cell of more than {} MB, or a quote that is never closed",
@@ -31,7 +31,7 @@ impl Excess {
 }
 
 /// Refuses a text by the number of its separators and line ends, before any cell is stored.
-pub(super) fn check_text(text: &str, separators: &[char]) -> Result<(), TableFault> {
+pub(super) fn check_text(text: &str, separators: &[char]) -> Result<(), TableError> {
     let most_of = |signs: &[char], limit: usize| {
         let counts = signs
             .iter()
@@ -46,7 +46,7 @@ pub(super) fn check_text(text: &str, separators: &[char]) -> Result<(), TableFau
     check_cells(most_of(separators, MOST_CELLS))
 }
 
-pub(super) fn check_cells(cells: usize) -> Result<(), TableFault> {
+pub(super) fn check_cells(cells: usize) -> Result<(), TableError> {
     if cells > MOST_CELLS {
         return Err(too_large(format!(
             "it has more than {MOST_CELLS} cells, empty ones included"
@@ -55,7 +55,7 @@ pub(super) fn check_cells(cells: usize) -> Result<(), TableFault> {
     Ok(())
 }
 
-fn too_large(what: String) -> TableFault {
+fn too_large(what: String) -> TableError {
     let text = format!("{what}; check that this is the right file, and remove what is not needed");
     io::Error::new(io::ErrorKind::FileTooLarge, text).into()
 }

@@ -1,6 +1,6 @@
 //! Tables are read as people save them, and written back with nothing changed but what was set.
 
-use platforms::table::{Encoding, Table, TableFault};
+use platforms::table::{Encoding, Table, TableError};
 use proptest::prelude::*;
 
 const WORKSHEET: &str = "Identifier,Full name,Grade,Feedback comments\n\
@@ -203,7 +203,7 @@ fn what_is_no_table_is_refused_by_its_cause() {
     assert!(message(b"name,id\n\"Ada,2\n\"Cy\",3\n").contains("line 2"));
 
     let missing = Table::read("no/such/file.csv".as_ref()).unwrap_err();
-    assert!(matches!(missing, TableFault::File { .. }));
+    assert!(matches!(missing, TableError::File { .. }));
     assert!(
         missing
             .to_string()

@@ -4,7 +4,7 @@ use std::ffi::CString;
 use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::net::UnixStream;
 
-use super::super::fault::{During, Trouble};
+use super::super::error::{During, Trouble};
 use super::super::supervise::{Streams, supervise};
 use super::super::watched::{Bounds, Watched};
 use super::child;

@@ -4,7 +4,7 @@ use nix::errno::Errno;
 use nix::libc;
 use nix::sys::prctl;
 
-use super::super::fault::{During, Trouble};
+use super::super::error::{During, Trouble};
 
 /// The highest capability number that a kernel may have one day.
 const CAPABILITIES_MAX: libc::c_ulong = 63;

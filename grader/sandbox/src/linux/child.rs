@@ -19,7 +19,7 @@ use nix::unistd::{
     ForkResult, Pid, chdir, dup2_stderr, dup2_stdin, dup2_stdout, fork, pipe2, setsid,
 };
 
-use super::super::fault::{During, Trouble};
+use super::super::error::{During, Trouble};
 use super::super::limits::Limits;
 use super::super::supervise::{Ended, Process, exit_of};
 use super::caps;

@@ -14,7 +14,7 @@ use nix::sys::socket::{AddressFamily, SockFlag, SockType, socket};
 use nix::sys::wait::waitpid;
 use nix::unistd::{ForkResult, fork, pipe2};
 
-use super::super::fault::{During, Trouble};
+use super::super::error::{During, Trouble};
 use super::caps;
 use super::seccomp::Filters;
 use super::test_worker::landlock_for_tests;

@@ -8,7 +8,7 @@ use nix::sys::signal::Signal;
 use nix::sys::wait::waitpid;
 use nix::unistd::{ForkResult, fork, sethostname};
 
-use super::super::fault::{During, Trouble};
+use super::super::error::{During, Trouble};
 use super::super::wire::{self, Reply};
 use super::namespace;
 use super::root::{self, RootMounts};

@@ -7,7 +7,7 @@ use landlock::{
     Ruleset, RulesetAttr, RulesetCreated, RulesetCreatedAttr, RulesetStatus, Scope,
 };
 
-use super::super::fault::Trouble;
+use super::super::error::Trouble;
 use super::view::{Access, View};
 
 /// The newest set of rights that we ask for; older kernels enforce those that they know.

@@ -6,7 +6,7 @@ use nix::sched::{CloneFlags, unshare};
 use nix::sys::prctl;
 use nix::unistd::{Gid, Uid, getgid, getpid, getuid, setgroups, setresgid, setresuid};
 
-use super::super::fault::{During, Trouble};
+use super::super::error::{During, Trouble};
 
 /// The user and group that a confined process believes to be: nobody.
 const NOBODY: u32 = 65534;

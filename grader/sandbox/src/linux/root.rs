@@ -13,7 +13,7 @@ use nix::libc;
 use nix::mount::{MntFlags, MsFlags, mount, umount2};
 use nix::unistd::{chdir, pivot_root};
 
-use super::super::fault::{During, Trouble};
+use super::super::error::{During, Trouble};
 use super::view::{Access, View};
 
 /// What else a private root has.

@@ -4,7 +4,7 @@ use std::fs::File;
 use std::os::unix::net::UnixStream;
 
 use super::super::command::Command;
-use super::super::fault::{During, Trouble};
+use super::super::error::{During, Trouble};
 use super::super::profile::Profile;
 use super::super::watched::Bounds;
 use super::super::wire::Reply;

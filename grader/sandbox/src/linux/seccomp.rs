@@ -13,7 +13,7 @@ use seccompiler::{
     SeccompFilter, SeccompRule, apply_filter,
 };
 
-use super::super::fault::Trouble;
+use super::super::error::Trouble;
 
 /// An address below every mapping that a process can make for itself: the filter of a test pins the
 /// path of its one `execve` to it, and `execve` itself takes the mapping away.

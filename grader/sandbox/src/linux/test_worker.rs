@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use nix::libc;
 
 use super::super::ask::{Ask, RunnerSpec};
-use super::super::fault::{During, Trouble};
+use super::super::error::{During, Trouble};
 use super::super::outcome::Observation;
 use super::super::profile::Profile;
 use super::super::proof;

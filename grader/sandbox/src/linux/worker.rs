@@ -14,7 +14,7 @@ use std::io::Cursor;
 use std::os::fd::{FromRawFd, OwnedFd};
 use std::os::unix::net::UnixStream;
 
-use super::super::fault::During;
+use super::super::error::During;
 use super::super::wire::{self, Job, Reply};
 use super::enclosure::{Over, enclose, say};
 use super::root::RootMounts;

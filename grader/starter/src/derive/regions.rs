@@ -6,7 +6,7 @@ use std::ops::Range;
 use crate::lexed::Lexed;
 use rules::source::{Edit, Files, SourceFile, SourceTree, apply};
 
-use super::fault::DeriveFault;
+use super::error::DeriveError;
 
 /// The reference with its regions replaced.
 pub(super) struct Opened {
@@ -43,7 +43,7 @@ impl Opened {
     }
 }
 
-pub(super) fn open(reference: &SourceTree) -> Result<Opened, Vec<DeriveFault>> {
+pub(super) fn open(reference: &SourceTree) -> Result<Opened, Vec<DeriveError>> {
     let mut files = Files::new();
     let mut made = BTreeMap::new();
     let mut faults = Vec::new();
@@ -60,7 +60,7 @@ pub(super) fn open(reference: &SourceTree) -> Result<Opened, Vec<DeriveFault>> {
         return Err(faults);
     }
     let tree = reference.with_texts(&files).map_err(|errors| {
-        let fault = |error: rules::source::SyntaxError| DeriveFault {
+        let fault = |error: rules::source::SyntaxError| DeriveError {
             line: first_region(reference, &error.path),
             message: format!(
                 "without its solution regions, the file is not valid Rust: {}",
@@ -96,14 +96,14 @@ fn marker(text: &str) -> Option<Marker<'_>> {
 }
 
 /// One edit for each region, and one for each `// starter:` line outside of them.
-fn edits(file: &SourceFile) -> Result<Vec<Edit>, DeriveFault> {
+fn edits(file: &SourceFile) -> Result<Vec<Edit>, DeriveError> {
     if !file.text.contains("solution") && !file.text.contains("starter:") {
         return Ok(Vec::new());
     }
     let lexed = Lexed::new(&file.text);
     let mut edits = Vec::new();
     let mut open: Option<(usize, String)> = None;
-    let fault = |line, message: &str, remedy: &str| DeriveFault {
+    let fault = |line, message: &str, remedy: &str| DeriveError {
         path: file.path.clone(),
         line,
         message: message.to_owned(),

@@ -3,8 +3,8 @@
 
 use std::path::Path;
 
+use super::error::ExportError;
 use super::exercise::{LESSON, first_page, read};
-use super::fault::ExportFault;
 use crate::chapter::{self, DRAWINGS, GLOSSARY, QUIZZES};
 use crate::markdown::{images, plain};
 use course::{Course, Exercise};
@@ -22,10 +22,10 @@ const GUIDES: [&str; 6] = [
 ];
 
 /// The files by their path in the workspace of these `exercises`.
-pub(super) fn files(course: &Course, exercises: &[Exercise]) -> Result<Files, ExportFault> {
+pub(super) fn files(course: &Course, exercises: &[Exercise]) -> Result<Files, ExportError> {
     let unreadable = |path: &str| {
         let path = course.root().join(path);
-        |error| ExportFault::Read { path, error }
+        |error| ExportError::Read { path, error }
     };
     let mut files = Files::new();
     for chapter in &course.outline().chapters {
@@ -64,7 +64,7 @@ pub(super) fn files(course: &Course, exercises: &[Exercise]) -> Result<Files, Ex
 }
 
 /// Reads the drawings that the `pages` show. A missing drawing does not stop an export, since `verify` reports it.
-fn drawings(pages: &Files, root: &Path) -> Result<Files, ExportFault> {
+fn drawings(pages: &Files, root: &Path) -> Result<Files, ExportError> {
     let mut drawings = Files::new();
     for (page, text) in pages {
         for image in images(text) {

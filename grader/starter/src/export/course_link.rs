@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::destination::{replace, seen_from};
-use super::fault::ExportFault;
+use super::error::ExportError;
 use course::Course;
 use rules::exported::CourseLink;
 
@@ -12,7 +12,7 @@ pub(super) fn write(
     course: &Course,
     workspace: &Path,
     program: Option<&Path>,
-) -> Result<(), ExportFault> {
+) -> Result<(), ExportError> {
     let links = [
         link(course, program, |path| seen_from(workspace, path)),
         link(course, program, absolute),
@@ -22,7 +22,7 @@ pub(super) fn write(
         (ignore, "*\n".to_owned()),
         (workspace.join(CourseLink::PATH), text(&links)),
     ] {
-        replace(&path, &text).map_err(|error| ExportFault::Update { path, error })?;
+        replace(&path, &text).map_err(|error| ExportError::Update { path, error })?;
     }
     Ok(())
 }

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use super::fault::ExportFault;
+use super::error::ExportError;
 use rules::exported::Record;
 use rules::source::Files;
 
@@ -10,9 +10,9 @@ use rules::source::Files;
 const IGNORED: [&str; 2] = [".git", ".DS_Store"];
 
 /// Whether a workspace may be written to `to`.
-pub(super) fn check(root: &Path, to: &Path) -> Result<(), ExportFault> {
+pub(super) fn check(root: &Path, to: &Path) -> Result<(), ExportError> {
     let refuse = |trouble: &str| {
-        Err(ExportFault::Destination {
+        Err(ExportError::Destination {
             to: to.to_owned(),
             trouble: trouble.to_owned(),
         })
@@ -71,14 +71,14 @@ pub(super) fn seen_from(workspace: &Path, target: &Path) -> Option<String> {
 }
 
 /// Writes `files` into the empty folder `to`; if that fails, `to` is as before.
-pub(super) fn write(to: &Path, files: &Files) -> Result<(), ExportFault> {
+pub(super) fn write(to: &Path, files: &Files) -> Result<(), ExportError> {
     let was_there = to.exists();
     let mut files: Vec<_> = files.iter().collect();
     // With the record, a second export can finish one that was interrupted.
     files.sort_by_key(|(path, _)| *path != Record::PATH);
     let written = files.into_iter().try_for_each(|(path, text)| {
         let path = to.join(path);
-        replace(&path, text).map_err(|error| ExportFault::Write { path, error })
+        replace(&path, text).map_err(|error| ExportError::Write { path, error })
     });
     written.inspect_err(|_| {
         // What cannot be removed either can stay: the fault that came first is reported.

@@ -8,7 +8,7 @@ use std::path::{Component, Path};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use super::fault::ExportFault;
+use super::error::ExportError;
 use course::Course;
 use rules::catalogue;
 use rules::exported::{Given, LARGEST_FILE, Record, read_at_most};
@@ -35,13 +35,13 @@ pub(super) struct Earlier {
 }
 
 impl Earlier {
-    pub(super) fn read(workspace: &Path) -> Result<Self, ExportFault> {
+    pub(super) fn read(workspace: &Path) -> Result<Self, ExportError> {
         // Without the record an update goes on, so one that is too large must not pass for a missing one.
         let path = workspace.join(Record::PATH);
         if let Err(error) = read_at_most(&path, LARGEST_FILE)
             && error.kind() == ErrorKind::FileTooLarge
         {
-            return Err(ExportFault::Update { path, error });
+            return Err(ExportError::Update { path, error });
         }
         let starters = starters(&read(&workspace.join(catalogue::PATH)).unwrap_or_default());
         let mut record = read_json(&workspace.join(Record::PATH))

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use super::fault::ExportFault;
+use super::error::ExportError;
 use super::leak;
 use course::{Exercise, SIMULATION};
 use rules::source::Files;
@@ -15,7 +15,7 @@ pub(super) fn files(
     starter: &Files,
     manifest: String,
     tools: &leak::SharedFiles<'_>,
-) -> Result<Files, ExportFault> {
+) -> Result<Files, ExportError> {
     let mut open = Files::new();
     open.insert("README.md".to_owned(), read(&exercise.handout_path())?);
     if exercise.folder.join(LESSON).is_file() {
@@ -45,7 +45,7 @@ pub(super) fn files(
     };
     let leak = leak::find(&exercise.name, starter, &open, &withheld);
     if let Some(leak) = leak.or_else(|| tools.find_name(&exercise.name, &withheld)) {
-        return Err(ExportFault::Leak(leak));
+        return Err(ExportError::Leak(leak));
     }
     open.extend(starter.clone());
     Ok(open)
@@ -69,7 +69,7 @@ pub(super) fn simulation_package(exercise: &Exercise) -> Option<String> {
 }
 
 /// The mutants, with the folder's name ahead: of a patch only the lines that it adds.
-fn mutants(exercise: &Exercise) -> Result<Files, ExportFault> {
+fn mutants(exercise: &Exercise) -> Result<Files, ExportError> {
     let mut files = files_in(exercise, "mutants", "rs")?;
     for (path, text) in files_in(exercise, "mutants", "patch")? {
         let added = text.lines().filter_map(|line| line.strip_prefix('+'));
@@ -80,11 +80,11 @@ fn mutants(exercise: &Exercise) -> Result<Files, ExportFault> {
 
 /// The `.rs` files of one of the exercise's folders, with the folder's name ahead; none if there
 /// is no such folder.
-fn rust_files(exercise: &Exercise, inner: &str) -> Result<Files, ExportFault> {
+fn rust_files(exercise: &Exercise, inner: &str) -> Result<Files, ExportError> {
     files_in(exercise, inner, "rs")
 }
 
-fn files_in(exercise: &Exercise, inner: &str, ending: &str) -> Result<Files, ExportFault> {
+fn files_in(exercise: &Exercise, inner: &str, ending: &str) -> Result<Files, ExportError> {
     let folder = exercise.folder.join(inner);
     if !folder.is_dir() {
         return Ok(Files::new());
@@ -99,11 +99,11 @@ pub(super) fn read_below(
     base: &Path,
     folder: &Path,
     is_wanted: impl Fn(&walkdir::DirEntry) -> bool,
-) -> Result<Files, ExportFault> {
+) -> Result<Files, ExportError> {
     let mut files = Files::new();
     let entries = walkdir::WalkDir::new(folder).min_depth(1).into_iter();
     for entry in entries.filter_entry(is_wanted) {
-        let entry = entry.map_err(|error| ExportFault::Read {
+        let entry = entry.map_err(|error| ExportError::Read {
             path: folder.to_owned(),
             error: error.into(),
         })?;
@@ -116,8 +116,8 @@ pub(super) fn read_below(
     Ok(files)
 }
 
-pub(super) fn read(path: &Path) -> Result<String, ExportFault> {
-    rules::text::read(path).map_err(|error| ExportFault::Read {
+pub(super) fn read(path: &Path) -> Result<String, ExportError> {
+    rules::text::read(path).map_err(|error| ExportError::Read {
         path: path.to_owned(),
         error,
     })

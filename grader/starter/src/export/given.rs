@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::fault::ExportFault;
+use super::error::ExportError;
 use super::manifest;
 use course::{Exercise, SIMULATION};
 use rules::exported::{Given, Package};
@@ -13,7 +13,7 @@ pub(super) fn text(
     exercises: &[Exercise],
     files: &Files,
     root_manifest: String,
-) -> Result<String, ExportFault> {
+) -> Result<String, ExportError> {
     let mut given = Given::default();
     given.root.insert("Cargo.toml".to_owned(), root_manifest);
     let lock = files.get_key_value("Cargo.lock");

@@ -12,7 +12,7 @@ use rules::source::{Files, ROOT_FILE};
 /// A manifest that students cannot be given.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{} {fault}", path.display())]
-pub struct ManifestFault {
+pub struct ManifestError {
     /// The manifest.
     pub path: PathBuf,
     /// What is wrong with it, and the remedy.
@@ -51,8 +51,8 @@ const PROFILE: &str = "
 /// Where a manifest or one of its targets lists dependencies.
 const DEPENDENCIES: [&str; 3] = ["dependencies", "dev-dependencies", "build-dependencies"];
 
-pub(super) fn read(path: &Path) -> Result<DocumentMut, ManifestFault> {
-    let fault = |fault: String| ManifestFault {
+pub(super) fn read(path: &Path) -> Result<DocumentMut, ManifestError> {
+    let fault = |fault: String| ManifestError {
         path: path.to_owned(),
         fault,
     };
@@ -192,7 +192,7 @@ pub(super) fn member(
     public: &Files,
     root: &DocumentMut,
     exported: &Used,
-) -> Result<Member, ManifestFault> {
+) -> Result<Member, ManifestError> {
     let allowed = &exercise.spec.dependencies;
 
     let (path, mut manifest) = read_in(&exercise.folder)?;
@@ -212,7 +212,7 @@ pub(super) fn support(
     folder: &Path,
     root: &DocumentMut,
     exported: &Used,
-) -> Result<Member, ManifestFault> {
+) -> Result<Member, ManifestError> {
     cut(read_in(folder)?, root, exported, |_| true)
 }
 
@@ -221,7 +221,7 @@ pub(super) fn simulator(
     folder: &Path,
     root: &DocumentMut,
     exported: &Used,
-) -> Result<Member, ManifestFault> {
+) -> Result<Member, ManifestError> {
     cut(read_in(folder)?, root, exported, |_| false)
 }
 
@@ -230,7 +230,7 @@ pub(super) fn tool(
     folder: &Path,
     root: &DocumentMut,
     exported: &Used,
-) -> Result<Member, ManifestFault> {
+) -> Result<Member, ManifestError> {
     let (path, mut manifest) = read_in(folder)?;
     let mut optional = dependencies(manifest.as_table());
     optional.retain(|(_, item)| item.get("optional").is_some());
@@ -254,7 +254,7 @@ pub(super) fn tool(
     cut((path, manifest), root, exported, |_| false)
 }
 
-fn read_in(folder: &Path) -> Result<(PathBuf, DocumentMut), ManifestFault> {
+fn read_in(folder: &Path) -> Result<(PathBuf, DocumentMut), ManifestError> {
     let path = folder.join("Cargo.toml");
     read(&path).map(|manifest| (path, manifest))
 }
@@ -264,7 +264,7 @@ fn cut(
     root: &DocumentMut,
     exported: &Used,
     allowed: impl Fn(&str) -> bool,
-) -> Result<Member, ManifestFault> {
+) -> Result<Member, ManifestError> {
     manifest.remove(WITHHELD);
     strip_dev_dependencies(manifest.as_table_mut(), &allowed);
     let mut used = used_by(manifest.as_table());
@@ -277,7 +277,7 @@ fn cut(
         }
     }
     if let Some(name) = local(&manifest, root, &used, exported) {
-        return Err(ManifestFault {
+        return Err(ManifestError {
             path,
             fault: format!(
                 "depends on `{name}`, a package in this checkout that students do not get; make \

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::destination::seen_from;
-use course::{Course, CourseFault};
+use course::{Course, CourseError};
 use rules::exported::Record;
 
 /// The course's overlay as seen from the workspace: students get the record, so it names no more folders than it must.
@@ -19,14 +19,14 @@ pub(super) fn recall(
     course: &Course,
     record: &Record,
     workspace: &Path,
-) -> Result<Course, CourseFault> {
+) -> Result<Course, CourseError> {
     let (None, Some(recorded)) = (course.overlay(), &record.overlay) else {
         return Ok(course.clone());
     };
     let path = workspace.join(recorded);
     match path.canonicalize() {
         Ok(overlay) => course.clone().with_overlay(&overlay),
-        Err(error) => Err(CourseFault::Unreadable {
+        Err(error) => Err(CourseError::Unreadable {
             path,
             fault: format!(
                 "is the overlay of this workspace, but cannot be read ({error}), so nothing was \

@@ -6,7 +6,7 @@ use std::io::ErrorKind;
 use std::path::Path;
 
 use super::earlier::Earlier;
-use super::fault::ExportFault;
+use super::error::ExportError;
 use super::lock::LOCK;
 use super::merge::{self, Merged};
 use super::projects::MANIFEST;
@@ -74,7 +74,7 @@ impl Plan {
         earlier: &Earlier,
         exercises: &[String],
         files: &Files,
-    ) -> Result<Self, ExportFault> {
+    ) -> Result<Self, ExportError> {
         // A package that is no longer exported stays whole: a student's work in it needs its manifest.
         let is_exported = |path: &&String| {
             let package = path
@@ -166,7 +166,7 @@ fn compare<'a>(
     path: &'a str,
     earlier: &Earlier,
     files: &'a Files,
-) -> Result<File<'a>, ExportFault> {
+) -> Result<File<'a>, ExportError> {
     let new = files.get(path).map(String::as_str);
     let new_sum = new.map(|text| checksum(text.as_bytes()));
     let exported = earlier.record.files.get(path);
@@ -179,7 +179,7 @@ fn compare<'a>(
         Err(error) if error.kind() == ErrorKind::NotFound => State::Missing,
         Err(error) => {
             let path = workspace.join(path);
-            return Err(ExportFault::Update { path, error });
+            return Err(ExportError::Update { path, error });
         }
     };
     Ok(File {

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use super::fault::ExportFault;
+use super::error::ExportError;
 use super::{destination, tools};
 use course::Course;
 use rules::source::Files;
@@ -12,8 +12,8 @@ use rules::source::Files;
 ///
 /// # Errors
 ///
-/// [`ExportFault`]. The folder is left as it was found.
-pub fn write_solution(course: &Course, name: &str, to: &Path) -> Result<(), ExportFault> {
+/// [`ExportError`]. The folder is left as it was found.
+pub fn write_solution(course: &Course, name: &str, to: &Path) -> Result<(), ExportError> {
     destination::check(course.root(), to)?;
     let mut files = Files::from([(".gitignore".to_owned(), "*\n".to_owned())]);
     for (path, text) in tools::sources(&course.folder_of(course.package_of(name)?))? {

@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use super::error::ExportError;
 use super::exercise::read_below;
-use super::fault::ExportFault;
-use course::{Course, CourseFault, Exercise};
+use course::{Course, CourseError, Exercise};
 use rules::source::Files;
 
 /// What tests share. Students get it only as a tool, for simulations.
@@ -18,7 +18,7 @@ const STORED_DATA: &str = "tests/stored";
 pub(super) fn packages(
     course: &Course,
     exercises: &[Exercise],
-) -> Result<BTreeMap<String, PathBuf>, CourseFault> {
+) -> Result<BTreeMap<String, PathBuf>, CourseError> {
     let mut folders = Vec::new();
     for exercise in exercises {
         folders.extend(course.built_with(&exercise.folder, false)?);
@@ -37,13 +37,13 @@ pub(super) fn packages(
 }
 
 /// All files of such a package, by their path inside its folder.
-pub(super) fn files(folder: &Path, manifest: String) -> Result<Files, ExportFault> {
+pub(super) fn files(folder: &Path, manifest: String) -> Result<Files, ExportError> {
     let mut files = files_below(folder)?;
     files.insert("Cargo.toml".to_owned(), manifest);
     Ok(files)
 }
 
-pub(super) fn files_below(folder: &Path) -> Result<Files, ExportFault> {
+pub(super) fn files_below(folder: &Path) -> Result<Files, ExportError> {
     let is_wanted = |entry: &walkdir::DirEntry| {
         // File managers leave binary files in every folder that they show.
         let name = entry.file_name().to_string_lossy();

@@ -1,7 +1,7 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use super::{ExportFault, Files, chosen, destination, export, update, workspace};
+use super::{ExportError, Files, chosen, destination, export, update, workspace};
 use crate::fixtures::{folder_with, run, write};
 use course::Course;
 
@@ -129,12 +129,12 @@ fn starter(text: &str) -> Files {
     Files::from([("src/lib.rs".to_owned(), text.to_owned())])
 }
 
-fn exported(course: &Course, starter: Files) -> Result<Files, ExportFault> {
+fn exported(course: &Course, starter: Files) -> Result<Files, ExportError> {
     workspace(course, &chosen(course, &[]).unwrap(), &[starter], false)
 }
 
 /// The export of the tiny course, after these files were written into it.
-fn exported_with(changes: &[(&str, &str)]) -> Result<Files, ExportFault> {
+fn exported_with(changes: &[(&str, &str)]) -> Result<Files, ExportError> {
     let (_folder, course) = course();
     for (path, text) in changes {
         write(course.root(), path, text);
@@ -268,7 +268,7 @@ fn a_dependency_that_students_do_not_get_is_a_fault() {
         let manifest = format!("{MANIFEST}\n[dependencies]\n{line}\n");
         write(course.root(), "crates/quorum/Cargo.toml", &manifest);
         let fault = exported(&course, starter(STARTER)).unwrap_err();
-        assert!(matches!(fault, ExportFault::Manifest(_)), "{fault}");
+        assert!(matches!(fault, ExportError::Manifest(_)), "{fault}");
         assert!(
             fault.to_string().contains("`testbed`") && !fault.is_usage(),
             "{fault}"
@@ -290,7 +290,7 @@ fn a_starter_that_tells_the_solution_is_a_fault() {
     let (_folder, course) = course();
     let fault = exported(&course, starter(REFERENCE)).unwrap_err();
     assert!(
-        matches!(&fault, ExportFault::Leak(leak) if leak.line == 12),
+        matches!(&fault, ExportError::Leak(leak) if leak.line == 12),
         "{fault}"
     );
     assert!(!fault.is_usage());
@@ -321,7 +321,7 @@ fn exercises_are_chosen_by_name_or_number_each_once() {
     let (_folder, course) = course();
     let names = ["ex99".to_owned(), "quorum".to_owned()];
     assert_eq!(chosen(&course, &names).unwrap().len(), 1);
-    let fault = ExportFault::from(chosen(&course, &["later".to_owned()]).unwrap_err());
+    let fault = ExportError::from(chosen(&course, &["later".to_owned()]).unwrap_err());
     assert!(fault.is_usage(), "{fault}");
 }
 
@@ -355,7 +355,7 @@ fn only_a_new_or_empty_folder_outside_of_the_checkout_is_written_to() {
     );
     check_destination(&course, &inside("target/students"), Ok(()));
     let fault = export(&course, &[], &to("full")).unwrap_err();
-    assert!(matches!(fault, ExportFault::Destination { .. }), "{fault}");
+    assert!(matches!(fault, ExportError::Destination { .. }), "{fault}");
     assert_eq!(
         std::fs::read_to_string(to("full/notes.txt")).unwrap(),
         "mine"
@@ -376,7 +376,7 @@ fn a_write_that_fails_leaves_the_folder_as_it_was() {
             std::fs::create_dir(&to).unwrap();
         }
         let fault = destination::write(&to, &files).unwrap_err();
-        assert!(matches!(fault, ExportFault::Write { .. }), "{fault}");
+        assert!(matches!(fault, ExportError::Write { .. }), "{fault}");
         assert_eq!(to.exists(), there);
         assert!(!to.join("a").exists());
     }
@@ -415,7 +415,7 @@ fn a_hint_that_names_a_hidden_test_keeps_the_tools_from_being_exported() {
     )])
     .unwrap_err();
     assert!(
-        matches!(&fault, ExportFault::Leak(leak) if leak.path == "tools/course.json"),
+        matches!(&fault, ExportError::Leak(leak) if leak.path == "tools/course.json"),
         "{fault}"
     );
 }

@@ -4,9 +4,9 @@ use std::path::Path;
 
 use toml_edit::DocumentMut;
 
+use super::error::ExportError;
 use super::exercise::{below, read, simulation_package};
-use super::fault::ExportFault;
-use super::manifest::{self, ManifestFault, Used};
+use super::manifest::{self, ManifestError, Used};
 use super::parallel;
 use crate::handout::Handout;
 use crate::public_tests;
@@ -60,7 +60,7 @@ pub(super) fn of(
     starters: &[Files],
     root_manifest: &DocumentMut,
     is_learners: bool,
-) -> Result<Tools, ExportFault> {
+) -> Result<Tools, ExportError> {
     let mut packages = Vec::new();
     for name in COMMANDS {
         if course.find_package(name)?.is_some() {
@@ -101,7 +101,7 @@ pub(super) fn of(
         tools.packages.push(STORIES);
     }
     let members = parallel::try_map(tools.packages.clone(), |name| {
-        let folder = course.find_package(name)?.ok_or_else(|| ManifestFault {
+        let folder = course.find_package(name)?.ok_or_else(|| ManifestError {
             path: course.root().join("Cargo.toml"),
             fault: format!(
                 "has no member `{name}`, which the students' workspace needs; restore the package, and list \
@@ -122,7 +122,7 @@ pub(super) fn of(
                 super::support::files_below(&folder.join(inside))?,
             ));
         }
-        Ok::<_, ExportFault>((name, member, files))
+        Ok::<_, ExportError>((name, member, files))
     })?;
     for (name, member, mut files) in members {
         tools.used.extend(member.used);
@@ -133,7 +133,7 @@ pub(super) fn of(
 }
 
 /// The catalogue, the outline and the contracts.
-fn data(course: &Course, exercises: &[Exercise], starters: &[Files]) -> Result<Files, ExportFault> {
+fn data(course: &Course, exercises: &[Exercise], starters: &[Files]) -> Result<Files, ExportError> {
     let mut files = Files::new();
     let entries = parallel::try_map(exercises.iter().zip(starters), |(exercise, starter)| {
         let path = exercise.handout_path();
@@ -146,7 +146,7 @@ fn data(course: &Course, exercises: &[Exercise], starters: &[Files]) -> Result<F
         if lesson.exists() {
             public_tests::sort_by_lesson(&mut tests, &read(&lesson)?);
         }
-        Ok::<_, ExportFault>(catalogue::Exercise {
+        Ok::<_, ExportError>(catalogue::Exercise {
             spec: exercise.spec.for_students(),
             starter: catalogue::checksum(&library),
             public_tests: tests,
@@ -178,7 +178,7 @@ fn data(course: &Course, exercises: &[Exercise], starters: &[Files]) -> Result<F
 }
 
 /// The sources of a package without its tests, of which those of the policy are a list of ways to cheat.
-pub(super) fn sources(folder: &Path) -> Result<Files, ExportFault> {
+pub(super) fn sources(folder: &Path) -> Result<Files, ExportError> {
     let root = if folder.join(ROOT_FILE).is_file() {
         ROOT_FILE
     } else {
@@ -189,7 +189,7 @@ pub(super) fn sources(folder: &Path) -> Result<Files, ExportFault> {
         let path = folder.join(on_disk(path));
         path.is_file().then(|| read(&path)).transpose()
     })?;
-    let tree = SourceTree::parse(&files).map_err(|mut errors| ExportFault::Read {
+    let tree = SourceTree::parse(&files).map_err(|mut errors| ExportError::Read {
         path: folder.to_owned(),
         error: std::io::Error::other(errors.remove(0)),
     })?;

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use super::destination::replace;
 use super::earlier::{self, Earlier};
-use super::fault::ExportFault;
+use super::error::ExportError;
 use super::lock::{self, LOCK};
 use super::plan::Plan;
 use super::projects::MANIFEST;
@@ -48,7 +48,7 @@ pub(super) fn apply(
     (exercises, present): (&[String], &[String]),
     files: &Files,
     overlay: Option<String>,
-) -> Result<Renewal, ExportFault> {
+) -> Result<Renewal, ExportError> {
     let mut plan = Plan::of(workspace, earlier, exercises, files)?;
     let mut record = earlier.record.clone();
     record.set_files(files);
@@ -191,7 +191,7 @@ fn of_changed_starters(mut sources: Vec<String>, earlier: &Earlier, files: &File
 }
 
 /// Copies the files into a new folder. Its name begins with a dot, so that the grader finds no second solution in it.
-fn keep_copies(workspace: &Path, paths: &[String]) -> Result<Vec<(String, String)>, ExportFault> {
+fn keep_copies(workspace: &Path, paths: &[String]) -> Result<Vec<(String, String)>, ExportError> {
     let folder = (1..=u32::MAX)
         .map(|number| format!(".before-update-{number}"))
         .find(|folder| workspace.join(folder).symlink_metadata().is_err())
@@ -223,7 +223,7 @@ pub(super) fn record_text(record: &Record) -> String {
     serde_json::to_string_pretty(record).expect("a record is JSON") + "\n"
 }
 
-pub(super) fn write_record(workspace: &Path, record: &Record) -> Result<(), ExportFault> {
+pub(super) fn write_record(workspace: &Path, record: &Record) -> Result<(), ExportError> {
     let (path, text) = (workspace.join(Record::PATH), record_text(record));
     if earlier::read(&path).is_some_and(|old| old == text) {
         return Ok(());
@@ -231,7 +231,7 @@ pub(super) fn write_record(workspace: &Path, record: &Record) -> Result<(), Expo
     replace(&path, &text).map_err(fault(workspace, Record::PATH))
 }
 
-fn fault(workspace: &Path, path: &str) -> impl FnOnce(std::io::Error) -> ExportFault {
+fn fault(workspace: &Path, path: &str) -> impl FnOnce(std::io::Error) -> ExportError {
     let path = workspace.join(path);
-    move |error| ExportFault::Update { path, error }
+    move |error| ExportError::Update { path, error }
 }

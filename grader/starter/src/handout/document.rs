@@ -35,7 +35,7 @@ pub struct Handout {
     "the handout {} cannot be read ({error}); every exercise has one, written in UTF-8",
     path.display()
 )]
-pub struct HandoutFault {
+pub struct HandoutError {
     /// Where it should be.
     pub path: PathBuf,
     /// Why it cannot be read.
@@ -47,9 +47,9 @@ impl Handout {
     ///
     /// # Errors
     ///
-    /// [`HandoutFault`] if there is no such file or it is not UTF-8.
-    pub fn read(path: &Path) -> Result<Self, HandoutFault> {
-        let text = rules::text::read(path).map_err(|error| HandoutFault {
+    /// [`HandoutError`] if there is no such file or it is not UTF-8.
+    pub fn read(path: &Path) -> Result<Self, HandoutError> {
+        let text = rules::text::read(path).map_err(|error| HandoutError {
             path: path.to_owned(),
             error,
         })?;

@@ -3,13 +3,13 @@
 use std::path::{Path, PathBuf};
 
 use super::diagnostics::LIBRARY_ERROR_CODES;
-use crate::course::CourseFault;
-use crate::stage::StageFault;
-use sandbox::SandboxFault;
+use crate::course::CourseError;
+use crate::stage::StageError;
+use sandbox::SandboxError;
 
 /// A compilation failure that was caused by the course, the grader or the machine.
 #[derive(Debug, thiserror::Error)]
-pub enum CompileFault {
+pub enum CompileError {
     /// There is no Rust toolchain.
     #[error("there is no working rustc ({0}); install the Rust toolchain, then try again")]
     NoToolchain(String),
@@ -60,16 +60,16 @@ pub enum CompileFault {
     Compiler(String),
     /// The course cannot be read.
     #[error(transparent)]
-    Course(#[from] CourseFault),
+    Course(#[from] CourseError),
     /// The sources could not be written to disk.
     #[error(transparent)]
-    Stage(#[from] StageFault),
+    Stage(#[from] StageError),
     /// The sandbox failed.
     #[error(transparent)]
-    Sandbox(#[from] SandboxFault),
+    Sandbox(#[from] SandboxError),
 }
 
-impl CompileFault {
+impl CompileError {
     /// Whether compiled dependencies are damaged, so that building them again may help.
     pub(crate) fn is_damage(&self) -> bool {
         match self {

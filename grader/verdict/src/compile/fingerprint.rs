@@ -6,7 +6,7 @@ use std::path::Path;
 use toml_edit::{DocumentMut, Item};
 
 use super::digest::Digest;
-use super::error::CompileFault;
+use super::error::CompileError;
 use super::lock;
 use crate::course::{Course, Exercise};
 
@@ -20,7 +20,7 @@ pub(super) fn of(
     course: &Course,
     exercise: &Exercise,
     compiler: &str,
-) -> Result<String, CompileFault> {
+) -> Result<String, CompileError> {
     let mut digest = Digest::default();
     digest.add(compiler);
     digest.add([RECORDING_VERSION]);
@@ -84,8 +84,8 @@ fn shared_settings(manifest: &str, lines: &[&str]) -> String {
         .join("\n")
 }
 
-fn read(path: &Path) -> Result<Vec<u8>, CompileFault> {
-    std::fs::read(path).map_err(|error| CompileFault::io(path, &error))
+fn read(path: &Path) -> Result<Vec<u8>, CompileError> {
+    std::fs::read(path).map_err(|error| CompileError::io(path, &error))
 }
 
 #[cfg(test)]

@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
-use super::error::CompileFault;
+use super::error::CompileError;
 use super::fingerprint;
 use super::libraries::{self, Library};
 use super::record::{self, Build};
@@ -52,9 +52,9 @@ impl Recipe {
     ///
     /// # Errors
     ///
-    /// Returns a [`CompileFault`] if cargo or rustc is missing, or the dependencies do not compile.
+    /// Returns a [`CompileError`] if cargo or rustc is missing, or the dependencies do not compile.
     /// No submission is involved, so this is never the student's fault.
-    pub fn of(course: &Course, exercise: &Exercise) -> Result<Self, CompileFault> {
+    pub fn of(course: &Course, exercise: &Exercise) -> Result<Self, CompileError> {
         let toolchain = Toolchain::find()?;
         let fingerprint = fingerprint::of(course, exercise, &toolchain.version)?;
         let cache = Cache::new(&course.work_folder(), "recipes");
@@ -66,7 +66,7 @@ impl Recipe {
         let recipe = Self::record_and_check(course, exercise, &toolchain, &fingerprint)?;
         cache
             .put(&exercise.name, &fingerprint, &recipe)
-            .map_err(|error| CompileFault::io(&cache.path(&exercise.name), &error))?;
+            .map_err(|error| CompileError::io(&cache.path(&exercise.name), &error))?;
         Ok(recipe)
     }
 
@@ -139,9 +139,9 @@ impl Recipe {
         exercise: &Exercise,
         toolchain: &Toolchain,
         fingerprint: &str,
-    ) -> Result<Self, CompileFault> {
+    ) -> Result<Self, CompileError> {
         let folder = course.work_folder().join("deps");
-        std::fs::create_dir_all(&folder).map_err(|error| CompileFault::io(&folder, &error))?;
+        std::fs::create_dir_all(&folder).map_err(|error| CompileError::io(&folder, &error))?;
         let tuning = Tuning::of(toolchain);
         let build = || record::build(course, exercise, toolchain, &tuning, &folder);
         let tried = |build: &Build| {
@@ -164,9 +164,9 @@ impl Recipe {
         toolchain: &Toolchain,
         tuning: &Tuning,
         fingerprint: &str,
-    ) -> Result<Self, CompileFault> {
+    ) -> Result<Self, CompileError> {
         let Some(call) = &build.call else {
-            return Err(CompileFault::Dependencies {
+            return Err(CompileError::Dependencies {
                 exercise: exercise.name.clone(),
                 said: build.said.clone(),
             });

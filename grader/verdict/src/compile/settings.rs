@@ -18,7 +18,7 @@ use std::process::Command;
 
 use toml_edit::{DocumentMut, Item, Table, Value, value};
 
-use super::error::CompileFault;
+use super::error::CompileError;
 
 /// The tables of a `config.toml` that say where crates come from.
 const ORIGIN_TABLES: [&str; 6] = [
@@ -53,7 +53,7 @@ pub(super) fn confine(
     root: &Path,
     work_folder: &Path,
     flags: &[&str],
-) -> Result<(), CompileFault> {
+) -> Result<(), CompileError> {
     for (name, _) in std::env::vars_os().filter(|(name, _)| alters_a_build(name)) {
         cargo.env_remove(name);
     }
@@ -62,7 +62,7 @@ pub(super) fn confine(
         return Err(fault);
     }
     let home = work_folder.join("cargo-home");
-    set_up_home(&home, root).map_err(|error| CompileFault::io(&home, &error))?;
+    set_up_home(&home, root).map_err(|error| CompileError::io(&home, &error))?;
     // A panic in a dependency shows its path, which should not reveal this machine's folders.
     let remap = format!(
         "--remap-path-prefix={}=",
@@ -77,14 +77,14 @@ pub(super) fn confine(
 }
 
 /// Returns an error if the settings in `folder`, which cargo always reads, would change a build.
-fn unavoidable_settings_error(folder: &Path) -> Option<CompileFault> {
+fn unavoidable_settings_error(folder: &Path) -> Option<CompileError> {
     settings_in(folder)
         .into_iter()
         .find_map(|(path, settings)| {
             let table = BUILD_TABLES
                 .iter()
                 .find(|name| settings.contains_key(name))?;
-            Some(CompileFault::Settings { path, table })
+            Some(CompileError::Settings { path, table })
         })
 }
 

@@ -7,7 +7,7 @@
 use std::path::Path;
 
 use super::diagnostics::{self, CrateError, LIBRARY_ERROR_CODES};
-use super::error::CompileFault;
+use super::error::CompileError;
 use super::recipe::Recipe;
 use super::{Binary, compiler, slots, why_stopped, without_proc};
 use crate::stage::{self, Names};
@@ -47,7 +47,7 @@ impl CrateCompiler<'_> {
     /// # Errors
     ///
     /// Fails if the machine, the toolchain or the sandbox does.
-    pub fn library(&self, files: &Files, names: &Names) -> Result<CompiledCrate, CompileFault> {
+    pub fn library(&self, files: &Files, names: &Names) -> Result<CompiledCrate, CompileError> {
         let in_folder = |path: &str| format!("{LIBRARY_FOLDER}/{path}");
         let files = stage::with_selector(files, names);
         let files = files.into_iter().map(|(it, text)| (in_folder(&it), text));
@@ -77,17 +77,17 @@ impl CrateCompiler<'_> {
         library: &Binary,
         root: &str,
         files: &Files,
-    ) -> Result<CompiledCrate, CompileFault> {
+    ) -> Result<CompiledCrate, CompileError> {
         let said = match self.compile_tests(library, root, files) {
-            Err(CompileFault::Compiler(_)) => "the compiler or the linker failed on these sources",
-            Err(CompileFault::Stage(_)) => {
+            Err(CompileError::Compiler(_)) => "the compiler or the linker failed on these sources",
+            Err(CompileError::Stage(_)) => {
                 "the test files cannot be written to disk under these names"
             }
             compiled => return compiled,
         };
         match self.compile_tests(library, "control.rs", &Files::new())? {
             CompiledCrate::Binary(_) => Ok(CompiledCrate::Stopped(said.to_owned())),
-            failure => Err(CompileFault::Compiler(format!("{failure:?}"))),
+            failure => Err(CompileError::Compiler(format!("{failure:?}"))),
         }
     }
 
@@ -96,7 +96,7 @@ impl CrateCompiler<'_> {
         library: &Binary,
         root: &str,
         files: &Files,
-    ) -> Result<CompiledCrate, CompileFault> {
+    ) -> Result<CompiledCrate, CompileError> {
         let name = &self.recipe.crate_name;
         let mut files = files.clone();
         // Link the library even if the tests never use it, because it must consume the grader's
@@ -124,7 +124,7 @@ impl CrateCompiler<'_> {
         arguments: &[&str],
         library: Option<&Binary>,
         output: &str,
-    ) -> Result<CompiledCrate, CompileFault> {
+    ) -> Result<CompiledCrate, CompileError> {
         let sources = stage::lay_out(&self.work_folder.join("stage"), files)?;
         let binary = Binary::reserve(self.work_folder, output)?;
         let mut command = compiler(self.recipe, sources.path(), &binary.path)
@@ -142,7 +142,7 @@ impl CrateCompiler<'_> {
             return Ok(CompiledCrate::Binary(binary));
         }
         if let Some(path) = self.recipe.lost_library() {
-            return Err(CompileFault::lost(path));
+            return Err(CompileError::lost(path));
         }
         let mut errors = diagnostics::of_crate(&output.stderr.text, files);
         let is_damage = |error: &&CrateError| {
@@ -150,7 +150,7 @@ impl CrateCompiler<'_> {
             code.is_some_and(|code| LIBRARY_ERROR_CODES.contains(&code))
         };
         if let Some(error) = errors.iter().find(is_damage) {
-            return Err(CompileFault::Dependency(error.message.clone()));
+            return Err(CompileError::Dependency(error.message.clone()));
         }
         errors.retain(|error| !error.places.is_empty());
         if errors.is_empty() {

@@ -6,7 +6,7 @@ use std::process::Command;
 use std::sync::{Mutex, PoisonError};
 use std::time::SystemTime;
 
-use super::error::CompileFault;
+use super::error::CompileError;
 
 /// The toolchain that compiles submissions and their dependencies.
 #[derive(Clone)]
@@ -18,13 +18,13 @@ pub(crate) struct Toolchain {
 
 impl Toolchain {
     /// Finds the toolchain. The result is cached until the compiler is updated.
-    pub(crate) fn find() -> Result<Self, CompileFault> {
+    pub(crate) fn find() -> Result<Self, CompileError> {
         static CACHED: Mutex<Option<(Toolchain, SystemTime)>> = Mutex::new(None);
         let mut cached = CACHED.lock().unwrap_or_else(PoisonError::into_inner);
         Self::find_with(&mut cached)
     }
 
-    fn find_with(cached: &mut Option<(Self, SystemTime)>) -> Result<Self, CompileFault> {
+    fn find_with(cached: &mut Option<(Self, SystemTime)>) -> Result<Self, CompileError> {
         if let Some((toolchain, modified)) = &*cached
             && toolchain.modified() == Some(*modified)
         {
@@ -68,15 +68,15 @@ impl Toolchain {
     }
 }
 
-fn query_rustc(arguments: &[&str]) -> Result<String, CompileFault> {
+fn query_rustc(arguments: &[&str]) -> Result<String, CompileError> {
     let program = std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into());
     let output = Command::new(&program)
         .args(arguments)
         .output()
-        .map_err(|error| CompileFault::NoToolchain(error.to_string()))?;
+        .map_err(|error| CompileError::NoToolchain(error.to_string()))?;
     if !output.status.success() {
         let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
-        return Err(CompileFault::NoToolchain(stderr));
+        return Err(CompileError::NoToolchain(stderr));
     }
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }

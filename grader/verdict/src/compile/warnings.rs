@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use super::error::CompileFault;
+use super::error::CompileError;
 use super::recipe::Recipe;
 use rules::source::{Files, ROOT_FILE};
 use sandbox::{Command, Profile};
@@ -21,7 +21,7 @@ pub fn warnings(
     files: &Files,
     allowed: &[&str],
     work_folder: &Path,
-) -> Result<Vec<String>, CompileFault> {
+) -> Result<Vec<String>, CompileError> {
     let folder = crate::stage::lay_out(&work_folder.join("stage"), files)?;
     let mut command = Command::new(&recipe.rustc)
         .args(["--crate-name", &recipe.crate_name, ROOT_FILE])

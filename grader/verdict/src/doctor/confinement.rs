@@ -1,9 +1,9 @@
 //! Checks how well this machine can confine untrusted code.
 
 use super::finding::{Finding, State};
-use sandbox::{Capabilities, Profile, SandboxFault};
+use sandbox::{Capabilities, Profile, SandboxError};
 
-pub(super) fn judge(probed: Result<Capabilities, SandboxFault>) -> Finding {
+pub(super) fn judge(probed: Result<Capabilities, SandboxError>) -> Finding {
     let capabilities = match probed {
         Ok(capabilities) => capabilities,
         Err(error) => {

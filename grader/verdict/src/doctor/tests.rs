@@ -2,7 +2,7 @@ use std::path::Path;
 
 use super::{Finding, State, confinement, exercises, is_fit, machine, render, toolchain};
 use crate::course::Course;
-use sandbox::{Capabilities, Missing, Profile, SandboxFault};
+use sandbox::{Capabilities, Missing, Profile, SandboxError};
 
 #[track_caller]
 fn check(finding: &Finding, state: State, said: &str) {
@@ -94,7 +94,7 @@ fn the_sandbox_is_as_good_as_its_strictest_profile() {
         State::Missing,
         "cannot be graded here",
     );
-    let unprepared = confinement::judge(Err(SandboxFault::NotPrepared));
+    let unprepared = confinement::judge(Err(SandboxError::NotPrepared));
     check(&unprepared, State::Missing, "cannot start a sandbox");
 }
 

@@ -7,21 +7,21 @@ use super::options::Options;
 use super::provenance;
 use super::stopped::Stopped;
 use super::verdict::{stopped, verdict_without_spec};
-use crate::course::{Course, CourseFault};
+use crate::course::{Course, CourseError};
 use crate::score::Verdict;
-use crate::submission::{HandIn, Submission, SubmissionFault};
-use rules::deep_stack::{DeepStackFault, on_a_deep_stack};
+use crate::submission::{HandIn, Submission, SubmissionError};
+use rules::deep_stack::{DeepStackError, on_a_deep_stack};
 use sandbox::tools::command;
 
 /// An error that prevented the whole run, so that nothing was graded.
 #[derive(Debug, thiserror::Error)]
-pub enum BatchFault {
+pub enum BatchError {
     /// The course cannot be read, or has no exercise of the given name.
     #[error(transparent)]
-    Course(#[from] CourseFault),
+    Course(#[from] CourseError),
     /// The path does not exist, cannot be read, or contains several crates that could be meant.
     #[error(transparent)]
-    Submission(SubmissionFault),
+    Submission(SubmissionError),
     /// No exercise was named, and no folder under the path is named after one.
     #[error(
         "{} contains no folder that is named after an exercise; name the exercise: {command} \
@@ -31,10 +31,10 @@ pub enum BatchFault {
     WhichExercise(PathBuf),
     /// The thread that reads the submission failed.
     #[error(transparent)]
-    Reading(#[from] DeepStackFault),
+    Reading(#[from] DeepStackError),
 }
 
-impl BatchFault {
+impl BatchError {
     /// Returns whether the user should correct the command, rather than the course or the machine.
     #[must_use]
     pub fn is_usage(&self) -> bool {
@@ -42,9 +42,9 @@ impl BatchFault {
             Self::Course(error) => {
                 matches!(
                     error,
-                    CourseFault::UnknownExercise { .. }
-                        | CourseFault::NotWritten { .. }
-                        | CourseFault::NoCourse { .. }
+                    CourseError::UnknownExercise { .. }
+                        | CourseError::NotWritten { .. }
+                        | CourseError::NoCourse { .. }
                 )
             }
             Self::Submission(_) | Self::WhichExercise(_) => true,
@@ -60,14 +60,14 @@ impl BatchFault {
 ///
 /// # Errors
 ///
-/// Returns a [`BatchFault`] only before anything is graded. Later problems are reported in the
+/// Returns a [`BatchError`] only before anything is graded. Later problems are reported in the
 /// verdicts.
 pub fn grade_all(
     course: &Course,
     names: &[String],
     path: Option<&Path>,
     options: &Options,
-) -> Result<Vec<Verdict>, BatchFault> {
+) -> Result<Vec<Verdict>, BatchError> {
     on_a_deep_stack(|| read_and_grade(course, names, path, options))?
 }
 
@@ -76,7 +76,7 @@ fn read_and_grade(
     names: &[String],
     path: Option<&Path>,
     options: &Options,
-) -> Result<Vec<Verdict>, BatchFault> {
+) -> Result<Vec<Verdict>, BatchError> {
     let hand_in = path.map(|path| (path, HandIn::open(path)));
     let packages = packages(course, names, hand_in.as_ref())?;
     let mut tasks = Vec::new();
@@ -87,10 +87,10 @@ fn read_and_grade(
             Some((_, Err(error))) => Err(error.clone()),
             None => reference(course, &folder, &name),
         };
-        if let Err(error @ (SubmissionFault::NoSuchPath(_) | SubmissionFault::Ambiguous { .. })) =
+        if let Err(error @ (SubmissionError::NoSuchPath(_) | SubmissionError::Ambiguous { .. })) =
             submission
         {
-            return Err(BatchFault::Submission(error));
+            return Err(BatchError::Submission(error));
         }
         let origin = path.map_or(folder, Path::to_owned);
         tasks.push((name, origin, submission));
@@ -123,19 +123,19 @@ fn read_and_grade(
 fn packages(
     course: &Course,
     names: &[String],
-    hand_in: Option<&(&Path, Result<HandIn, SubmissionFault>)>,
-) -> Result<Vec<String>, BatchFault> {
+    hand_in: Option<&(&Path, Result<HandIn, SubmissionError>)>,
+) -> Result<Vec<String>, BatchError> {
     let written: Vec<String> = course.written().into_iter().map(str::to_owned).collect();
     match (names, hand_in) {
         ([], None) => Ok(written),
         // We cannot tell which exercise an unreadable archive was meant for.
-        ([], Some((_, Err(error)))) => Err(BatchFault::Submission(error.clone())),
+        ([], Some((_, Err(error)))) => Err(BatchError::Submission(error.clone())),
         ([], Some((path, Ok(hand_in)))) => {
             let found = hand_in.exercises(course.entries());
             let mut packages = written;
             packages.retain(|name| found.contains(name));
             if packages.is_empty() {
-                return Err(BatchFault::WhichExercise((*path).to_owned()));
+                return Err(BatchError::WhichExercise((*path).to_owned()));
             }
             Ok(packages)
         }
@@ -146,7 +146,7 @@ fn packages(
     }
 }
 
-fn reference(course: &Course, folder: &Path, name: &str) -> Result<Submission, SubmissionFault> {
+fn reference(course: &Course, folder: &Path, name: &str) -> Result<Submission, SubmissionError> {
     let mut submission = Submission::read(folder, name, course.entries())?;
     // A reference's folder is supposed to contain tests, mutants and a handout, so do not list
     // them.

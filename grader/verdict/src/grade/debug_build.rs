@@ -17,7 +17,7 @@ use rules::rerun::Program;
 /// The reason why a hidden test cannot be replayed.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
-pub enum ReplayFault {
+pub enum ReplayError {
     /// The exercise has no test of that name.
     #[error("{0}")]
     UnknownTest(String),
@@ -31,8 +31,8 @@ pub enum ReplayFault {
     Ours(String),
 }
 
-fn internal_error(error: impl ToString) -> ReplayFault {
-    ReplayFault::Ours(error.to_string())
+fn internal_error(error: impl ToString) -> ReplayError {
+    ReplayError::Ours(error.to_string())
 }
 
 /// A learner's sources with the hidden tests, compiled with debug information.
@@ -51,18 +51,18 @@ impl DebugBuild {
     ///
     /// # Errors
     ///
-    /// Returns a [`ReplayFault`] if the sources are refused or cannot be built.
+    /// Returns a [`ReplayError`] if the sources are refused or cannot be built.
     pub fn of(
         course: &Course,
         exercise: &Exercise,
         path: &Path,
         options: &Options,
-    ) -> Result<Self, ReplayFault> {
+    ) -> Result<Self, ReplayError> {
         let prepared = Prepared::of(course, exercise).map_err(internal_error)?;
         let context = &prepared.kit;
         let submission = Submission::read(path, &exercise.name, course.entries());
-        let files = submission.map_err(|_| ReplayFault::NotBuilt)?.files;
-        let files = admit(&prepared, &files, options).map_err(|_| ReplayFault::NotBuilt)?;
+        let files = submission.map_err(|_| ReplayError::NotBuilt)?.files;
+        let files = admit(&prepared, &files, options).map_err(|_| ReplayError::NotBuilt)?;
         options.report_step(&exercise.name, "compiling with debug information");
         let plan = Plan {
             own_name: None,
@@ -85,7 +85,7 @@ impl DebugBuild {
         let name = format!("{}{}", exercise.name, std::env::consts::EXE_SUFFIX);
         program.path = context.work_folder.join("replay").join(name);
         if !compile::for_replay(&context.recipe, &staged, &program.path).map_err(internal_error)? {
-            return Err(ReplayFault::NotBuilt);
+            return Err(ReplayError::NotBuilt);
         }
         program.crates = folder.parent().unwrap_or(folder).to_owned();
         program.folder = folder.to_owned();
@@ -111,8 +111,8 @@ impl DebugBuild {
     ///
     /// # Errors
     ///
-    /// Returns [`ReplayFault::UnknownTest`] if no test has that name.
-    pub fn full_name(exercise: &Exercise, name: &str) -> Result<String, ReplayFault> {
+    /// Returns [`ReplayError::UnknownTest`] if no test has that name.
+    pub fn full_name(exercise: &Exercise, name: &str) -> Result<String, ReplayError> {
         let tests = exercise.spec.tests();
         let is_meant = |test: &&&str| **test == name || test.ends_with(&format!("::{name}"));
         let found = tests.iter().find(is_meant).map(ToString::to_string);
@@ -122,7 +122,7 @@ impl DebugBuild {
                 None => "copy the command from the output of `check` or `grade`".to_owned(),
             };
             let exercise = &exercise.name;
-            ReplayFault::UnknownTest(format!(
+            ReplayError::UnknownTest(format!(
                 "{exercise} has no test or story `{name}`; {advice}"
             ))
         })

@@ -16,7 +16,7 @@ use super::verdict::stopped;
 use crate::compile::digest::Digest;
 use crate::course::{Course, Exercise};
 use crate::score::{Outcome, Verdict};
-use crate::submission::{Submission, SubmissionFault, Unusable};
+use crate::submission::{Submission, SubmissionError, Unusable};
 use rules::source::Files;
 
 /// The version of the grading logic, which is part of every fingerprint. Increase it with any
@@ -147,7 +147,7 @@ impl<'a> Examiner<'a> {
         &mut self,
         exercise: &Exercise,
         origin: &Path,
-        submission: Result<Submission, SubmissionFault>,
+        submission: Result<Submission, SubmissionError>,
     ) -> Verdict {
         if submission.is_ok()
             && let Err(error) = self.overlay_control(exercise)
@@ -163,7 +163,7 @@ impl<'a> Examiner<'a> {
         &mut self,
         exercise: &Exercise,
         origin: &Path,
-        reference: Result<Submission, SubmissionFault>,
+        reference: Result<Submission, SubmissionError>,
     ) -> Verdict {
         let verdict = self.judge(exercise, origin, reference);
         if verdict.is_full()
@@ -179,7 +179,7 @@ impl<'a> Examiner<'a> {
         &mut self,
         exercise: &Exercise,
         origin: &Path,
-        submission: Result<Submission, SubmissionFault>,
+        submission: Result<Submission, SubmissionError>,
     ) -> Verdict {
         self.prepare(exercise);
         let stop = |why| stopped(&exercise.spec, origin, &self.options, why);
@@ -190,7 +190,7 @@ impl<'a> Examiner<'a> {
         };
         let submission = match submission {
             Ok(submission) => submission,
-            Err(SubmissionFault::Unusable(why)) => {
+            Err(SubmissionError::Unusable(why)) => {
                 return stop(Stopped::unusable(&why.to_string()));
             }
             Err(error) => return stop(Stopped::fault(&error.to_string())),

@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use super::build_context::BuildContext;
-use super::judge::{BuildFault, BuildRequest, Built, HIDDEN, build, build_with_recipe};
+use super::judge::{BuildError, BuildRequest, Built, HIDDEN, build, build_with_recipe};
 use super::options::Options;
 use crate::compile::{self, digest::Digest};
 use crate::report::sanitize;
@@ -69,7 +69,7 @@ pub(super) fn build_submission(
     context: &BuildContext,
     files: &Files,
     options: &Options,
-) -> Result<Built, BuildFault> {
+) -> Result<Built, BuildError> {
     let request = BuildRequest {
         files,
         suites: &[(HIDDEN, &context.hidden)],
@@ -97,7 +97,7 @@ pub(super) fn build_submission(
         Ok(Built::Ready(ready)) => return Ok(Built::Ready(ready)),
         Ok(Built::Rejected(errors)) => errors.first().map(ToString::to_string).unwrap_or_default(),
         Ok(Built::Stopped(why)) => why,
-        Err(BuildFault::Compile(error)) if error.is_damage() => {
+        Err(BuildError::Compile(error)) if error.is_damage() => {
             // The next run rebuilds the library. If it cannot be removed, we only lose time.
             let _ = std::fs::remove_file(&library);
             "the compiler could not use the file, so it was removed".to_owned()

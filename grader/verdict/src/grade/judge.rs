@@ -5,12 +5,12 @@ use std::path::Path;
 
 use super::build_context::BuildContext;
 use super::options::Options;
-use crate::compile::{self, Binary, CompileFault, Compiled, Diagnostic, Recipe};
+use crate::compile::{self, Binary, CompileError, Compiled, Diagnostic, Recipe};
 use crate::run::{self, Case, NegativeControls, TestDeadlines};
 use crate::score::TestResult;
-use crate::stage::{self, StageFault, StagedTest};
+use crate::stage::{self, StageError, StagedTest};
 use rules::spec::Permission;
-use sandbox::{Limits, Profile, RunnerSpec, SandboxFault};
+use sandbox::{Limits, Profile, RunnerSpec, SandboxError};
 
 /// The environment variable that seeds the tests' random choices.
 pub(super) const SEED_VARIABLE: &str = "SPLITBRAIN_SEED";
@@ -47,13 +47,13 @@ pub struct TestBinary {
 
 /// A build failure that was caused by the machine or the grader.
 #[derive(Debug, thiserror::Error)]
-pub enum BuildFault {
+pub enum BuildError {
     /// The sources could not be written to disk.
     #[error(transparent)]
-    Stage(#[from] StageFault),
+    Stage(#[from] StageError),
     /// The compiler failed for a reason other than the sources.
     #[error(transparent)]
-    Compile(#[from] CompileFault),
+    Compile(#[from] CompileError),
 }
 
 /// Stages and compiles `request`. The staged sources, including the hidden tests, are deleted
@@ -67,7 +67,7 @@ pub fn build(
     context: &BuildContext,
     request: &BuildRequest<'_>,
     profile: Profile,
-) -> Result<Built, BuildFault> {
+) -> Result<Built, BuildError> {
     build_with_recipe(&context.recipe, context, request, profile)
 }
 
@@ -77,7 +77,7 @@ pub(super) fn build_with_recipe(
     context: &BuildContext,
     request: &BuildRequest<'_>,
     profile: Profile,
-) -> Result<Built, BuildFault> {
+) -> Result<Built, BuildError> {
     let folder = context.workplace.folder();
     let staged = stage::stage(&folder.join("stage"), request)?;
     let compiled = compile::compile(recipe, &staged, profile, folder)?;
@@ -103,7 +103,7 @@ pub fn run(
     cases: &[Case],
     controls: NegativeControls,
     options: &Options,
-) -> Result<Vec<TestResult>, SandboxFault> {
+) -> Result<Vec<TestResult>, SandboxError> {
     run_within(
         context,
         ready,
@@ -123,7 +123,7 @@ pub(super) fn run_within(
     controls: NegativeControls,
     options: &Options,
     deadlines: &TestDeadlines<'_>,
-) -> Result<Vec<TestResult>, SandboxFault> {
+) -> Result<Vec<TestResult>, SandboxError> {
     let spec = context.spec();
     let plan = run::Plan {
         binary: ready.binary.path().to_owned(),

@@ -1,11 +1,11 @@
 //! Loads everything that is needed to grade an exercise, once for all of its submissions.
 
 use super::build_context::BuildContext;
-use crate::compile::{CompileFault, Recipe};
-use crate::course::{Course, CourseFault, Exercise};
-use crate::stage::{Suite, SuiteFault};
-use crate::workplace::{Workplace, WorkplaceFault};
-use rules::contract::{self, Contract, ContractFault};
+use crate::compile::{CompileError, Recipe};
+use crate::course::{Course, CourseError, Exercise};
+use crate::stage::{Suite, SuiteError};
+use crate::workplace::{Workplace, WorkplaceError};
+use rules::contract::{self, Contract, ContractError};
 use rules::policy::Rules;
 use rules::spec::Spec;
 
@@ -23,16 +23,16 @@ pub struct Prepared {
 /// The reason why an exercise cannot be graded. The cause is in the course or the machine, never in
 /// a submission.
 #[derive(Debug, thiserror::Error)]
-pub enum PreparedFault {
+pub enum PreparedError {
     /// A file of the exercise cannot be read.
     #[error(transparent)]
-    Course(#[from] CourseFault),
+    Course(#[from] CourseError),
     /// The exercise's contract cannot be parsed.
     #[error(transparent)]
-    Contract(#[from] ContractFault),
+    Contract(#[from] ContractError),
     /// The exercise's hidden tests break the rules for tests.
     #[error("{}", .0.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n"))]
-    Suite(Vec<SuiteFault>),
+    Suite(Vec<SuiteError>),
     /// The spec names a test that does not exist, or leaves one out.
     #[error("{0}")]
     Tests(String),
@@ -49,10 +49,10 @@ pub enum PreparedFault {
     },
     /// The grader cannot create its temporary folder.
     #[error(transparent)]
-    Workplace(#[from] WorkplaceFault),
+    Workplace(#[from] WorkplaceError),
     /// The exercise's dependencies cannot be built.
     #[error(transparent)]
-    Compile(#[from] CompileFault),
+    Compile(#[from] CompileError),
 }
 
 impl Prepared {
@@ -61,11 +61,11 @@ impl Prepared {
     ///
     /// # Errors
     ///
-    /// Returns a [`PreparedFault`], whose message names the file and says how to fix it.
-    pub fn of(course: &Course, exercise: &Exercise) -> Result<Self, PreparedFault> {
+    /// Returns a [`PreparedError`], whose message names the file and says how to fix it.
+    pub fn of(course: &Course, exercise: &Exercise) -> Result<Self, PreparedError> {
         let folder = exercise.folder.join("hidden");
         let hidden =
-            Suite::read(&exercise.hidden_files()?, &folder).map_err(PreparedFault::Suite)?;
+            Suite::read(&exercise.hidden_files()?, &folder).map_err(PreparedError::Suite)?;
         check_tests_match_spec(course, exercise, &hidden)?;
         let contract = Contract::load(&exercise.contract_path())?;
         let probes = contract::probes(&contract);
@@ -73,7 +73,7 @@ impl Prepared {
         let rules = Rules::new(&exercise.spec, recipe.extern_names());
         let linked = |name: &&String| recipe.extern_names().any(|other| other == *name);
         if let Some(name) = rules.dependencies.iter().find(|name| !linked(name)) {
-            return Err(PreparedFault::NotLinked {
+            return Err(PreparedError::NotLinked {
                 exercise: exercise.name.clone(),
                 name: name.clone(),
             });
@@ -107,12 +107,12 @@ fn check_tests_match_spec(
     course: &Course,
     exercise: &Exercise,
     hidden: &Suite,
-) -> Result<(), PreparedFault> {
+) -> Result<(), PreparedError> {
     let spec = &exercise.spec;
     let path = exercise.spec_path();
     let file = path.strip_prefix(course.root()).unwrap_or(&path).display();
     if let Some(row) = spec.criteria.iter().find(|row| row.tests.is_empty()) {
-        return Err(PreparedFault::Tests(format!(
+        return Err(PreparedError::Tests(format!(
             "criterion `{}` of {file} has no tests: write them in crates/{}/hidden/{}.rs, or name \
              their files in its `tests`",
             row.name,
@@ -125,14 +125,14 @@ fn check_tests_match_spec(
     if let Some(test) = named.difference(&existing).next() {
         let hint = rules::text::nearest(test, existing.iter().copied())
             .map_or(String::new(), |near| format!("; did you mean `{near}`?"));
-        return Err(PreparedFault::Tests(format!(
+        return Err(PreparedError::Tests(format!(
             "{file} names the test `{test}`, which crates/{}/hidden does not have{hint}",
             spec.package
         )));
     }
     let mut essential = spec.essential_rules.iter().flat_map(|rule| &rule.tests);
     if let Some(test) = essential.find(|test| !existing.contains(test.as_str())) {
-        return Err(PreparedFault::Tests(format!(
+        return Err(PreparedError::Tests(format!(
             "{file} names the test `{test}` for an essential rule, but crates/{}/hidden does not \
              have it",
             spec.package
@@ -145,7 +145,7 @@ fn check_tests_match_spec(
         let copy = overlay.map_or(String::new(), |overlay| {
             format!(", as a copy in {}", overlay.display())
         });
-        return Err(PreparedFault::Tests(format!(
+        return Err(PreparedError::Tests(format!(
             "the hidden test `{test}` of `{}` earns no points: list it under a criterion of {file}{copy}",
             spec.package
         )));

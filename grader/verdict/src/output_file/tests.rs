@@ -1,14 +1,14 @@
 use std::fs;
 
-use super::{Outlet, OutletFault};
+use super::{Outlet, OutputFileError};
 
 #[test]
 fn a_folder_that_is_not_there_is_named_before_anything_is_written() {
     let place = tempfile::tempdir().unwrap();
     let fault = Outlet::open(&place.path().join("reprots/ada.md")).unwrap_err();
-    assert!(matches!(fault, OutletFault::NoFolder(folder) if folder.ends_with("reprots")));
+    assert!(matches!(fault, OutputFileError::NoFolder(folder) if folder.ends_with("reprots")));
     let fault = Outlet::open(place.path()).unwrap_err();
-    assert!(matches!(fault, OutletFault::IsFolder(_)));
+    assert!(matches!(fault, OutputFileError::IsFolder(_)));
 }
 
 #[test]

@@ -46,7 +46,7 @@ pub enum Runtime {
 /// A violation of the rules for tests, which the suite's author must fix.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{}:{line}: {fault}", file.display())]
-pub struct SuiteFault {
+pub struct SuiteError {
     /// The file that contains the violation.
     pub file: PathBuf,
     /// The line, counted from 1.
@@ -66,7 +66,7 @@ impl Suite {
     /// - a glob import
     /// - a test in `mod.rs` or in an inline module
     /// - any use of `#[should_panic]`, `#[ignore]` or `proptest!`
-    pub fn read(files: &Files, folder: &std::path::Path) -> Result<Self, Vec<SuiteFault>> {
+    pub fn read(files: &Files, folder: &std::path::Path) -> Result<Self, Vec<SuiteError>> {
         Self::read_by(Author::Ours, files, folder)
     }
 
@@ -76,7 +76,7 @@ impl Suite {
     /// # Errors
     ///
     /// Fails in the same cases as [`Suite::read`], except for glob imports.
-    pub fn of_student(files: &Files, folder: &std::path::Path) -> Result<Self, Vec<SuiteFault>> {
+    pub fn of_student(files: &Files, folder: &std::path::Path) -> Result<Self, Vec<SuiteError>> {
         Self::read_by(Author::Student, files, folder)
     }
 
@@ -84,7 +84,7 @@ impl Suite {
         author: Author,
         files: &Files,
         folder: &std::path::Path,
-    ) -> Result<Self, Vec<SuiteFault>> {
+    ) -> Result<Self, Vec<SuiteError>> {
         let mut suite = Self {
             files: Files::new(),
             tests: Vec::new(),
@@ -114,7 +114,7 @@ impl Suite {
         {
             let module = module_of(path);
             let name = module.rsplit("::").next().unwrap_or_default();
-            faults.push(SuiteFault {
+            faults.push(SuiteError {
                 file: folder.join(path),
                 line: 1,
                 fault: format!(
@@ -135,8 +135,8 @@ impl Suite {
     /// # Errors
     ///
     /// Fails if the example is not valid Rust, or has no `fn main`.
-    pub fn of_example(code: &str, handout: &std::path::Path) -> Result<Self, SuiteFault> {
-        let fault = |line, fault: &str| SuiteFault {
+    pub fn of_example(code: &str, handout: &std::path::Path) -> Result<Self, SuiteError> {
+        let fault = |line, fault: &str| SuiteError {
             file: handout.to_owned(),
             line,
             fault: format!("the usage example {fault}"),
@@ -202,7 +202,7 @@ struct Reader<'a> {
     tests: Vec<TestFn>,
     /// The modules that this file declares and that have their own files.
     children: Vec<String>,
-    faults: Vec<SuiteFault>,
+    faults: Vec<SuiteError>,
 }
 
 impl Reader<'_> {
@@ -299,7 +299,7 @@ impl Reader<'_> {
     }
 
     fn fault(&mut self, line: usize, fault: impl Into<String>) {
-        self.faults.push(SuiteFault {
+        self.faults.push(SuiteError {
             file: self.file.clone(),
             line,
             fault: fault.into(),

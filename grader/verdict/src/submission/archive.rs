@@ -8,24 +8,24 @@ mod reader;
 use std::path::Path;
 
 use super::bounds::MAX_INNER_ARCHIVE_BYTES;
-use super::error::{SubmissionFault, Unusable};
+use super::error::{SubmissionError, Unusable};
 use super::listing::Listing;
 pub(super) use names::has_archive_extension;
 #[cfg(feature = "archives")]
 pub(super) use reader::list;
 
 #[cfg(not(feature = "archives"))]
-pub(super) fn list(path: &Path) -> Result<Listing, SubmissionFault> {
-    Err(SubmissionFault::Unreadable {
+pub(super) fn list(path: &Path) -> Result<Listing, SubmissionError> {
+    Err(SubmissionError::Unreadable {
         path: path.to_owned(),
         fault: super::error::LACKS_ARCHIVES.to_owned(),
     })
 }
 
 /// Lists an archive that was found inside a folder, unless it is too large to be a submission.
-pub(super) fn list_inner(path: &Path) -> Result<Listing, SubmissionFault> {
+pub(super) fn list_inner(path: &Path) -> Result<Listing, SubmissionError> {
     let metadata =
-        std::fs::metadata(path).map_err(|error| SubmissionFault::unreadable(path, &error))?;
+        std::fs::metadata(path).map_err(|error| SubmissionError::unreadable(path, &error))?;
     if metadata.len() > MAX_INNER_ARCHIVE_BYTES {
         return Err(Unusable::TooMuchBeside.into());
     }

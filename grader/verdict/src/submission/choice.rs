@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use super::candidate::{Candidate, Identity, all, identity};
-use super::error::SubmissionFault;
+use super::error::SubmissionError;
 use super::library;
 use super::listing::Listing;
 use super::no_library;
@@ -22,7 +22,7 @@ pub(super) fn choose(
     listing: &Listing,
     exercise: &str,
     known: &[course::Entry],
-) -> Result<(Candidate, Files), SubmissionFault> {
+) -> Result<(Candidate, Files), SubmissionError> {
     let all: Vec<(Candidate, Identity)> = all(listing)
         .into_iter()
         .map(|candidate| {
@@ -67,7 +67,7 @@ pub(super) fn choose(
         }
     }
     let folders = open.into_iter().map(|candidate| candidate.folder);
-    Err(SubmissionFault::Ambiguous {
+    Err(SubmissionError::Ambiguous {
         exercise: exercise.to_owned(),
         candidates: folders.map(Into::into).collect(),
     })

@@ -7,7 +7,7 @@ use sandbox::tools::command;
 
 /// The reason why a submission cannot be read.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum SubmissionFault {
+pub enum SubmissionError {
     /// The path does not exist. This is a usage error, so there is no verdict.
     #[error("there is nothing at {}; check the path after --submission", .0.display())]
     NoSuchPath(PathBuf),
@@ -44,7 +44,7 @@ fn remedy(fault: &str) -> &'static str {
     }
 }
 
-impl SubmissionFault {
+impl SubmissionError {
     pub(super) fn is_lack_of_archives(&self) -> bool {
         matches!(self, Self::Unreadable { fault, .. } if fault == LACKS_ARCHIVES)
     }
@@ -237,7 +237,7 @@ pub enum Unusable {
     },
 }
 
-impl From<Unusable> for SubmissionFault {
+impl From<Unusable> for SubmissionError {
     fn from(unusable: Unusable) -> Self {
         Self::Unusable(unusable)
     }

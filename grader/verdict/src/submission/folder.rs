@@ -4,12 +4,12 @@ use std::path::Path;
 
 use super::archive;
 use super::bounds::{MAX_ARCHIVES, MAX_ENTRIES, MAX_FOLDER_DEPTH};
-use super::error::{SubmissionFault, Unusable};
+use super::error::{SubmissionError, Unusable};
 use super::listing::{Content, Entry, Listing, is_generated_folder, is_text};
 
 /// Lists a folder, including the contents of any archives in it. Build output and version control
 /// folders are skipped. Symbolic links and unreadable folders are recorded, but not entered.
-pub(super) fn list(folder: &Path) -> Result<Listing, SubmissionFault> {
+pub(super) fn list(folder: &Path) -> Result<Listing, SubmissionError> {
     let mut listing = Listing::named(folder);
     let inner = |path: &Path| {
         let inner = path.strip_prefix(folder).unwrap_or(path);
@@ -32,7 +32,7 @@ pub(super) fn list(folder: &Path) -> Result<Listing, SubmissionFault> {
             Ok(entry) => entry,
             Err(error) => {
                 let path = error.path().unwrap_or(folder).to_owned();
-                let fault = SubmissionFault::Unreadable {
+                let fault = SubmissionError::Unreadable {
                     fault: error
                         .io_error()
                         .map_or_else(|| error.to_string(), ToString::to_string),

@@ -5,14 +5,14 @@
 use std::collections::BTreeSet;
 
 use super::bounds::{LARGEST_SUBMISSION, MOST_FILES};
-use super::error::{SubmissionFault, Unusable};
+use super::error::{SubmissionError, Unusable};
 use super::listing::{Entry, Listing};
 use super::text;
 use rules::source::{self, Files, ROOT_FILE};
 
 /// Reads the library in the folder `sources` of `listing`. `root` is the name of its root file,
 /// which is normally `lib.rs`.
-pub(super) fn read(listing: &Listing, sources: &str, root: &str) -> Result<Files, SubmissionFault> {
+pub(super) fn read(listing: &Listing, sources: &str, root: &str) -> Result<Files, SubmissionError> {
     let mut files = Files::new();
     let mut size = 0;
     let mut waiting = vec![ROOT_FILE.to_owned()];
@@ -57,7 +57,7 @@ pub(super) fn read(listing: &Listing, sources: &str, root: &str) -> Result<Files
 
 /// Returns an error if `place` is missing because its folder cannot be read, which is not the
 /// student's fault.
-fn check_readable(listing: &Listing, place: &str) -> Result<(), SubmissionFault> {
+fn check_readable(listing: &Listing, place: &str) -> Result<(), SubmissionError> {
     let unreadable_paths = listing.unreadable_paths.iter().find(|(folder, _)| {
         place
             .strip_prefix(folder.as_str())

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use super::bounds::LARGEST_FILE;
-use super::error::{SubmissionFault, Unusable};
+use super::error::{SubmissionError, Unusable};
 
 /// The kind of file at a path in a submission.
 #[derive(Debug, Clone)]
@@ -34,7 +34,7 @@ pub(super) enum Content {
 
 impl Content {
     /// Returns the file's bytes. `name` is used in error messages.
-    pub(super) fn bytes(&self, name: &str) -> Result<Cow<'_, [u8]>, SubmissionFault> {
+    pub(super) fn bytes(&self, name: &str) -> Result<Cow<'_, [u8]>, SubmissionError> {
         let too_large = || Unusable::FileTooLarge { path: name.into() };
         match self {
             Self::Memory(bytes) => Ok(Cow::Borrowed(bytes)),
@@ -45,7 +45,7 @@ impl Content {
             .into()),
             Self::Damaged(fault) => Err(fault.clone().into()),
             Self::Disk(path) => {
-                let unreadable = |error| SubmissionFault::unreadable(path, &error);
+                let unreadable = |error| SubmissionError::unreadable(path, &error);
                 // Check the size first, so that a huge file is never read.
                 if std::fs::metadata(path).map_err(unreadable)?.len() > LARGEST_FILE {
                     return Err(too_large().into());
@@ -65,7 +65,7 @@ pub(super) struct Listing {
     pub(super) name: String,
     /// The folders and archives that could not be read. They are reported only if the sources are
     /// missing.
-    pub(super) unreadable_paths: Vec<(String, SubmissionFault)>,
+    pub(super) unreadable_paths: Vec<(String, SubmissionError)>,
 }
 
 impl Listing {

@@ -2,7 +2,7 @@
 //! its only source file as the library.
 
 use super::candidate::Candidate;
-use super::error::{SubmissionFault, Unusable};
+use super::error::{SubmissionError, Unusable};
 use super::listing::Listing;
 
 /// The maximum number of files that an error message names.
@@ -17,7 +17,7 @@ pub(super) fn explain(
     listing: &Listing,
     exercise: &str,
     others: Vec<String>,
-) -> Result<Candidate, SubmissionFault> {
+) -> Result<Candidate, SubmissionError> {
     let exercise = exercise.to_owned();
     if let Some(found) = others.into_iter().next() {
         return Err(Unusable::OtherExercise { exercise, found }.into());

@@ -2,7 +2,7 @@
 
 use super::bounds::{LARGEST_SUBMISSION, MOST_FILES};
 use super::candidate::Candidate;
-use super::error::SubmissionFault;
+use super::error::SubmissionError;
 use super::listing::{Entry, Listing};
 use super::text;
 use rules::source::Files;
@@ -14,7 +14,7 @@ pub(super) fn read(
     listing: &Listing,
     candidate: &Candidate,
     library: Files,
-) -> Result<Files, SubmissionFault> {
+) -> Result<Files, SubmissionError> {
     let tests = format!("{}tests/", candidate.folder);
     let folders = [(tests.as_str(), "tests"), (&candidate.sources, "src")];
     read_folders(listing, &folders, library)
@@ -26,7 +26,7 @@ pub(super) fn read_folders(
     listing: &Listing,
     folders: &[(&str, &str)],
     mut library: Files,
-) -> Result<Files, SubmissionFault> {
+) -> Result<Files, SubmissionError> {
     let mut room = LARGEST_SUBMISSION;
     for (folder, name) in folders {
         let inside = listing.entries.iter().filter_map(|(path, entry)| {
@@ -40,7 +40,7 @@ pub(super) fn read_folders(
                 continue;
             };
             let bytes = match content.bytes(&path) {
-                Err(SubmissionFault::Unusable(_)) => continue,
+                Err(SubmissionError::Unusable(_)) => continue,
                 bytes => bytes?,
             };
             if let Some(left) = room.checked_sub(bytes.len() as u64)

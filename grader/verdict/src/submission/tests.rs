@@ -3,7 +3,7 @@
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use super::{HandIn, LARGEST_FILE, Submission, SubmissionFault, Unusable};
+use super::{HandIn, LARGEST_FILE, Submission, SubmissionError, Unusable};
 use crate::course::Entry;
 
 /// Files by their paths.
@@ -32,14 +32,14 @@ fn folder(name: &str, files: Found<'_>) -> (tempfile::TempDir, PathBuf) {
     (scratch, base)
 }
 
-fn read(path: &Path) -> Result<Submission, SubmissionFault> {
+fn read(path: &Path) -> Result<Submission, SubmissionError> {
     Submission::read(path, "vector-clock", &known())
 }
 
 #[track_caller]
 fn unusable(path: &Path) -> Unusable {
     match read(path) {
-        Err(SubmissionFault::Unusable(unusable)) => unusable,
+        Err(SubmissionError::Unusable(unusable)) => unusable,
         other => panic!("expected an unusable submission, got {other:?}"),
     }
 }
@@ -199,7 +199,7 @@ fn two_versions_are_asked_about_unless_they_are_the_same() {
         ]
     };
     let (_scratch, base) = folder("ada", &files(b"fn b() {}"));
-    let Err(SubmissionFault::Ambiguous { candidates, .. }) = read(&base) else {
+    let Err(SubmissionError::Ambiguous { candidates, .. }) = read(&base) else {
         panic!("one of two was taken");
     };
     assert_eq!(candidates, [base.join("backup"), base.join("vector-clock")]);
@@ -282,7 +282,7 @@ fn a_path_that_does_not_exist_is_no_submission() {
     for path in [base.join("not"), base.join("a.zip/v2")] {
         let result = read(&path);
         assert!(
-            matches!(result, Err(SubmissionFault::NoSuchPath(_))),
+            matches!(result, Err(SubmissionError::NoSuchPath(_))),
             "{result:?}"
         );
     }

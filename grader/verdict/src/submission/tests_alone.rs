@@ -1,14 +1,14 @@
 //! Reads tests that were submitted without a library.
 
 use super::candidate::Candidate;
-use super::error::SubmissionFault;
+use super::error::SubmissionError;
 use super::listing::Listing;
 use super::test_files;
 use rules::source::Files;
 
 /// Returns the Rust files in the outermost `tests/` and `src/`. If neither folder exists, all files
 /// are treated as part of `tests/`.
-pub(super) fn read(listing: &Listing) -> Result<Files, SubmissionFault> {
+pub(super) fn read(listing: &Listing) -> Result<Files, SubmissionError> {
     let paths = || listing.entries.keys().filter(|path| path.ends_with(".rs"));
     let folders = paths().flat_map(|path| {
         let starts = path.match_indices('/').map(|(at, _)| at + 1).chain([0]);

@@ -105,7 +105,7 @@ impl Workspace {
         self.try_update().unwrap();
     }
 
-    pub fn try_update(&self) -> Result<(), authoring::export::ExportFault> {
+    pub fn try_update(&self) -> Result<(), authoring::export::ExportError> {
         let course = Course::find(&self.folder.path().join("course")).unwrap();
         authoring::export::update(&course, &[], &self.root()).map(drop)
     }

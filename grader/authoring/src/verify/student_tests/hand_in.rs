@@ -5,11 +5,11 @@ use std::path::{Path, PathBuf};
 
 use rules::source::{Files, ROOT_FILE};
 use verdict::course::Course;
-use verdict::submission::{HandIn, SubmissionFault};
+use verdict::submission::{HandIn, SubmissionError};
 
 /// Tests that cannot be graded.
 #[derive(Debug, thiserror::Error)]
-pub enum TestsFault {
+pub enum TestsError {
     /// There is nothing to grade.
     #[error("{} has no Rust file with tests; name a .rs file, or a folder or an archive that contains such files", path.display())]
     Nothing {
@@ -33,8 +33,8 @@ pub enum TestsFault {
 }
 
 /// The files at `path` by their path in a crate. A single file counts as one in `tests/`, unless it is `lib.rs`.
-pub(super) fn files_at(path: &Path, course: &Course, exercise: &str) -> Result<Files, TestsFault> {
-    let unreadable = |error| TestsFault::Unreadable {
+pub(super) fn files_at(path: &Path, course: &Course, exercise: &str) -> Result<Files, TestsError> {
+    let unreadable = |error| TestsError::Unreadable {
         path: path.to_owned(),
         error,
     };
@@ -51,7 +51,7 @@ pub(super) fn files_at(path: &Path, course: &Course, exercise: &str) -> Result<F
     }
     let files = HandIn::open(path).and_then(|it| it.test_files_alone(exercise, course.entries()));
     files.map_err(|fault| match fault {
-        SubmissionFault::NoSuchPath(_) => unreadable(io::ErrorKind::NotFound.into()),
+        SubmissionError::NoSuchPath(_) => unreadable(io::ErrorKind::NotFound.into()),
         fault => unreadable(io::Error::other(fault.to_string())),
     })
 }

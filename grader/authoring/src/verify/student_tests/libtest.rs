@@ -122,10 +122,10 @@ impl<'a> Libtest<'a> {
             idle.remove(place).map(|(_, runner)| runner)
         });
         let seen = run_in(used.flatten()).or_else(|_| run_in(None));
-        seen.map_err(|fault: sandbox::SandboxFault| fault.to_string())
+        seen.map_err(|fault: sandbox::SandboxError| fault.to_string())
     }
 
-    fn open(&self, program: &Binary) -> Result<Runner, sandbox::SandboxFault> {
+    fn open(&self, program: &Binary) -> Result<Runner, sandbox::SandboxError> {
         let mut spec = grade::runner_spec(self.kit, program.path(), &self.options);
         let variables = PROPTEST.map(|(name, value)| (name.to_owned(), value.to_owned()));
         spec.environment.extend(variables);

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use super::super::{FillFault, parse_number};
+use super::super::{FillError, parse_number};
 use crate::number::Number;
 use crate::person::{Id, IdKind, Person};
 use crate::roster::worksheet;
@@ -105,8 +105,8 @@ fn split_number(identifier: &str) -> Option<(&str, &str)> {
 }
 
 impl Columns {
-    pub(in crate::grades) fn find(table: &Table) -> Result<Self, FillFault> {
-        let lacks = |missing: &str| FillFault::NotThis {
+    pub(in crate::grades) fn find(table: &Table) -> Result<Self, FillError> {
+        let lacks = |missing: &str| FillError::NotThis {
             expected: "Moodle's grading worksheet",
             missing: missing.to_owned(),
         };
@@ -145,7 +145,7 @@ impl Columns {
         if let Some(scale) =
             (2..end).find(|&column| same(table, column, is_scale) && maximum.is_none())
         {
-            return Err(FillFault::Words {
+            return Err(FillError::Words {
                 words: table.cell(0, scale).replace(['\r', '\n'], " "),
             });
         }
@@ -165,7 +165,7 @@ impl Columns {
         };
         // Earlier versions have no maximum, but comments.
         if maximum.is_none() && comment.is_none() && changeable == Some(grade + 1) {
-            return Err(FillFault::NoGrades);
+            return Err(FillError::NoGrades);
         }
         let known = [Some(identifier), Some(grade), comment];
         let before = if is_english {

@@ -4,7 +4,7 @@ use jiff::Timestamp;
 
 use super::super::entry::Entry;
 use super::super::moodle::{self, Columns, comment};
-use super::super::{Assignment, FillFault, Filled, Grade, canvas, gradebook, number, parse_number};
+use super::super::{Assignment, FillError, Filled, Grade, canvas, gradebook, number, parse_number};
 use super::record::{Change, Plan};
 use super::shown::{Conventions, Shown};
 use crate::person::{IdKind, Person};
@@ -30,7 +30,7 @@ enum Kind {
 }
 
 impl Form {
-    pub(super) fn read(table: Table, column: Option<&Assignment>) -> Result<Self, FillFault> {
+    pub(super) fn read(table: Table, column: Option<&Assignment>) -> Result<Self, FillError> {
         let (table, kind) = match gradebook(&table, column)? {
             Some((table, entry)) => (table, Kind::Gradebook(entry)),
             None => {
@@ -186,7 +186,7 @@ impl Form {
         }
     }
 
-    pub(super) fn fill(mut self, grades: &[Grade]) -> Result<Filled, FillFault> {
+    pub(super) fn fill(mut self, grades: &[Grade]) -> Result<Filled, FillError> {
         match self.kind {
             Kind::Worksheet(_) => moodle::fill(self.table, grades, &self.left_out),
             Kind::Gradebook(entry) => {

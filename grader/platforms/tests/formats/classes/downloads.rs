@@ -3,7 +3,7 @@
 use super::support::{
     Place, both, files_below, left_aside, names_below, options, packed_from, write,
 };
-use platforms::download::{DownloadFault, HandIn, Options, Platform, open};
+use platforms::download::{DownloadError, HandIn, Options, Platform, open};
 use platforms::feedback::{Feedback, Layout};
 
 /// Who handed in, as `kind:id` for every id that the download tells.
@@ -376,7 +376,7 @@ fn logins_follow_the_prefix_of_repositories() {
         };
         let fault = open(&place.path, &other).unwrap_err();
         assert!(
-            matches!(fault, DownloadFault::PrefixUnknown { .. }),
+            matches!(fault, DownloadError::PrefixUnknown { .. }),
             "{fault}"
         );
     }

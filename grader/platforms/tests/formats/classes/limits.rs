@@ -1,6 +1,6 @@
 //! Downloads that are damaged, or meant to do harm: they cost nobody else anything.
 
-use platforms::download::{DownloadFault, Options, open};
+use platforms::download::{DownloadError, Options, open};
 use tempfile::TempDir;
 
 use super::support::{files_below, left_aside, names_below, packed_from, write};
@@ -65,7 +65,7 @@ fn a_damaged_file_harms_its_own_hand_in_only() {
         panic!("{results:?}");
     };
     assert!(
-        matches!(fault, DownloadFault::HandInDamaged { .. }),
+        matches!(fault, DownloadError::HandInDamaged { .. }),
         "{fault}"
     );
     assert!(

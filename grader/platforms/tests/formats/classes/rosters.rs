@@ -3,10 +3,10 @@
 use super::support::{both, options, write};
 use platforms::download::{Options, open};
 use platforms::person::IdKind;
-use platforms::roster::{Attribution, Enrolled, Roster, RosterFault, attribute};
+use platforms::roster::{Attribution, Enrolled, Roster, RosterError, attribute};
 use tempfile::TempDir;
 
-fn read(content: &str) -> Result<Roster, RosterFault> {
+fn read(content: &str) -> Result<Roster, RosterError> {
     let folder = TempDir::new().unwrap();
     write(folder.path(), &[("list.csv", content)]);
     Roster::read_in(&folder.path().join("list.csv"), &options().time_zone)

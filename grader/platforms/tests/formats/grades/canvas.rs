@@ -1,6 +1,6 @@
 //! Canvas's gradebook comes back with one assignment in it, the one that was graded.
 
-use platforms::grades::{Assignment, FillFault, fill, fill_canvas};
+use platforms::grades::{Assignment, FillError, fill, fill_canvas};
 use platforms::person::IdKind;
 
 use super::{grade, table, text};
@@ -78,7 +78,7 @@ fn no_assignment_is_created() {
     for wanted in ["Homework", "5514", "Final Grade", "Notes"] {
         assert_eq!(
             refused(wanted),
-            FillFault::NoAssignment {
+            FillError::NoAssignment {
                 wanted: wanted.to_owned(),
                 known: known.to_owned()
             }
@@ -86,7 +86,7 @@ fn no_assignment_is_created() {
     }
     assert_eq!(
         fill(table(GRADEBOOK), None, &[]).unwrap_err(),
-        FillFault::WhichAssignment {
+        FillError::WhichAssignment {
             known: known.to_owned()
         }
     );
@@ -99,7 +99,7 @@ fn no_assignment_is_created() {
     }
     assert!(matches!(
         fill_canvas(table("name,id\nAda,1\n"), &homework_1(), &[]),
-        Err(FillFault::NotThis { .. })
+        Err(FillError::NotThis { .. })
     ));
 }
 

@@ -1,6 +1,6 @@
 //! Blackboard's and Brightspace's gradebooks come back with one assignment in them.
 
-use platforms::grades::{Assignment, FillFault, fill, maximum};
+use platforms::grades::{Assignment, FillError, fill, maximum};
 use platforms::person::IdKind;
 use platforms::table::Table;
 
@@ -40,7 +40,7 @@ fn blackboards_column_is_known_by_its_number() {
     );
     assert!(matches!(
         fill(table(), Some(&Assignment::new("Total")), &grades),
-        Err(FillFault::NoAssignment { .. })
+        Err(FillError::NoAssignment { .. })
     ));
 }
 

@@ -1,6 +1,6 @@
 //! Moodle's worksheet comes back as Moodle reads it, and the instructor hears what Moodle would pass over.
 
-use platforms::grades::{FillFault, Filled, Grade, fill, fill_moodle, maximum};
+use platforms::grades::{FillError, Filled, Grade, fill, fill_moodle, maximum};
 use platforms::person::IdKind;
 use platforms::table::Table;
 
@@ -204,7 +204,7 @@ fn what_moodle_would_refuse_whole_is_put_right_or_refused_here() {
     let wide = ENGLISH.replacen("PM\",-,\n", "PM\",-,well, done\n", 1);
     assert_eq!(
         fill_moodle(table(&wide), &[]).unwrap_err(),
-        FillFault::WideRow {
+        FillError::WideRow {
             line: 2,
             platform: "Moodle"
         }

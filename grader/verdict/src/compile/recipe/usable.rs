@@ -4,13 +4,13 @@
 use std::path::Path;
 
 use super::Recipe;
-use crate::compile::{CompileFault, Compiled, Diagnostic, compile};
+use crate::compile::{CompileError, Compiled, Diagnostic, compile};
 use crate::stage::{Names, Plan, stage};
 use rules::source::{Files, ROOT_FILE};
 use sandbox::Profile;
 
 /// Compiles and links an otherwise empty crate that uses every dependency.
-pub(super) fn check(recipe: &Recipe, work_folder: &Path) -> Result<(), CompileFault> {
+pub(super) fn check(recipe: &Recipe, work_folder: &Path) -> Result<(), CompileError> {
     let files = Files::from([(ROOT_FILE.to_owned(), recipe.every_extern())]);
     let plan = Plan {
         own_name: None,
@@ -24,17 +24,17 @@ pub(super) fn check(recipe: &Recipe, work_folder: &Path) -> Result<(), CompileFa
     match compile(recipe, &staged, Profile::Off, work_folder)? {
         Compiled::Binary(_) => Ok(()),
         Compiled::Rejected(errors) => Err(classify_errors(&errors)),
-        Compiled::Stopped(why) => Err(CompileFault::Compiler(why)),
+        Compiled::Stopped(why) => Err(CompileError::Compiler(why)),
     }
 }
 
 /// Explains why the empty crate was rejected. An error with a code must be about the harness. An
 /// error without one means that a library cannot be loaded, for example from a disk mounted
 /// `noexec`.
-fn classify_errors(errors: &[Diagnostic]) -> CompileFault {
+fn classify_errors(errors: &[Diagnostic]) -> CompileError {
     match errors.iter().find(|error| error.code.is_some()) {
-        Some(error) => CompileFault::Harness(error.to_string()),
-        None => CompileFault::Dependency(errors[0].to_string()),
+        Some(error) => CompileError::Harness(error.to_string()),
+        None => CompileError::Dependency(errors[0].to_string()),
     }
 }
 

@@ -12,17 +12,17 @@ use crate::submission::bounds::{
     LARGEST_FILE, MAX_ARCHIVE_DEPTH, MAX_ARCHIVE_SOURCE_BYTES, MAX_ARCHIVES, MAX_ENTRIES,
     MAX_INNER_ARCHIVE_BYTES, MAX_UNPACKED_BYTES,
 };
-use crate::submission::error::{SubmissionFault, Unusable};
+use crate::submission::error::{SubmissionError, Unusable};
 use crate::submission::listing::{Content, Entry, Listing, is_in_generated_folder, is_text};
 
 /// Lists the archive at `path`.
-pub(in crate::submission) fn list(path: &Path) -> Result<Listing, SubmissionFault> {
+pub(in crate::submission) fn list(path: &Path) -> Result<Listing, SubmissionError> {
     let mut listing = Listing::named(path);
     if let Some(ending) = ending_of(&listing.name) {
         let stem = listing.name.len() - ending.len();
         listing.name.truncate(stem);
     }
-    let file = File::open(path).map_err(|error| SubmissionFault::unreadable(path, &error))?;
+    let file = File::open(path).map_err(|error| SubmissionError::unreadable(path, &error))?;
     let mut collector = Collector::new(listing);
     collector.add_archive(path, BufReader::new(file), 0)?;
     Ok(collector.listing)

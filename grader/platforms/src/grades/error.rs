@@ -5,7 +5,7 @@ use crate::table::Table;
 
 /// Why a platform's file cannot be filled in, and what to do.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum FillFault {
+pub enum FillError {
     /// No platform's file.
     #[error(
         "this is not a file that a platform imports grades from; its columns are {columns}. Download \
@@ -74,7 +74,7 @@ pub enum FillFault {
     },
 }
 
-impl FillFault {
+impl FillError {
     pub(super) fn unknown(table: &Table) -> Self {
         Self::Unknown {
             columns: listed(table.headers()),

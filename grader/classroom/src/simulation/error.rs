@@ -2,20 +2,20 @@
 
 use std::path::{Path, PathBuf};
 
-use grader::contract::ContractFault;
-use grader::course::CourseFault;
+use grader::contract::ContractError;
+use grader::course::CourseError;
 
 use super::MOST_STUDENTS;
 
 /// Why no class was written, or only a part of it.
 #[derive(Debug, thiserror::Error)]
-pub enum SimulationFault {
+pub enum SimulationError {
     /// A class of that size makes no sense.
     #[error("a class has between 1 and {MOST_STUDENTS} students, not {0}")]
     Students(usize),
     /// An exercise that is asked for does not exist.
     #[error(transparent)]
-    Exercise(CourseFault),
+    Exercise(CourseError),
     /// The folder holds something.
     #[error(
         "{} is not empty, and existing files are never overwritten; name a folder that does not \
@@ -41,13 +41,13 @@ pub enum SimulationFault {
     },
     /// The course cannot be read.
     #[error(transparent)]
-    Course(#[from] CourseFault),
+    Course(#[from] CourseError),
     /// A contract of the course cannot be read.
     #[error(transparent)]
-    Contract(#[from] ContractFault),
+    Contract(#[from] ContractError),
 }
 
-impl SimulationFault {
+impl SimulationError {
     /// Whether the command was wrong, not the course or the machine.
     #[must_use]
     pub fn is_usage(&self) -> bool {

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 /// Why the rules cannot be used.
 #[derive(Debug, thiserror::Error)]
-pub enum RulesFault {
+pub enum RulesError {
     /// The file cannot be read.
     #[error("the rules in {} cannot be read: {fault}", path.display())]
     Unreadable {

@@ -3,22 +3,22 @@
 use std::path::PathBuf;
 
 use crate::note::excerpt;
-use crate::table::TableFault;
+use crate::table::TableError;
 
 /// Why a list of a class cannot be read, and what to do.
 #[derive(Debug, thiserror::Error)]
-pub enum RosterFault {
+pub enum RosterError {
     /// Which file it was.
     #[error("{}: {cause}", path.display())]
     File {
         /// The file.
         path: PathBuf,
         /// What is wrong with it.
-        cause: Box<RosterFault>,
+        cause: Box<RosterError>,
     },
     /// The file is no table.
     #[error(transparent)]
-    Table(#[from] TableFault),
+    Table(#[from] TableError),
     /// No column holds ids.
     #[error(
         "no column identifies the students. The columns are {}. Rename the one that holds ids to `student \

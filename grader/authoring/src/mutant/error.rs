@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 /// A mutant's file that cannot be read as one. The author's mistake, never a student's.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum MutantFault {
+pub enum MutantError {
     /// The file or folder cannot be read.
     #[error("{}: cannot be read: {error} (check that it exists and is UTF-8 text)", path.display())]
     Unreadable {
@@ -65,7 +65,7 @@ pub enum MutantFault {
     },
 }
 
-impl MutantFault {
+impl MutantError {
     /// The file or folder that it is about.
     #[must_use]
     pub fn path(&self) -> &Path {

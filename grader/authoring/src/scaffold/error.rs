@@ -2,15 +2,15 @@
 
 use std::path::PathBuf;
 
-use super::name::NameFault;
-use crate::concepts::ConceptsFault;
+use super::name::NameError;
+use crate::concepts::ConceptsError;
 
 /// Why no exercise was made.
 #[derive(Debug, thiserror::Error)]
-pub enum ScaffoldFault {
+pub enum ScaffoldError {
     /// The name cannot be an exercise's.
     #[error(transparent)]
-    Name(#[from] NameFault),
+    Name(#[from] NameError),
     /// There is something already.
     #[error("{} exists already, and nothing is overwritten; choose another name, or remove it", path.display())]
     Taken {
@@ -27,7 +27,7 @@ pub enum ScaffoldFault {
     },
     /// The list of concept codes cannot be used.
     #[error(transparent)]
-    Concepts(#[from] ConceptsFault),
+    Concepts(#[from] ConceptsError),
     /// A file cannot be written.
     #[error("{} cannot be written ({error}); what had been written was removed", path.display())]
     Write {
@@ -38,7 +38,7 @@ pub enum ScaffoldFault {
     },
 }
 
-impl ScaffoldFault {
+impl ScaffoldError {
     /// Whether the caller asked for what cannot be, rather than the course being at fault.
     #[must_use]
     pub fn is_usage(&self) -> bool {

@@ -11,7 +11,7 @@ use crate::tools::command;
 
 /// The sandbox failed: our fault or the machine's, never the submission's.
 #[derive(Debug, thiserror::Error)]
-pub enum SandboxFault {
+pub enum SandboxError {
     /// The program did not call `become_worker_if_asked`, so the sandbox cannot start it as a worker.
     #[error(
         "this program cannot start a sandbox: its `main` must first call \

@@ -4,7 +4,7 @@
 /// student's.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{path}:{line}: {message} ({remedy})")]
-pub struct DeriveFault {
+pub struct DeriveError {
     /// The file.
     pub path: String,
     /// The line in the reference, counted from 1.

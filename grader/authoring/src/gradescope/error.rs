@@ -2,14 +2,14 @@
 
 use std::path::{Path, PathBuf};
 
-use verdict::course::CourseFault;
+use verdict::course::CourseError;
 
 /// Why no autograder was written.
 #[derive(Debug, thiserror::Error)]
-pub enum GradescopeFault {
+pub enum GradescopeError {
     /// The exercise, or the course, is not usable.
     #[error(transparent)]
-    Course(#[from] CourseFault),
+    Course(#[from] CourseError),
     /// A file of the course cannot be read.
     #[error("{} cannot be read ({error}), but the autograder needs it", path.display())]
     Read {
@@ -28,13 +28,13 @@ pub enum GradescopeFault {
     },
 }
 
-impl GradescopeFault {
+impl GradescopeError {
     /// Whether the command was mistyped, rather than the course or the machine at fault.
     #[must_use]
     pub fn is_usage(&self) -> bool {
         matches!(
             self,
-            Self::Course(CourseFault::UnknownExercise { .. } | CourseFault::NotWritten { .. })
+            Self::Course(CourseError::UnknownExercise { .. } | CourseError::NotWritten { .. })
                 | Self::Write { .. }
         )
     }
@@ -52,6 +52,6 @@ impl GradescopeFault {
     /// `fault` continues a sentence that begins with the path.
     pub(super) fn unusable(path: &Path, fault: String) -> Self {
         let path = path.to_owned();
-        Self::Course(CourseFault::Unreadable { path, fault })
+        Self::Course(CourseError::Unreadable { path, fault })
     }
 }

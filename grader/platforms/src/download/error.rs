@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 /// Why a download cannot be read. None of these is a student's fault.
 #[derive(Debug, thiserror::Error)]
-pub enum DownloadFault {
+pub enum DownloadError {
     /// Nothing is there.
     #[error("there is nothing at {}; check the path", .0.display())]
     NoSuchPath(PathBuf),
@@ -104,7 +104,7 @@ pub enum DownloadFault {
     },
 }
 
-impl DownloadFault {
+impl DownloadError {
     pub(super) fn unreadable(path: &Path, cause: io::Error) -> Self {
         Self::Unreadable {
             path: path.to_owned(),

@@ -3,14 +3,14 @@
 use std::path::PathBuf;
 
 use super::leak::Leak;
-use super::manifest::ManifestFault;
-use crate::derive::DeriveFault;
-use course::CourseFault;
-use rules::contract::ContractFault;
+use super::manifest::ManifestError;
+use crate::derive::DeriveError;
+use course::CourseError;
+use rules::contract::ContractError;
 
 /// Why nothing was exported.
 #[derive(Debug, thiserror::Error)]
-pub enum ExportFault {
+pub enum ExportError {
     /// There is something where the workspace should go.
     #[error("{} {trouble}, so nothing was changed; name a folder that is new or empty, or an \
              earlier export", to.display())]
@@ -22,20 +22,20 @@ pub enum ExportFault {
     },
     /// The exercises, or the course, are not usable.
     #[error(transparent)]
-    Course(#[from] CourseFault),
+    Course(#[from] CourseError),
     /// A contract is at fault.
     #[error(transparent)]
-    Contract(#[from] ContractFault),
+    Contract(#[from] ContractError),
     /// A manifest is at fault.
     #[error(transparent)]
-    Manifest(#[from] ManifestFault),
+    Manifest(#[from] ManifestError),
     /// No starter can be derived.
     #[error("the starter of `{exercise}` cannot be derived:\n{}", lines(faults))]
     Derive {
         /// The exercise.
         exercise: String,
         /// Every reason.
-        faults: Vec<DeriveFault>,
+        faults: Vec<DeriveError>,
     },
     /// The workspace would tell what students must not see.
     #[error("nothing was written, because the export would reveal hidden material: {0}")]
@@ -67,7 +67,7 @@ pub enum ExportFault {
     },
 }
 
-impl ExportFault {
+impl ExportError {
     /// Whether the caller asked for what cannot be, rather than the course being at fault.
     #[must_use]
     pub fn is_usage(&self) -> bool {
@@ -78,13 +78,13 @@ impl ExportFault {
             self,
             Self::Destination { .. }
                 | Self::Course(
-                    CourseFault::UnknownExercise { .. } | CourseFault::NotWritten { .. }
+                    CourseError::UnknownExercise { .. } | CourseError::NotWritten { .. }
                 )
         )
     }
 }
 
-fn lines(faults: &[DeriveFault]) -> String {
+fn lines(faults: &[DeriveError]) -> String {
     faults
         .iter()
         .map(|fault| format!("  {fault}"))

@@ -1,25 +1,25 @@
 //! Why a class cannot be graded at all.
 
-use gradebook::GradebookFault;
-use grader::course::CourseFault;
-use platforms::download::DownloadFault;
-use platforms::roster::RosterFault;
+use gradebook::GradebookError;
+use grader::course::CourseError;
+use platforms::download::DownloadError;
+use platforms::roster::RosterError;
 
 /// Why a class cannot be graded. What is wrong with one hand-in is never a reason.
 #[derive(Debug, thiserror::Error)]
-pub enum ClassFault {
+pub enum ClassError {
     /// The exercise is unknown or broken.
     #[error(transparent)]
-    Course(#[from] CourseFault),
+    Course(#[from] CourseError),
     /// The download cannot be read.
     #[error(transparent)]
-    Download(#[from] DownloadFault),
+    Download(#[from] DownloadError),
     /// A list of participants cannot be read.
     #[error(transparent)]
-    Roster(#[from] RosterFault),
+    Roster(#[from] RosterError),
     /// The gradebook cannot be used.
     #[error(transparent)]
-    Gradebook(#[from] GradebookFault),
+    Gradebook(#[from] GradebookError),
     /// Nothing says which exercise was handed in.
     #[error(
         "no submission is named after an exercise; name the exercise: cargo xtask grade <exercise> --class …"
@@ -35,20 +35,20 @@ pub enum ClassFault {
     Scratch(std::io::Error),
 }
 
-impl ClassFault {
+impl ClassError {
     /// Whether the command or a file that it names is at fault, not the course or the machine.
     #[must_use]
     pub fn is_usage(&self) -> bool {
         match self {
             Self::Course(fault) => matches!(
                 fault,
-                CourseFault::UnknownExercise { .. } | CourseFault::NotWritten { .. }
+                CourseError::UnknownExercise { .. } | CourseError::NotWritten { .. }
             ),
             Self::Gradebook(fault) => !matches!(
                 fault,
-                GradebookFault::Full(_)
-                    | GradebookFault::Sqlite { .. }
-                    | GradebookFault::Damaged { .. }
+                GradebookError::Full(_)
+                    | GradebookError::Sqlite { .. }
+                    | GradebookError::Damaged { .. }
             ),
             Self::Scratch(_) => false,
             _ => true,

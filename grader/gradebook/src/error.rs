@@ -6,7 +6,7 @@ use crate::schema::VERSION;
 
 /// Why a gradebook cannot be used.
 #[derive(Debug, thiserror::Error)]
-pub enum GradebookFault {
+pub enum GradebookError {
     /// The file is something else.
     #[error("{} is not a gradebook; name another file with --gradebook", .0.display())]
     NotAGradebook(PathBuf),

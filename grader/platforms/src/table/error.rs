@@ -8,14 +8,14 @@ pub(super) const LARGEST_MB: u64 = 32;
 
 /// Why a file cannot be read as a table, and what to do.
 #[derive(Debug, thiserror::Error)]
-pub enum TableFault {
+pub enum TableError {
     /// Which file it was.
     #[error("{}: {cause}", path.display())]
     File {
         /// The file.
         path: PathBuf,
         /// What is wrong with it.
-        cause: Box<TableFault>,
+        cause: Box<TableError>,
     },
     /// The system does not hand it out, or it has too many lines or cells.
     #[error("cannot be read: {0}")]
@@ -62,21 +62,21 @@ pub enum TableFault {
 }
 
 /// Names the formats that people take for a table.
-pub(super) fn refuse_other_formats(bytes: &[u8]) -> Result<(), TableFault> {
+pub(super) fn refuse_other_formats(bytes: &[u8]) -> Result<(), TableError> {
     let start = bytes[..bytes.len().min(256)]
         .trim_ascii_start()
         .to_ascii_lowercase();
     if bytes.len() as u64 > LARGEST_MB << 20 {
-        Err(TableFault::TooLarge { limit: LARGEST_MB })
+        Err(TableError::TooLarge { limit: LARGEST_MB })
     } else if bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xD0\xCF\x11\xE0") {
-        Err(TableFault::Workbook)
+        Err(TableError::Workbook)
     } else if start.starts_with(b"<!doctype")
         || start.starts_with(b"<html")
         || start.starts_with(b"<table")
     {
-        Err(TableFault::WebPage)
+        Err(TableError::WebPage)
     } else if start.starts_with(b"%pdf") {
-        Err(TableFault::NotText)
+        Err(TableError::NotText)
     } else {
         Ok(())
     }

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 /// The error for an invalid spec, with every problem that was found in it.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{}", lines(path, faults))]
-pub struct SpecFault {
+pub struct SpecError {
     /// The spec's file.
     pub path: PathBuf,
     /// The problems and how to fix them. Each completes a sentence that starts with the file's
@@ -13,7 +13,7 @@ pub struct SpecFault {
     pub faults: Vec<String>,
 }
 
-impl SpecFault {
+impl SpecError {
     pub(super) fn new(path: &Path, faults: Vec<String>) -> Self {
         Self {
             path: path.to_owned(),
