@@ -2,9 +2,6 @@
 //! `cargo test -p authoring --test book -- --ignored`
 #![cfg(unix)]
 
-#[path = "../../classroom/tests/parts/page/browser.rs"]
-#[expect(dead_code, reason = "the tests of the class page use the rest")]
-mod browser;
 #[path = "book/live.rs"]
 mod live;
 #[path = "book/pictures.rs"]
@@ -18,8 +15,8 @@ use std::io::Write;
 use std::path::Path;
 use std::process::Command;
 
-use browser::Browser;
 use serde_json::json;
+use test_support::browser::Browser;
 use verdict::course::Course;
 
 const STORY: &str = "document.querySelector('#late-answer ~ .story')";

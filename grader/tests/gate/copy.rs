@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use crate::support;
+use test_support::files;
 
 /// A copy of the tiny course in a folder of its own.
 pub struct Copy {
@@ -25,7 +25,7 @@ impl Copy {
 
     fn of(from: &Path) -> Self {
         let folder = tempfile::tempdir().expect("there is room for a temporary folder");
-        support::copy(from, folder.path(), |inner| {
+        files::copy(from, folder.path(), |inner| {
             inner.parent() != Some(Path::new("target/grader")) || inner.ends_with("recipes")
         });
         Self { folder }
@@ -41,7 +41,7 @@ impl Copy {
     pub fn change(&self, path: &str, from: &str, to: &str) -> Result<(), String> {
         let file = self.root().join(path);
         if from.is_empty() {
-            support::write(&file, to);
+            files::write(&file, to);
             return Ok(());
         }
         let text = std::fs::read_to_string(&file).map_err(|error| format!("{path}: {error}"))?;

@@ -6,8 +6,6 @@
     reason = "each program uses a part"
 )]
 
-mod files;
-
 use std::fs;
 use std::sync::LazyLock;
 
@@ -16,7 +14,7 @@ use grader::grade::Options;
 use grader::sandbox::{self, Capabilities, Profile};
 use libtest_mimic::{Failed, Trial};
 
-pub use files::{copy, write};
+pub use test_support::files::{copy, write};
 
 /// What a test function may return.
 pub trait TestReturn {

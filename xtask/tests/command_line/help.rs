@@ -1,7 +1,6 @@
 //! The help texts, and the command reference that is generated from them.
 
-#[path = "../../../grader/tests/support/manual.rs"]
-mod pages;
+use test_support::manual;
 
 use clap::CommandFactory;
 
@@ -52,14 +51,17 @@ fn the_summary_of_grade_fits_on_one_screen_and_starts_with_examples() {
 #[test]
 fn the_manual_shows_the_help_of_every_command() {
     let overview = help(&["--help"], "100");
-    let mut parts = vec![pages::console("cargo xtask --help", &overview)];
+    let mut parts = vec![manual::console("cargo xtask --help", &overview)];
     for name in listed_commands(&overview) {
         let text = help(&[name, "--help"], "100");
         parts.push(format!("## `{name}`"));
-        parts.push(pages::console(&format!("cargo xtask {name} --help"), &text));
+        parts.push(manual::console(
+            &format!("cargo xtask {name} --help"),
+            &text,
+        ));
     }
     let page = checkout().join("docs/reference/commands.md");
-    pages::check_generated(&page, "commands", &parts.join("\n\n"));
+    manual::check_generated(&page, "commands", &parts.join("\n\n"));
 }
 
 #[test]

@@ -8,9 +8,6 @@ mod help;
 #[cfg(target_os = "linux")]
 mod manual;
 #[cfg(target_os = "linux")]
-#[path = "../../../grader/tests/support/files.rs"]
-mod support;
-#[cfg(target_os = "linux")]
 mod verify;
 
 use std::fs;

@@ -8,10 +8,10 @@ use serde_json::{Value, json};
 use spacetime::story::{FOLDER, Frame, RECORDED, Recording, main_finding};
 use verdict::course::Course;
 
-use crate::browser::Browser;
 use crate::gzip;
 use crate::pictures;
 use crate::playground::Visitor;
+use test_support::browser::Browser;
 
 /// Of all that a figure loads, as a server compresses it.
 const MOST_BYTES: usize = 700 << 10;

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use crate::browser::Browser;
+use test_support::browser::Browser;
 
 /// For a story of each protocol: what its picture shows without the rule and never with it, in the picture's own words.
 #[rustfmt::skip]

@@ -4,8 +4,8 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 
-use crate::browser::Browser;
 use crate::{gzip, pictures};
+use test_support::browser::Browser;
 
 /// Of all that the front page loads, as a server compresses it.
 const MOST_BYTES: usize = 450 << 10;

@@ -5,8 +5,8 @@ use std::path::Path;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::json;
 
-use crate::browser::Browser;
 use crate::press;
+use test_support::browser::Browser;
 
 /// Steps through every deck of the book in `html`, whose figures may be live or recorded.
 pub(crate) fn present_every_deck(browser: &mut Browser, html: &Path) {

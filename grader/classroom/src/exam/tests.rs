@@ -10,11 +10,6 @@ use super::deal::code_of_runs;
 use super::edition::Edition;
 use super::{Exam, ExamError, Papers, Printed};
 
-#[cfg(unix)]
-#[path = "../../tests/parts/page/browser.rs"]
-#[expect(dead_code, reason = "the tests of the class page use the rest")]
-mod browser;
-
 /// The first three students of an exam that version 0.2.0 has written with the seed `autumn`. Never change them.
 const RELEASED: [&str; 2] = [
     include_str!("tests/released-sheets.html"),
@@ -360,7 +355,10 @@ fn only_the_key_has_the_answers_and_names_stay_text() {
 #[ignore = "needs Chromium and axe-core"]
 fn sheets_and_key_work_with_a_screen_reader() {
     let papers = first(students(0..2), "s", pool(2, 6));
-    let (folder, mut browser) = (tempfile::tempdir().unwrap(), browser::Browser::start());
+    let (folder, mut browser) = (
+        tempfile::tempdir().unwrap(),
+        test_support::browser::Browser::start(),
+    );
     for (name, text) in [("key.html", papers.key), ("sheets.html", papers.sheets)] {
         std::fs::write(folder.path().join(name), text).unwrap();
         browser.open(&folder.path().join(name));

@@ -2,16 +2,15 @@
 //! `cargo test -p classroom --test parts page:: -- --ignored`
 #![cfg(unix)]
 
-mod browser;
 mod class;
 
 use std::path::PathBuf;
 
 use base64::Engine;
-use browser::Browser;
 use class::{HOSTILE, class};
 use classroom::page::{Overview, render};
 use serde_json::json;
+use test_support::browser::Browser;
 
 /// A browser that shows the page.
 fn opened(overview: &Overview) -> (Browser, tempfile::TempDir) {

@@ -1,7 +1,6 @@
 //! The manual lists the commands of a workspace as `--help` does.
 
-#[path = "../../../../grader/tests/support/manual.rs"]
-mod pages;
+use test_support::manual;
 
 use std::path::Path;
 
@@ -10,7 +9,7 @@ use crate::workspace::Workspace;
 #[test]
 fn the_manual_shows_the_help_of_both_kinds_of_workspace() {
     let workspace = Workspace::new();
-    let help = || pages::console("cargo xtask --help", &workspace.run("--help").text);
+    let help = || manual::console("cargo xtask --help", &workspace.run("--help").text);
     let for_students = help();
     workspace.start(&workspace.root().join("uninstalled"));
     workspace.update();
@@ -20,5 +19,5 @@ fn the_manual_shows_the_help_of_both_kinds_of_workspace() {
     );
     let checkout = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let page = checkout.join("docs/reference/workspace-commands.md");
-    pages::check_generated(&page, "workspace commands", &text);
+    manual::check_generated(&page, "workspace commands", &text);
 }

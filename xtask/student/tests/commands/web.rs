@@ -1,17 +1,13 @@
 //! `play --web` on a learner's own code, in Chromium.
 
-#[path = "../../../../grader/classroom/tests/parts/page/browser.rs"]
-#[expect(dead_code, reason = "the tests of the class page use the rest")]
-mod browser;
-
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
 use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
-use browser::Browser;
 use serde_json::json;
+use test_support::browser::Browser;
 
 /// Ends cargo, the commands and the server together.
 struct ProcessGroup(Child);

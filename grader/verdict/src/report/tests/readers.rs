@@ -9,10 +9,6 @@ use super::super::{Format, Style, junit, render, samples};
 use super::nasty;
 use crate::score::Verdict;
 
-#[path = "../../../../classroom/tests/parts/page/browser.rs"]
-#[expect(dead_code, reason = "the tests of the class page use the rest")]
-mod browser;
-
 /// Every kind of verdict, as it is and full of what a hostile student would write.
 fn classes() -> [Vec<Verdict>; 2] {
     [samples::all(), samples::all().iter().map(nasty).collect()]
@@ -134,7 +130,7 @@ fn a_screen_reader_is_told_each_result_and_each_step_of_a_picture() {
     let file = folder.path().join("report.html");
     let verdicts = samples::all();
     fs::write(&file, render(&verdicts, Format::Html, &Style::default())).unwrap();
-    let mut browser = browser::Browser::start();
+    let mut browser = test_support::browser::Browser::start();
     browser.open(&file);
     browser.eval("document.querySelectorAll('details').forEach((it) => it.open = true)");
     for width in [390, 1280] {

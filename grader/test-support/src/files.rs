@@ -3,15 +3,15 @@
 use std::fs;
 use std::path::Path;
 
-/// Writes a file, and the folders above it.
+/// Writes a file, and creates its parent folders if necessary.
 pub fn write(path: &Path, contents: impl AsRef<[u8]>) {
     fs::create_dir_all(path.parent().expect("a file lies in a folder"))
         .and_then(|()| fs::write(path, contents))
         .unwrap_or_else(|error| panic!("cannot write {}: {error}", path.display()));
 }
 
-/// Copies the files below `from` whose relative paths `keep` accepts, with those of their folders. A link stays a
-/// link to the same file.
+/// Copies the files below `from`, skipping each file or folder whose relative path `keep`
+/// rejects. A symbolic link stays a link to the same file.
 pub fn copy(from: &Path, to: &Path, keep: impl Fn(&Path) -> bool) {
     let inner = |path: &Path| path.strip_prefix(from).expect("it lies there").to_owned();
     let entries = walkdir::WalkDir::new(from).into_iter();

@@ -1,4 +1,4 @@
-//! Chromium, driven through the pipe that it has for this (its `DevTools` protocol).
+//! Drives a headless Chromium through its DevTools protocol, over a pair of pipes.
 
 use std::io::{BufRead, BufReader, Write};
 use std::path::Path;
@@ -7,8 +7,8 @@ use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-/// Background work of Chromium itself would look for servers of its maker.
-const QUIET: [&str; 9] = [
+/// Runs Chromium without a window, and keeps it from contacting any server on its own.
+const FLAGS: [&str; 9] = [
     "--headless",
     "--remote-debugging-pipe",
     "--disable-gpu",
@@ -20,7 +20,7 @@ const QUIET: [&str; 9] = [
     "--hide-scrollbars",
 ];
 
-/// Where `.ci/install` puts it, seen from a package in `grader/`.
+/// Where `.ci/install` puts axe-core, relative to this package.
 const AXE: &str = "../../target/tools/node_modules/axe-core/axe.min.js";
 
 /// A browser with one page.
@@ -35,6 +35,7 @@ pub struct Browser {
 }
 
 impl Browser {
+    /// Starts the `chromium` on the `PATH`, with an empty profile. This needs a Unix shell.
     pub fn start() -> Self {
         let profile = tempfile::tempdir().unwrap();
         let root = Command::new("id").arg("-u").output().unwrap().stdout == b"0\n";
@@ -46,8 +47,8 @@ impl Browser {
                 "sh",
                 "chromium",
             ])
-            .args(QUIET)
-            // As root it does not start otherwise.
+            .args(FLAGS)
+            // Chromium refuses to use its sandbox as root.
             .args(root.then_some("--no-sandbox"))
             .arg(format!("--user-data-dir={}", profile.path().display()))
             .stdin(Stdio::piped())
@@ -79,7 +80,8 @@ impl Browser {
         self.visit(&format!("file://{}", file.display()));
     }
 
-    /// The same for an address, which must differ from the present one by more than its fragment.
+    /// Opens `url` and waits until it is loaded. It must differ from the current address by more
+    /// than its fragment.
     pub fn visit(&mut self, url: &str) {
         self.call("Page.setLifecycleEventsEnabled", json!({ "enabled": true }));
         let earlier = self.events.len();
@@ -95,7 +97,7 @@ impl Browser {
         }
     }
 
-    /// Runs no script of any page from now on; ours still ask it.
+    /// Disables the pages' own scripts. [`Self::eval`] keeps working.
     pub fn without_scripts(&mut self) {
         self.call(
             "Emulation.setScriptExecutionDisabled",
@@ -103,7 +105,7 @@ impl Browser {
         );
     }
 
-    /// Shows the page as wide as a device, in its light or dark colours.
+    /// Emulates a screen of this size. `colours` is `light` or `dark`.
     pub fn look_like(&mut self, width: u32, height: u32, colours: &str) {
         let size = json!({ "width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 600 });
         self.call("Emulation.setDeviceMetricsOverride", size);
@@ -111,7 +113,7 @@ impl Browser {
         self.call("Emulation.setEmulatedMedia", json!({ "features": scheme }));
     }
 
-    /// What an expression in the page comes to.
+    /// Evaluates JavaScript in the page, and returns its value. A promise is awaited.
     #[track_caller]
     pub fn eval(&mut self, script: &str) -> Value {
         let asked = json!({ "expression": script, "returnByValue": true, "awaitPromise": true });
@@ -137,7 +139,7 @@ impl Browser {
         self.eval(&script);
     }
 
-    /// Clicks with the mouse in the middle of the element that `finds` comes to.
+    /// Clicks with the mouse in the middle of the element that the expression `finds` returns.
     #[track_caller]
     pub fn click(&mut self, finds: &str) {
         let place = self.eval(&format!(
@@ -154,19 +156,19 @@ impl Browser {
         }
     }
 
-    /// Types where the page listens.
+    /// Types into the focused element.
     pub fn write(&mut self, text: &str) {
         self.call("Input.insertText", json!({ "text": text }));
     }
 
-    /// A picture of what is seen, as a PNG in base64.
+    /// Takes a screenshot, and returns it as a PNG in base64.
     pub fn picture(&mut self) -> String {
         let picture = self.call("Page.captureScreenshot", json!({}));
         picture["data"].as_str().expect("a picture").to_owned()
     }
 
-    /// Runs axe-core on what the page shows now, in light and in dark colours, and fails on a serious or critical fault,
-    /// on a table without headers and on a picture without a text.
+    /// Runs axe-core on what the page shows now, in light and in dark colours, and fails on a serious
+    /// or critical violation, a table without headers, or an image without alternative text.
     #[track_caller]
     pub fn assert_accessible(&mut self) {
         let axe = Path::new(env!("CARGO_MANIFEST_DIR")).join(AXE);
@@ -185,7 +187,8 @@ impl Browser {
         }
     }
 
-    /// What a screen reader is given: a line with role and name for each named node of the accessibility tree.
+    /// Returns what a screen reader sees: a line with the role and name of each named node in the
+    /// accessibility tree.
     pub fn spoken(&mut self) -> String {
         let tree = self.call("Accessibility.getFullAXTree", json!({}));
         let nodes = tree["nodes"].as_array().unwrap().iter();
@@ -201,7 +204,7 @@ impl Browser {
         lines.collect()
     }
 
-    /// Everything that the page asked a server or a disk for.
+    /// Returns every URL that the page has requested.
     pub fn requests(&self) -> Vec<&str> {
         let sent = self
             .events
@@ -211,7 +214,7 @@ impl Browser {
             .collect()
     }
 
-    /// Errors of scripts, and whatever the console shows.
+    /// Returns the page's uncaught exceptions and console messages.
     pub fn complaints(&self) -> Vec<&Value> {
         let kinds = [
             "Runtime.exceptionThrown",
@@ -224,7 +227,7 @@ impl Browser {
             .collect()
     }
 
-    /// Any command of the protocol.
+    /// Sends a DevTools command, and returns its result.
     pub fn call(&mut self, method: &str, params: Value) -> Value {
         self.calls += 1;
         let mut command = json!({ "id": self.calls, "method": method, "params": params });

@@ -26,6 +26,6 @@ pub fn check_generated(page: &Path, name: &str, text: &str) {
 
 /// Formats a command and its output as a block of Markdown.
 pub fn console(command: &str, output: &str) -> String {
-    let lines = Vec::from_iter(output.trim_end().lines().map(str::trim_end));
+    let lines: Vec<_> = output.trim_end().lines().map(str::trim_end).collect();
     format!("```console\n$ {command}\n{}\n```", lines.join("\n"))
 }
