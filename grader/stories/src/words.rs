@@ -81,7 +81,7 @@ pub(crate) fn position(what: &str, word: &str, known: &[impl AsRef<str>]) -> Res
 
 /// Reads a seed as a report prints it.
 pub(crate) fn seed(text: &str) -> Result<u64, String> {
-    u64::from_str_radix(text.trim_start_matches("0x"), 16).map_err(|_| {
+    testbed::parse_seed(text).ok_or_else(|| {
         format!("`{text}` is not a seed; copy it from a failed run, such as 0x5f3c9a10d2e4b687")
     })
 }

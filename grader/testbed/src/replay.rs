@@ -5,7 +5,7 @@ use std::process::ExitCode;
 use crate::cluster::Cluster;
 use crate::failure::{Check, Failure};
 use crate::process::Process;
-use crate::seed::seed_for;
+use crate::seed::{parse_seed, seed_for};
 use crate::world::World;
 
 /// How many seeds are tried if none is given.
@@ -18,9 +18,7 @@ fn seeds(words: &[String]) -> Option<Vec<u64>> {
     let usual = |run| seed_for(&format!("replay {run}")).as_u64();
     match words {
         [] => Some((0..SEEDS).map(usual).collect()),
-        [seed] => Some(vec![
-            u64::from_str_radix(seed.trim_start_matches("0x"), 16).ok()?,
-        ]),
+        [seed] => Some(vec![parse_seed(seed)?]),
         _ => None,
     }
 }

@@ -41,6 +41,13 @@ pub fn seed_for(name: &str) -> Seed {
     derive(&base, name)
 }
 
+/// Parses the seed of a run as reports print it: in hexadecimal, with or without `0x`.
+#[doc(hidden)]
+#[must_use]
+pub fn parse_seed(text: &str) -> Option<u64> {
+    u64::from_str_radix(text.trim_start_matches("0x"), 16).ok()
+}
+
 fn derive(base: &str, name: &str) -> Seed {
     let mut hasher = Sha256::new();
     // The length separates the two texts: ("ab", "c") and ("a", "bc") differ.

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::process::ExitCode;
 
 use spacetime::measurement::HEADING;
-use testbed::{ms, rerun, seed_for};
+use testbed::{ms, parse_seed, rerun, seed_for};
 
 use crate::simulation::node::Node;
 use crate::simulation::outage::plan_with_outage;
@@ -25,9 +25,7 @@ pub(crate) fn main() -> ExitCode {
         [] => Some(Vec::from_iter(
             (0..RANDOM_RUNS).map(|run| seed_for(&format!("replay {run}")).as_u64()),
         )),
-        [seed] => u64::from_str_radix(seed.trim_start_matches("0x"), 16)
-            .ok()
-            .map(|seed| vec![seed]),
+        [seed] => parse_seed(seed).map(|seed| vec![seed]),
         _ => None,
     };
     let Some(seeds) = seeds else {
