@@ -82,6 +82,7 @@ pub(super) fn pages(course: &Course, edition: Edition, live: &Live) -> Result<Fi
         book.add_existing(&UNLISTED_CHAPTERS)?;
     }
     book.next_part = Some("Reference".to_owned());
+    book.add_existing(&["paxos-rules.md", "raft-rules.md"])?;
     let first_pages = units.iter().map(|it| (it.name(), it.first_page()));
     let glossary = chapter::linked_glossary(book.read("glossary.md")?, first_pages);
     book.add("Glossary", "glossary.md", glossary);

@@ -12,8 +12,10 @@ use rules::outline::Chapter;
 use rules::source::Files;
 
 /// The pages of the manual that a student needs.
-const GUIDES: [&str; 6] = [
+const GUIDES: [&str; 8] = [
     "docs/book/failed-runs.md",
+    "docs/book/paxos-rules.md",
+    "docs/book/raft-rules.md",
     "docs/book/stories.md",
     "docs/own-protocol.md",
     "docs/reference/simulator.md",
