@@ -16,7 +16,7 @@ pub(crate) fn present_every_deck(browser: &mut Browser, html: &Path) {
     browser.call("Emulation.setEmulatedMedia", json!({ "features": still }));
     browser.open(&html.join("lectures.html"));
     let decks = browser.eval("[...document.querySelectorAll('main td a')].map(it => it.href)");
-    assert_eq!(decks.as_array().unwrap().len(), 14);
+    assert_eq!(decks.as_array().unwrap().len(), 16);
     let present = include_str!("present.js").trim().trim_end_matches(';');
     for deck in decks.as_array().unwrap() {
         browser.visit(deck.as_str().unwrap());
