@@ -4,5 +4,5 @@
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    commands::main(&xtask::Xtask)
+    commands::dispatch::main(&xtask::Xtask)
 }

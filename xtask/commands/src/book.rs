@@ -5,14 +5,14 @@ use std::process::Command;
 
 use authoring::book::{self, Edition, Live, LiveError};
 
-use crate::cli::BookArgs;
+use crate::args::BookArgs;
 use crate::exit::{FINDINGS, Failure, SUCCESS};
+use crate::host::Host;
 use crate::output;
-use crate::program::Program;
 use crate::session::Session;
 
-pub fn run(arguments: &BookArgs, program: &dyn Program) -> Result<u8, Failure> {
-    let session = Session::open(program)?;
+pub fn run(arguments: &BookArgs, host: &dyn Host) -> Result<u8, Failure> {
+    let session = Session::new(host)?;
     let course = session.course();
     // The two editions use separate folders, so that the instructors' notes are not published by
     // accident.
@@ -41,10 +41,10 @@ pub fn run(arguments: &BookArgs, program: &dyn Program) -> Result<u8, Failure> {
         Live::build(course, !arguments.no_hunts, &begins)
     });
     let live = match live {
-        Err(fault @ LiveError::MissingTarget) => {
+        Err(error @ LiveError::MissingTarget) => {
             anstream::eprintln!(
                 "note: this book shows the stories as drawings only, so readers cannot run them. \
-                 {fault}"
+                 {error}"
             );
             Live::default()
         }

@@ -2,16 +2,16 @@
 
 use authoring::concepts;
 
-use crate::cli::ConceptsArgs;
+use crate::args::ConceptsArgs;
 use crate::exit::{Failure, SUCCESS};
+use crate::host::Host;
 use crate::output;
-use crate::program::Program;
 use crate::session::Session;
 
-pub fn run(arguments: &ConceptsArgs, program: &dyn Program) -> Result<u8, Failure> {
-    let session = Session::open(program)?;
+pub fn run(arguments: &ConceptsArgs, host: &dyn Host) -> Result<u8, Failure> {
+    let session = Session::new(host)?;
     let table = concepts::overview(session.course(), &arguments.exercises)
-        .map_err(|fault| session.failure(&fault))?;
+        .map_err(|error| session.failure(&error))?;
     output::print(&table)?;
     Ok(SUCCESS)
 }

@@ -5,20 +5,20 @@ use verdict::course::Course;
 use verdict::grade::Options;
 use verdict::score::Verdict;
 
-use crate::cli::DiagnoseArgs;
+use crate::args::DiagnoseArgs;
 use crate::exit::{Failure, SUCCESS};
+use crate::host::Host;
 use crate::output;
-use crate::program::Program;
 use crate::session::Session;
 
 /// Adds known mistakes to the `verdicts`. On any error, it prints a note and leaves them unchanged.
-pub fn add_to(verdicts: &mut [Verdict], course: &Course, options: &Options, program: &dyn Program) {
+pub fn add_to(verdicts: &mut [Verdict], course: &Course, options: &Options, host: &dyn Host) {
     if course.has_diagnosis()
         && verdicts.iter().any(Verdict::is_diagnosable)
-        && let Err(fault) = try_add(verdicts, course, options, program)
+        && let Err(error) = try_add(verdicts, course, options, host)
     {
         anstream::eprintln!(
-            "note: the comparison with known mistakes was skipped: {fault}. This does not affect \
+            "note: the comparison with known mistakes was skipped: {error}. This does not affect \
              any grade"
         );
     }
@@ -29,7 +29,7 @@ fn try_add(
     verdicts: &mut [Verdict],
     course: &Course,
     options: &Options,
-    _program: &dyn Program,
+    _host: &dyn Host,
 ) -> Result<(), Box<dyn std::error::Error>> {
     Ok(rules::deep_stack::on_a_deep_stack(|| {
         let mut diagnoser = authoring::diagnosis::Diagnoser::new(course, options.clone());
@@ -45,12 +45,12 @@ fn try_add(
     verdicts: &mut [Verdict],
     course: &Course,
     options: &Options,
-    program: &dyn Program,
+    host: &dyn Host,
 ) -> Result<(), Box<dyn std::error::Error>> {
     use std::io::Write;
     use std::process::Stdio;
 
-    let Some(mut command) = program.diagnosis_program() else {
+    let Some(mut command) = host.diagnosis_program() else {
         return Ok(());
     };
     options.report_step(&verdicts[0].exercise, "comparing with known mistakes");
@@ -88,10 +88,10 @@ fn try_add(
 }
 
 /// Copies verdicts from standard input to standard output, and adds their known mistakes.
-pub fn run(arguments: &DiagnoseArgs, program: &dyn Program) -> Result<u8, Failure> {
+pub fn run(arguments: &DiagnoseArgs, host: &dyn Host) -> Result<u8, Failure> {
     let mut verdicts: Vec<Verdict> =
         serde_json::from_reader(std::io::stdin().lock()).map_err(Failure::usage)?;
-    let session = Session::open(program)?.with_overlay(arguments.overlay.as_deref())?;
+    let session = Session::new(host)?.with_overlay(arguments.overlay.as_deref())?;
     let options = Options {
         profile: arguments.profile,
         jobs: 1,
@@ -99,7 +99,7 @@ pub fn run(arguments: &DiagnoseArgs, program: &dyn Program) -> Result<u8, Failur
         shrink: true,
         progress: None,
     };
-    add_to(&mut verdicts, session.course(), &options, program);
+    add_to(&mut verdicts, session.course(), &options, host);
     output::print(&serde_json::to_string(&verdicts).map_err(Failure::setup)?)?;
     Ok(SUCCESS)
 }

@@ -3,12 +3,12 @@
 use verdict::doctor;
 
 use crate::exit::{Failure, SETUP_FAULT, SUCCESS};
+use crate::host::Host;
 use crate::output;
-use crate::program::Program;
 use crate::session::Session;
 
-pub fn run(program: &dyn Program) -> Result<u8, Failure> {
-    let session = Session::open(program)?;
+pub fn run(host: &dyn Host) -> Result<u8, Failure> {
+    let session = Session::new(host)?;
     let findings =
         session.with_progress(None, |options| doctor::examine(session.course(), &options));
     output::print(&doctor::render(&findings))?;

@@ -2,14 +2,14 @@
 
 use authoring::generated;
 
-use crate::cli::GenerateArgs;
+use crate::args::GenerateArgs;
 use crate::exit::{FINDINGS, Failure, SUCCESS};
+use crate::host::Host;
 use crate::output;
-use crate::program::Program;
 use crate::session::Session;
 
-pub fn run(arguments: &GenerateArgs, program: &dyn Program) -> Result<u8, Failure> {
-    let session = Session::open(program)?;
+pub fn run(arguments: &GenerateArgs, host: &dyn Host) -> Result<u8, Failure> {
+    let session = Session::new(host)?;
     if arguments.check {
         let stale = generated::out_of_date(session.course());
         for path in &stale {

@@ -10,26 +10,37 @@ use verdict::report::{self, Format};
 use verdict::score::{Finding, Verdict};
 use verdict::submission::needs_archives;
 
-use crate::cli::{GradeArgs, ResultsArgs};
-use crate::confinement;
+use crate::args::{GradeArgs, ResultsArgs};
 use crate::edited_reference;
 use crate::exit::{FINDINGS, Failure, SETUP_FAULT, SUCCESS};
+use crate::host::{Feature, Host};
 use crate::output;
-use crate::program::Program;
+use crate::sandboxing;
 use crate::session::Session;
 
-pub fn run(
-    arguments: &GradeArgs,
-    results: &ResultsArgs,
-    has_diagnosis: bool,
-    is_verbose: bool,
-    program: &dyn Program,
-) -> Result<u8, Failure> {
+pub fn run(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
+    if arguments.whole_class.class.is_some() || arguments.whole_class.final_marks.is_some() {
+        return host.grade_class(arguments);
+    }
+    match &arguments.tests {
+        #[cfg(feature = "authoring")]
+        Some(tests) => crate::grade_tests::run(arguments, tests, host),
+        #[cfg(not(feature = "authoring"))]
+        Some(_) => host.hand_over(Feature::Authoring),
+        None => grade_solutions(arguments, host),
+    }
+}
+
+/// Grades one submission, or else the reference solutions.
+fn grade_solutions(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
+    let results = &arguments.results;
     if arguments.format != Some(Format::Gradescope) && *results != ResultsArgs::default() {
         return Err(Failure::usage(
-            "`--max-points` and `--visibility` change only Gradescope's results; add `--format gradescope`",
+            "`--max-points` and `--visibility` change only Gradescope's results; add \
+             `--format gradescope`",
         ));
     }
+
     // Open the output file first, so that a bad path fails before the slow work starts.
     let output = arguments.output.as_deref();
     let outlet = output
@@ -40,29 +51,31 @@ pub fn run(
         .format
         .or_else(|| output.and_then(Format::of_file))
         .unwrap_or_default();
-    let session = Session::open(program)?.with_overlay(arguments.overlay.as_deref())?;
-    let session = session.with_diagnosis(has_diagnosis);
+
+    let session = Session::new(host)?.with_overlay(arguments.overlay.as_deref())?;
+    let session = session.with_diagnosis(!arguments.no_diagnosis);
     let path = arguments.submission.as_deref();
     if path.is_some_and(needs_archives) {
-        return program.run_with_archives();
+        return host.hand_over(Feature::Archives);
     }
     if path.is_none() && arguments.exercises.is_empty() {
         anstream::eprintln!(
             "note: grading the reference solution of every exercise, which takes a long time.\n\
              To grade just one, add its name, which `{} list` shows.\n\
              To grade your own code, run `cargo xtask grade` in your workspace.",
-            program.name()
+            host.name()
         );
     }
-    let (profile, exercises) = confinement::profile_and_exercises(session.course(), arguments)?;
+    let (profile, exercises) = sandboxing::profile_and_exercises(session.course(), arguments)?;
     if cfg!(not(feature = "authoring"))
         && path.is_some()
         && grades_student_tests(session.course(), &arguments.exercises)
     {
-        return program.run_authoring();
+        return host.hand_over(Feature::Authoring);
     }
+
     let verdicts = verdicts(
-        program,
+        host,
         &session,
         &exercises,
         path,
@@ -74,6 +87,7 @@ pub fn run(
             }
         },
     )?;
+
     let style = match (output, format) {
         (None, Format::Terminal) => output::style(),
         _ => report::Style {
@@ -83,7 +97,7 @@ pub fn run(
     };
     let text = match format {
         Format::Gradescope => report::gradescope::render(&verdicts, results.presentation()),
-        Format::Terminal if output.is_none() && !is_verbose => {
+        Format::Terminal if output.is_none() && !arguments.verbose => {
             report::render_brief(&verdicts, &style)
         }
         _ => report::render(&verdicts, format, &style),
@@ -93,6 +107,7 @@ pub fn run(
         output::summarise(&verdicts);
     }
     edited_reference::warn(session.course(), &verdicts);
+
     let reference_fails = path.is_none() && verdicts.iter().any(|verdict| !verdict.is_full());
     // A reference solution that loses any point is a bug in the course, even if it passes.
     Ok(if reference_fails {
@@ -104,28 +119,24 @@ pub fn run(
 
 /// Grades a learner's own code in `folder`, and writes the JSON report to the file `json`. The
 /// workspace reads that file to record the grade.
-pub fn run_own(
-    name: &str,
-    folder: &Path,
-    json: &Path,
-    program: &dyn Program,
-) -> Result<u8, Failure> {
+pub fn run_own(name: &str, folder: &Path, json: &Path, host: &dyn Host) -> Result<u8, Failure> {
     let outlet = Outlet::open(json).map_err(Failure::setup)?;
-    let (session, names) = (Session::open(program)?, [name.to_owned()]);
+    let session = Session::new(host)?;
+    let names = [name.to_owned()];
     let exercise = session
         .course()
         .exercise(name)
-        .map_err(|fault| session.failure(&fault))?;
+        .map_err(|error| session.failure(&error))?;
     if cfg!(not(feature = "authoring")) && exercise.spec.student_tests_percent.is_some() {
-        return program.run_authoring();
+        return host.hand_over(Feature::Authoring);
     }
     if needs_archives(folder) {
-        return program.run_with_archives();
+        return host.hand_over(Feature::Archives);
     }
     // The learner's own code needs no sandbox. We still use one if possible, because its memory
     // limit stops a runaway test.
     let profile = sandbox::probe().map_or(sandbox::Profile::Off, |machine| machine.strictest());
-    let mut verdicts = verdicts(program, &session, &names, Some(folder), None, |options| {
+    let mut verdicts = verdicts(host, &session, &names, Some(folder), None, |options| {
         options.profile = profile
     })?;
     for verdict in verdicts.iter_mut().filter(|it| !it.is_full()) {
@@ -166,16 +177,16 @@ pub fn build_own(
     folder: &Path,
     test: &str,
     json: &Path,
-    program: &dyn Program,
+    host: &dyn Host,
 ) -> Result<u8, Failure> {
     if needs_archives(folder) {
-        return program.run_with_archives();
+        return host.hand_over(Feature::Archives);
     }
-    let session = Session::open(program)?;
+    let session = Session::new(host)?;
     let course = session.course();
     let exercise = course
         .exercise(name)
-        .map_err(|fault| session.failure(&fault))?;
+        .map_err(|error| session.failure(&error))?;
     let test = DebugBuild::full_name(&exercise, test).map_err(Failure::usage)?;
     let built = session.with_progress(None, |options| {
         on_a_deep_stack(|| DebugBuild::of(course, &exercise, folder, &options))
@@ -187,16 +198,16 @@ pub fn build_own(
             outlet.write(&text).map_err(Failure::setup)?;
             Ok(SUCCESS)
         }
-        Err(fault @ ReplayError::NotBuilt) => {
-            anstream::eprintln!("error: {fault}");
+        Err(error @ ReplayError::NotBuilt) => {
+            anstream::eprintln!("error: {error}");
             Ok(FINDINGS)
         }
-        Err(fault) => Err(Failure::setup(fault)),
+        Err(error) => Err(Failure::setup(error)),
     }
 }
 
 fn verdicts(
-    program: &dyn Program,
+    host: &dyn Host,
     session: &Session,
     exercises: &[String],
     path: Option<&Path>,
@@ -207,7 +218,7 @@ fn verdicts(
         adjust(&mut options);
         let mut verdicts = grade::grade_all(session.course(), exercises, path, &options);
         if let (Ok(verdicts), Some(_)) = (&mut verdicts, path) {
-            crate::diagnose::add_to(verdicts, session.course(), &options, program);
+            crate::diagnose::add_to(verdicts, session.course(), &options, host);
         }
         #[cfg(feature = "authoring")]
         if let Some(path) = path {
@@ -219,7 +230,7 @@ fn verdicts(
     };
     session
         .with_progress(jobs, work)
-        .map_err(|fault: BatchError| Failure::usage_if(fault.is_usage(), fault))
+        .map_err(|error: BatchError| Failure::usage_if(error.is_usage(), error))
 }
 
 /// Whether any of the named exercises grades the student's own tests. If `names` is empty, all

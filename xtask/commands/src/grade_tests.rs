@@ -12,14 +12,14 @@ use verdict::report::Format;
 use verdict::score::{Outcome, Verdict};
 use verdict::submission::HandIn;
 
-use crate::cli::GradeArgs;
-use crate::confinement;
+use crate::args::GradeArgs;
 use crate::exit::{FINDINGS, Failure, SUCCESS};
+use crate::host::Host;
 use crate::output;
-use crate::program::Program;
+use crate::sandboxing;
 use crate::session::Session;
 
-pub fn run(arguments: &GradeArgs, tests: &Path, program: &dyn Program) -> Result<u8, Failure> {
+pub fn run(arguments: &GradeArgs, tests: &Path, host: &dyn Host) -> Result<u8, Failure> {
     let [exercise] = &arguments.exercises[..] else {
         return Err(Failure::usage(
             "name the exercise that the tests are for, as in `grade raft-core --tests PATH`",
@@ -33,8 +33,8 @@ pub fn run(arguments: &GradeArgs, tests: &Path, program: &dyn Program) -> Result
     let format = arguments
         .format
         .or_else(|| output.and_then(Format::of_file));
-    let session = Session::open(program)?.with_overlay(arguments.overlay.as_deref())?;
-    let profile = confinement::profile(session.course(), arguments)?;
+    let session = Session::new(host)?.with_overlay(arguments.overlay.as_deref())?;
+    let (profile, _) = sandboxing::profile_and_exercises(session.course(), arguments)?;
     let graded = session.with_progress(arguments.jobs, |mut grading| {
         grading.profile = profile;
         verify::grade_tests(
@@ -44,13 +44,13 @@ pub fn run(arguments: &GradeArgs, tests: &Path, program: &dyn Program) -> Result
             &verify::Options::once(grading),
         )
     });
-    let graded = graded.map_err(|fault| match fault {
-        GradingError::Course(fault) => session.failure(&fault),
-        GradingError::Tests(fault) => Failure {
+    let graded = graded.map_err(|error| match error {
+        GradingError::Course(error) => session.failure(&error),
+        GradingError::Tests(error) => Failure {
             code: FINDINGS,
-            message: fault.to_string(),
+            message: error.to_string(),
         },
-        GradingError::Ours(fault) => Failure::setup(fault),
+        GradingError::Ours(error) => Failure::setup(error),
     })?;
     let text = match format.unwrap_or_default() {
         Format::Terminal => graded.render(),
@@ -70,11 +70,12 @@ pub fn run(arguments: &GradeArgs, tests: &Path, program: &dyn Program) -> Result
 /// Adds the score for the student's own tests in the submission at `path` to `verdict`. The verdict
 /// is unchanged if the spec does not grade such tests, or if the hidden tests did not run.
 pub fn add_to(verdict: Verdict, course: &Course, path: &Path, options: &grade::Options) -> Verdict {
-    let asks = |it: &verdict::course::Exercise| it.spec.student_tests_percent.is_some();
-    let exercise = course.exercise(&verdict.exercise).ok().filter(asks);
-    let Some(exercise) = exercise.filter(|_| verdict.outcome == Outcome::Graded) else {
+    let Ok(exercise) = course.exercise(&verdict.exercise) else {
         return verdict;
     };
+    if exercise.spec.student_tests_percent.is_none() || verdict.outcome != Outcome::Graded {
+        return verdict;
+    }
     let score = on_a_deep_stack(|| {
         let files =
             HandIn::open(path).and_then(|it| it.test_files(&exercise.name, course.entries()));
@@ -83,11 +84,11 @@ pub fn add_to(verdict: Verdict, course: &Course, path: &Path, options: &grade::O
             &exercise.name,
             &verify::Options::once(options.clone()),
         )?;
-        grader.score(&files.map_err(|fault| fault.to_string())?)
+        grader.score(&files.map_err(|error| error.to_string())?)
     });
     grade::with_student_tests(
         &exercise.spec,
         verdict,
-        score.unwrap_or_else(|fault| Err(fault.to_string())),
+        score.unwrap_or_else(|error| Err(error.to_string())),
     )
 }

@@ -4,14 +4,20 @@ use authoring::verify::Matrix;
 use authoring::{mutant, verify};
 use verdict::course::{Course, CourseError, Exercise};
 
-use crate::cli::MutantsArgs;
+use crate::args::MutantsArgs;
 use crate::exit::{FINDINGS, Failure, SUCCESS};
+use crate::host::Host;
 use crate::output;
-use crate::program::Program;
 use crate::session::Session;
 
-pub fn run(arguments: &MutantsArgs, program: &dyn Program) -> Result<u8, Failure> {
-    let session = Session::open(program)?;
+pub fn run(arguments: &MutantsArgs, host: &dyn Host) -> Result<u8, Failure> {
+    let session = Session::new(host)?;
+    if arguments.messages {
+        return print_messages(&session, arguments);
+    }
+    if arguments.public {
+        return print_public_coverage(&session, arguments);
+    }
     if let Some(name) = &arguments.record {
         return record(&session, arguments, name);
     }
@@ -19,7 +25,7 @@ pub fn run(arguments: &MutantsArgs, program: &dyn Program) -> Result<u8, Failure
         return convert(&session, &arguments.exercises);
     }
     if arguments.generated {
-        return generated(&session, arguments, false);
+        return generated(&session, arguments);
     }
     if arguments.write {
         return write(&session, arguments);
@@ -34,12 +40,8 @@ pub fn run(arguments: &MutantsArgs, program: &dyn Program) -> Result<u8, Failure
 }
 
 /// Runs `mutants --messages`, which prints the failure messages that the mutants cause.
-pub(crate) fn print_messages(
-    arguments: &MutantsArgs,
-    program: &dyn Program,
-) -> Result<u8, Failure> {
-    let session = Session::open(program)?;
-    let all = with_options(&session, arguments, |options| {
+fn print_messages(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
+    let all = with_options(session, arguments, |options| {
         verify::messages(session.course(), &arguments.exercises, options)
     })?;
     for messages in &all {
@@ -49,24 +51,20 @@ pub(crate) fn print_messages(
 }
 
 /// Runs `mutants --public`, which shows the mutants that students can catch without hidden tests.
-pub(crate) fn print_public_coverage(
-    arguments: &MutantsArgs,
-    program: &dyn Program,
-) -> Result<u8, Failure> {
-    let session = Session::open(program)?;
+fn print_public_coverage(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
     let course = if arguments.write {
         session.checkout()?
     } else {
         session.course()
     };
-    let all = with_options(&session, arguments, |options| {
+    let all = with_options(session, arguments, |options| {
         verify::at_home(course, &arguments.exercises, options, arguments.write)
     })?;
     for exercise in &all {
         output::print(&format!("{}\n", exercise.text))?;
     }
     match all.iter().find_map(|it| it.report.fault.as_ref()) {
-        Some(fault) => Err(Failure::setup(fault)),
+        Some(error) => Err(Failure::setup(error)),
         None if all.iter().all(|it| it.report.breaches.is_empty()) => Ok(SUCCESS),
         None => Ok(FINDINGS),
     }
@@ -119,20 +117,8 @@ fn write(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
     Ok(exit_code(matrices.iter().all(Matrix::is_sound)))
 }
 
-/// Runs `mutants --generated --keep-survivors`.
-pub(crate) fn generated_keeping_survivors(
-    arguments: &MutantsArgs,
-    program: &dyn Program,
-) -> Result<u8, Failure> {
-    generated(&Session::open(program)?, arguments, true)
-}
-
-fn generated(
-    session: &Session,
-    arguments: &MutantsArgs,
-    keeps_survivors: bool,
-) -> Result<u8, Failure> {
-    let try_all = match keeps_survivors {
+fn generated(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
+    let try_all = match arguments.keep_survivors {
         true => verify::try_generated_keeping_survivors,
         false => verify::try_generated,
     };
@@ -231,7 +217,7 @@ fn convert(session: &Session, names: &[String]) -> Result<u8, Failure> {
         let exercise = open(session, name)?;
         let reference = exercise
             .reference()
-            .map_err(|fault| session.failure(&fault))?;
+            .map_err(|error| session.failure(&error))?;
         let converted = mutant::convert(&exercise.folder.join("mutants"), &reference)
             .map_err(Failure::setup)?;
         count += converted.len();
@@ -246,5 +232,5 @@ fn convert(session: &Session, names: &[String]) -> Result<u8, Failure> {
 
 fn open(session: &Session, name: &str) -> Result<Exercise, Failure> {
     let exercise = session.course().exercise(name);
-    exercise.map_err(|fault| session.failure(&fault))
+    exercise.map_err(|error| session.failure(&error))
 }

@@ -63,12 +63,12 @@ pub fn print(text: &str) -> Result<(), Failure> {
 /// Writes a report to its file, or prints it if there is no file. If writing fails, the report is
 /// printed before the error is returned, so that the result is not lost.
 pub fn deliver(text: &str, outlet: Option<&Outlet>) -> Result<(), Failure> {
-    let Some(fault) = outlet.map(|outlet| outlet.write(text)) else {
+    let Some(error) = outlet.map(|outlet| outlet.write(text)) else {
         return print(text);
     };
-    fault.or_else(|fault| {
+    error.or_else(|error| {
         print(text)?;
-        Err(Failure::setup(fault))
+        Err(Failure::setup(error))
     })
 }
 

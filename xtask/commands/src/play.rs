@@ -8,17 +8,35 @@ use rules::running_copy::RunningCopy;
 use serde_json::Value;
 use verdict::course::{Course, SIMULATION};
 
+use crate::args::{PlayArgs, WhyArgs};
 use crate::exit::{Failure, SETUP_FAULT, USAGE};
-use crate::program::Program;
+use crate::host::Host;
 use crate::session::Session;
 
+pub fn run(arguments: &PlayArgs, host: &dyn Host) -> Result<u8, Failure> {
+    let port = arguments.port.map(|port| port.to_string());
+    let mut words = vec!["play"];
+    if let Some(seed) = &arguments.seed {
+        words.extend(["--seed", seed]);
+    }
+    if arguments.web {
+        words.push("--web");
+    }
+    if let Some(port) = &port {
+        words.extend(["--port", port]);
+    }
+    run_simulation(&arguments.exercise, &words, host)
+}
+
+pub fn why(arguments: &WhyArgs, host: &dyn Host) -> Result<u8, Failure> {
+    let mut words = vec!["why"];
+    words.extend(arguments.story.as_deref());
+    run_simulation(&arguments.exercise, &words, host)
+}
+
 /// Builds the exercise's simulation and runs it with these `arguments`.
-pub fn run<'a>(
-    exercise: &str,
-    arguments: impl Iterator<Item = &'a str>,
-    program: &dyn Program,
-) -> Result<u8, Failure> {
-    let session = Session::open(program)?;
+fn run_simulation(exercise: &str, arguments: &[&str], host: &dyn Host) -> Result<u8, Failure> {
+    let session = Session::new(host)?;
     let course = session.course();
     let name = session.playable(exercise)?.name;
     let simulation = RunningCopy::new(build(course, &format!("{name}-{SIMULATION}"))?);

@@ -6,16 +6,16 @@ use std::path::Path;
 use starter::export::{self, ExportError};
 
 use crate::exit::{Failure, SUCCESS};
+use crate::host::Host;
 use crate::output;
-use crate::program::Program;
 use crate::session::Session;
 
-pub fn run(to: &Path, program: &dyn Program) -> Result<u8, Failure> {
-    let session = Session::open(program)?;
+pub fn run(to: &Path, host: &dyn Host) -> Result<u8, Failure> {
+    let session = Session::new(host)?;
     let course = session.course();
     // The workspace can rebuild a checkout's program with cargo. For any other program, it has to
     // remember the path of the executable.
-    let is_built_by_cargo = program.version().is_none() && course.root().join("xtask").is_dir();
+    let is_built_by_cargo = host.version().is_none() && course.root().join("xtask").is_dir();
     let path = (!is_built_by_cargo).then(std::env::current_exe).transpose();
     let path = path
         .map_err(|error| Failure::setup(format!("cannot find this program's own path: {error}")))?;
@@ -23,11 +23,11 @@ pub fn run(to: &Path, program: &dyn Program) -> Result<u8, Failure> {
     Ok(SUCCESS)
 }
 
-pub fn write_solution(exercise: &str, to: &Path, program: &dyn Program) -> Result<u8, Failure> {
-    export::write_solution(Session::open(program)?.course(), exercise, to).map_err(failure)?;
+pub fn write_solution(exercise: &str, to: &Path, host: &dyn Host) -> Result<u8, Failure> {
+    export::write_solution(Session::new(host)?.course(), exercise, to).map_err(failure)?;
     Ok(SUCCESS)
 }
 
-pub fn failure(fault: ExportError) -> Failure {
-    Failure::usage_if(fault.is_usage(), fault)
+pub fn failure(error: ExportError) -> Failure {
+    Failure::usage_if(error.is_usage(), error)
 }

@@ -2,14 +2,14 @@
 
 use authoring::verify;
 
-use crate::cli::VerifyArgs;
+use crate::args::VerifyArgs;
 use crate::exit::Failure;
+use crate::host::Host;
 use crate::output;
-use crate::program::Program;
 use crate::session::Session;
 
-pub fn run(arguments: &VerifyArgs, program: &dyn Program) -> Result<u8, Failure> {
-    let session = Session::open(program)?;
+pub fn run(arguments: &VerifyArgs, host: &dyn Host) -> Result<u8, Failure> {
+    let session = Session::new(host)?;
     let work = |grading| {
         let options = verify::Options {
             grading,

@@ -1,7 +1,7 @@
 //! The course that is built into this program, unpacked where it can be worked with.
 //!
-//! Every version has a folder of its own in the user's cache, with the course and what is compiled for
-//! it. There it stays until other versions have been used for a long time.
+//! Every version has a folder of its own in the user's cache, with the course and what is compiled
+//! for it. There it stays until other versions have been used for a long time.
 
 use std::fs::{self, File};
 use std::io;

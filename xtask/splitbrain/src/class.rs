@@ -9,11 +9,12 @@ use classroom::{
     Class, ClassError, Intake, Order, OverlayError, Overlays, Part, Progress, Run, Sandbox,
     Standings, without_leavers,
 };
-use commands::cli::{ClassArgs, GradeArgs, OverwriteArgs};
+use commands::args::{ClassArgs, GradeArgs};
 use commands::confinement::Confinement;
 use commands::exit::{FINDINGS, Failure, SETUP_FAULT, SUCCESS};
+use commands::host::Host;
+use commands::output;
 use commands::session::Session;
-use commands::{Program, output};
 use gradebook::{Gradebook, Rules};
 use grader::course::Exercise;
 use grader::grade::Options;
@@ -32,8 +33,8 @@ const MISSING_RESULTS: &str = "\nSome submissions have no result in the gradeboo
 struct Stop(Failure);
 
 impl From<ClassError> for Stop {
-    fn from(fault: ClassError) -> Self {
-        Self(failure(fault))
+    fn from(error: ClassError) -> Self {
+        Self(failure(error))
     }
 }
 
@@ -50,13 +51,8 @@ impl Sandbox for Machine {
 }
 
 /// Grades the class that the arguments name.
-pub fn grade(
-    program: &dyn Program,
-    arguments: &GradeArgs,
-    overwrite: &OverwriteArgs,
-    has_diagnosis: bool,
-) -> Result<u8, Failure> {
-    let whole = &arguments.whole;
+pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
+    let whole = &arguments.whole_class;
     let class = whole
         .class
         .as_deref()
@@ -65,7 +61,7 @@ pub fn grade(
     // Before anybody works for files that have nowhere to go.
     let outputs = Outputs::open(whole)?;
     let maximum = maximum_of_grades(whole)?;
-    let session = Session::open(program)?.with_diagnosis(has_diagnosis);
+    let session = Session::new(host)?.with_diagnosis(!arguments.no_diagnosis);
     let (exercises, named) = (&arguments.exercises, arguments.overlay.as_deref());
     let intake = Intake::read(&Class {
         course: session.course(),
@@ -117,7 +113,7 @@ pub fn grade(
             let progress = crate::progress::Line::new();
             let show = |at: Progress| progress.show(at);
             let check = |run: &Run, gradebook: &Gradebook| {
-                upload::check(whole, overwrite, run, gradebook).map_err(Stop)
+                upload::check(whole, run, gradebook).map_err(Stop)
             };
             classroom::run_checked(&machine, &order, intake, &gradebook, &show, check)
         })
@@ -167,7 +163,7 @@ pub fn grade(
     for note in overlay_notes {
         output::print(&format!("\n{note}\n"))?;
     }
-    let overwrite = upload::students(overwrite, &gradebook)?;
+    let overwrite = upload::students(whole, &gradebook)?;
     let upload = upload::prepare(whole, &standings, &rules, &overwrite, &mut gradebook)?;
     let notes = outputs.write(&Results {
         upload: upload.as_ref(),
@@ -183,8 +179,8 @@ pub fn grade(
     Ok(exit_code(&run))
 }
 
-/// What full marks are worth in the file that the grades go into. A file that takes none is refused before anything is
-/// graded.
+/// What full marks are worth in the file that the grades go into. A file that takes none is refused
+/// before anything is graded.
 fn maximum_of_grades(whole: &ClassArgs) -> Result<Option<f64>, Failure> {
     let Some(file) = &whole.grades else {
         return Ok(None);
@@ -192,7 +188,8 @@ fn maximum_of_grades(whole: &ClassArgs) -> Result<Option<f64>, Failure> {
     classroom::tables::maximum_in(file, whole.column.as_deref()).map_err(Failure::usage)
 }
 
-/// Ctrl-C ends the run at once, and tells that nothing is lost. Without the words it ends all the same.
+/// Ctrl-C ends the run at once, and tells that nothing is lost. Without the words it ends all the
+/// same.
 fn say_goodbye_when_interrupted() {
     let _ = ctrlc::set_handler(|| {
         eprintln!("\nstopped; run the same command again to continue: finished results are kept");
@@ -235,19 +232,19 @@ pub fn rules(named: Option<&Path>, class: &Path) -> Result<Rules, Failure> {
     Rules::read(&path).map_err(Failure::usage)
 }
 
-pub fn failure(fault: ClassError) -> Failure {
-    usage_or_setup(fault.is_usage(), fault)
+pub fn failure(error: ClassError) -> Failure {
+    usage_or_setup(error.is_usage(), error)
 }
 
-pub fn overlay_failure(fault: OverlayError) -> Failure {
-    usage_or_setup(fault.is_usage(), fault)
+pub fn overlay_failure(error: OverlayError) -> Failure {
+    usage_or_setup(error.is_usage(), error)
 }
 
-pub fn usage_or_setup(is_usage: bool, fault: impl std::fmt::Display) -> Failure {
+pub fn usage_or_setup(is_usage: bool, error: impl std::fmt::Display) -> Failure {
     if is_usage {
-        Failure::usage(fault)
+        Failure::usage(error)
     } else {
-        Failure::setup(fault)
+        Failure::setup(error)
     }
 }
 

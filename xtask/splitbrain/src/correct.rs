@@ -2,16 +2,17 @@
 
 use std::path::Path;
 
-use commands::cli::CorrectArgs;
+use commands::args::CorrectArgs;
 use commands::exit::{Failure, SUCCESS};
+use commands::host::Host;
+use commands::output;
 use commands::session::Session;
-use commands::{Program, output};
 use gradebook::{Correction, Gradebook, Student};
 use jiff::Timestamp;
 
 /// Enters the correction, or takes it back.
-pub fn run(arguments: &CorrectArgs, program: &dyn Program) -> Result<u8, Failure> {
-    let session = Session::open(program)?;
+pub fn run(arguments: &CorrectArgs, host: &dyn Host) -> Result<u8, Failure> {
+    let session = Session::new(host)?;
     let exercise = session
         .course()
         .package_of(&arguments.exercise)

@@ -5,8 +5,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use commands::Program;
 use commands::exit::{Failure, SUCCESS};
+use commands::host::Host;
 use commands::output;
 use commands::session::Session;
 use flate2::{Compression, GzBuilder};
@@ -18,8 +18,8 @@ const TARGET: &str = env!("SPLITBRAIN_TARGET");
 /// How the oldest C library is named that a program on Linux runs with.
 const C_LIBRARY: &[u8] = b"GLIBC_2.";
 
-pub fn run(program: &dyn Program) -> Result<u8, Failure> {
-    let session = Session::open(program)?;
+pub fn run(host: &dyn Host) -> Result<u8, Failure> {
+    let session = Session::new(host)?;
     let course = session.checkout()?;
     // The build would fail for the same reason, but only after minutes.
     grader::course::files::of_checkout(course.root()).map_err(Failure::setup)?;
@@ -36,7 +36,8 @@ pub fn run(program: &dyn Program) -> Result<u8, Failure> {
     Ok(SUCCESS)
 }
 
-/// Has cargo build the program of this checkout, which need not be the one that runs; where it lies.
+/// Has cargo build the program of this checkout, which need not be the one that runs; where it
+/// lies.
 fn build(course: &Course) -> Result<PathBuf, Failure> {
     let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
     let output = Command::new(cargo)

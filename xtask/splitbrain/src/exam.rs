@@ -5,18 +5,19 @@ use std::hash::{BuildHasher, RandomState};
 
 use classroom::Class;
 use classroom::exam::{Exam, ExamError, Papers, Printed};
-use commands::cli::ExamArgs;
+use commands::args::ExamArgs;
 use commands::exit::{Failure, SUCCESS};
+use commands::host::Host;
+use commands::output;
 use commands::session::Session;
-use commands::{Program, output};
 use grader::authoring::exam::Scope;
 use grader::deep_stack::on_a_deep_stack;
 use grader::output_file::Outlet;
 
 use crate::class::{beside, failure, rules};
 
-pub fn run(arguments: &ExamArgs, program: &dyn Program) -> Result<u8, Failure> {
-    let session = Session::open(program)?;
+pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
+    let session = Session::new(host)?;
     let exercise = session.playable(&arguments.exercise)?;
     let outline = session.course().outline();
     let scope = match &arguments.plan {
@@ -81,9 +82,9 @@ pub fn run(arguments: &ExamArgs, program: &dyn Program) -> Result<u8, Failure> {
         options.report_step(&exercise.name, "running the stories");
         exam.papers_after(&printed, session.course(), &exercise, &seed, &scope)
     });
-    let papers = papers.map_err(|fault| match fault {
+    let papers = papers.map_err(|error| match error {
         ExamError::OtherExam => other_exam(),
-        fault => Failure::setup(fault),
+        error => Failure::setup(error),
     })?;
     let lost = [&sheets, &key]
         .into_iter()

@@ -1,5 +1,6 @@
-//! `splitbrain`: the full program. It shares its command line with `cargo xtask`, and adds what takes
-//! the heavier packages.
+//! `splitbrain`: the full program. It shares its command line with `cargo xtask`, and adds the
+//! commands for classes, which need heavier libraries. Each has a module here, which `Splitbrain`
+//! below calls.
 
 mod built_in;
 mod class;
@@ -16,12 +17,9 @@ mod upload;
 use std::path::Path;
 use std::process::ExitCode;
 
-use commands::Program;
-use commands::cli::{
-    CorrectArgs, ExamArgs, GradeArgs, Invocation, OtherWorkArgs, OverwriteArgs, SimilarArgs,
-    SimulateArgs,
-};
+use commands::args::{CorrectArgs, ExamArgs, GradeArgs, SimilarArgs, SimulateArgs};
 use commands::exit::Failure;
+use commands::host::Host;
 use grader::course::{Course, CourseError};
 
 /// False if `cargo xtask` has built this program, to hand commands over to it.
@@ -29,7 +27,7 @@ const STANDS_ALONE: bool = cfg!(feature = "built-in-course");
 
 struct Splitbrain;
 
-impl Program for Splitbrain {
+impl Host for Splitbrain {
     fn name(&self) -> &'static str {
         if STANDS_ALONE {
             "splitbrain"
@@ -53,35 +51,18 @@ impl Program for Splitbrain {
     }
 
     fn grade_class(&self, arguments: &GradeArgs) -> Result<u8, Failure> {
-        class::grade(self, arguments, &OverwriteArgs::default(), true)
-    }
-
-    fn grade_class_with(
-        &self,
-        arguments: &GradeArgs,
-        invocation: &Invocation,
-    ) -> Result<u8, Failure> {
-        if let Some(to) = &invocation.final_marks {
-            return marks::write(self, to, &arguments.whole, &invocation.overwrite);
+        match &arguments.whole_class.final_marks {
+            Some(table) => marks::write(table, &arguments.whole_class, self),
+            None => class::grade(arguments, self),
         }
-        class::grade(
-            self,
-            arguments,
-            &invocation.overwrite,
-            !invocation.no_diagnosis,
-        )
     }
 
     fn correct(&self, arguments: &CorrectArgs) -> Result<u8, Failure> {
         correct::run(arguments, self)
     }
 
-    fn find_similar_among(
-        &self,
-        arguments: &SimilarArgs,
-        other_work: &OtherWorkArgs,
-    ) -> Result<u8, Failure> {
-        similar::run(arguments, other_work, self)
+    fn find_similar(&self, arguments: &SimilarArgs) -> Result<u8, Failure> {
+        similar::run(arguments, self)
     }
 
     fn write_exam(&self, arguments: &ExamArgs) -> Result<u8, Failure> {
@@ -98,5 +79,5 @@ impl Program for Splitbrain {
 }
 
 fn main() -> ExitCode {
-    commands::main(&Splitbrain)
+    commands::dispatch::main(&Splitbrain)
 }

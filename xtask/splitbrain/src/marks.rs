@@ -4,10 +4,11 @@ use std::path::{Path, PathBuf};
 
 use classroom::Overlays;
 use classroom::term::{Term, TermError};
-use commands::cli::{ClassArgs, OverwriteArgs};
+use commands::args::ClassArgs;
 use commands::exit::{FINDINGS, Failure, SUCCESS};
+use commands::host::Host;
+use commands::output;
 use commands::session::Session;
-use commands::{Program, output};
 use gradebook::{Contradiction, Gradebook, Rules};
 use grader::output_file::Outlet;
 use platforms::grades::Filled;
@@ -17,12 +18,7 @@ use crate::outputs::{flavour, graded, tell};
 use crate::{correct, upload};
 
 /// Writes the marks to the table `to`, and into the file of `--grades`.
-pub fn write(
-    program: &dyn Program,
-    to: &Path,
-    arguments: &ClassArgs,
-    overwrite: &OverwriteArgs,
-) -> Result<u8, Failure> {
+pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Failure> {
     let book = arguments
         .gradebook
         .clone()
@@ -50,7 +46,7 @@ pub fn write(
     refuse_input(to, named.cloned().chain(columns))?;
     let table = Outlet::open(to).map_err(Failure::usage)?;
 
-    let session = Session::open(program)?;
+    let session = Session::new(host)?;
     let overlays = Overlays::choose(session.course(), &[], None, &gradebook, &[]);
     let mut overlays = overlays.map_err(overlay_failure)?;
     let course = overlays.course().map_err(overlay_failure)?;
@@ -79,14 +75,13 @@ pub fn write(
             contradiction,
         );
         let term = term.map_err(failure)?;
-        let column = arguments.column.as_deref();
         let filled = match &arguments.grades {
-            Some(file) => Some(fill(&term, file, column, overwrite, gradebook)?),
+            Some(file) => Some(fill(&term, file, arguments, gradebook)?),
             None => None,
         };
         Ok((term, filled))
     });
-    let (term, filled) = computed.map_err(|fault| class::failure(fault.into()))??;
+    let (term, filled) = computed.map_err(|error| class::failure(error.into()))??;
 
     let mut said = term.summary();
     let what = "the marks, each with its explanation";
@@ -111,16 +106,15 @@ pub fn write(
 fn fill(
     term: &Term<'_>,
     file: &Path,
-    column: Option<&str>,
-    overwrite: &OverwriteArgs,
+    arguments: &ClassArgs,
     gradebook: &mut Gradebook,
 ) -> Result<Filled, Failure> {
-    let overwrite = upload::students(overwrite, gradebook)?;
+    let overwrite = upload::students(arguments, gradebook)?;
     let mut records = gradebook
         .upload_records(Term::RECORDS)
         .map_err(Failure::setup)?;
     let filled = term
-        .fill(file, column, &overwrite, &mut records)
+        .fill(file, arguments.column.as_deref(), &overwrite, &mut records)
         .map_err(failure)?;
     gradebook
         .keep_upload_records(Term::RECORDS, &records)
@@ -141,9 +135,9 @@ fn refuse_input(to: &Path, mut inputs: impl Iterator<Item = PathBuf>) -> Result<
     }
 }
 
-fn failure(fault: TermError) -> Failure {
-    match fault {
-        TermError::Class(fault) => class::failure(fault),
-        _ => Failure::usage(fault),
+fn failure(error: TermError) -> Failure {
+    match error {
+        TermError::Class(error) => class::failure(error),
+        _ => Failure::usage(error),
     }
 }

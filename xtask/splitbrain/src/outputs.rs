@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use classroom::similar::{self, Similarity};
 use classroom::tables::GradesError;
 use classroom::{Reports, Run, Standings, Upload, tables};
-use commands::cli::{ClassArgs, Decimal};
+use commands::args::{ClassArgs, Decimal};
 use commands::exit::Failure;
 use gradebook::{Gradebook, Rules};
 use grader::output_file::Outlet;

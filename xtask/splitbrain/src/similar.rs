@@ -1,19 +1,16 @@
 //! `splitbrain similar`.
 
 use classroom::{Class, similar};
-use commands::cli::{OtherWorkArgs, SimilarArgs};
+use commands::args::SimilarArgs;
 use commands::exit::{Failure, SUCCESS};
+use commands::host::Host;
+use commands::output;
 use commands::session::Session;
-use commands::{Program, output};
 
 use crate::class::{beside, rules, usage_or_setup};
 
-pub fn run(
-    arguments: &SimilarArgs,
-    other_work: &OtherWorkArgs,
-    program: &dyn Program,
-) -> Result<u8, Failure> {
-    let session = Session::open(program)?;
+pub fn run(arguments: &SimilarArgs, host: &dyn Host) -> Result<u8, Failure> {
+    let session = Session::new(host)?;
     let class = Class {
         course: session.course(),
         exercises: &arguments.exercises,
@@ -27,10 +24,10 @@ pub fn run(
         .clone()
         .unwrap_or_else(|| beside(class.path, "similarity"));
     let mut others = similar::OtherWork::default();
-    others.earlier_terms.clone_from(&other_work.earlier);
-    others.reference = other_work.reference;
+    others.earlier_terms.clone_from(&arguments.earlier);
+    others.reference = arguments.reference;
     let compared = similar::compare_among(&class, &others, &to)
-        .map_err(|fault| usage_or_setup(fault.is_usage(), fault))?;
+        .map_err(|error| usage_or_setup(error.is_usage(), error))?;
     output::print(&similar::summary(&compared, &to))?;
     Ok(SUCCESS)
 }

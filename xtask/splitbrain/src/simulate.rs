@@ -1,14 +1,14 @@
 //! `splitbrain simulate-class`.
 
 use classroom::simulation::{self, Plan};
-use commands::Program;
-use commands::cli::{Platform, SimulateArgs};
+use commands::args::{Platform, SimulateArgs};
 use commands::exit::{Failure, SUCCESS};
+use commands::host::Host;
 use commands::output;
 use commands::session::Session;
 
-pub fn run(arguments: &SimulateArgs, program: &dyn Program) -> Result<u8, Failure> {
-    let session = Session::open(program)?;
+pub fn run(arguments: &SimulateArgs, host: &dyn Host) -> Result<u8, Failure> {
+    let session = Session::new(host)?;
     let plan = Plan {
         students: arguments.students.try_into().map_err(Failure::usage)?,
         seed: arguments.seed,
@@ -20,7 +20,7 @@ pub fn run(arguments: &SimulateArgs, program: &dyn Program) -> Result<u8, Failur
         zip: arguments.zip,
     };
     let summary = simulation::write(session.course(), &plan, &arguments.to)
-        .map_err(|fault| crate::class::usage_or_setup(fault.is_usage(), fault))?;
+        .map_err(|error| crate::class::usage_or_setup(error.is_usage(), error))?;
     output::print(&format!("{summary}\n"))?;
     Ok(SUCCESS)
 }

@@ -4,32 +4,30 @@ use std::path::Path;
 
 use classroom::tables::GradesError;
 use classroom::{Overwrite, Run, Standings, Upload};
-use commands::cli::{ClassArgs, OverwriteArgs};
+use commands::args::ClassArgs;
 use commands::exit::Failure;
 use gradebook::{Directory, Gradebook, Rules};
 use platforms::grades::Records;
 
 /// The students that the flags name.
-pub fn students(flags: &OverwriteArgs, gradebook: &Gradebook) -> Result<Overwrite, Failure> {
-    if flags.overwrite_all {
+pub fn students(arguments: &ClassArgs, gradebook: &Gradebook) -> Result<Overwrite, Failure> {
+    if arguments.overwrite_all {
         return Ok(Overwrite::All);
     }
     let known = gradebook.students().map_err(Failure::setup)?;
     let directory = Directory::new(&known);
-    let students = flags.overwrite.iter().map(|id| match directory.find(id) {
-        Ok(student) => Ok(student.key),
-        Err(fault) => Err(Failure::usage(format!("--overwrite: {fault}"))),
-    });
+    let students = arguments
+        .overwrite
+        .iter()
+        .map(|id| match directory.find(id) {
+            Ok(student) => Ok(student.key),
+            Err(error) => Err(Failure::usage(format!("--overwrite: {error}"))),
+        });
     Ok(Overwrite::Students(students.collect::<Result<_, _>>()?))
 }
 
 /// Refuses the flags that turn out to be wrong only once the hand-ins and their students are known.
-pub fn check(
-    arguments: &ClassArgs,
-    flags: &OverwriteArgs,
-    run: &Run,
-    gradebook: &Gradebook,
-) -> Result<(), Failure> {
+pub fn check(arguments: &ClassArgs, run: &Run, gradebook: &Gradebook) -> Result<(), Failure> {
     let Some(file) = &arguments.grades else {
         return Ok(());
     };
@@ -40,11 +38,11 @@ pub fn check(
             exercises: names.collect::<Vec<_>>().join(", "),
         }));
     }
-    students(flags, gradebook).map(drop)
+    students(arguments, gradebook).map(drop)
 }
 
-/// The file of `--grades`, or why it takes no grades. Without that flag, a worksheet among the rosters still tells the
-/// feedback which grades stay in Moodle; nothing is recorded then.
+/// The file of `--grades`, or why it takes no grades. Without that flag, a worksheet among the
+/// rosters still tells the feedback which grades stay in Moodle; nothing is recorded then.
 pub fn prepare(
     arguments: &ClassArgs,
     standings: &[Standings],

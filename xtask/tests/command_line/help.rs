@@ -2,8 +2,6 @@
 
 use test_support::manual;
 
-use clap::CommandFactory;
-
 use crate::{checkout, xtask};
 
 /// Returns what the program prints for these `arguments` in a terminal with this many `columns`.
@@ -19,23 +17,6 @@ fn listed_commands(overview: &str) -> Vec<&str> {
     let lines = groups.flat_map(|group| group.lines().skip(1));
     let names = lines.filter_map(|line| line.strip_prefix("  ")?.split(' ').next());
     names.filter(|name| !name.is_empty()).collect()
-}
-
-#[test]
-fn every_command_is_listed_once_under_its_reader() {
-    let overview = help(&["--help"], "100");
-    let headings = Vec::from_iter(overview.lines().filter(|line| line.starts_with("For ")));
-    assert_eq!(
-        headings,
-        ["For learners:", "For instructors:", "For authors:"]
-    );
-    let listed = listed_commands(&overview);
-    let public = commands::cli::Cli::command();
-    let names = public.get_subcommands().map(clap::Command::get_name);
-    for name in names.chain(["start", "list", "play", "why", "hunt", "exam"]) {
-        let count = listed.iter().filter(|other| **other == name).count();
-        assert_eq!(count, 1, "how often `{name}` is listed in\n{overview}");
-    }
 }
 
 #[test]

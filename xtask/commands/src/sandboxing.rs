@@ -8,7 +8,7 @@ use sandbox::{self, Capabilities, Profile};
 use verdict::course::Course;
 use verdict::submission::HandIn;
 
-use crate::cli::GradeArgs;
+use crate::args::GradeArgs;
 use crate::exit::Failure;
 
 /// The sandbox profile for untrusted code on this machine, and which exercises may run in it.
@@ -117,17 +117,9 @@ impl Confinement {
     }
 }
 
-/// Returns the sandbox profile to grade in: the requested one, or else the strictest that works.
-///
-/// # Errors
-///
-/// Fails if this machine cannot confine untrusted code as strictly as the exercises require.
-pub fn profile(course: &Course, arguments: &GradeArgs) -> Result<Profile, Failure> {
-    profile_and_exercises(course, arguments).map(|(profile, _)| profile)
-}
-
-/// Like [`profile`], but also returns the exercises to grade. The list is fixed here so that a
-/// submission that changes later cannot add an exercise that needs a stricter profile.
+/// Returns the sandbox profile to grade in, which is the requested one or else the strictest that
+/// works, and the exercises to grade. The list is fixed here so that a submission that changes
+/// later cannot add an exercise that needs a stricter profile.
 pub(crate) fn profile_and_exercises(
     course: &Course,
     arguments: &GradeArgs,
@@ -136,7 +128,7 @@ pub(crate) fn profile_and_exercises(
     let untrusted_paths = [
         &arguments.submission,
         &arguments.tests,
-        &arguments.whole.class,
+        &arguments.whole_class.class,
     ];
     if arguments.sandbox.is_none() && untrusted_paths.iter().all(|path| path.is_none()) {
         // The reference solutions are trusted code, so any profile will do.

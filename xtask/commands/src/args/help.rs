@@ -1,11 +1,13 @@
-//! The layout of `--help`: commands grouped by who uses them, and a summary of `grade` that fits on one screen.
+//! The layout of `--help`: commands grouped by who uses them, and a summary of `grade` that fits on
+//! one screen.
 
 use std::fmt::Write;
 
 use clap::{Arg, ArgAction, Command};
 
-/// The headings of the list of commands. Every command that is not hidden belongs under exactly one.
-const READERS: [(&str, &[&str]); 3] = [
+/// The headings of the list of commands. Every command that is not hidden belongs under exactly
+/// one.
+pub(super) const READERS: [(&str, &[&str]); 3] = [
     (
         "For learners",
         &["start", "list", "play", "why", "hunt", "book"],
@@ -28,6 +30,17 @@ const READERS: [(&str, &[&str]); 3] = [
         &["new", "verify", "mutants", "generate", "concepts"],
     ),
 ];
+
+/// The end of the program's own `--help`.
+pub(crate) const AFTER_HELP: &str = "\
+Run a command with --help to see its options. A learner's workspace has further commands.
+
+Exit codes:
+  0   Success. For a class, this means that every submission was graded.
+  1   A submission did not pass or needs your decision, or a check of `verify` failed.
+  2   The command line is wrong.
+  3   The reference solution or the machine is at fault.
+  70  The grader has a bug.";
 
 /// The options that `grade -h` shows, in this order, each with a description of one line.
 const GRADE_SUMMARY: [(&str, &str); 8] = [
@@ -56,7 +69,8 @@ const MORE_GRADE_EXAMPLES: &str = "
 /// The name of the program in the examples of all help texts.
 const NAME: &str = "cargo xtask";
 
-/// Lays out the help of `command` and its subcommands, for a program that the user starts by typing `name`.
+/// Lays out the help of `command` and its subcommands, for a program that the user starts by typing
+/// `name`.
 pub(super) fn arrange(command: Command, name: &str) -> Command {
     let command = command.mut_subcommands(|verb| match verb.get_name() {
         "grade" => summarise_grade(verb, name),
@@ -72,7 +86,8 @@ pub(super) fn arrange(command: Command, name: &str) -> Command {
     command.help_template(template)
 }
 
-/// Renders one list of commands for each reader. clap has only one heading for all the subcommands of a command.
+/// Renders one list of commands for each reader. clap has only one heading for all the subcommands
+/// of a command.
 fn commands_by_reader(command: &Command) -> String {
     let mut text = String::new();
     for (heading, names) in READERS {

@@ -2,12 +2,13 @@
 
 use std::path::Path;
 
-use verdict::course::{Course, CourseError};
+use verdict::course::Course;
 
-use crate::cli::{
+use super::cli::{
     CorrectArgs, ExamArgs, GradeArgs, Invocation, OtherWorkArgs, SimilarArgs, SimulateArgs,
 };
 use crate::exit::Failure;
+use crate::host::find_checkout;
 
 /// A program that offers the course's commands. The methods that run a command return its exit
 /// code.
@@ -28,10 +29,7 @@ pub trait Program {
     ///
     /// Fails if there is no course, or it cannot be read.
     fn course(&self, here: &Path) -> Result<Course, Failure> {
-        Course::find(here).map_err(|fault| match fault {
-            CourseError::NoCourse { .. } => Failure::usage(fault),
-            _ => Failure::setup(fault),
-        })
+        find_checkout(here)
     }
 
     /// Passes the current command line on to a program that has the commands for authors. A program

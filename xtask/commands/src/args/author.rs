@@ -1,0 +1,81 @@
+//! The arguments of the commands for authors.
+
+use clap::Args;
+
+/// Arguments of `new`.
+#[derive(Debug, Clone, Default, Args)]
+pub struct NewArgs {
+    /// The exercise's package name, such as `raft-core`
+    pub name: String,
+}
+
+/// Arguments of `verify`.
+#[derive(Debug, Clone, Default, Args)]
+pub struct VerifyArgs {
+    /// The exercises [default: all]
+    pub exercises: Vec<String>,
+    /// Run every hidden test N times, each repetition with a fresh seed
+    #[arg(long, default_value_t = 1, value_name = "N")]
+    pub repeat: u32,
+    /// Run only the first N correct variants of each exercise [default: all]
+    #[arg(long, value_name = "N")]
+    pub variants: Option<usize>,
+    /// How many tests run in parallel [default: one per processor]
+    #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=256))]
+    pub jobs: Option<u16>,
+}
+
+/// Arguments of `mutants`.
+#[derive(Debug, Clone, Default, Args)]
+pub struct MutantsArgs {
+    /// The exercises [default: all]
+    pub exercises: Vec<String>,
+    /// Update headers whose `Killed by`, `Dies by` or `Costs` is missing or contradicts the test
+    /// results, and patches whose lines have moved; review the changes before you commit them
+    #[arg(long)]
+    pub write: bool,
+    /// Save the uncommitted change to the reference as a mutant with this name, restore the
+    /// reference, and record which tests fail on the mutant
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["write", "convert"])]
+    pub record: Option<String>,
+    /// Convert the `.rs` mutants of release 0.1.0 to patches
+    #[arg(long, conflicts_with = "write")]
+    pub convert: bool,
+    /// Make small automatic changes to every function of the reference, and list those that pass
+    /// all hidden tests
+    #[arg(long, conflicts_with_all = ["write", "record", "convert"])]
+    pub generated: bool,
+    /// How many tests run in parallel [default: one per processor]
+    #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=256))]
+    pub jobs: Option<u16>,
+    /// Print the message of each hidden test on one mutant, as a student would read it
+    #[arg(long, conflicts_with_all = ["write", "record", "convert", "generated"])]
+    pub messages: bool,
+    /// Show which mutants the public tests and the stories reject; with --write, record the stories
+    /// again
+    #[arg(long, conflicts_with_all = ["messages", "record", "convert", "generated"])]
+    pub public: bool,
+    /// With --generated, do not try the recorded survivors again
+    #[arg(long, requires = "generated")]
+    pub keep_survivors: bool,
+}
+
+/// Arguments of `generate`.
+#[derive(Debug, Clone, Default, Args)]
+pub struct GenerateArgs {
+    /// Only check whether the generated files are up to date
+    #[arg(long)]
+    pub check: bool,
+    /// First write this exercise's contract from the public items of its reference. Only a missing
+    /// contract or the placeholder from `new` is replaced. Review the result, since submissions are
+    /// checked against it
+    #[arg(long, value_name = "EXERCISE", conflicts_with = "check")]
+    pub contract: Option<String>,
+}
+
+/// Arguments of `concepts`.
+#[derive(Debug, Clone, Default, Args)]
+pub struct ConceptsArgs {
+    /// The exercises [default: all]
+    pub exercises: Vec<String>,
+}

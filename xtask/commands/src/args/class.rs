@@ -1,0 +1,141 @@
+//! The arguments of the commands for a class, other than `grade`.
+
+use std::path::PathBuf;
+
+use clap::{Args, ValueEnum};
+
+/// Arguments of `correct`.
+#[derive(Debug, Clone, Default, Args)]
+pub struct CorrectArgs {
+    /// The student: an e-mail address, a student number or any other id that the gradebook knows
+    pub student: String,
+    /// The exercise, by package name or number
+    pub exercise: String,
+    /// The new points, from 0 to 100
+    #[arg(
+        value_parser = points,
+        requires = "reason",
+        required_unless_present = "withdraw",
+        conflicts_with = "withdraw"
+    )]
+    pub points: Option<f64>,
+    /// The reason, which the student can read
+    #[arg(long, value_name = "TEXT", conflicts_with = "withdraw")]
+    pub reason: Option<String>,
+    /// Withdraw the correction: the points from the tests count again
+    #[arg(long)]
+    pub withdraw: bool,
+    /// The gradebook
+    #[arg(long, value_name = "FILE", default_value = "gradebook.db")]
+    pub gradebook: PathBuf,
+}
+
+pub(crate) fn points(text: &str) -> Result<f64, String> {
+    // Half of the world writes 87,5.
+    let points = text.replace(',', ".").parse::<f64>();
+    points
+        .ok()
+        .filter(|points| (0.0..=100.0).contains(points))
+        .ok_or_else(|| "expected a number from 0 to 100".to_owned())
+}
+
+/// Arguments of `similar`.
+#[derive(Debug, Clone, Default, Args)]
+pub struct SimilarArgs {
+    /// The exercises [default: those that the submissions are named after]
+    pub exercises: Vec<String>,
+    /// The submissions, as for `grade`
+    #[arg(long, value_name = "DIR|ZIP")]
+    pub class: PathBuf,
+    /// The list of participants; may be given more than once
+    #[arg(long, value_name = "FILE")]
+    pub roster: Vec<PathBuf>,
+    /// The file that says which of a student's submissions counts [default: class.toml beside the
+    /// class, if there is one]
+    #[arg(long, value_name = "FILE")]
+    pub rules: Option<PathBuf>,
+    /// The prefix of every folder name that is not part of the student's name, such as hw1-
+    #[arg(long, value_name = "TEXT")]
+    pub prefix: Option<String>,
+    /// The folder for the prepared sources and the result [default: similarity beside the class]
+    #[arg(long, value_name = "DIR")]
+    pub to: Option<PathBuf>,
+    /// Also compare with the submissions of an earlier term, as for `--class`; may be given more
+    /// than once
+    #[arg(long, value_name = "DIR|ZIP")]
+    pub earlier: Vec<PathBuf>,
+    /// Also compare with the reference solution
+    #[arg(long)]
+    pub reference: bool,
+}
+
+/// Arguments of `exam`.
+#[derive(Debug, Args)]
+#[non_exhaustive]
+pub struct ExamArgs {
+    /// The exercise, by package name or number
+    pub exercise: String,
+    /// The list of participants, as for `grade`; may be given more than once
+    #[arg(long, value_name = "FILE", required = true)]
+    pub roster: Vec<PathBuf>,
+    /// A secret text; the same seed gives the same sheets again [default: the seed of the earlier
+    /// exam in the folder, or a random one]
+    #[arg(long, value_name = "TEXT", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    pub seed: Option<String>,
+    /// The plan that the class follows, such as 6-weeks: questions may use its earlier exercises
+    /// [default: only the prerequisites]
+    #[arg(long, value_name = "NAME")]
+    pub plan: Option<String>,
+    /// The submissions, as for `grade`. The answer key then lists three places in each student's
+    /// code to ask about
+    #[arg(long, value_name = "DIR|ZIP")]
+    pub class: Option<PathBuf>,
+    /// The file that says which of a student's submissions counts [default: class.toml beside the
+    /// class, if there is one]
+    #[arg(long, value_name = "FILE", requires = "class")]
+    pub rules: Option<PathBuf>,
+    /// The prefix of every folder name that is not part of the student's name, such as hw1-
+    #[arg(long, value_name = "TEXT", requires = "class")]
+    pub prefix: Option<String>,
+    /// The folder for EXERCISE-sheets.html and EXERCISE-key.html [default: exams beside the first
+    /// roster]
+    #[arg(long, value_name = "DIR")]
+    pub to: Option<PathBuf>,
+}
+
+/// Arguments of `simulate-class`.
+#[derive(Debug, Clone, Default, Args)]
+pub struct SimulateArgs {
+    /// The exercises that the class submits [default: all]
+    pub exercises: Vec<String>,
+    /// How many students the class has
+    #[arg(
+        long,
+        value_name = "N",
+        default_value_t = 30,
+        value_parser = clap::value_parser!(u32).range(1..=20_000)
+    )]
+    pub students: u32,
+    /// The seed for all random choices: the same seed generates the same class
+    #[arg(long, value_name = "S", default_value_t = 1)]
+    pub seed: u64,
+    /// The folder to write, which must be new or empty
+    #[arg(long, value_name = "DIR")]
+    pub to: PathBuf,
+    /// The platform whose file names and participant lists are imitated: moodle or canvas
+    #[arg(long, value_enum, default_value_t, hide_possible_values = true)]
+    pub platform: Platform,
+    /// Pack the submissions into one zip, as the platform does
+    #[arg(long)]
+    pub zip: bool,
+}
+
+/// A learning platform that a class can be written for.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, ValueEnum)]
+pub enum Platform {
+    /// Moodle.
+    #[default]
+    Moodle,
+    /// Canvas.
+    Canvas,
+}

@@ -1,0 +1,62 @@
+//! The arguments of the commands for learners.
+
+use std::path::PathBuf;
+
+use clap::Args;
+
+/// Arguments of `play`.
+#[derive(Debug, Args)]
+pub struct PlayArgs {
+    /// The exercise, by package name or number
+    pub exercise: String,
+    /// Replay the run with this seed, and take control just before it fails
+    #[arg(long)]
+    pub seed: Option<String>,
+    /// Play in the browser
+    #[arg(long)]
+    pub web: bool,
+    /// The port of the page on this machine, for a tunnel such as `ssh -L` [default: a free one]
+    #[arg(long, requires = "web")]
+    pub port: Option<u16>,
+}
+
+/// Arguments of `why`.
+#[derive(Debug, Args)]
+pub struct WhyArgs {
+    /// The exercise, by package name or number
+    pub exercise: String,
+    /// A section of the handout, such as 1.5, or the name of a story [default: list the stories]
+    pub story: Option<String>,
+}
+
+/// Arguments of `hunt`.
+#[derive(Debug, Args)]
+pub struct HuntArgs {
+    /// The exercise, by package name or number
+    pub exercise: String,
+    /// The number of the hunt, starting at 1 [default: a random one]
+    pub number: Option<usize>,
+    /// The folder that `draw` writes to. A learner's workspace passes its own path
+    #[arg(long, hide = true, default_value = ".")]
+    pub folder: PathBuf,
+}
+
+/// Arguments of `book`.
+#[derive(Debug, Clone, Default, Args)]
+#[non_exhaustive]
+pub struct BookArgs {
+    /// Open the book in the browser
+    #[arg(long)]
+    pub open: bool,
+    /// Write into this folder, which must be new, empty or an earlier book. The first page is
+    /// DIR/book/index.html
+    #[arg(long, value_name = "DIR")]
+    pub to: Option<PathBuf>,
+    /// Add notes on the mistakes that make each exercise fail. The default folder is then
+    /// target/book-for-instructors
+    #[arg(long)]
+    pub for_instructors: bool,
+    /// Leave out the hunts, in which a reader finds the mistake in a running cluster
+    #[arg(long)]
+    pub no_hunts: bool,
+}

@@ -1,0 +1,85 @@
+//! Parses the command line, and calls the module that implements the command.
+
+use std::process::ExitCode;
+
+use crate::args::{self, Command};
+use crate::exit::{self, Failure};
+use crate::host::Host;
+use crate::{diagnose, doctor, grade, list, play};
+
+/// Runs the command that this process's arguments name. A program's `main` only has to call this.
+pub fn main(host: &dyn Host) -> ExitCode {
+    // The grader runs this same executable as its sandbox helper and in place of rustc.
+    verdict::become_helper_if_asked();
+    exit::report_panics();
+    sandbox::tools::is_called(host.name());
+
+    let code = exit::code_of(|| {
+        args::refuse_workspace_command(host.name())?;
+        run(&args::parse(host.name(), host.version()), host)
+    });
+    for note in verdict::grade::notes() {
+        anstream::eprintln!("note: {note}");
+    }
+    code
+}
+
+/// Runs `command`, and returns its exit code.
+pub(crate) fn run(command: &Command, host: &dyn Host) -> Result<u8, Failure> {
+    match command {
+        Command::List => list::run(host),
+        Command::Doctor => doctor::run(host),
+        Command::Play(arguments) => play::run(arguments, host),
+        Command::Why(arguments) => play::why(arguments, host),
+        Command::Grade(arguments) => grade::run(arguments, host),
+        Command::Diagnose(arguments) => diagnose::run(arguments, host),
+        Command::GradeOwn {
+            exercise,
+            folder,
+            json,
+        } => grade::run_own(exercise, folder, json, host),
+        Command::BuildOwn {
+            exercise,
+            folder,
+            test,
+            json,
+        } => grade::build_own(exercise, folder, test, json, host),
+
+        // The package `splitbrain` implements these.
+        Command::Correct(arguments) => host.correct(arguments),
+        Command::Similar(arguments) => host.find_similar(arguments),
+        Command::Exam(arguments) => host.write_exam(arguments),
+        Command::SimulateClass(arguments) => host.simulate_class(arguments),
+        Command::Dist => host.dist(),
+
+        #[cfg(feature = "start")]
+        Command::Start { folder } => crate::start::run(folder, host),
+        #[cfg(feature = "start")]
+        Command::WriteSolution { exercise, folder } => {
+            crate::start::write_solution(exercise, folder, host)
+        }
+        #[cfg(not(feature = "start"))]
+        Command::Start { .. } | Command::WriteSolution { .. } => {
+            host.hand_over(crate::host::Feature::Start)
+        }
+
+        #[cfg(feature = "authoring")]
+        Command::Book(arguments) => crate::book::run(arguments, host),
+        #[cfg(feature = "authoring")]
+        Command::Concepts(arguments) => crate::concepts::run(arguments, host),
+        #[cfg(feature = "authoring")]
+        Command::Export(arguments) => crate::export::run(arguments, host),
+        #[cfg(feature = "authoring")]
+        Command::Generate(arguments) => crate::generate::run(arguments, host),
+        #[cfg(feature = "authoring")]
+        Command::Hunt(arguments) => crate::hunt::run(arguments, host),
+        #[cfg(feature = "authoring")]
+        Command::Mutants(arguments) => crate::mutants::run(arguments, host),
+        #[cfg(feature = "authoring")]
+        Command::New(arguments) => crate::new::run(arguments, host),
+        #[cfg(feature = "authoring")]
+        Command::Verify(arguments) => crate::verify::run(arguments, host),
+        #[cfg(not(feature = "authoring"))]
+        _ => host.hand_over(crate::host::Feature::Authoring),
+    }
+}
