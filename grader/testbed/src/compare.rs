@@ -3,18 +3,22 @@
 //!
 //! Generic functions here only pass trait objects on: they are compiled for each test of each submission.
 
-pub(crate) mod coverage;
+mod cases;
+mod coverage;
+pub(crate) mod property;
 mod search;
+mod sides;
+pub(crate) mod until_broken;
 
-use std::any::Any;
 use std::fmt::Debug;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use proptest::strategy::Strategy;
 use spacetime::failure::{Kind, Record};
 
-use crate::cases::{Draw, Drawn};
-use crate::recording::Recording;
+use crate::compare::cases::{Draw, Drawn};
+use crate::panics::text_of;
+use crate::report::recording::Recording;
 pub(crate) use search::record_progress;
 
 /// What a caller sees after a call. Both sides must show the same names in the same order.
@@ -335,12 +339,6 @@ fn compare_boxed<C: Clone + Debug + Send + 'static>(
             record: Box::new(move |calls| record?(search::typed(calls))),
         },
     );
-}
-
-pub(crate) fn text_of(panic: &(dyn Any + Send)) -> &str {
-    let text = panic.downcast_ref::<String>().map(String::as_str);
-    text.or_else(|| panic.downcast_ref::<&str>().copied())
-        .unwrap_or("without a message")
 }
 
 #[cfg(test)]

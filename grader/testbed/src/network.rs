@@ -1,5 +1,10 @@
 //! The conditions on a link.
 
+pub(crate) mod cause;
+pub(crate) mod fate;
+pub(crate) mod links;
+pub(crate) mod traffic;
+
 use std::time::Duration;
 
 use crate::time::{micros, ms};

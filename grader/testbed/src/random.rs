@@ -1,7 +1,10 @@
 //! Random choices of a test, one after the other.
 
-use crate::rng::{GOLDEN, mix};
-use crate::seed::seed_for;
+pub(crate) mod draws;
+pub(crate) mod seed;
+
+use crate::random::draws::{GOLDEN, mix};
+use crate::random::seed::seed_for;
 
 /// Numbers that depend on a test's name and the run's seed alone (SplitMix64).
 ///
@@ -51,6 +54,16 @@ impl Random {
     pub fn pick<T: Clone>(&mut self, items: &[T]) -> T {
         items[self.below(items.len())].clone()
     }
+}
+
+/// A number in `0..1`.
+pub(crate) fn fraction(random: &mut Random) -> f64 {
+    (random.next() >> 11) as f64 / (1_u64 << 53) as f64
+}
+
+/// Each order of magnitude between the bounds is equally likely.
+pub(crate) fn log_uniform(random: &mut Random, least: f64, most: f64) -> f64 {
+    least * (most / least).powf(fraction(random))
 }
 
 #[cfg(test)]

@@ -15,8 +15,8 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use std::sync::{LazyLock, Mutex};
 use std::time::{Duration, Instant, SystemTime};
 
+use crate::panics::lock;
 use crate::process::NodeId;
-use crate::wait::lock;
 
 /// The environment variable with the path of the file to write.
 pub const FIND_VARIABLE: &str = "SPLITBRAIN_FIND";

@@ -27,6 +27,7 @@ mod basic;
 pub mod edge;
 mod list;
 pub(crate) mod plainness;
+pub(crate) mod swarm;
 mod untyped;
 
 use std::borrow::Cow;

@@ -1,5 +1,6 @@
 //! Virtual time.
 
+use std::fmt;
 use std::time::Duration;
 
 /// A point of virtual time: microseconds since the start of the run.
@@ -39,6 +40,16 @@ pub(crate) fn micros(duration: Duration) -> u64 {
 #[must_use]
 pub const fn ms(count: u64) -> Duration {
     Duration::from_millis(count)
+}
+
+/// Milliseconds to the microsecond: `12.034 ms`.
+pub(crate) struct Millis(pub(crate) Duration);
+
+impl fmt::Display for Millis {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let micros = self.0.as_micros();
+        write!(f, "{}.{:03} ms", micros / 1_000, micros % 1_000)
+    }
 }
 
 #[cfg(test)]

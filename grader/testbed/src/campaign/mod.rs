@@ -38,8 +38,9 @@ pub use run::REPLAY_VARIABLE;
 use run::{Scenario, parse_run};
 use search::Search;
 
-pub use crate::injection::{Fault, Injection, Injector};
-use crate::seed::BASE_SEED_VARIABLE;
+pub use crate::faults::category::Fault;
+pub use crate::faults::injector::{Injection, Injector};
+use crate::random::seed::BASE_SEED_VARIABLE;
 pub use crate::world::FaultLimits;
 
 /// The environment variable that makes a campaign run for so many seconds, instead of its short, fixed number of runs.

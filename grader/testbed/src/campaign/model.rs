@@ -1,6 +1,6 @@
 //! Reads from a handout which faults a solution must survive.
 
-use crate::injection::Fault;
+use crate::faults::category::Fault;
 
 const HEADING: &str = "**Faults to survive.**";
 

@@ -12,7 +12,8 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use super::run::{Run, Scenario};
-use crate::injection::{Fault, Plan, RandomFaults, StepName, Strike, UNTIL_THE_END};
+use crate::faults::category::Fault;
+use crate::faults::injector::{Plan, RandomFaults, StepName, Strike, UNTIL_THE_END};
 use crate::random::Random;
 
 /// Random runs for each run of the sweep. Most defects need several faults.

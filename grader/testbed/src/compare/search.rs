@@ -17,11 +17,11 @@ use spacetime::failure::{Kind, Record};
 use spacetime::phrase::PANICS_TOO_OFTEN;
 
 use super::{Difference, coverage};
-use crate::cases::{self, Draw};
-use crate::recording::Recording;
+use crate::compare::cases::{self, Draw};
+use crate::random::seed::{Seed, seed_for};
+use crate::report::recording::Recording;
 use crate::rerun::{self, Search, Task};
-use crate::seed::{Seed, seed_for};
-use crate::shrink;
+use crate::search::shrink;
 
 /// How long one call may take: a guard against calls that do not return. Most take microseconds.
 /// The unit test of this guard has to wait for it twice.

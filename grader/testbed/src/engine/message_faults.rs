@@ -3,12 +3,12 @@
 use std::fmt::Debug;
 
 use super::{Engine, Phase, Sent};
-use crate::cause::Cause;
-use crate::fault::{Fault, FaultKind};
-use crate::injection;
-use crate::message_fault::{Effect, kind_of};
+use crate::faults::category;
+use crate::faults::instance::{Fault, FaultKind};
+use crate::faults::messages::{Effect, kind_of};
+use crate::network::cause::Cause;
 use crate::process::NodeId;
-use crate::rng::{Purpose, below, mix};
+use crate::random::draws::{Purpose, below, mix};
 use crate::time::{Time, micros};
 
 /// The messages of a burst arrive within this many microseconds.
@@ -21,7 +21,7 @@ impl Engine {
         link: (NodeId, NodeId),
         message: &dyn Debug,
         sent: Sent,
-        allowed: &[injection::Fault],
+        allowed: &[category::Fault],
     ) -> Sent {
         let Sent::Underway {
             tag,
@@ -43,7 +43,7 @@ impl Engine {
             let (planned, Phase::Active) = &mut self.plan[index] else {
                 continue;
             };
-            let kind = injection::Fault::of(&planned.kind);
+            let kind = category::Fault::of(&planned.kind);
             let FaultKind::Messages(fault) = &mut planned.kind else {
                 continue;
             };

@@ -1,25 +1,28 @@
 //! The part of a world that does not know what a process is.
 
+mod clock;
 mod message_faults;
+pub(crate) mod queue;
 mod send;
+pub(crate) mod slab;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use crate::clock::Clock;
-use crate::event::{Event, What};
-use crate::failure::Broken;
-use crate::fates::Fates;
-use crate::fault::{Fault, FaultKind, PlannedFault};
-use crate::links::Links;
+use crate::engine::clock::Clock;
+use crate::engine::queue::{Queue, Tag, Ticket};
+use crate::faults::instance::{Fault, FaultKind, PlannedFault};
+use crate::faults::source::Fates;
 use crate::network::Network;
+use crate::network::links::Links;
+use crate::network::traffic::Ledger;
 use crate::process::NodeId;
-use crate::queue::{Queue, Tag, Ticket};
+use crate::random::draws::{Draws, Purpose, below};
+use crate::report::event::{Event, What};
+use crate::report::failure::Broken;
+use crate::report::trace::Trace;
 use crate::rerun;
-use crate::rng::{Draws, Purpose, below};
 use crate::time::Time;
-use crate::trace::Trace;
-use crate::traffic::Ledger;
 
 pub(crate) use send::Sent;
 

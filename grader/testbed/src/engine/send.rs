@@ -1,11 +1,11 @@
 //! What becomes of a message: its number, its fate, its time.
 
 use super::Engine;
-use crate::cause::Cause;
-use crate::fault_list::{Saying, faults_of, hash};
+use crate::engine::queue::Tag;
+use crate::faults::list::{Saying, faults_of, hash};
 use crate::network::Network;
+use crate::network::cause::Cause;
 use crate::process::NodeId;
-use crate::queue::Tag;
 use crate::time::Time;
 
 /// What becomes of a message that was just sent.

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::{NodeId, Process};
-use crate::rng::{Draws, Purpose};
+use crate::random::draws::{Draws, Purpose};
 use crate::time::Time;
 
 /// One thing that a process did.

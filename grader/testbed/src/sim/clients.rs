@@ -8,11 +8,9 @@ use super::history::History;
 use super::hosted::{Hosted, Numbered};
 use super::seed::{Generation, RunSeed};
 use super::service::{RequestId, Service};
-use crate::event::Millis;
-use crate::injection::log_uniform;
 use crate::process::NodeId;
-use crate::random::Random;
-use crate::time::micros;
+use crate::random::{Random, log_uniform};
+use crate::time::{Millis, micros};
 use crate::world::World;
 
 #[derive(Clone, Copy)]

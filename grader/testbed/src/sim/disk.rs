@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::time::Duration;
 
 use super::seed::Generation;
-use crate::rng::mix;
+use crate::random::draws::mix;
 use crate::time::ms;
 
 /// A disk gets one of these speeds each time that its node boots.

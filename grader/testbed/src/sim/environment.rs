@@ -8,9 +8,9 @@ use super::seed::Generation;
 use super::service::Service;
 use super::warning::Warning;
 use super::watchdog::Activity;
-use crate::fault::{FaultKind, PlannedFault};
+use crate::faults::instance::{FaultKind, PlannedFault};
 use crate::process::NodeId;
-use crate::rng::{below, mix};
+use crate::random::draws::{below, mix};
 use crate::time::micros;
 
 /// What a node did in one step, as far as can be seen without knowing the protocol.

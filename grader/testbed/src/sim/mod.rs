@@ -52,16 +52,16 @@ pub use search::Search;
 pub use service::{Io, RequestId, Service};
 pub use summary::Summary;
 
-pub use crate::failure::Failure;
-pub use crate::injection::Fault;
+pub use crate::faults::category::Fault;
 pub use crate::process::{Boot, NodeId};
 pub use crate::random::Random;
+pub use crate::report::failure::Failure;
 pub use crate::time::ms;
 
-use crate::chaos::Chaos;
-use crate::fault_mix::FaultMix;
+use crate::engine::queue::Tag;
+use crate::faults::chaos::Chaos;
+use crate::faults::mix::FaultMix;
 use crate::network::Network;
-use crate::queue::Tag;
 use linearizability::Model;
 use liveness::Goal;
 use safety::{Keys, Safety};

@@ -7,8 +7,8 @@ use std::sync::Once;
 use spacetime::failure::Kind;
 
 use super::watchdog::{Activity, Code};
-use crate::compare::text_of;
-use crate::failure::{Broken, Check, NO_PANICS};
+use crate::panics::text_of;
+use crate::report::failure::{Broken, Check, NO_PANICS};
 
 /// Calls `work`. If it panics, blames the code that was running.
 pub(super) fn catch<T>(activity: &Activity, work: impl FnOnce() -> T) -> Check<T> {

@@ -12,8 +12,8 @@ use super::search::{Search, announce};
 use super::service::Service;
 use super::summary::Summary;
 use super::watchdog::{Activity, Watchdog};
-use crate::cluster::Explored;
-use crate::failure::Failure;
+use crate::report::failure::Failure;
+use crate::search::cluster::Explored;
 
 /// The stack of a program's main thread on Linux, so that a node has as much room as it has there.
 const STACK_BYTES: usize = 8 << 20;

@@ -11,8 +11,8 @@ use super::run::{Plan, Run};
 use super::seed::Generation;
 use super::service::{RequestId, Service};
 use super::watchdog::Activity;
-use crate::cluster::{BeforeFailure, Cluster};
 use crate::random::Random;
+use crate::search::cluster::{BeforeFailure, Cluster};
 use crate::world::World;
 
 #[doc(hidden)]

@@ -7,12 +7,12 @@ use super::run::{Plan, Run};
 use super::service::Service;
 use super::timeline::Timeline;
 use super::watchdog::Activity;
-use crate::cluster::{described, description};
 use crate::engine::Settings;
-use crate::failure::{Broken, Failure};
-use crate::fault::Fault;
+use crate::faults::instance::Fault;
+use crate::report::failure::{Broken, Failure};
 use crate::rerun;
-use crate::shrink::{self, diagnose, is_same_violation, recorded_failure, unshrunk};
+use crate::search::description::{described, description};
+use crate::search::shrink::{self, diagnose, is_same_violation, recorded_failure, unshrunk};
 
 /// The [size](ShrunkRun::size) of a run with three faults and four requests.
 const SIMPLE_SIZE: usize = 10;

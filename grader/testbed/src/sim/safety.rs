@@ -14,7 +14,7 @@ use super::hosted::Hosted;
 use super::linearizability::{Checker, Conflict, Verdict};
 use super::service::Service;
 use super::watchdog::{Activity, Code};
-use crate::failure::Broken;
+use crate::report::failure::Broken;
 use crate::rerun;
 use crate::world::World;
 

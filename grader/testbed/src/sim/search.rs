@@ -12,12 +12,12 @@ use super::service::Service;
 use super::summary::Summary;
 use super::warning::Warning;
 use super::watchdog::{Activity, Watchdog, label, print_uncaptured};
-use crate::cluster::Explored;
-use crate::failure::{Broken, Failure, Origin};
 use crate::random::Random;
+use crate::random::seed::seed_for;
+use crate::report::failure::{Broken, Failure, Origin};
 use crate::rerun::{self, Task};
-use crate::seed::seed_for;
-use crate::shrink::unshrunk;
+use crate::search::cluster::Explored;
+use crate::search::shrink::unshrunk;
 
 const DEFAULT_RUNS: u32 = 3_000;
 /// One run in this many is made twice, to check that it depends only on its seed.

@@ -10,9 +10,9 @@ use super::run::Run;
 use super::seed::RunSeed;
 use super::service::Service;
 use super::warning::{Warning, is_unused};
-use crate::cluster::Explored;
-use crate::injection::Fault;
-use crate::shrink::Report;
+use crate::faults::category::Fault;
+use crate::search::cluster::Explored;
+use crate::search::shrink::Report;
 
 /// A kind of request needs this many attempts before a lack of responses is suspicious.
 const MIN_REQUESTS: u64 = 20;

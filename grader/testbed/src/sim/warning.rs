@@ -7,8 +7,8 @@ use std::sync::Arc;
 
 use super::Sim;
 use super::service::{RequestId, Service};
-use crate::fault_mix::FaultMix;
-use crate::injection::Fault;
+use crate::faults::category::Fault;
+use crate::faults::mix::FaultMix;
 use crate::process::NodeId;
 
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -7,9 +7,9 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use super::seed::RunSeed;
+use crate::panics::lock;
 use crate::process::NodeId;
 use crate::rerun;
-use crate::wait::lock;
 
 /// The environment variable that says how many seconds one call may take. 0 means no limit.
 const LIMIT_VARIABLE: &str = "SPLITBRAIN_STEP_SECONDS";

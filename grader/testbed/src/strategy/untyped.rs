@@ -8,7 +8,7 @@ use proptest::test_runner::{Reason, TestRunner};
 
 use super::list::List;
 use crate::random::Random;
-use crate::swarm::{self, Varied};
+use crate::strategy::swarm::{self, Varied};
 
 /// A value whose type only the [`BoxedStrategy`](super::BoxedStrategy) around it knows.
 #[derive(Debug)]

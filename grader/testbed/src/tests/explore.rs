@@ -2,7 +2,7 @@
 
 use super::election::{Bug, RULE, Role, Voter, one_leader_a_term, voters, voters_without_timers};
 use super::toys::{Do, diaries};
-use crate::fault::FaultKind;
+use crate::faults::instance::FaultKind;
 use crate::{
     Boot, Chaos, Check, Cluster, Effects, Failure, Fault, Network, NodeId, Origin, Process, What,
     World, ms,

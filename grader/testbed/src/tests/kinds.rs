@@ -4,8 +4,8 @@ use std::cell::RefCell;
 use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
 use std::sync::{Arc, Barrier, Mutex};
 
-use crate::race::try_race;
 use crate::strategy::{Just, Strategy, edge, prop_oneof, vec};
+use crate::support::race::try_race;
 use crate::{MANY, block_on, check_items, failing_steps, forge, lock, ms, property, race};
 
 fn drawn<S: Strategy>(strategy: S) -> Vec<S::Value> {

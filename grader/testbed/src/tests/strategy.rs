@@ -5,7 +5,7 @@ use std::panic::catch_unwind;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 
-use crate::compare::text_of;
+use crate::panics::text_of;
 use crate::strategy::{self, BoxedStrategy, edge};
 use crate::{Difference, compare};
 

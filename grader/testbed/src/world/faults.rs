@@ -2,16 +2,16 @@
 
 use super::World;
 use super::host::Pending;
-use crate::chaos::Chaos;
 use crate::engine::Phase;
-use crate::event::What;
-use crate::failure::Check;
-use crate::fault::{Fault, FaultKind, PlannedFault};
-use crate::fault_mix::FaultMix;
-use crate::message_fault::{Effect, MessageFault};
+use crate::faults::chaos::Chaos;
+use crate::faults::instance::{Fault, FaultKind, PlannedFault};
+use crate::faults::messages::{Effect, MessageFault};
+use crate::faults::mix::FaultMix;
 use crate::network::Network;
 use crate::process::{NodeId, Process};
-use crate::rng::Purpose;
+use crate::random::draws::Purpose;
+use crate::report::event::What;
+use crate::report::failure::Check;
 use crate::time::{Time, micros};
 
 impl<P: Process> World<P> {

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::{Factory, World};
+use crate::engine::queue::Tag;
 use crate::process::{Boot, NodeId, Process};
-use crate::queue::Tag;
-use crate::rng::{Draws, Purpose};
+use crate::random::draws::{Draws, Purpose};
 use crate::time::{Time, micros};
 
 /// What a pending event carries.

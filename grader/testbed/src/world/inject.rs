@@ -4,11 +4,12 @@ use std::time::Duration;
 
 use super::World;
 use super::host::Pending;
-use crate::cause::Cause;
 use crate::engine::{Phase, Sent};
-use crate::fault::{FaultKind, PlannedFault};
-use crate::fault_mix::FaultMix;
-use crate::injection::{Fault, Injection, Injector};
+use crate::faults::category::Fault;
+use crate::faults::injector::{Injection, Injector};
+use crate::faults::instance::{FaultKind, PlannedFault};
+use crate::faults::mix::FaultMix;
+use crate::network::cause::Cause;
 use crate::process::{NodeId, Process};
 use crate::time::{micros, ms};
 

@@ -1,11 +1,11 @@
 //! A run: the processes, and the machinery that steps them.
 
 mod answer;
+mod exhaust;
 mod faults;
 mod host;
 mod inject;
-mod look;
-mod manual;
+mod inspect;
 mod route;
 mod rules;
 mod sampler;
@@ -15,24 +15,24 @@ mod steer;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use crate::cause::Cause;
+use crate::engine::queue::{Tag, Ticket};
+use crate::engine::slab::Slab;
 use crate::engine::{Engine, Sent, Settings};
-use crate::event::What;
-use crate::failure::{Broken, Check};
-use crate::injection::Injector;
+use crate::faults::injector::Injector;
+use crate::network::cause::Cause;
 use crate::process::{Boot, Effect, Effects, NodeId, Process, Setting};
-use crate::queue::{Tag, Ticket};
-use crate::slab::Slab;
+use crate::report::event::What;
+use crate::report::failure::{Broken, Check};
 use crate::time::Time;
 
 pub use answer::Answer;
 use host::{Host, Pending};
 pub use inject::FaultLimits;
-pub use manual::Envelope;
 pub use route::Delivery;
 use route::Router;
 use rules::{Filter, Rules};
 use sampler::Sampler;
+pub use steer::Envelope;
 
 /// What makes a process, at the first boot and after each crash.
 pub(crate) type Factory<P> = Rc<dyn Fn(Boot<<P as Process>::Durable>) -> P>;

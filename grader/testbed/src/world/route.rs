@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use super::World;
-use crate::cause::Cause;
 use crate::engine::Sent;
-use crate::failure::Check;
+use crate::network::cause::Cause;
 use crate::process::{NodeId, Process};
+use crate::report::failure::Check;
 
 /// What becomes of one message. Times count from the moment at which it is sent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

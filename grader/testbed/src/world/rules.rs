@@ -6,9 +6,9 @@ use std::panic::resume_unwind;
 use spacetime::failure::Kind;
 
 use super::World;
-use crate::compare::text_of;
-use crate::failure::{Broken, Check, NO_PANICS};
+use crate::panics::text_of;
 use crate::process::{NodeId, Process};
+use crate::report::failure::{Broken, Check, NO_PANICS};
 
 type Holds<P> = Box<dyn FnMut(&World<P>) -> Result<(), String>>;
 

@@ -1,4 +1,4 @@
-//! Samples the messages of a run, to find an [endless exchange](crate::exchange).
+//! Samples the messages of a run, to find an [endless exchange](crate::report::exchange).
 //!
 //! A recorded run is sampled throughout. Formatting messages is slow, so any other run is sampled
 //! only when its length has doubled, and only if it has far more messages than timers.
@@ -9,9 +9,9 @@ use spacetime::failure::{Kind, Record};
 
 use super::World;
 use super::host::Pending;
-use crate::exchange::{Exchange, Sample, Shape};
-use crate::failure::{Broken, Check};
 use crate::process::{Effect, NodeId, Process};
+use crate::report::exchange::{Exchange, Sample, Shape};
+use crate::report::failure::{Broken, Check};
 use crate::rerun;
 
 /// The book runs no code of students, so its pages do not download the sampler.

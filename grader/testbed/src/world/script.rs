@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use super::host::Pending;
 use super::{Answer, World};
-use crate::event::{Millis, What};
-use crate::failure::{Broken, Check};
 use crate::process::{Effects, NodeId, Process};
-use crate::time::{Time, micros};
+use crate::report::event::What;
+use crate::report::failure::{Broken, Check};
+use crate::time::{Millis, Time, micros};
 
 impl<P: Process> World<P> {
     /// Runs for `time`.

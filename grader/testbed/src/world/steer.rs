@@ -1,76 +1,158 @@
-//! What an exhaustive exploration needs of a world.
+//! Steering a world by hand: the caller chooses each message and timer, whatever the clock says.
+
+use std::ops::Range;
+use std::time::Duration;
 
 use super::World;
 use super::host::Pending;
-use crate::cause::Cause;
-use crate::failure::Check;
+use super::rules::Rules;
+use crate::engine::queue::{Tag, Ticket};
 use crate::process::{NodeId, Process};
-use crate::queue::Ticket;
-use crate::time::Time;
+use crate::report::failure::Check;
+use crate::time::{Time, micros};
+
+/// A message that the caller has taken out of the network. It is lost unless the caller delivers it.
+#[derive(Debug, Clone)]
+pub struct Envelope<M> {
+    /// What the sender passed to [`Effects::send`](crate::Effects::send).
+    pub message: M,
+    tag: Tag,
+    sent_at: Time,
+    sent_in: u64,
+}
+
+impl<M> Envelope<M> {
+    /// The sender and the receiver.
+    #[must_use]
+    pub fn link(&self) -> (NodeId, NodeId) {
+        (self.tag.from(), self.tag.node())
+    }
+}
 
 impl<P: Process> World<P> {
-    /// Whether the event of `ticket` is still to happen.
-    pub(crate) fn is_pending(&self, ticket: &Ticket) -> bool {
-        self.slab.get(ticket.slot, ticket.tag).is_some()
+    /// Starts the nodes, unless they have started.
+    pub fn boot(&mut self) -> Check {
+        self.begin()
     }
 
-    /// Whether `ticket` is that of a timer.
-    pub(crate) fn is_timer(&self, ticket: &Ticket) -> bool {
-        matches!(
-            self.slab.get(ticket.slot, ticket.tag),
-            Some(Pending::Timer { .. })
-        )
-    }
-
-    /// A second ticket for the message of `ticket`.
-    pub(crate) fn copy_of(&mut self, ticket: &Ticket) -> Option<Ticket> {
-        let Pending::Message {
-            message,
-            sent_at,
-            sent_in,
-        } = self.slab.get(ticket.slot, ticket.tag)?
-        else {
-            return None;
-        };
-        let (message, sent_at, sent_in) = (message.clone(), *sent_at, *sent_in);
-        let from = ticket.tag.from();
-        self.engine.ledger.of(from).duplicated += 1;
-        self.tell_duplicated(from, ticket.tag.node(), &message);
-        let tag = ticket.tag.copy();
-        let slot = self.slab.put(
-            tag,
-            Pending::Message {
+    /// Takes all messages in flight, the oldest first. The messages of one step are ordered by receiver, because the
+    /// order of a broadcast is the solution's choice.
+    pub fn take_messages(&mut self) -> Vec<Envelope<P::Message>> {
+        let messages = self
+            .slab
+            .iter()
+            .filter(|(.., pending)| matches!(pending, Pending::Message { .. }));
+        let places: Vec<(u32, Tag)> = messages.map(|(slot, tag, _)| (slot, tag)).collect();
+        let mut taken = Vec::new();
+        for (slot, tag) in places {
+            if let Some(Pending::Message {
                 message,
                 sent_at,
                 sent_in,
-            },
-        );
-        Some(Ticket {
-            tag,
-            slot,
-            ..*ticket
+            }) = self.slab.take(slot, tag)
+            {
+                taken.push(Envelope {
+                    message,
+                    tag,
+                    sent_at,
+                    sent_in,
+                });
+            }
+        }
+        taken.sort_by_key(|envelope| (envelope.sent_in, envelope.tag));
+        taken
+    }
+
+    /// Delivers the message, as a step that takes no time. Delivering it again duplicates it.
+    pub fn deliver(&mut self, envelope: &Envelope<P::Message>) -> Check {
+        self.begin()?;
+        self.sampler.is_steered = true;
+        self.advance_sampler()?;
+        self.begin_step(Some(envelope.tag.node()), self.engine.now)?;
+        let sent = (envelope.sent_at, envelope.sent_in);
+        self.arrive(envelope.tag, envelope.message.clone(), sent);
+        self.check_rules()
+    }
+
+    /// The pending timers of the node `id`, the earliest first.
+    #[must_use]
+    pub fn timers(&self, id: NodeId) -> Vec<P::Timer> {
+        let mut timers: Vec<P::Timer> = self.host(id).timers.keys().cloned().collect();
+        timers.sort_by_key(|timer| self.ticket_of_timer(id, timer));
+        timers
+    }
+
+    /// The pending timers of the node `id`, in no particular order. Each runs from when it was set until it is due.
+    pub fn timer_spans(&self, id: NodeId) -> impl Iterator<Item = (&P::Timer, Range<Duration>)> {
+        let timers = self.host(id).timers.iter();
+        timers.filter_map(|(timer, &(tag, slot))| match self.slab.get(slot, tag)? {
+            Pending::Timer { set_at, due, .. } => {
+                Some((timer, set_at.since_start()..due.since_start()))
+            }
+            _ => None,
         })
     }
 
-    /// The message of `ticket` is lost, as a step.
-    pub(crate) fn drop_message(&mut self, ticket: Ticket) -> Check {
-        let Some(Pending::Message {
-            message, sent_at, ..
-        }) = self.slab.take(ticket.slot, ticket.tag)
-        else {
-            return Ok(());
-        };
-        let (from, to) = (ticket.tag.from(), ticket.tag.node());
-        self.begin_step(Some(to), ticket.at)?;
-        self.engine.lose(from, Cause::Network);
-        self.tell_lost(from, to, &message, (sent_at, Cause::Network));
-        self.check_rules()
+    /// Moves all pending timers of the node `id` into the future, as if they had stood still for this time.
+    pub fn postpone_timers(&mut self, id: NodeId, time: Duration) {
+        let later = |moment: Duration| Time::from_micros(micros(moment + time));
+        let spans = self.timer_spans(id);
+        let mut spans = Vec::from_iter(spans.map(|(timer, span)| (timer.clone(), span)));
+        // Timers that are due at the same moment keep their order.
+        spans.sort_by_key(|(timer, _)| self.ticket_of_timer(id, timer));
+        for (timer, span) in spans {
+            self.schedule_timer(id, timer, later(span.start), later(span.end));
+        }
     }
 
-    /// The node crashes at its time `at`, as a step.
-    pub(crate) fn crash_step(&mut self, id: NodeId, at: Time) -> Check {
-        self.begin_step(Some(id), at)?;
-        self.crash(id);
-        self.check_rules()
+    /// Fires a timer if it is pending. The clock moves to its deadline, and earlier timers are late.
+    pub fn fire_timer(&mut self, id: NodeId, timer: &P::Timer) -> Check {
+        self.begin()?;
+        let Some(ticket) = self.ticket_of_timer(id, timer) else {
+            return Ok(());
+        };
+        let at = ticket.at.max(self.engine.now);
+        self.happen(Ticket { at, ..ticket })
+    }
+
+    /// Moves the clock without firing a timer.
+    pub fn advance_clock(&mut self, time: Duration) {
+        self.engine.now = self.after(time);
+    }
+
+    /// Forgets all rules, and that one was broken, so that the run can go on and show the consequences.
+    pub fn continue_unchecked(&mut self) {
+        self.broken = None;
+        self.rules = Rules::default();
+    }
+
+    /// Runs `scenario` until `step` would begin, and then removes the network's faults.
+    pub(crate) fn run_up_to_step(&mut self, step: u64, scenario: &dyn Fn(&mut Self) -> Check) {
+        self.stop_before = Some(step);
+        // The interruption ends the scenario with an error.
+        let _ = scenario(self);
+        self.stop_before = None;
+        self.engine.reliable();
+        self.lose_nothing();
+        self.heal();
+    }
+
+    pub(super) fn check_interruption(&self) -> Check {
+        match self.stop_before {
+            Some(step) if step == self.engine.steps + 1 => Err("the run is interrupted".into()),
+            _ => Ok(()),
+        }
+    }
+
+    fn ticket_of_timer(&self, id: NodeId, timer: &P::Timer) -> Option<Ticket> {
+        let &(tag, slot) = self.host(id).timers.get(timer)?;
+        match self.slab.get(slot, tag)? {
+            Pending::Timer { due, .. } => Some(Ticket {
+                at: *due,
+                tag,
+                slot,
+            }),
+            _ => None,
+        }
     }
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::INSTANT;
 use crate::engine::Engine;
-use crate::fault::{FaultKind, PlannedFault};
+use crate::faults::instance::{FaultKind, PlannedFault};
 use crate::process::NodeId;
 use crate::sim::environment::Actions;
 

@@ -12,9 +12,9 @@ use super::environment::Environment;
 use super::hosted::Hosted;
 use super::seed::Generation;
 use super::service::Service;
-use crate::fault::FaultKind;
-use crate::fault_mix::FaultMix;
-use crate::injection::Fault;
+use crate::faults::category::Fault;
+use crate::faults::instance::FaultKind;
+use crate::faults::mix::FaultMix;
 use crate::world::World;
 
 /// The smallest step of the simulator's clock.

@@ -11,13 +11,13 @@ use std::time::Duration;
 
 use super::INSTANT;
 use super::aimed::{AimedFault, Cue};
-use crate::fault::{FaultKind, PlannedFault};
-use crate::fault_mix::FaultMix;
-use crate::injection::{Fault, log_uniform};
-use crate::message_fault::{Effect, MessageFault, Route, Share};
+use crate::faults::category::Fault;
+use crate::faults::instance::{FaultKind, PlannedFault};
+use crate::faults::messages::{Effect, MessageFault, Route, Share};
+use crate::faults::mix::FaultMix;
 use crate::process::NodeId;
-use crate::random::Random;
-use crate::rng::mix;
+use crate::random::draws::mix;
+use crate::random::{Random, log_uniform};
 use crate::time::micros;
 
 const DEFAULT_WINDOW_MS: f64 = 2_000.0;

@@ -1,6 +1,6 @@
 use super::{Call, Checker, Model, Verdict};
 use crate::random::Random;
-use crate::seed::seed_for;
+use crate::random::seed::seed_for;
 
 /// A request that is an arbitrary function from each state to the next state and a response.
 type Table = [(usize, u8); 4];

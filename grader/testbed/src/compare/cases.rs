@@ -1,0 +1,188 @@
+//! Runs proptest behind trait objects.
+//!
+//! Hidden tests are compiled anew with each submission. With trait objects, proptest's runner is compiled once for each type
+//! of value, not once for each test.
+
+use std::cell::{Cell, RefCell};
+use std::fmt::{self, Debug};
+
+use proptest::strategy::{NewTree, Strategy, ValueTree};
+use proptest::test_runner::{
+    Config, Reason, RngAlgorithm, TestCaseError, TestError, TestRng, TestRunner,
+};
+
+use crate::random::seed::Seed;
+use crate::rerun;
+use crate::search::shrink;
+use crate::strategy::plainness;
+use crate::strategy::swarm::Swarm;
+
+const RUNS_PER_SWARM_RUN: u32 = 3;
+
+type Tree<'a, V> = Box<dyn ValueTree<Value = V> + 'a>;
+
+/// A strategy as a trait object.
+pub(crate) trait Draw<V> {
+    fn draw<'a>(&'a self, runner: &mut TestRunner) -> Result<Tree<'a, V>, Reason>;
+}
+
+impl<S: Strategy> Draw<S::Value> for S {
+    fn draw<'a>(&'a self, runner: &mut TestRunner) -> Result<Tree<'a, S::Value>, Reason> {
+        Ok(Box::new(self.new_tree(runner)?))
+    }
+}
+
+/// A trait object as a strategy.
+pub(crate) struct Drawn<'a, V>(pub(crate) &'a dyn Draw<V>);
+
+impl<V> Debug for Drawn<'_, V> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Drawn")
+    }
+}
+
+impl<'a, V: Debug> Strategy for Drawn<'a, V> {
+    type Tree = Tree<'a, V>;
+    type Value = V;
+
+    fn new_tree(&self, runner: &mut TestRunner) -> NewTree<Self> {
+        self.0.draw(runner)
+    }
+}
+
+thread_local! {
+    static NEEDS_UNUSUAL_VALUES: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Checks values of `strategy`, first in ordinary runs and then in swarm runs, and shrinks the first one that fails.
+///
+/// If that one has unusual values, the search is first repeated with [plainer](plainness) ones. This changes only how a
+/// test fails, never whether it does.
+pub(crate) fn run<V: Debug>(
+    config: Config,
+    seed: Seed,
+    strategy: &dyn Draw<V>,
+    check: &dyn Fn(V) -> Result<(), String>,
+) -> Result<(), TestError<V>> {
+    let search = |level, check: &dyn Fn(V) -> Result<(), String>| {
+        let outcomes = Outcomes::new(level);
+        let result = plainness::at_level(level, &|| {
+            draw_and_shrink(config.clone(), seed, strategy, &|value| {
+                outcomes.begin_run();
+                check(value).map(|()| outcomes.pass_run())
+            })
+        });
+        outcomes.choose_last_failure();
+        result
+    };
+    // How many plainer levels the first failing value has. Its shrinking waits until these have been tried.
+    let plainer_levels = Cell::new(None);
+    let first = search(plainness::FULL, &|value| {
+        let levels = plainness::levels_below_last_value();
+        if plainer_levels.get() > Some(0) {
+            return Ok(());
+        }
+        let result = check(value);
+        if result.is_err() && plainer_levels.get().is_none() && shrink::is_wanted() {
+            plainer_levels.set(Some(levels));
+        }
+        result
+    });
+    NEEDS_UNUSUAL_VALUES.set(false);
+    let Some(levels @ 1..) = plainer_levels.get() else {
+        return first;
+    };
+    for level in 0..levels {
+        search(level, check)?;
+    }
+    let shrunk = search(plainness::FULL, &|value| {
+        let is_unusual = plainness::levels_below_last_value() > 0;
+        check(value).inspect_err(|_| NEEDS_UNUSUAL_VALUES.set(is_unusual))
+    });
+    // A failure that depends on the order of a `HashMap` need not come again.
+    shrunk.and(first)
+}
+
+/// A further line for the failure that [`run`] has just returned, if plainer values did not show it.
+pub(crate) fn note_on_unusual_values() -> &'static str {
+    if NEEDS_UNUSUAL_VALUES.get() {
+        "\nThe test passes with ordinary values, so look at the unusual ones here: empty, zero, very large or not ASCII."
+    } else {
+        ""
+    }
+}
+
+/// The value of the run that [`run`] has described as `description`. No value is checked.
+pub(crate) fn value_of_run<V: Debug>(
+    config: Config,
+    seed: Seed,
+    strategy: &dyn Draw<V>,
+    description: &str,
+) -> Option<V> {
+    let (level, outcomes) = description.split_once(' ')?;
+    let next_index = Cell::new(0);
+    let found = Cell::new(None);
+    let follow = |value| {
+        let index = next_index.replace(next_index.get() + 1);
+        if index == outcomes.len() {
+            found.set(Some(value));
+        }
+        match outcomes.as_bytes().get(index) {
+            Some(&FAILED) => Err(String::new()),
+            _ => Ok(()),
+        }
+    };
+    let _ = plainness::at_level(level.parse().ok()?, &|| {
+        draw_and_shrink(config.clone(), seed, strategy, &follow)
+    });
+    found.into_inner()
+}
+
+const PASSED: u8 = b'.';
+const FAILED: u8 = b'x';
+
+/// How each run so far has ended. proptest's next value follows from these, the level of plainness and the seed, so they
+/// describe a run.
+struct Outcomes(RefCell<Vec<u8>>);
+
+impl Outcomes {
+    fn new(level: usize) -> Self {
+        Self(RefCell::new(format!("{level} ").into_bytes()))
+    }
+
+    /// A run counts as failed until it passes, since it may panic.
+    fn begin_run(&self) {
+        let mut outcomes = self.0.borrow_mut();
+        rerun::start_run(&|| String::from_utf8_lossy(&outcomes).into_owned());
+        outcomes.push(FAILED);
+    }
+
+    fn pass_run(&self) {
+        let mut outcomes = self.0.borrow_mut();
+        outcomes.pop();
+        outcomes.push(PASSED);
+    }
+
+    /// The last run that failed is the shortest.
+    fn choose_last_failure(&self) {
+        let outcomes = self.0.borrow();
+        if let Some(last) = outcomes.iter().rposition(|outcome| *outcome == FAILED) {
+            rerun::start_run(&|| String::from_utf8_lossy(&outcomes[..last]).into_owned());
+        }
+    }
+}
+
+fn draw_and_shrink<V: Debug>(
+    config: Config,
+    seed: Seed,
+    strategy: &dyn Draw<V>,
+    check: &dyn Fn(V) -> Result<(), String>,
+) -> Result<(), TestError<V>> {
+    let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &seed.0);
+    let check = |value| check(value).map_err(TestCaseError::fail);
+    let mut runner = TestRunner::new_with_rng(config.clone(), rng);
+    runner.run(&Drawn(strategy), check)?;
+    let cases = config.cases / RUNS_PER_SWARM_RUN;
+    let mut runner = TestRunner::new_with_rng(Config { cases, ..config }, runner.new_rng());
+    runner.run(&Drawn(&Swarm(Drawn(strategy))), check)
+}

@@ -1,0 +1,199 @@
+//! How a run of a campaign learns which faults strike it.
+
+mod plan;
+
+use std::collections::BTreeMap;
+use std::fmt::{self, Display};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+pub(crate) use plan::{Plan, RandomFaults, StepName, Strike, UNTIL_THE_END};
+
+use crate::faults::category::Fault;
+use crate::faults::instance::PlannedFault;
+use crate::faults::list::hash;
+use crate::panics::lock;
+use crate::random::{Random, log_uniform};
+
+/// Decides over the faults of one run. The run asks it at every step at which something could go wrong. Clones share the run.
+#[derive(Clone)]
+pub struct Injector {
+    seed: u64,
+    model: Arc<[Fault]>,
+    is_reported: bool,
+    state: Arc<Mutex<State>>,
+}
+
+struct State {
+    plan: Plan,
+    is_stopped: bool,
+    counts: BTreeMap<u64, u64>,
+    history: History,
+}
+
+/// What a run has asked, and what it was told.
+#[derive(Default)]
+pub(crate) struct History {
+    /// Each step, with the faults that were possible there.
+    pub(crate) steps: Vec<(StepName, Vec<Fault>)>,
+    pub(crate) strikes: Vec<Strike>,
+    /// The faults and the notes of a run that is reported.
+    pub(crate) lines: Vec<String>,
+}
+
+impl Injector {
+    pub(crate) fn new(seed: u64, model: Arc<[Fault]>, plan: Plan, is_reported: bool) -> Self {
+        let state = State {
+            plan,
+            is_stopped: false,
+            counts: BTreeMap::new(),
+            history: History::default(),
+        };
+        Self {
+            seed,
+            model,
+            is_reported,
+            state: Arc::new(Mutex::new(state)),
+        }
+    }
+
+    /// The seed for all that is not a fault: the size of the cluster, its settings, the clients' calls.
+    #[must_use]
+    pub fn seed(&self) -> u64 {
+        self.seed
+    }
+
+    /// Which of the `possible` faults strikes this step, if any. Only faults that the handout lists ever do.
+    ///
+    /// `step` says what is about to happen, such as `node 2 sends Vote to node 1`. It should contain no time and no random id,
+    /// so that the campaign recognises the step in a run with fewer faults.
+    pub fn at(&self, step: impl Display, possible: &[Fault]) -> Option<Injection> {
+        let step = step.to_string();
+        self.at_key(hash(&step), &step, possible)
+    }
+
+    /// The same, but `step` is formatted only for a report.
+    pub(crate) fn at_key(
+        &self,
+        key: u64,
+        step: &dyn Display,
+        possible: &[Fault],
+    ) -> Option<Injection> {
+        let mut state = lock(&self.state);
+        if state.is_stopped {
+            return None;
+        }
+        let count = state.counts.entry(key).or_default();
+        *count += 1;
+        let name = StepName { key, nth: *count };
+        let mut possible = possible.to_vec();
+        possible.retain(|fault| self.allows(*fault));
+        let position = state.history.steps.len();
+        let strike = state.plan.strike(name, position, &possible);
+        state.history.steps.push((name, possible));
+        let strike = strike?;
+        state.history.strikes.push(strike);
+        if self.is_reported {
+            let line = format!("FAULT {}: {step}", strike.fault);
+            state.history.lines.push(line);
+        }
+        Some(Injection {
+            fault: strike.fault,
+            is_until_the_end: strike.seed == UNTIL_THE_END,
+            random: Random::from_seed(strike.seed ^ self.seed),
+        })
+    }
+
+    /// Whether this run has the faults of a [`FaultMix`](crate::FaultMix), instead of independent faults at each step.
+    pub(crate) fn is_mixed(&self) -> bool {
+        matches!(&lock(&self.state).plan, Plan::Random(faults) if faults.is_mixed)
+    }
+
+    /// Decides whether to inject the `nth` fault that a [`FaultMix`](crate::FaultMix) has drawn for this run. A replay
+    /// injects only the faults that it lists.
+    pub(crate) fn keeps(&self, nth: u64, planned: &PlannedFault) -> bool {
+        let strike = Strike {
+            step: StepName { key: u64::MAX, nth },
+            fault: Fault::of(&planned.kind),
+            seed: UNTIL_THE_END,
+        };
+        let mut state = lock(&self.state);
+        let is_kept = match &state.plan {
+            Plan::Listed(strikes) => strikes.contains(&strike),
+            Plan::Random(faults) => faults.is_mixed,
+        };
+        if is_kept {
+            state.history.strikes.push(strike);
+            if self.is_reported {
+                state
+                    .history
+                    .lines
+                    .push(format!("FAULT {}: {planned}", strike.fault));
+            }
+        }
+        is_kept
+    }
+
+    /// Whether the handout lists this fault.
+    #[must_use]
+    pub fn allows(&self, fault: Fault) -> bool {
+        self.model.contains(&fault)
+    }
+
+    /// No further fault strikes. The run now ends those that still last, and checks that the system makes progress.
+    pub fn stop(&self) {
+        lock(&self.state).is_stopped = true;
+    }
+
+    /// Adds a line to the report of a failed run, such as a client's call and its result. Other runs do not format it.
+    pub fn note(&self, line: impl Display) {
+        if self.is_reported {
+            lock(&self.state).history.lines.push(line.to_string());
+        }
+    }
+
+    pub(crate) fn is_reported(&self) -> bool {
+        self.is_reported
+    }
+
+    pub(crate) fn take_history(&self) -> History {
+        std::mem::take(&mut lock(&self.state).history)
+    }
+}
+
+impl fmt::Debug for Injector {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Injector({:#x})", self.seed)
+    }
+}
+
+/// A fault that strikes now. Its parameters are drawn from it, so that they stay the same when other faults are removed.
+#[derive(Debug, Clone)]
+pub struct Injection {
+    /// One of the faults that the step called possible.
+    pub fault: Fault,
+    is_until_the_end: bool,
+    random: Random,
+}
+
+impl Injection {
+    /// How long the fault lasts, or how late the message is. `None` means until [`Injector::stop`].
+    pub fn lasting(&mut self, shortest: Duration, longest: Duration) -> Option<Duration> {
+        (!self.is_until_the_end).then(|| self.duration(shortest, longest))
+    }
+
+    /// A time between the bounds, for a fault that the handout limits. Each order of magnitude is equally likely.
+    pub fn duration(&mut self, shortest: Duration, longest: Duration) -> Duration {
+        if self.is_until_the_end {
+            return longest;
+        }
+        let micros = |time: Duration| time.as_micros().max(1) as f64;
+        let drawn = log_uniform(&mut self.random, micros(shortest), micros(longest));
+        Duration::from_micros(drawn as u64).clamp(shortest, longest)
+    }
+
+    /// A number in `0..bound`, such as the node that is hit.
+    pub fn below(&mut self, bound: usize) -> usize {
+        self.random.below(bound)
+    }
+}

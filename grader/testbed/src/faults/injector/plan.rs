@@ -1,0 +1,108 @@
+//! Which faults strike in one run of a campaign.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use crate::faults::category::Fault;
+use crate::random::{Random, fraction, log_uniform};
+
+/// The name of a step: a hash of its description, and its number among the steps with that description. Unlike its position
+/// in the run, the name usually stays the same when an earlier fault is removed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct StepName {
+    pub(crate) key: u64,
+    pub(crate) nth: u64,
+}
+
+/// One fault at one step.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Strike {
+    pub(crate) step: StepName,
+    pub(crate) fault: Fault,
+    /// The seed of the fault's parameters. With [`UNTIL_THE_END`], the fault lasts as long as faults are injected.
+    pub(crate) seed: u64,
+}
+
+pub(crate) const UNTIL_THE_END: u64 = 0;
+
+pub(crate) enum Plan {
+    Listed(Vec<Strike>),
+    Random(RandomFaults),
+}
+
+impl Plan {
+    /// The fault of the step at `position` in the run, if it has one.
+    pub(crate) fn strike(
+        &mut self,
+        step: StepName,
+        position: usize,
+        possible: &[Fault],
+    ) -> Option<Strike> {
+        match self {
+            Plan::Listed(strikes) => strikes
+                .iter()
+                .find(|strike| strike.step == step && possible.contains(&strike.fault))
+                .copied(),
+            Plan::Random(faults) => faults.strike(step, position, possible),
+        }
+    }
+}
+
+/// Each run draws its own weather. Some kinds of fault are left out, the others are rare or frequent, and in half of the runs
+/// they all fall into one short stretch. A few faults that meet find more than a steady drizzle of all kinds.
+pub(crate) struct RandomFaults {
+    random: Random,
+    chances: BTreeMap<Fault, f64>,
+    stretch: Range<usize>,
+    /// Whether a world takes its faults from a [`FaultMix`](crate::FaultMix) in this run.
+    pub(super) is_mixed: bool,
+}
+
+/// The range of how often a kind of fault strikes in a run, on average.
+const FAULTS_PER_RUN: (f64, f64) = (0.7, 40.0);
+
+impl RandomFaults {
+    /// `calm_run` has the faults that were possible at each step of a run without faults.
+    pub(crate) fn new(seed: u64, calm_run: &[(StepName, Vec<Fault>)]) -> Self {
+        let mut random = Random::from_seed(seed);
+        let steps = calm_run.len().max(1);
+        let (stretch, share) = if random.below(2) == 0 {
+            (0..usize::MAX, 1.0)
+        } else {
+            let share = log_uniform(&mut random, 0.02, 0.5);
+            let first = random.below(steps);
+            (first..first + 4 + (steps as f64 * share) as usize, share)
+        };
+        let most = log_uniform(&mut random, FAULTS_PER_RUN.0, FAULTS_PER_RUN.1);
+        let mut chances = BTreeMap::new();
+        for (fault, _) in Fault::ALL {
+            if random.below(3) > 0 {
+                let occasions = calm_run.iter().filter(|step| step.1.contains(&fault));
+                let occasions = occasions.count().max(1) as f64 * share;
+                let expected = log_uniform(&mut random, FAULTS_PER_RUN.0, most);
+                chances.insert(fault, (expected / occasions).min(0.5));
+            }
+        }
+        Self {
+            random,
+            chances,
+            stretch,
+            is_mixed: seed.is_multiple_of(2),
+        }
+    }
+
+    fn strike(&mut self, step: StepName, position: usize, possible: &[Fault]) -> Option<Strike> {
+        if !self.stretch.contains(&position) {
+            return None;
+        }
+        let fault = *possible.iter().find(|fault| {
+            let chance = self.chances.get(fault);
+            chance.is_some_and(|chance| fraction(&mut self.random) < *chance)
+        })?;
+        let seed = match self.random.below(5) {
+            0 => UNTIL_THE_END,
+            _ => self.random.next() >> 32,
+        };
+        Some(Strike { step, fault, seed })
+    }
+}

@@ -1,0 +1,311 @@
+//! What a broken rule looks like.
+
+use std::fmt;
+
+use spacetime::failure::{Kind, Record, details_follow};
+
+use crate::faults::instance::Fault;
+use crate::report::event::Event;
+use crate::report::exchange::Exchange;
+use crate::report::{picture, stall};
+
+/// What a scenario's verbs return: go on with `?`.
+pub type Check<T = ()> = Result<T, Broken>;
+
+/// The rule that a node breaks if it panics in a step.
+pub(crate) const NO_PANICS: &str = "no node panics";
+
+/// A rule was broken, and the run is over. Made by the world's verbs, or from a text:
+/// `return Err("no leader".into())`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Broken {
+    pub(crate) kind: Kind,
+    pub(crate) rule: String,
+    pub(crate) message: String,
+    /// The endless exchange in which a stalled run was caught.
+    pub(crate) exchange: Option<Exchange>,
+}
+
+impl Broken {
+    /// Reports that the guarantee named `rule` is broken. While a run is shrunk, it has to keep breaking this rule.
+    pub fn new(rule: &str, message: impl Into<String>) -> Self {
+        Self::of_kind(Kind::BrokenGuarantee, rule, message)
+    }
+
+    /// A wait has timed out, or the run shows no sign of ever ending.
+    pub(crate) fn stall(rule: &str, message: String) -> Self {
+        Self::of_kind(Kind::Stall, rule, message)
+    }
+
+    pub(crate) fn of_kind(kind: Kind, rule: &str, message: impl Into<String>) -> Self {
+        Self {
+            kind,
+            rule: rule.to_string(),
+            message: message.into(),
+            exchange: None,
+        }
+    }
+
+    /// The name of the rule.
+    #[must_use]
+    pub fn rule(&self) -> &str {
+        &self.rule
+    }
+
+    /// How it was broken.
+    #[must_use]
+    pub fn message(&self) -> &str {
+        &self.message
+    }
+}
+
+impl From<String> for Broken {
+    fn from(message: String) -> Self {
+        Self::new("the scenario's own check", message)
+    }
+}
+
+impl From<&str> for Broken {
+    fn from(message: &str) -> Self {
+        Self::from(message.to_string())
+    }
+}
+
+impl fmt::Display for Broken {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.rule, self.message)
+    }
+}
+
+impl std::error::Error for Broken {}
+
+/// Which run it was that failed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize))]
+#[non_exhaustive]
+pub enum Origin {
+    /// A run with drawn faults. The seed alone brings it back.
+    Seed(u64),
+    /// The so-many-th schedule of an exhaustive exploration.
+    Schedule(u64),
+    /// No single run failed, but the search as a whole did not test what it should have.
+    Search,
+}
+
+/// A failing run, shrunk. `Display` tells a reader what led to it; `{:#}` adds the whole schedule.
+#[derive(Clone, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize))]
+#[non_exhaustive]
+pub struct Failure {
+    #[cfg_attr(feature = "serde", serde(skip))]
+    pub(crate) kind: Kind,
+    #[cfg_attr(feature = "serde", serde(skip))]
+    pub(crate) exchange: Option<Exchange>,
+    /// The report of a `Sim` has more detail than that of an exercise, which must fit into a grade.
+    #[cfg_attr(feature = "serde", serde(skip))]
+    pub(crate) is_sim: bool,
+    /// What a `Sim` prints between the heading and the diagram, such as a timeline of requests.
+    #[cfg_attr(feature = "serde", serde(skip))]
+    pub(crate) explanation: String,
+    /// The rule that was broken: the name of an invariant, or the sentence of an expectation.
+    pub rule: String,
+    /// How it was broken.
+    pub message: String,
+    /// Which run it was.
+    pub origin: Origin,
+    /// Without any one of these the run does not fail (or the shrinking ran out of effort).
+    pub faults: Vec<Fault>,
+    /// The clients' requests that the failure needs, or other choices that the scenario made with
+    /// [`World::keeps`](crate::World::keeps).
+    pub requests: Vec<String>,
+    /// How many runs a [`Sim`](crate::sim::Sim) made to find the failure.
+    pub runs: Option<u32>,
+    /// How many faults (or, of an exhaustive exploration, steps) the run had at first.
+    pub size_before: usize,
+    /// How many runs the shrinking took.
+    pub reruns: usize,
+    /// What happened, in order, in the shrunk run.
+    pub schedule: Vec<Event>,
+    /// The steps that the broken rule is about; none for an expectation.
+    pub marks: Vec<u64>,
+    /// How many events from before [`Failure::schedule`] were not kept.
+    pub forgotten: u64,
+    /// Whether a second run from the same seed failed in the same way. If not, the process
+    /// depends on something that the simulation does not control.
+    pub repeatable: bool,
+}
+
+/// So many lines before the end are always printed.
+const TAIL: usize = 40;
+/// So many events are told of a run in which time ran out.
+const LAST_TOLD: usize = 10;
+/// So many faults are named.
+const FAULTS_TOLD: usize = 8;
+
+impl fmt::Display for Failure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.write_heading(f)?;
+        f.write_str(&self.explanation)?;
+        if self.repeatable && self.origin != Origin::Search {
+            self.write_picture(f)?;
+            self.write_faults(f)?;
+        }
+        if let Some(runs @ 2..) = self.runs {
+            writeln!(f, "found in run {runs} of the search")?;
+        }
+        match self.origin {
+            Origin::Search => return Ok(()),
+            Origin::Seed(seed) if !self.repeatable => {
+                writeln!(f, "this run had the seed {seed:#018x}")?
+            }
+            Origin::Seed(seed) => writeln!(f, "seed {seed:#018x} brings this run back")?,
+            Origin::Schedule(number) => writeln!(f, "in schedule {number} of the exploration")?,
+        }
+        if !self.repeatable {
+            f.write_str(UNREPEATABLE)?;
+        } else if f.alternate() {
+            self.write_schedule(f)?;
+        }
+        Ok(())
+    }
+}
+
+const UNREPEATABLE: &str = "a second run from the same seed behaved differently: the process depends on a clock, on \
+    global randomness or on the order of a HashMap, and not on its inputs alone";
+
+impl fmt::Debug for Failure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Display::fmt(self, f)
+    }
+}
+
+impl std::error::Error for Failure {}
+
+struct WithoutFaults<'a>(&'a Failure);
+
+impl fmt::Display for WithoutFaults<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.write_heading(f)?;
+        self.0.write_picture(f)
+    }
+}
+
+impl Failure {
+    /// The rule and the picture. A campaign lists the faults and the seed itself.
+    pub(crate) fn without_faults(&self) -> impl fmt::Display {
+        WithoutFaults(self)
+    }
+
+    /// Only a rule that was seen broken is called so.
+    fn write_heading(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { rule, message, .. } = self;
+        if self.kind == Kind::Panic {
+            let last = self.schedule.last().map(|event| event.step);
+            let call = self.schedule.iter().find(|event| Some(event.step) == last);
+            if let Some(call) = call
+                && (!self.is_sim || rule == NO_PANICS)
+            {
+                write!(f, "node {} {}: ", call.node, call.what)?;
+            }
+            return writeln!(f, "{message}");
+        }
+        let marks = [Kind::Stall.mark(""), Kind::Setup.mark("")];
+        let has_own_kind = |mark: &String| rule.contains(mark) || message.contains(mark);
+        let mut record = if marks.iter().any(has_own_kind) {
+            Record::new(Kind::WrongValue, rule)
+        } else {
+            Record::new(self.kind, rule)
+        };
+        record.note = format!("\n  {message}");
+        if let Some(exchange) = &self.exchange {
+            record.note += &format!("\n  {exchange}");
+        }
+        writeln!(f, "{record}")
+    }
+
+    /// What led to a broken rule. Where time ran out instead: in which state each node is.
+    fn write_picture(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let run = picture::of(&self.schedule, &self.marks, self.is_sim);
+        if run.is_none() || (self.is_sim && self.kind == Kind::Panic) {
+            let when = run.as_ref().map_or("", |_| " before this step");
+            for (node, state) in picture::last_states(&self.schedule) {
+                writeln!(f, "  node {node}{when}: {state}")?;
+            }
+        }
+        let details = details_follow();
+        match (run, self.is_sim) {
+            (Some(run), true) => return writeln!(f, "{details}{}", run.full_text()),
+            (None, true) if self.kind == Kind::Panic => return Ok(()),
+            (None, true) => return write!(f, "{details}{}", stall::describe_sim(&self.schedule)),
+            (Some(run), false) => return picture::write(&run, f),
+            (None, false) => f.write_str(&details)?,
+        }
+        if f.alternate() {
+            return Ok(()); // the whole schedule follows
+        }
+        if self.exchange.is_some() {
+            return Ok(()); // the last events would only repeat it
+        }
+        // The very last event is the failure itself.
+        let before = self.schedule.split_last().map_or(&[][..], |(_, rest)| rest);
+        let mut last = before[before.len().saturating_sub(LAST_TOLD)..].iter();
+        last.try_for_each(|event| writeln!(f, "{event}"))
+    }
+
+    fn write_faults(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let left = self.faults.len();
+        let before = self.size_before;
+        let reruns = self.reruns;
+        if self.exchange.is_some() && (self.schedule.is_empty() || left > FAULTS_TOLD) {
+            return Ok(()); // the run was too long to find out which faults it needs
+        }
+        match self.origin {
+            Origin::Seed(_) if left == 0 => {
+                writeln!(f, "no fault is needed to cause this failure")?
+            }
+            Origin::Seed(_) => {
+                writeln!(
+                    f,
+                    "faults that this failure needs ({left} of {before}, after {reruns} runs):"
+                )?;
+            }
+            Origin::Schedule(_) | Origin::Search => {
+                writeln!(f, "shrunk from {before} steps, after {reruns} runs")?;
+            }
+        }
+        let mut told = self.faults.iter().take(FAULTS_TOLD);
+        told.try_for_each(|fault| writeln!(f, "  - {fault}"))?;
+        if let more @ 1.. = left.saturating_sub(FAULTS_TOLD) {
+            writeln!(f, "  and {more} more")?;
+        }
+        if !self.requests.is_empty() {
+            writeln!(f, "requests that this failure needs:")?;
+        }
+        self.requests
+            .iter()
+            .try_for_each(|request| writeln!(f, "  - {request}"))
+    }
+
+    fn write_schedule(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        writeln!(f, "schedule:")?;
+        let tail = self.schedule.len().saturating_sub(TAIL);
+        let mut skipped = self.forgotten;
+        for (index, event) in self.schedule.iter().enumerate() {
+            if index < tail && !event.what.is_rare() {
+                skipped += 1;
+                continue;
+            }
+            write_skipped(f, std::mem::take(&mut skipped))?;
+            writeln!(f, "{event}")?;
+        }
+        write_skipped(f, skipped)
+    }
+}
+
+fn write_skipped(f: &mut fmt::Formatter<'_>, count: u64) -> fmt::Result {
+    match count {
+        0 => Ok(()),
+        1 => writeln!(f, "        (one event)"),
+        count => writeln!(f, "        ({count} events)"),
+    }
+}

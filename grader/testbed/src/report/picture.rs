@@ -1,0 +1,295 @@
+//! Which steps of a failed run led to the broken rule: what a reader sees of it first.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+use spacetime::failure::details_follow;
+use spacetime::{Row, Run};
+
+use crate::network::cause::Cause;
+use crate::process::NodeId;
+use crate::report::event::{Event, What};
+
+/// More rows than this no reader takes in.
+pub(crate) const ROWS_MAX: usize = 22;
+/// So many faults are named before a row, the last ones.
+pub(crate) const FAULTS_MAX: usize = 3;
+/// The diagram of a `Sim` adds at most this many messages that left a node's facts unchanged.
+const MAX_OTHER_MESSAGES: usize = 3;
+
+struct Step<'a> {
+    node: NodeId,
+    /// Who sent the message that began it.
+    from: Option<NodeId>,
+    caused_by: Option<u64>,
+    cause: String,
+    state: Option<&'a str>,
+}
+
+type Steps<'a> = BTreeMap<u64, Step<'a>>;
+
+/// The picture of a run in which a rule about the steps `marks` was broken. None if there are none, since time broke it.
+pub(crate) fn of(schedule: &[Event], marks: &[u64], is_sim: bool) -> Option<Run> {
+    let steps = steps(schedule);
+    let select = if is_sim { select_changes } else { select };
+    let kept: Vec<u64> = select(&steps, marks).into_iter().collect();
+    let first = *kept.first()?;
+    let mut after = first;
+    let mut rows = Vec::new();
+    for &number in &kept {
+        let step = &steps[&number];
+        let from = step.from.filter(|from| *from != step.node);
+        let sent_in = from
+            .and(step.caused_by)
+            .and_then(|by| kept.binary_search(&by).ok());
+        rows.push(Row {
+            step: number,
+            node: step.node,
+            from,
+            sent_in,
+            cause: step.cause.clone(),
+            state: step.state.map(str::to_owned),
+            is_marked: marks.contains(&number),
+            faults: faults(schedule, after..number, is_sim),
+        });
+        after = number;
+    }
+    rows[0].faults = last_cut(schedule, first);
+    let steps = schedule.last().map_or(0, |event| event.step);
+    Some(Run {
+        steps,
+        rows,
+        lanes: Vec::new(),
+    })
+}
+
+/// Writes the picture in letters, and for a grader also as data.
+pub(crate) fn write(run: &Run, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    writeln!(f, "{}{}", details_follow(), run.text())?;
+    match std::env::var_os(spacetime::VARIABLE) {
+        Some(_) => f.write_str(&run.in_message()),
+        None => Ok(()),
+    }
+}
+
+/// What each node noted last.
+pub(crate) fn last_states(schedule: &[Event]) -> BTreeMap<NodeId, &str> {
+    let noted = schedule.iter().filter_map(|event| match &event.what {
+        What::Noted { text } => Some((event.node, text.as_str())),
+        _ => None,
+    });
+    noted.collect()
+}
+
+fn steps(schedule: &[Event]) -> Steps<'_> {
+    let mut steps = Steps::new();
+    for event in schedule {
+        let (from, cause) = match &event.what {
+            What::Noted { text } => {
+                let step = steps.get_mut(&event.step);
+                if let Some(step) = step.filter(|step| step.node == event.node) {
+                    step.state = Some(text);
+                }
+                continue;
+            }
+            What::Received { from, message, .. } => (Some(*from), message.clone()),
+            What::TimerFired { timer } if timer == "()" => (None, "a timer".to_owned()),
+            What::TimerFired { timer } => (None, format!("timer {timer}")),
+            What::Input { input } => (None, format!("a client: {input}")),
+            What::Called => (None, "the test".to_owned()),
+            What::Started { .. } => (None, event.what.to_string()),
+            _ => continue,
+        };
+        steps.entry(event.step).or_insert(Step {
+            node: event.node,
+            from,
+            caused_by: event.caused_by,
+            cause,
+            state: None,
+        });
+    }
+    steps
+}
+
+/// The steps that led to the marked ones; where there is room, also all that the same nodes did in between.
+fn select(steps: &Steps<'_>, marks: &[u64]) -> BTreeSet<u64> {
+    let mut kept = BTreeSet::new();
+    for &mark in marks {
+        follow(steps, &mut kept, entered(steps, mark));
+        follow(steps, &mut kept, mark);
+        let timer = steps.get(&mark).filter(|step| step.from.is_none());
+        if let Some(set_in) = timer.and_then(|step| step.caused_by) {
+            follow(steps, &mut kept, set_in);
+        }
+    }
+    let chains = kept.clone();
+    for node in marks.iter().filter_map(|mark| Some(steps.get(mark)?.node)) {
+        for heard in between(steps, &kept, node) {
+            follow(steps, &mut kept, heard);
+        }
+    }
+    if kept.len() > ROWS_MAX {
+        let spare = chains.len().saturating_sub(ROWS_MAX);
+        return chains.into_iter().skip(spare).collect();
+    }
+    let mut all = kept.clone();
+    let nodes: BTreeSet<NodeId> = kept.iter().map(|step| steps[step].node).collect();
+    for node in nodes {
+        all.extend(between(steps, &kept, node));
+    }
+    if all.len() > ROWS_MAX { kept } else { all }
+}
+
+/// Selects the marked steps and the messages that led to them. The spare rows go to the latest steps that changed the facts
+/// of the same nodes, in equal shares, and then to the last other messages that the marked nodes received.
+fn select_changes(steps: &Steps<'_>, marks: &[u64]) -> BTreeSet<u64> {
+    let marked = Vec::from_iter(steps.iter().filter(|(number, _)| marks.contains(number)));
+    let mut chains = BTreeSet::new();
+    for &(&mark, step) in &marked {
+        follow(steps, &mut chains, mark);
+        // The step that set a timer matters, unless it is only the previous tick.
+        let is_no_tick = |by: &u64| steps.get(by).is_some_and(|by| by.cause != step.cause);
+        let origin = step.caused_by.filter(is_no_tick);
+        follow(steps, &mut chains, origin.unwrap_or(mark));
+    }
+    let mut kept = BTreeSet::from_iter(chains.into_iter().rev().take(ROWS_MAX / 2));
+    kept.extend(marked.iter().map(|(number, _)| *number));
+    let mut spare = Vec::new();
+    for node in BTreeSet::from_iter(kept.iter().map(|number| steps[number].node)) {
+        let latest = steps.iter().rev();
+        let own = latest.filter(|(number, step)| step.node == node && !kept.contains(number));
+        let (changes, mut others): (Vec<_>, Vec<_>) = own.partition(|it| it.1.state.is_some());
+        spare.extend((0..).zip(changes.into_iter().filter(|it| it.1.cause != "starts")));
+        others.retain(|it| it.1.from.is_some() && marked.iter().any(|it| it.1.node == node));
+        spare.extend((ROWS_MAX..ROWS_MAX + MAX_OTHER_MESSAGES).zip(others));
+    }
+    spare.sort_by_key(|(rank, _)| *rank);
+    spare.truncate(ROWS_MAX.saturating_sub(kept.len()));
+    kept.extend(spare.into_iter().map(|(_, (number, _))| number));
+    kept
+}
+
+/// Keeps a step, the one that sent its message, and so on, back to one that no message caused.
+fn follow(steps: &Steps<'_>, kept: &mut BTreeSet<u64>, mut number: u64) {
+    while let Some(step) = steps.get(&number)
+        && kept.insert(number)
+        && let (Some(_), Some(sent_in)) = (step.from, step.caused_by)
+    {
+        number = sent_in;
+    }
+}
+
+/// The step in which the node of a step took the role that it has there.
+fn entered(steps: &Steps<'_>, number: u64) -> u64 {
+    let role = |state: &str| state.split(',').next().unwrap_or_default().to_owned();
+    let Some(node) = steps.get(&number).map(|step| step.node) else {
+        return number;
+    };
+    let own = steps
+        .range(..=number)
+        .rev()
+        .filter(|(_, step)| step.node == node);
+    let mut states = own
+        .filter_map(|(number, step)| Some((*number, role(step.state?))))
+        .peekable();
+    let Some((_, present)) = states.peek().cloned() else {
+        return number;
+    };
+    let same = states.take_while(|(_, role)| *role == present);
+    same.last().map_or(number, |(first, _)| first)
+}
+
+/// What a node did between its kept steps.
+fn between(steps: &Steps<'_>, kept: &BTreeSet<u64>, node: NodeId) -> Vec<u64> {
+    let mut own = kept.iter().filter(|number| steps[number].node == node);
+    let Some(&first) = own.next() else {
+        return Vec::new();
+    };
+    let last = own.next_back().copied().unwrap_or(first);
+    let inside = steps
+        .range(first..=last)
+        .filter(|(_, step)| step.node == node);
+    inside.map(|(number, _)| *number).collect()
+}
+
+/// The faults that struck from one step to another, in words.
+fn faults(schedule: &[Event], steps: std::ops::Range<u64>, is_sim: bool) -> Vec<String> {
+    // In a `Sim`, late messages that have no row of their own would crowd out the crashes.
+    let is_clutter = |event: &Event| {
+        is_sim && matches!(event.what, What::Late { .. }) && event.step + 1 < steps.end
+    };
+    let told = schedule
+        .iter()
+        .filter(|event| steps.contains(&event.step) && !is_clutter(event));
+    let brief = if is_sim { str::to_owned } else { brief };
+    let mut told: Vec<String> = told.filter_map(|event| fault(event, brief)).collect();
+    let spare = told.len().saturating_sub(FAULTS_MAX);
+    told.drain(..spare);
+    told
+}
+
+fn fault(event: &Event, brief: fn(&str) -> String) -> Option<String> {
+    let node = event.node;
+    match &event.what {
+        What::Lost {
+            to,
+            cause: Cause::Network,
+            message,
+            ..
+        } => Some(format!("{} from {node} to {to} is lost", brief(message))),
+        What::Duplicated { to, message } => Some(format!(
+            "{} from {node} to {to} arrives twice",
+            brief(message)
+        )),
+        What::Cut { from, to, .. } if from.is_empty() || to.is_empty() => None,
+        What::Late {
+            from,
+            is_copy,
+            message,
+        } => {
+            let (from, is_copy, message) = (*from, *is_copy, brief(message));
+            Some(format!(
+                "node {node} {}",
+                What::Late {
+                    from,
+                    is_copy,
+                    message
+                }
+            ))
+        }
+        What::Cut { .. } | What::Healed | What::CutEnded { .. } | What::Announced { .. } => {
+            Some(event.what.to_string())
+        }
+        What::Crashed
+        | What::Wiped
+        | What::Mended { .. }
+        | What::Held { .. }
+        | What::Released { .. }
+        | What::Paused
+        | What::Resumed
+        | What::Skewed { .. } => Some(format!("node {node} {}", event.what)),
+        _ => None,
+    }
+}
+
+/// The links that were already cut when the picture begins.
+fn last_cut(schedule: &[Event], first: u64) -> Vec<String> {
+    let mut last = Vec::new();
+    for event in schedule.iter().take_while(|event| event.step < first) {
+        match event.what {
+            What::Cut { .. } => last = vec![event.what.to_string()],
+            What::Healed | What::CutEnded { .. } => last.clear(),
+            _ => {}
+        }
+    }
+    last
+}
+
+fn brief(message: &str) -> String {
+    let cause = message.to_owned();
+    Row {
+        cause,
+        ..Row::default()
+    }
+    .cause_in_brief()
+}

@@ -1,0 +1,282 @@
+//! The picture of a failed run that a test records by hand, since no [`Cluster`](crate::Cluster) runs it.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::fmt;
+
+use spacetime::{Lane, Row, Run};
+
+use crate::process::NodeId;
+use crate::report::picture::{self, FAULTS_MAX, ROWS_MAX};
+
+/// Rows and faults together: a report cuts a message after 40 lines.
+const LINES_MAX: usize = 26;
+/// More nodes than this do not fit side by side.
+const NODES_MAX: usize = 7;
+
+/// The steps of a run, in order. `Display` draws those that led to the marked ones, for the end of a panic's message.
+///
+/// ```
+/// let mut run = testbed::Recording::default();
+/// run.name(0, "coordinator");
+/// run.name(1, "participant 0");
+/// run.step(0, "a timeout");
+/// run.send(0, "Abort");
+/// run.receive(1, 0, "Abort");
+/// run.set_state(1, "Committed");
+/// run.mark(1);
+/// assert!(run.to_string().contains("2. │══▶✗   C to P0: Abort: Committed (breaks the rule)"));
+/// ```
+#[derive(Debug, Clone, Default)]
+pub struct Recording {
+    names: BTreeMap<NodeId, String>,
+    rows: Vec<Row>,
+    /// For each row, the row before it on the same node.
+    previous: Vec<Option<usize>>,
+    last: HashMap<NodeId, usize>,
+    /// The row in which a node last sent a message.
+    sent: HashMap<(NodeId, String), usize>,
+    /// The faults since the last row.
+    faults: Vec<String>,
+}
+
+impl Recording {
+    /// Names a node by its role and its number in that role, in 16 letters at most: `acceptor 2`. Nodes are drawn in
+    /// the order of their ids.
+    pub fn name(&mut self, node: NodeId, name: impl Into<String>) {
+        self.names.insert(node, name.into());
+    }
+
+    /// Adds a step that a call or a timer began.
+    pub fn step(&mut self, node: NodeId, cause: impl Into<String>) {
+        self.push(node, None, cause.into());
+    }
+
+    /// Notes that the node's last step sent a message, to any number of nodes.
+    pub fn send(&mut self, node: NodeId, message: impl Into<String>) {
+        if let Some(&row) = self.last.get(&node) {
+            self.sent.insert((node, message.into()), row);
+        }
+    }
+
+    /// Adds the step in which a message arrives. Its arrow begins where `from` last sent the same text.
+    pub fn receive(&mut self, node: NodeId, from: NodeId, message: impl Into<String>) {
+        self.push(node, Some(from), message.into());
+    }
+
+    /// Sets the state of the node after its last step. A box holds some 18 letters, up to the first `, `.
+    pub fn set_state(&mut self, node: NodeId, state: impl Into<String>) {
+        if let Some(&row) = self.last.get(&node) {
+            self.rows[row].state = Some(state.into());
+        }
+    }
+
+    /// Adds a crash, a lost message or a change of the links, which is drawn above the next step.
+    pub fn fault(&mut self, fault: impl Into<String>) {
+        self.faults.push(fault.into());
+    }
+
+    /// Marks the node's last step as one that the broken rule is about.
+    pub fn mark(&mut self, node: NodeId) {
+        if let Some(&row) = self.last.get(&node) {
+            self.rows[row].is_marked = true;
+        }
+    }
+
+    /// Marks earlier steps.
+    pub fn mark_where(&mut self, mut is_meant: impl FnMut(&Row) -> bool) {
+        for row in &mut self.rows {
+            row.is_marked |= is_meant(row);
+        }
+    }
+
+    fn push(&mut self, node: NodeId, from: Option<NodeId>, cause: String) {
+        let sent_in = from.and_then(|from| self.sent.get(&(from, cause.clone())).copied());
+        self.previous.push(self.last.insert(node, self.rows.len()));
+        self.rows.push(Row {
+            step: self.rows.len() as u64 + 1,
+            node,
+            from,
+            sent_in,
+            cause,
+            faults: std::mem::take(&mut self.faults),
+            ..Row::default()
+        });
+    }
+
+    /// The rows to draw, the most important first: the marked ones, the chains of messages that led to them, then what
+    /// the same nodes did before, the nearest first. Rows that cannot have influenced a marked one are drawn only in a
+    /// run that fits whole.
+    fn ranking(&self) -> Vec<usize> {
+        let mut distances = vec![None; self.rows.len()];
+        for (place, row) in self.rows.iter().enumerate().rev() {
+            if row.is_marked {
+                distances[place] = Some(0);
+            }
+            let Some(distance) = distances[place] else {
+                continue;
+            };
+            // A step without a new state belongs to the next one, as each vote does to the decision.
+            let previous = self.previous[place]
+                .map(|place| (place, usize::from(self.rows[place].state.is_some())));
+            let sender = row.sent_in.map(|place| (place, 0));
+            for (earlier, length) in sender.into_iter().chain(previous) {
+                let known = distances[earlier].unwrap_or(usize::MAX);
+                distances[earlier] = Some(known.min(distance + length));
+            }
+        }
+        let mut places: Vec<usize> = (0..self.rows.len()).collect();
+        if places.len() > ROWS_MAX && distances.iter().any(Option::is_some) {
+            places.retain(|&place| distances[place].is_some());
+        }
+        places.sort_by_key(|&place| {
+            let distance = distances[place].unwrap_or(usize::MAX);
+            (!self.rows[place].is_marked, distance, Reverse(place))
+        });
+        places
+    }
+
+    /// The picture of as many rows as fit.
+    fn run(&self) -> Run {
+        let mut nodes = BTreeSet::new();
+        let has_lanes = |place: &usize| {
+            let row = &self.rows[*place];
+            let mut more = nodes.clone();
+            more.extend(row.from.into_iter().chain([row.node]));
+            let fits = more.len() <= NODES_MAX;
+            if fits {
+                nodes = more;
+            }
+            fits
+        };
+        let mut kept: Vec<usize> = self
+            .ranking()
+            .into_iter()
+            .filter(has_lanes)
+            .take(ROWS_MAX)
+            .collect();
+        loop {
+            let run = self.run_of(kept.clone());
+            let lines: usize = run.rows.iter().map(|row| 1 + row.faults.len()).sum();
+            if lines <= LINES_MAX {
+                return run;
+            }
+            kept.pop();
+        }
+    }
+
+    fn run_of(&self, mut kept: Vec<usize>) -> Run {
+        kept.sort_unstable();
+        let mut run = Run {
+            steps: self.rows.len() as u64,
+            ..Run::default()
+        };
+        let mut next = 0;
+        for &place in &kept {
+            let since = self.rows[next..=place].iter().flat_map(|row| &row.faults);
+            let mut faults: Vec<String> = since.rev().take(FAULTS_MAX).cloned().collect();
+            faults.reverse();
+            let row = self.rows[place].clone();
+            let sent_in = row.sent_in.and_then(|sent| kept.binary_search(&sent).ok());
+            run.rows.push(Row {
+                sent_in,
+                faults,
+                ..row
+            });
+            next = place + 1;
+        }
+        let lane = |node| {
+            Some(Lane {
+                node,
+                name: self.names.get(&node)?.clone(),
+            })
+        };
+        run.lanes = run.nodes().into_iter().filter_map(lane).collect();
+        run
+    }
+}
+
+impl fmt::Display for Recording {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.rows.is_empty() {
+            return Ok(());
+        }
+        picture::write(&self.run(), f)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Recording;
+
+    /// The coordinator, node 0, aborts; then `between` happens; then participant 1 receives the decision and commits.
+    fn ignored_abort(between: impl FnOnce(&mut Recording)) -> Recording {
+        let mut run = Recording::default();
+        run.name(0, "coordinator");
+        (1..100).for_each(|node| run.name(node, format!("participant {node}")));
+        run.step(0, "a timeout");
+        run.send(0, "Abort");
+        between(&mut run);
+        run.receive(1, 0, "Abort");
+        run.set_state(1, "Committed");
+        run.mark(1);
+        run
+    }
+
+    #[test]
+    fn a_short_run_is_drawn_whole() {
+        let run = ignored_abort(|run| {
+            run.step(2, "a timeout");
+            run.fault("participant 2 crashes");
+        });
+        let expected = "
+       C: coordinator, P: participant
+node   C   P1  P2
+    1. ○   │   │   at C: a timeout
+    2. │   │   ○   at P2: a timeout
+       │   │   │   participant 2 crashes
+    3. │══▶✗   │   C to P1: Abort: Committed (breaks the rule)
+3 of 3 steps led there. ✗: the rule breaks here. ●: a new state.";
+        assert_eq!(format!("\n{}", run.run().text()), expected);
+    }
+
+    #[test]
+    fn a_long_run_keeps_the_causes_of_the_marked_step() {
+        let run = ignored_abort(|run| {
+            for n in 0..30 {
+                run.step(1, "a timeout");
+                run.set_state(1, format!("has waited {n}"));
+                run.step(2, "unrelated");
+            }
+        });
+        let rows = run.run().rows;
+        let steps: Vec<u64> = rows.iter().map(|row| row.step).collect();
+        let last_timeouts = (22..=60).step_by(2);
+        assert_eq!(
+            steps,
+            Vec::from_iter([1].into_iter().chain(last_timeouts).chain([62]))
+        );
+        assert_eq!(rows[21].sent_in, Some(0));
+    }
+
+    #[test]
+    fn many_nodes_and_faults_still_fit_a_report() {
+        let crowd = ignored_abort(|run| {
+            for node in 2..100 {
+                run.receive(node, 0, "Abort");
+                run.mark(node);
+            }
+        });
+        assert_eq!(crowd.run().nodes(), [0, 1, 95, 96, 97, 98, 99]);
+        let faulty = ignored_abort(|run| {
+            for _ in 0..50 {
+                run.fault("a message is lost");
+                run.step(1, "a timeout");
+                run.set_state(1, "Ready");
+            }
+        });
+        let run = faulty.run();
+        let faults: usize = run.rows.iter().map(|row| row.faults.len()).sum();
+        assert_eq!((run.rows.len(), faults), (13, 13));
+    }
+}

@@ -1,0 +1,85 @@
+//! The record of a run: nothing in a first run, everything in the one that is printed.
+
+use std::collections::VecDeque;
+
+use crate::faults::instance::Fault;
+use crate::report::event::Event;
+
+/// So many events of a long run are kept, the last ones.
+const EVENTS_MAX: usize = 20_000;
+/// A run with more faults than this is not shrunk.
+pub(crate) const FAULTS_MAX: usize = 200_000;
+
+/// What a run leaves behind.
+#[derive(Debug, Default)]
+pub(crate) struct Trace {
+    pub(crate) events: VecDeque<Event>,
+    /// How many events before these were not kept.
+    pub(crate) forgotten: u64,
+    pub(crate) faults: Vec<Fault>,
+    /// The number and the description of each choice that [`World::keeps`](crate::World::keeps) has kept.
+    pub(crate) choices: Vec<(u32, String)>,
+    /// The steps that the broken rule is about.
+    pub(crate) marks: Vec<u64>,
+    /// A [`Sim`](crate::sim::Sim) keeps ten times as many events, because the cause of a stall is long before its end.
+    pub(crate) is_sim: bool,
+}
+
+impl Trace {
+    pub(crate) fn tell(&mut self, event: Event) {
+        if self.events.len() == EVENTS_MAX * if self.is_sim { 10 } else { 1 } {
+            self.events.pop_front();
+            self.forgotten += 1;
+        }
+        self.events.push_back(event);
+    }
+
+    pub(crate) fn blame(&mut self, fault: Fault) {
+        if self.faults.len() < FAULTS_MAX {
+            self.faults.push(fault);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{EVENTS_MAX, FAULTS_MAX, Trace};
+    use crate::faults::instance::Fault;
+    use crate::report::event::{Event, What};
+    use crate::time::ms;
+
+    #[test]
+    fn the_last_events_are_kept() {
+        let mut trace = Trace::default();
+        for step in 0..EVENTS_MAX as u64 + 5 {
+            trace.tell(Event {
+                step,
+                at: ms(0),
+                node: 1,
+                what: What::Crashed,
+                caused_by: None,
+            });
+        }
+        let Trace {
+            events, forgotten, ..
+        } = trace;
+        assert_eq!(
+            (events.len(), events[0].step, forgotten),
+            (EVENTS_MAX, 5, 5)
+        );
+    }
+
+    #[test]
+    fn faults_are_kept_up_to_a_bound() {
+        let mut trace = Trace::default();
+        for nth in 0..FAULTS_MAX as u32 + 3 {
+            trace.blame(Fault::Lost {
+                from: 1,
+                to: 2,
+                message: String::new(),
+                nth,
+            });
+        }
+        assert_eq!(trace.faults.len(), FAULTS_MAX);
+    }
+}

@@ -1,0 +1,343 @@
+//! A cluster: what scenarios are run on.
+
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::rc::Rc;
+
+use crate::engine::Settings;
+use crate::engine::queue::Tag;
+use crate::faults::injector::Injector;
+use crate::faults::source::Fates;
+use crate::process::{Boot, Process};
+use crate::random::draws::{Draws, Purpose};
+use crate::random::seed::seed_for;
+use crate::report::event::Event;
+use crate::report::failure::{Broken, Check, Failure};
+use crate::rerun::{self, Search, Task};
+use crate::search::description::{described, description};
+use crate::search::exhaust::{self, Bounds, Coverage};
+use crate::search::shrink::{Report, diagnose, recorded_failure, unshrunk};
+use crate::world::{Factory, World};
+
+/// A fixed number of nodes, each made by the same factory. Every run starts from a new [`World`].
+/// A [`Sim`](crate::sim::Sim) is easier to use. Choose a `Cluster` to write your own scenario, or to try every order of events.
+pub struct Cluster<P: Process> {
+    nodes: u64,
+    factory: Factory<P>,
+}
+
+impl<P: Process> Clone for Cluster<P> {
+    fn clone(&self) -> Self {
+        Self {
+            nodes: self.nodes,
+            factory: self.factory.clone(),
+        }
+    }
+}
+
+/// What a random exploration covered.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[non_exhaustive]
+pub struct Explored {
+    /// Runs, each from a seed of its own.
+    pub runs: u32,
+    /// Steps of all runs together.
+    pub steps: u64,
+    /// Messages delivered in all runs together.
+    pub delivered: u64,
+    /// The runs of a [`Sim`](crate::sim::Sim) whose history was too hard to check for linearizability to its end.
+    pub undecided: u32,
+}
+
+/// A failing run, stopped before its last step.
+#[non_exhaustive]
+pub struct BeforeFailure<P: Process> {
+    /// Ready to be steered. Its invariants remember the run, and its network no longer has faults.
+    pub world: World<P>,
+    /// The event with which the last step began.
+    pub next: Option<Event>,
+    /// How the run failed.
+    pub broken: Broken,
+}
+
+impl<P: Process> Cluster<P> {
+    /// A cluster of the nodes `1..=nodes`.
+    ///
+    /// # Panics
+    ///
+    /// If there are no nodes, or more than 65,535.
+    #[must_use]
+    #[track_caller]
+    pub fn new(nodes: u64, factory: impl Fn(Boot<P::Durable>) -> P + 'static) -> Self {
+        assert!(
+            (1..=Tag::NODES_MAX).contains(&nodes),
+            "a cluster has 1 to 65,535 nodes"
+        );
+        Self {
+            nodes,
+            factory: Rc::new(factory),
+        }
+    }
+
+    /// Runs `scenario` from `runs` seeds that derive from the test `name` and the base seed.
+    ///
+    /// # Panics
+    ///
+    /// At the caller's line, with the shrunk [`Failure`], if a run fails.
+    #[track_caller]
+    pub fn explore(
+        &self,
+        name: &str,
+        runs: u32,
+        scenario: impl Fn(&mut World<P>) -> Check,
+    ) -> Explored {
+        // Not inside a closure: its panic would be located here, not at the caller.
+        match self.try_explore(name, runs, scenario) {
+            Ok(explored) => explored,
+            Err(failure) => panic!("{failure}"),
+        }
+    }
+
+    /// The same, for a caller that wants the failure.
+    ///
+    /// # Errors
+    ///
+    /// The first failing run, shrunk.
+    pub fn try_explore(
+        &self,
+        name: &str,
+        runs: u32,
+        scenario: impl Fn(&mut World<P>) -> Check,
+    ) -> Result<Explored, Box<Failure>> {
+        let draws = Draws::new(seed_for(name).as_u64());
+        let mut seeds = (0..runs).map(|run| draws.at(Purpose::Run, 0, u64::from(run)));
+        self.search(&mut seeds, &scenario)
+    }
+
+    /// Runs `scenario` once, from the seed that a failure printed.
+    ///
+    /// # Errors
+    ///
+    /// The failure, shrunk.
+    pub fn replay(
+        &self,
+        seed: u64,
+        scenario: impl Fn(&mut World<P>) -> Check,
+    ) -> Result<(), Box<Failure>> {
+        self.search(&mut [seed].into_iter(), &scenario).map(|_| ())
+    }
+
+    /// Runs every order of events within `bounds`, and says how many schedules that were.
+    ///
+    /// `prepare` makes the starting point: it sets rules, hands in inputs, cuts links, and may
+    /// run time (without faults). From there any pending message may be the next to arrive, and
+    /// any node's earliest timer the next to run out, whatever the clock says: a message may take
+    /// any time. Messages that never arrive need no bound of their own, for every rule is checked
+    /// after every step, before they arrive.
+    ///
+    /// # Panics
+    ///
+    /// At the caller's line, with the shrunk [`Failure`], if a rule is broken.
+    ///
+    /// ```
+    /// use testbed::{Boot, Bounds, Cluster, Effects, NodeId, Process};
+    ///
+    /// struct Last(NodeId);
+    ///
+    /// impl Process for Last {
+    ///     type Message = ();
+    ///     type Timer = ();
+    ///     type Input = ();
+    ///     type Durable = ();
+    ///
+    ///     fn on_start(&mut self, fx: &mut Effects<Self>) {
+    ///         fx.broadcast(());
+    ///     }
+    ///     fn on_message(&mut self, from: NodeId, (): (), _: &mut Effects<Self>) {
+    ///         self.0 = from;
+    ///     }
+    /// }
+    ///
+    /// let cluster = Cluster::new(3, |_: Boot<()>| Last(0));
+    /// let coverage = cluster.exhaust(&Bounds::new(), |world| {
+    ///     world.finally("everyone heard of someone", |w| match w.nodes().all(|(_, n)| n.0 > 0) {
+    ///         true => Ok(()),
+    ///         false => Err("someone heard of no one".to_string()),
+    ///     });
+    ///     Ok(())
+    /// });
+    /// // Two messages for each of three nodes: two orders at each.
+    /// assert_eq!((coverage.schedules, coverage.complete), (8, true));
+    /// ```
+    #[track_caller]
+    pub fn exhaust(&self, bounds: &Bounds, prepare: impl Fn(&mut World<P>) -> Check) -> Coverage {
+        match self.try_exhaust(bounds, prepare) {
+            Ok(coverage) => coverage,
+            Err(failure) => panic!("{failure}"),
+        }
+    }
+
+    /// The same, for a caller that wants the failure.
+    ///
+    /// # Errors
+    ///
+    /// The first schedule that breaks a rule, shrunk.
+    pub fn try_exhaust(
+        &self,
+        bounds: &Bounds,
+        prepare: impl Fn(&mut World<P>) -> Check,
+    ) -> Result<Coverage, Box<Failure>> {
+        let make = |recorded| {
+            let settings = Settings {
+                seed: 0,
+                fates: Fates::Listed(Default::default()),
+                recorded,
+            };
+            World::new(self.nodes, self.factory.clone(), settings)
+        };
+        exhaust::run(bounds, &make, &prepare)
+    }
+
+    /// One run of a [campaign](crate::campaign). The scenario calls [`World::inject`] where the faults are to begin, and
+    /// [`World::calm`] where they end.
+    ///
+    /// # Errors
+    ///
+    /// The rule that was broken, with the steps that led to it.
+    pub fn run_with_faults(
+        &self,
+        injector: &Injector,
+        scenario: impl Fn(&mut World<P>) -> Check,
+    ) -> Result<(), String> {
+        let settings = Settings::drawn(injector.seed(), injector.is_reported());
+        let report = self.run(settings, &scenario);
+        let Some(broken) = report.broken else {
+            return Ok(());
+        };
+        let failure = recorded_failure(broken, injector.seed(), report.trace.unwrap_or_default());
+        Err(failure.without_faults().to_string())
+    }
+
+    /// A world in which the caller is the network: see [`World::take_messages`] and [`World::timers`].
+    #[must_use]
+    pub fn steer(&self, seed: u64) -> World<P> {
+        World::new(
+            self.nodes,
+            self.factory.clone(),
+            Settings::drawn(seed, false),
+        )
+    }
+
+    /// Runs `scenario` from `seed` up to the step that breaks a rule. None if the run passes.
+    pub fn steer_before_failure(
+        &self,
+        seed: u64,
+        scenario: &dyn Fn(&mut World<P>) -> Check,
+    ) -> Option<BeforeFailure<P>> {
+        let report = self.run(Settings::drawn(seed, true), scenario);
+        let broken = report.broken?;
+        let events = report.trace?.events;
+        let next = events.into_iter().find(|event| event.step == report.steps);
+        let mut world = self.steer(seed);
+        world.run_up_to_step(report.steps, scenario);
+        Some(BeforeFailure {
+            world,
+            next,
+            broken,
+        })
+    }
+
+    pub(crate) fn search(
+        &self,
+        seeds: &mut dyn Iterator<Item = u64>,
+        scenario: &dyn Fn(&mut World<P>) -> Check,
+    ) -> Result<Explored, Box<Failure>> {
+        let search = Search::begin();
+        let mut explored = Explored::default();
+        let outcome = match search.task() {
+            Task::Search => (0..).zip(seeds).try_for_each(|(before, seed)| {
+                let report = self.run_or_fail(seed, scenario)?;
+                explored.runs = before + 1;
+                explored.steps += report.steps;
+                explored.delivered += report.delivered;
+                Ok(())
+            }),
+            Task::Skip => Ok(()),
+            Task::Only(run) => {
+                let settings = described(run);
+                let seed = settings.seed;
+                let broken = self.run(settings, scenario).broken;
+                broken.map_or(Ok(()), |broken| Err(Box::new(unshrunk(broken, seed))))
+            }
+        };
+        search.end(outcome.is_err());
+        outcome.map(|()| explored)
+    }
+
+    fn run_or_fail(
+        &self,
+        seed: u64,
+        scenario: &dyn Fn(&mut World<P>) -> Check,
+    ) -> Result<Report, Box<Failure>> {
+        let report = self.run(Settings::drawn(seed, false), scenario);
+        let Some(broken) = report.broken else {
+            return Ok(report);
+        };
+        // Without its delays and losses, an exchange can take a hundred times as many steps.
+        let limited = |world: &mut World<P>| {
+            if !world.engine.is_recorded() {
+                world.limit_exchanges(2 * report.steps);
+            }
+            scenario(world)
+        };
+        let mut rerun = |fates, recorded| {
+            self.run(
+                Settings {
+                    seed,
+                    fates,
+                    recorded,
+                },
+                &limited,
+            )
+        };
+        Err(Box::new(diagnose(seed, (broken, report.steps), &mut rerun)))
+    }
+
+    /// Runs once, without shrinking: what broke.
+    #[cfg(test)]
+    pub(crate) fn run_unshrunk(
+        &self,
+        seed: u64,
+        scenario: impl Fn(&mut World<P>) -> Check,
+    ) -> Option<Broken> {
+        self.run(Settings::drawn(seed, false), &scenario).broken
+    }
+
+    fn run(&self, settings: Settings, scenario: &dyn Fn(&mut World<P>) -> Check) -> Report {
+        rerun::start_run(&|| description(&settings));
+        let announced = Announced(settings.seed);
+        let mut world = World::new(self.nodes, self.factory.clone(), settings);
+        let outcome = catch_unwind(AssertUnwindSafe(|| scenario(&mut world)));
+        let outcome = outcome.unwrap_or_else(|panic| world.fail_by_panic(panic));
+        let broken = match outcome {
+            Ok(()) => world.end().err(),
+            Err(broken) => world.fail::<()>(broken).err(),
+        };
+        std::mem::forget(announced);
+        let delivered = world.total_traffic().delivered;
+        Report {
+            broken,
+            steps: world.steps(),
+            delivered,
+            trace: world.engine.trace.take(),
+        }
+    }
+}
+
+/// Says from which seed a run came that ended in a panic.
+struct Announced(u64);
+
+impl Drop for Announced {
+    fn drop(&mut self) {
+        eprintln!("(the panic happened in the run with seed {:#018x})", self.0);
+    }
+}

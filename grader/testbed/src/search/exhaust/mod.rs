@@ -1,0 +1,102 @@
+//! Every order of events within bounds.
+
+mod bounds;
+mod choice;
+mod search;
+mod subject;
+
+use crate::process::Process;
+use crate::report::failure::{Broken, Check, Failure, Origin};
+use crate::rerun::{self, Task};
+use crate::search::shrink::{may_go_on, minimise, recorded_failure, unshrunk};
+use crate::world::World;
+
+pub use bounds::{Bounds, Coverage};
+use choice::Choice;
+use search::{Arena, Search};
+use subject::Subject;
+
+/// Explores; see [`Cluster::exhaust`](crate::Cluster::exhaust).
+pub(crate) fn run<P: Process>(
+    bounds: &Bounds,
+    make: &dyn Fn(bool) -> World<P>,
+    prepare: &dyn Fn(&mut World<P>) -> Check,
+) -> Result<Coverage, Box<Failure>> {
+    let search = rerun::Search::begin();
+    let subject = || Subject::new(*bounds, make, prepare);
+    let outcome = match search.task() {
+        Task::Search => search_and_shrink(bounds, subject()),
+        Task::Skip => Ok(Coverage::default()),
+        Task::Only(run) => {
+            let choices = run.split_whitespace().filter_map(Choice::from_word);
+            match follow(&mut subject(), &Vec::from_iter(choices)) {
+                Some(broken) => Err(Box::new(unshrunk(broken, 0))),
+                None => Ok(Coverage::default()),
+            }
+        }
+    };
+    search.end(outcome.is_err());
+    outcome
+}
+
+fn search_and_shrink<P: Process>(
+    bounds: &Bounds,
+    mut subject: Subject<'_, P>,
+) -> Result<Coverage, Box<Failure>> {
+    let mut search = Search::new(bounds);
+    let Err(broken) = search.run(&mut subject) else {
+        return Ok(search.coverage());
+    };
+    let schedule = search.schedule();
+    let number = search.coverage().schedules + 1;
+    let size_before = schedule.len();
+    let (few, reruns) = shrink(schedule, &broken.rule, &mut subject);
+    let (broken_again, trace) = subject.record(&few);
+    Err(Box::new(Failure {
+        origin: Origin::Schedule(number),
+        faults: Vec::new(),
+        size_before,
+        reruns,
+        ..recorded_failure(broken_again.unwrap_or(broken), 0, trace)
+    }))
+}
+
+/// The shortest part of `schedule` that still breaks `rule`: steps that are left out just have
+/// not happened yet.
+fn shrink(schedule: Vec<Choice>, rule: &str, arena: &mut dyn Arena) -> (Vec<Choice>, usize) {
+    let mut runs = 0;
+    let mut steps = 0;
+
+    let few = minimise(schedule, &mut |kept: &[Choice]| {
+        if !may_go_on(runs, steps) {
+            return None;
+        }
+        runs += 1;
+        steps += kept.len() as u64;
+        Some(follow(arena, kept).is_some_and(|broken| broken.rule == rule))
+    });
+    (few, runs)
+}
+
+/// Takes `choices` from the start, as far as they are open: the rule that was broken.
+fn follow(arena: &mut dyn Arena, choices: &[Choice]) -> Option<Broken> {
+    if let Err(broken) = arena.reset() {
+        return Some(broken);
+    }
+    let mut open = Vec::new();
+    for choice in choices {
+        arena.open(&mut open);
+        if !open.contains(choice) {
+            continue;
+        }
+        if let Err(broken) = arena.take(*choice) {
+            return Some(broken);
+        }
+    }
+    arena.open(&mut open);
+    if open.is_empty() {
+        arena.end().err()
+    } else {
+        None
+    }
+}

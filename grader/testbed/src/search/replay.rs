@@ -1,0 +1,103 @@
+//! The program with which a student runs a failed simulation again.
+
+use std::process::ExitCode;
+
+use crate::process::Process;
+use crate::random::seed::{parse_seed, seed_for};
+use crate::report::failure::{Check, Failure};
+use crate::search::cluster::Cluster;
+use crate::world::World;
+
+/// How many seeds are tried if none is given.
+const SEEDS: u64 = 20;
+
+type Run = Box<dyn Fn(u64) -> Result<(), Box<Failure>>>;
+
+/// The seed that `words` name, or the usual ones if they are empty.
+fn seeds(words: &[String]) -> Option<Vec<u64>> {
+    let usual = |run| seed_for(&format!("replay {run}")).as_u64();
+    match words {
+        [] => Some((0..SEEDS).map(usual).collect()),
+        [seed] => Some(vec![parse_seed(seed)?]),
+        _ => None,
+    }
+}
+
+/// The scenarios of one exercise. A report names a seed but no scenario, so each is run from that seed.
+#[derive(Default)]
+pub struct Replay {
+    scenarios: Vec<(String, Run)>,
+}
+
+impl Replay {
+    /// Adds a scenario. `name` completes "fails with …".
+    pub fn add<P: Process + 'static>(
+        &mut self,
+        name: impl Into<String>,
+        cluster: Cluster<P>,
+        scenario: impl Fn(&mut World<P>) -> Check + 'static,
+    ) {
+        let run = move |seed| cluster.replay(seed, &scenario);
+        self.scenarios.push((name.into(), Box::new(run)));
+    }
+
+    /// The program: its arguments are `[SEED] [--all]`. It exits with 1 if a scenario fails.
+    #[must_use]
+    pub fn main(&self) -> ExitCode {
+        let arguments: Vec<String> = std::env::args().skip(1).collect();
+        let (code, text) = self.answer(&arguments);
+        crate::rerun::end_of_runs();
+        println!("{}", text.trim_end());
+        ExitCode::from(code)
+    }
+
+    /// The exit code and the output.
+    pub(crate) fn answer(&self, arguments: &[String]) -> (u8, String) {
+        let all = arguments.iter().any(|argument| argument == "--all");
+        let mut words = arguments.to_vec();
+        words.retain(|argument| argument != "--all");
+        let Some(seeds) = seeds(&words) else {
+            let typed = arguments.join(" ");
+            let remedy = "copy it from your report, such as 0x5f3c9a10d2e4b687";
+            return (2, format!("error: `{typed}` is not a seed; {remedy}"));
+        };
+        for seed in &seeds {
+            let text = self.failures(*seed, all);
+            if !text.is_empty() {
+                return (1, text);
+            }
+        }
+        let (count, seeds) = (self.scenarios.len(), seeds.len());
+        let from = if seeds == 1 {
+            "this seed".to_owned()
+        } else {
+            format!("{seeds} seeds")
+        };
+        (
+            0,
+            format!("All {count} scenarios pass with {from}. The grader tries other seeds too."),
+        )
+    }
+
+    /// Each failure that differs from those before it.
+    fn failures(&self, seed: u64, all: bool) -> String {
+        let mut rules = Vec::new();
+        let mut text = String::new();
+        for (name, run) in &self.scenarios {
+            let Err(failure) = run(seed) else {
+                continue;
+            };
+            let broken = (failure.rule.clone(), failure.message.clone());
+            if !rules.contains(&broken) {
+                rules.push(broken);
+                let told = if all {
+                    format!("{failure:#}")
+                } else {
+                    failure.to_string()
+                };
+                text += &format!("── fails with {name} ──\n{told}\n");
+            }
+        }
+        text
+    }
+}

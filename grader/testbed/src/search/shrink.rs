@@ -1,0 +1,266 @@
+//! From a failing run to the few faults without which it does not fail.
+
+use spacetime::failure::Kind;
+
+use crate::faults::instance::Fault;
+use crate::faults::list::FaultList;
+use crate::faults::source::Fates;
+use crate::report::failure::{Broken, Failure, Origin};
+use crate::report::trace::{FAULTS_MAX, Trace};
+
+/// What one run left behind.
+pub(crate) struct Report {
+    pub(crate) broken: Option<Broken>,
+    pub(crate) steps: u64,
+    pub(crate) delivered: u64,
+    pub(crate) trace: Option<Trace>,
+}
+
+/// The environment variable that says whether a failure is shrunk before it is told: `0` is no.
+///
+/// `cargo xtask verify` sets it while it tries mutants, of which thousands fail and nobody reads how.
+pub const SHRINK_VARIABLE: &str = "SPLITBRAIN_SHRINK";
+
+/// Whether a failure is to be shrunk.
+pub(crate) fn is_wanted() -> bool {
+    says_yes(std::env::var(SHRINK_VARIABLE).ok().as_deref())
+}
+
+fn says_yes(variable: Option<&str>) -> bool {
+    variable != Some("0")
+}
+
+/// How much a shrinking may cost: so many runs, and so many steps in them together.
+const MAX_RUNS: usize = 400;
+const MAX_STEPS: u64 = 1_000_000;
+/// Runs that end in an endless exchange are long and hardly shrink, so they get fewer steps.
+const MAX_EXCHANGE_STEPS: u64 = 100_000;
+
+/// Whether a shrinking that has made so many runs and steps may make another run.
+pub(crate) fn may_go_on(runs: usize, steps: u64) -> bool {
+    is_wanted() && runs < MAX_RUNS && steps < MAX_STEPS
+}
+
+/// Runs again, recorded: under which fates, and whether to keep the record.
+pub(crate) type Rerun<'a> = &'a mut dyn FnMut(Fates, bool) -> Report;
+
+/// Shrinks the run of `seed` that broke a rule, and records it.
+pub(crate) fn diagnose(seed: u64, (first, steps): (Broken, u64), rerun: Rerun<'_>) -> Failure {
+    if first.exchange.is_some() && steps > MAX_EXCHANGE_STEPS / 2 {
+        return unshrunk(first, seed);
+    }
+    let recorded = rerun(Fates::Drawn, true);
+    let same_rule = recorded
+        .broken
+        .is_some_and(|broken| broken.rule == first.rule);
+    let repeatable = same_rule && recorded.steps == steps;
+    let trace = recorded.trace.unwrap_or_default();
+    if !repeatable {
+        return Failure {
+            repeatable,
+            ..unshrunk(first, seed)
+        };
+    }
+    let size_before = trace.faults.len();
+    let choices = trace
+        .choices
+        .into_iter()
+        .map(|(index, _)| Part::Choice(index));
+    let parts = trace.faults.into_iter().map(Part::Fault).chain(choices);
+    let (parts, reruns) = shrink_parts(parts.collect(), &first, rerun);
+    let last = rerun(fates_of(&parts), true);
+    let broken = last.broken.unwrap_or(first);
+    Failure {
+        size_before,
+        reruns,
+        ..recorded_failure(broken, seed, last.trace.unwrap_or_default())
+    }
+}
+
+/// A failure without a record of its run.
+pub(crate) fn unshrunk(broken: Broken, seed: u64) -> Failure {
+    recorded_failure(broken, seed, Trace::default())
+}
+
+/// A failure with the `trace` of its run, and without the figures of a shrinking.
+pub(crate) fn recorded_failure(broken: Broken, seed: u64, trace: Trace) -> Failure {
+    Failure {
+        kind: broken.kind,
+        exchange: broken.exchange,
+        is_sim: trace.is_sim,
+        explanation: String::new(),
+        rule: broken.rule,
+        message: broken.message,
+        origin: Origin::Seed(seed),
+        faults: trace.faults,
+        requests: trace.choices.into_iter().map(|(_, text)| text).collect(),
+        runs: None,
+        size_before: 0,
+        reruns: 0,
+        schedule: trace.events.into(),
+        marks: trace.marks,
+        forgotten: trace.forgotten,
+        repeatable: true,
+    }
+}
+
+/// Something that the shrinker can remove from a run.
+#[derive(Clone)]
+enum Part {
+    Fault(Fault),
+    Choice(u32),
+}
+
+fn fates_of(parts: &[Part]) -> Fates {
+    let mut list = FaultList::new(parts.iter().filter_map(|part| match part {
+        Part::Fault(fault) => Some(fault),
+        Part::Choice(_) => None,
+    }));
+    for part in parts {
+        if let Part::Choice(index) = part {
+            list.keep(*index);
+        }
+    }
+    Fates::Listed(list)
+}
+
+/// Whether two messages describe the same violation. They may differ from their first number, string or list on.
+pub(crate) fn is_same_violation(one: &str, other: &str) -> bool {
+    let gist = |text: &str| {
+        let text = text.strip_prefix(&Kind::Panic.mark("")).unwrap_or(text);
+        let is_detail = |letter: char| letter.is_ascii_digit() || "\n\"[{".contains(letter);
+        text.split(is_detail).next().unwrap_or_default().to_owned()
+    };
+    gist(one) == gist(other)
+}
+
+fn shrink_parts(mut parts: Vec<Part>, first: &Broken, rerun: Rerun<'_>) -> (Vec<Part>, usize) {
+    let (mut runs, mut steps) = (0, 0);
+    let mut exchange_steps = 0;
+    let mut fails = |kept: &[Part]| {
+        if !may_go_on(runs, steps) || exchange_steps > MAX_EXCHANGE_STEPS {
+            return None;
+        }
+        let report = rerun(fates_of(kept), false);
+        runs += 1;
+        steps += report.steps;
+        Some(report.broken.is_some_and(|broken| {
+            if broken.exchange.is_some() {
+                exchange_steps += report.steps;
+            }
+            // All panics break the same rule, so only their messages tell them apart.
+            broken.rule == first.rule
+                && (first.kind != Kind::Panic || is_same_violation(&broken.message, &first.message))
+        }))
+    };
+    // Most failures do without some whole kind of fault, such as all delays.
+    let kinds: [fn(&Fault) -> bool; 4] = [
+        |fault| matches!(fault, Fault::Delayed { .. }),
+        |fault| matches!(fault, Fault::Duplicated { .. }),
+        |fault| matches!(fault, Fault::Lost { .. }),
+        |fault| matches!(fault, Fault::Planned(_)),
+    ];
+    for is_kind in kinds {
+        let mut rest = parts.clone();
+        rest.retain(|part| !matches!(part, Part::Fault(fault) if is_kind(fault)));
+        if rest.len() < parts.len() && fails(&rest) == Some(true) {
+            parts = rest;
+        }
+    }
+    if parts.len() < FAULTS_MAX {
+        parts = minimise(parts, &mut fails);
+    }
+    (parts, runs)
+}
+
+/// The fewest of `items` with which it still `fails`, as far as taking away finds them: no single
+/// one can be spared, if enough runs were allowed (Zeller, Hildebrandt: Simplifying and Isolating
+/// Failure-Inducing Input, 2002, in the variant that only ever takes away).
+///
+/// `fails` returns `None` when it allows no further run.
+pub fn minimise<T: Clone>(
+    mut items: Vec<T>,
+    fails: &mut dyn FnMut(&[T]) -> Option<bool>,
+) -> Vec<T> {
+    let mut chunk = items.len();
+    while chunk > 0 {
+        let before = items.len();
+        let mut start = 0;
+        while start < items.len() {
+            let end = items.len().min(start + chunk);
+            let rest = [&items[..start], &items[end..]].concat();
+            match fails(&rest) {
+                Some(true) => items = rest,
+                Some(false) => start = end,
+                None => return items,
+            }
+        }
+        let settled = items.len() == before;
+        chunk = if chunk == 1 && !settled { 1 } else { chunk / 2 };
+    }
+    items
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{MAX_RUNS, MAX_STEPS, may_go_on, minimise, says_yes};
+
+    #[test]
+    fn failures_are_shrunk_unless_somebody_says_no() {
+        assert!(says_yes(None));
+        assert!(says_yes(Some("1")));
+        assert!(!says_yes(Some("0")));
+    }
+
+    /// Shrinks `0..size` where exactly the sets that hold `needed` fail.
+    fn shrunk(size: u32, needed: &[u32]) -> (Vec<u32>, usize) {
+        let mut runs = 0;
+        let found = minimise((0..size).collect(), &mut |kept| {
+            runs += 1;
+            Some(needed.iter().all(|item| kept.contains(item)))
+        });
+        (found, runs)
+    }
+
+    #[test]
+    fn exactly_what_is_needed_remains() {
+        for needed in [&[][..], &[0], &[999], &[499, 500], &[1, 500, 998]] {
+            assert_eq!(shrunk(1_000, needed).0, needed);
+        }
+        assert_eq!(shrunk(3, &[0, 1, 2]).0, [0, 1, 2]);
+    }
+
+    #[test]
+    fn few_runs_suffice_for_few_culprits() {
+        assert_eq!(shrunk(10_000, &[]).1, 1);
+        assert!(shrunk(10_000, &[77]).1 <= 32);
+        assert!(shrunk(10_000, &[77, 5_000, 9_999]).1 <= 90);
+    }
+
+    #[test]
+    fn what_can_be_spared_only_after_something_else_is_spared_too() {
+        // An even number below 5 is only superfluous once all odd ones are gone.
+        let fails = |kept: &[u32]| {
+            let odd = kept.iter().any(|item| item % 2 == 1);
+            let even = kept.iter().filter(|item| *item % 2 == 0).count();
+            Some(kept.contains(&4) && (!odd || even == 3))
+        };
+        assert_eq!(minimise(vec![0, 1, 2, 3, 4], &mut { fails }), [4]);
+    }
+
+    #[test]
+    fn nothing_is_tried_once_no_run_is_allowed() {
+        let mut asked = 0;
+        let found = minimise((0..1_000).collect(), &mut |_| {
+            asked += 1;
+            None
+        });
+        assert_eq!((found.len(), asked), (1_000, 1));
+    }
+
+    #[test]
+    fn effort_ends_by_runs_or_by_steps() {
+        assert!(may_go_on(MAX_RUNS - 1, MAX_STEPS - 1));
+        assert!(!may_go_on(MAX_RUNS, 0) && !may_go_on(0, MAX_STEPS));
+    }
+}
