@@ -19,8 +19,8 @@ pub fn tell_measurement(line: impl std::fmt::Display) {
 #[must_use]
 pub fn read(stderr: &str, secret: &str) -> Option<String> {
     let mark = format!("{secret}{MARK}");
-    let told = stderr.lines().filter_map(|line| line.split_once(&mark));
-    let lines = Vec::from_iter(told.map(|(_, line)| line));
+    let marked = stderr.lines().filter_map(|line| line.split_once(&mark));
+    let lines: Vec<_> = marked.map(|(_, line)| line).collect();
     (!lines.is_empty()).then(|| lines.join("\n"))
 }
 

@@ -17,7 +17,7 @@ use proptest::strategy::Strategy;
 use spacetime::failure::{Kind, Record};
 
 use crate::compare::cases::{Draw, Drawn};
-use crate::panics::text_of;
+use crate::panics::panic_message;
 use crate::report::recording::Recording;
 pub(crate) use search::record_progress;
 
@@ -82,8 +82,8 @@ impl Seen {
     fn allows(&self, found: &Self) -> bool {
         match (self, found) {
             (Self::Open, _) | (_, Self::Open) => true,
-            (Self::Near(right, within), Self::Near(found, _)) => (found - right).abs() <= *within,
-            (Self::AtMost(right), Self::AtMost(found)) => found <= right,
+            (Self::Near(wanted, within), Self::Near(found, _)) => (found - wanted).abs() <= *within,
+            (Self::AtMost(wanted), Self::AtMost(found)) => found <= wanted,
             (Self::Holds(_), Self::Holds(found)) => *found,
             _ => self == found,
         }
@@ -126,8 +126,8 @@ pub fn lockstep<C>(
     reference: &mut impl Side<C>,
     submission: &mut impl Side<C>,
 ) -> Result<(), Difference> {
-    run_steps(calls.len(), &mut |index, right, found| {
-        if panics(&mut || reference.apply(&calls[index], right)) {
+    run_steps(calls.len(), &mut |index, wanted, found| {
+        if panics(&mut || reference.apply(&calls[index], wanted)) {
             return Step::Open;
         }
         submission.apply(&calls[index], found);
@@ -151,31 +151,31 @@ pub fn lockstep_bounds<C>(
     reference: &mut impl Side<C>,
     submission: &mut impl Side<C>,
 ) -> Result<(), Difference> {
-    run_steps(calls.len(), &mut |index, right, found| {
-        if panics(&mut || reference.apply(&calls[index], right)) {
+    run_steps(calls.len(), &mut |index, wanted, found| {
+        if panics(&mut || reference.apply(&calls[index], wanted)) {
             return Step::Open;
         }
         let apply = &mut || submission.apply(&calls[index], found);
         if coverage::is_lost_to_a_panic(calls.len() - index, apply) {
             return Step::Open;
         }
-        keep_common_bounds(right, found);
-        if !right.seen.is_empty() {
+        keep_common_bounds(wanted, found);
+        if !wanted.seen.is_empty() {
             coverage::record_compared_step();
         }
         Step::Compare
     })
 }
 
-fn keep_common_bounds(right: &mut View, found: &mut View) {
-    for view in [&mut *right, &mut *found] {
+fn keep_common_bounds(wanted: &mut View, found: &mut View) {
+    for view in [&mut *wanted, &mut *found] {
         view.seen
             .retain(|(_, seen, _)| matches!(seen, Seen::AtMost(_) | Seen::Holds(_)));
     }
     // What a bound is about may be missing for another reason.
-    let names = right.names();
+    let names = wanted.names();
     let others = found.names();
-    right.seen.retain(|(name, ..)| others.contains(name));
+    wanted.seen.retain(|(name, ..)| others.contains(name));
     found.seen.retain(|(name, ..)| names.contains(name));
 }
 
@@ -198,8 +198,8 @@ pub fn lockstep_with<C>(
     calls: &[C],
     mut both: impl FnMut(&C, &mut View, &mut View) -> Step,
 ) -> Result<(), Difference> {
-    run_steps(calls.len(), &mut |index, right, found| {
-        both(&calls[index], right, found)
+    run_steps(calls.len(), &mut |index, wanted, found| {
+        both(&calls[index], wanted, found)
     })
 }
 
@@ -210,17 +210,17 @@ pub(crate) fn run_steps(
     for index in 0..count {
         let after = index + 1;
         record_progress(after, count);
-        let mut right = View::default();
+        let mut wanted = View::default();
         let mut found = View::default();
-        let step = catch_unwind(AssertUnwindSafe(|| both(index, &mut right, &mut found)));
+        let step = catch_unwind(AssertUnwindSafe(|| both(index, &mut wanted, &mut found)));
         let step = step.map_err(|panic| Difference {
             after,
-            message: Kind::Panic.mark(text_of(&*panic)),
+            message: Kind::Panic.mark(panic_message(&*panic)),
         })?;
         if step == Step::Open {
             return Ok(());
         }
-        if let Some(record) = difference(&right, &found) {
+        if let Some(record) = difference(&wanted, &found) {
             let message = record.to_string();
             return Err(Difference { after, message });
         }
@@ -228,20 +228,21 @@ pub(crate) fn run_steps(
     Ok(())
 }
 
-fn difference(right: &View, found: &View) -> Option<Record> {
-    for (index, (name, expected, rule)) in right.seen.iter().enumerate() {
-        let is_false = |words| {
+fn difference(wanted: &View, found: &View) -> Option<Record> {
+    for (index, (name, expected, rule)) in wanted.seen.iter().enumerate() {
+        let unmet_condition = |words| {
             let mut record = Record::new(Kind::WrongValue, format_args!("{name} {words}"));
             record.rule = Some((*rule).to_owned());
             Some(record)
         };
         if *expected == Seen::Holds(false) {
-            return is_false("is false for the reference too");
+            return unmet_condition("is false for the reference too");
         }
+
         let shown = found.seen.get(index).filter(|(other, ..)| other == name);
         let shown = shown.map(|(_, seen, _)| seen);
         if shown == Some(&Seen::Holds(false)) && *expected != Seen::Open {
-            return is_false("does not hold");
+            return unmet_condition("does not hold");
         }
         if !shown.is_some_and(|shown| expected.allows(shown)) {
             let shown = shown.map_or("missing".to_owned(), Seen::text);
@@ -252,7 +253,9 @@ fn difference(right: &View, found: &View) -> Option<Record> {
             return Some(Record::mismatch(name, shown, expected, rule));
         }
     }
-    let (name, extra, _) = found.seen.get(right.seen.len())?;
+
+    // The submission may also show more values than the reference.
+    let (name, extra, _) = found.seen.get(wanted.seen.len())?;
     Some(Record::mismatch(name, extra.text(), "nothing".into(), ""))
 }
 
@@ -350,7 +353,7 @@ mod tests {
 
     use super::{
         Difference, Side, Step, View, any_reading, compare, lockstep, lockstep_bounds,
-        lockstep_with, text_of,
+        lockstep_with, panic_message,
     };
 
     /// A counter that stops at `limit`; asked to add `hangs_at`, it does not return.
@@ -390,7 +393,7 @@ mod tests {
                 move |calls| lockstep(calls, &mut Counter::new(u32::MAX), &mut submission()),
             );
         });
-        result.map_err(|panic| text_of(&*panic).to_owned())
+        result.map_err(|panic| panic_message(&*panic).to_owned())
     }
 
     #[test]
@@ -416,15 +419,15 @@ mod tests {
                 |calls| lockstep(calls, &mut Counter::new(u32::MAX), &mut Counter::new(249)),
             );
         });
-        let message = text_of(&*failure.unwrap_err()).to_owned();
+        let message = panic_message(&*failure.unwrap_err()).to_owned();
         let expected = "after these calls:\n  100\n  100\n  100\nvalue\n";
         assert!(message.starts_with(expected), "{message}");
     }
 
     #[test]
     fn an_empty_text_is_called_empty() {
-        let differs = lockstep_with(&[()], |(), right, found| {
-            right.text("the list of sleepers", String::new(), "it wakes (1.5)");
+        let differs = lockstep_with(&[()], |(), wanted, found| {
+            wanted.text("the list of sleepers", String::new(), "it wakes (1.5)");
             found.text("the list of sleepers", "a".to_owned(), "it wakes (1.5)");
             Step::Compare
         });
@@ -435,12 +438,13 @@ mod tests {
 
     #[test]
     fn only_the_expected_value_is_called_a_bound() {
-        let differs = lockstep_with(&[()], |(), right, found| {
-            right.at_most("the number of tries", 3.0, "it gives up (1.2)");
+        let differs = lockstep_with(&[()], |(), wanted, found| {
+            wanted.at_most("the number of tries", 3.0, "it gives up (1.2)");
             found.at_most("the number of tries", 7.0, "it gives up (1.2)");
             Step::Compare
         });
-        let expected = "the number of tries\n  got:      7\n  expected: at most 3\n  why:      it gives up (1.2)";
+        let expected = "the number of tries\n  got:      7\n  expected: at most \
+            3\n  why:      it gives up (1.2)";
         assert_eq!(differs.unwrap_err().message, expected);
     }
 
@@ -490,7 +494,7 @@ mod tests {
             lockstep_bounds(calls, &mut reference, &mut Fragile { panics_from })
         };
         let result = catch_unwind(|| compare("fragile", 200, || vec(0..100_u8, 1..20), differs));
-        result.map_err(|panic| text_of(&*panic).to_owned())
+        result.map_err(|panic| panic_message(&*panic).to_owned())
     }
 
     #[test]

@@ -20,9 +20,8 @@ pub(crate) const LATENCY: Duration = Duration::from_millis(2);
 /// ```
 /// use testbed::{Network, ms};
 ///
-/// let stormy = Network::new().delay(ms(1), ms(50)).loss(0.05).duplication(0.02);
-/// let calm = stormy.reliable();
-/// assert_ne!(stormy, calm);
+/// let lossy = Network::new().delay(ms(1), ms(50)).loss(0.05).duplication(0.02);
+/// assert_ne!(lossy, lossy.reliable());
 /// ```
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Network {
@@ -167,9 +166,9 @@ mod tests {
     #[test]
     fn a_reliable_network_keeps_its_delays_and_its_order() {
         let plain = Network::new().delay(ms(2), ms(3)).in_order(true);
-        let stormy = plain.loss(0.5).duplication(0.5).stragglers(0.5, ms(9));
-        assert_ne!(stormy, plain);
-        assert_eq!(stormy.reliable(), plain);
+        let lossy = plain.loss(0.5).duplication(0.5).stragglers(0.5, ms(9));
+        assert_ne!(lossy, plain);
+        assert_eq!(lossy.reliable(), plain);
         assert_eq!((plain.delay_min_us, plain.delay_max_us), (2_000, 3_000));
     }
 }

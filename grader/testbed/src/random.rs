@@ -62,8 +62,8 @@ pub(crate) fn fraction(random: &mut Random) -> f64 {
 }
 
 /// Each order of magnitude between the bounds is equally likely.
-pub(crate) fn log_uniform(random: &mut Random, least: f64, most: f64) -> f64 {
-    least * (most / least).powf(fraction(random))
+pub(crate) fn log_uniform(random: &mut Random, min: f64, max: f64) -> f64 {
+    min * (max / min).powf(fraction(random))
 }
 
 #[cfg(test)]

@@ -192,7 +192,9 @@ macro_rules! prop_oneof {
         $crate::prop_oneof![$(1 => $choice),+]
     };
     ($($weight:expr => $choice:expr),+ $(,)?) => {
-        $crate::strategy::one_of(::std::vec![$(($weight, $crate::strategy::Strategy::boxed($choice))),+])
+        $crate::strategy::one_of(::std::vec![
+            $(($weight, $crate::strategy::Strategy::boxed($choice))),+
+        ])
     };
 }
 

@@ -65,7 +65,7 @@ mod tests {
     }
 
     #[test]
-    fn the_end_of_time_is_a_wall() {
+    fn time_saturates_instead_of_overflowing() {
         assert_eq!(Time::from_micros(u64::MAX).after(1).micros(), u64::MAX);
         assert_eq!(micros(Duration::MAX), u64::MAX);
     }

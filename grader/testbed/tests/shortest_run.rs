@@ -49,8 +49,8 @@ fn prints(rerun: &Rerun) -> Vec<String> {
     lines.collect()
 }
 
-/// Compares a sum with one that goes wrong from 200 on, in the way of `slip`.
-fn compare_sums(slip: fn()) {
+/// Compares a sum with one that goes wrong from 200 on, in the way of `bug`.
+fn compare_sums(bug: fn()) {
     testbed::compare(
         "sums",
         100,
@@ -59,7 +59,7 @@ fn compare_sums(slip: fn()) {
             testbed::lockstep_with(calls, |number, right, found| {
                 println!("adds {number}");
                 if *number >= 200 {
-                    slip();
+                    bug();
                 }
                 right.equal("the number", number, "it is kept");
                 found.equal("the number", number.min(&199), "it is kept");
@@ -81,7 +81,8 @@ fn a_comparison_makes_only_its_fewest_calls_and_skips_one_that_passed() {
     assert_eq!(prints(&rerun), ["call 1: adds 200"]);
     assert_eq!(
         rerun.result,
-        "after these calls:\n  200\nthe number\n  got:      199\n  expected: 200\n  why:      it is kept"
+        "after these calls:\n  200\nthe number\n  got:      199\n  expected: \
+         200\n  why:      it is kept"
     );
 }
 
@@ -180,7 +181,7 @@ fn a_cluster_makes_only_the_shrunk_run_in_which_a_node_panics() {
 }
 
 #[test]
-fn all_orders_come_down_to_the_one_that_fails() {
+fn an_exhaustive_search_replays_only_the_failing_order() {
     let rerun = replay(|| {
         Cluster::new(2, |_: Boot<()>| Ordered(0)).exhaust(&Bounds::new(), |_| Ok(()));
     });
@@ -189,7 +190,7 @@ fn all_orders_come_down_to_the_one_that_fails() {
 }
 
 #[test]
-fn all_states_come_down_to_the_way_to_the_one_that_fails() {
+fn a_state_search_replays_only_the_failing_path() {
     let rerun = replay(|| {
         testbed::every_state(1, 100, |number: &u32, steps: &mut Steps<u32>| {
             println!("visits {number}");

@@ -5,11 +5,11 @@ use super::{Event, Frame, Node};
 const WIDTH: usize = 660;
 const NARROW_WIDTH: usize = 360;
 /// The least width of a card with a node's state. Cards that do not fit side by side take several rows.
-const CARD: usize = 110;
+const MIN_CARD_WIDTH: usize = 110;
 const MARGIN: usize = 10;
-const LINE: usize = 16;
+const LINE_HEIGHT: usize = 16;
 /// An upper estimate of a character's width, since the viewer chooses the font.
-const CHARACTER: usize = 7;
+const CHAR_WIDTH: usize = 7;
 const INK: &str = "#1f2328";
 const GREY: &str = "#656d76";
 const BLUE: &str = "#0969da";
@@ -47,12 +47,15 @@ fn draw<'a>(width: usize, frames: impl IntoIterator<Item = (&'a str, &'a Frame)>
             canvas.paragraph(&finding.to_string(), RED);
         }
     }
+
     let Canvas {
         body, y: height, ..
     } = canvas;
     format!(
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\" \
-         font-family=\"system-ui, Helvetica, Arial, sans-serif\" font-size=\"12.5\" text-anchor=\"middle\">\n\
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" \
+         width=\"{width}\" height=\"{height}\" \
+         font-family=\"system-ui, Helvetica, Arial, sans-serif\" \
+         font-size=\"12.5\" text-anchor=\"middle\">\n\
          <rect width=\"100%\" height=\"100%\" rx=\"8\" fill=\"#fff\"/>\n{body}</svg>\n"
     )
 }
@@ -72,14 +75,14 @@ impl Canvas {
 
     /// Writes lines around `x`, as far as the edges allow, and moves below them.
     fn text(&mut self, x: usize, width: usize, text: &str, attributes: &str) {
-        for line in textwrap::wrap(text, width / CHARACTER) {
-            let half = (line.chars().count() * CHARACTER / 2).min(self.width / 2);
+        for line in textwrap::wrap(text, width / CHAR_WIDTH) {
+            let half = (line.chars().count() * CHAR_WIDTH / 2).min(self.width / 2);
             let x = x.clamp(half, self.width - half);
             let line = line
                 .replace('&', "&amp;")
                 .replace('<', "&lt;")
                 .replace(char::is_control, " ");
-            self.y += LINE;
+            self.y += LINE_HEIGHT;
             self.body += &format!(
                 "<text x=\"{x}\" y=\"{}\" {attributes}>{line}</text>\n",
                 self.y - 4
@@ -125,7 +128,8 @@ impl Canvas {
     }
 
     fn events(&mut self, frame: &Frame) {
-        let (top, behind) = (self.y, self.body.len());
+        let top = self.y;
+        let background_index = self.body.len();
         for event in &frame.events {
             self.y += 4;
             match event {
@@ -140,25 +144,30 @@ impl Canvas {
             }
         }
         self.y += MARGIN;
+
+        // The length of the lanes is known only now, but they belong behind the events.
         for node in 0..frame.nodes.len() {
             let line = format!(
                 "<path d=\"M{} {top}V{}\" stroke=\"#d0d7de\" stroke-width=\"2\"/>\n",
                 self.lane(node),
                 self.y
             );
-            self.body.insert_str(behind, &line);
+            self.body.insert_str(background_index, &line);
         }
     }
 
     fn message(&mut self, from: usize, to: usize, text: &str, is_lost: bool) {
-        let (start, end) = (self.lane(from), self.lane(to));
+        let start = self.lane(from);
+        let end = self.lane(to);
         let colour = if is_lost { GREY } else { BLUE };
         self.label(start.midpoint(end), text, colour);
         self.y += 6;
-        let (y, back) = (self.y - 2, if start < end { -7 } else { 7 });
-        let path = match is_lost {
-            true => format!("M{start} {y}H{}m-4 -4l8 8m0 -8l-8 8", (start + 5 * end) / 6),
-            false => format!("M{start} {y}H{end}l{back} -4M{end} {y}l{back} 4"),
+        let y = self.y - 2;
+        let arrowhead_dx = if start < end { -7 } else { 7 };
+        let path = if is_lost {
+            format!("M{start} {y}H{}m-4 -4l8 8m0 -8l-8 8", (start + 5 * end) / 6)
+        } else {
+            format!("M{start} {y}H{end}l{arrowhead_dx} -4M{end} {y}l{arrowhead_dx} 4")
         };
         self.body += &format!(
             "<path d=\"{path}\" fill=\"none\" stroke=\"{colour}\" stroke-width=\"1.4\"/>\n"
@@ -167,12 +176,12 @@ impl Canvas {
 
     fn states(&mut self, nodes: &[Node]) {
         let room = self.width - 2 * MARGIN;
-        let rows = nodes.len().div_ceil(room / CARD).max(1);
+        let rows = nodes.len().div_ceil(room / MIN_CARD_WIDTH).max(1);
         let columns = nodes.len().div_ceil(rows).max(1);
         self.lane_width = room / columns;
         if rows > 1 {
             // A lane must not lead into the card of another node.
-            self.y += LINE;
+            self.y += LINE_HEIGHT;
         }
         for row in nodes.chunks(columns) {
             self.cards(row);
@@ -180,13 +189,13 @@ impl Canvas {
     }
 
     fn cards(&mut self, nodes: &[Node]) {
-        let (top, behind, width) = (self.y, self.body.len(), self.lane_width.saturating_sub(8));
+        let top = self.y;
+        let background_index = self.body.len();
+        let width = self.lane_width.saturating_sub(8);
         let mut bottom = top;
         for (index, node) in nodes.iter().enumerate() {
-            let (x, fill) = (
-                self.lane(index),
-                format!("fill=\"{}\"", if node.is_down { GREY } else { INK }),
-            );
+            let x = self.lane(index);
+            let fill = format!("fill=\"{}\"", if node.is_down { GREY } else { INK });
             self.y = top + 4;
             self.text(
                 x,
@@ -199,12 +208,16 @@ impl Canvas {
             }
             bottom = bottom.max(self.y + 4);
         }
+
+        // Put a card of the same height behind the text of each node.
         for index in 0..nodes.len() {
-            let (x, height) = (self.lane(index) - width / 2, bottom - top);
+            let x = self.lane(index) - width / 2;
+            let height = bottom - top;
             let card = format!(
-                "<rect x=\"{x}\" y=\"{top}\" width=\"{width}\" height=\"{height}\" rx=\"6\" fill=\"#f6f8fa\" stroke=\"#d0d7de\"/>\n"
+                "<rect x=\"{x}\" y=\"{top}\" width=\"{width}\" height=\"{height}\" rx=\"6\" \
+                 fill=\"#f6f8fa\" stroke=\"#d0d7de\"/>\n"
             );
-            self.body.insert_str(behind, &card);
+            self.body.insert_str(background_index, &card);
         }
         self.y = bottom + MARGIN;
     }

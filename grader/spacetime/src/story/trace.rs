@@ -66,7 +66,7 @@ impl Trace {
     /// The states of all nodes before the step with this index.
     #[must_use]
     pub fn before(&self, step: usize) -> Vec<&Node> {
-        let mut nodes = Vec::from_iter(&self.start);
+        let mut nodes: Vec<_> = self.start.iter().collect();
         for (index, node) in self.steps[..step].iter().flat_map(|it| &it.changed) {
             nodes[*index] = node;
         }

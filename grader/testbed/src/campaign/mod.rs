@@ -18,7 +18,10 @@
 //!     }
 //!     faults.stop();
 //!     register = late.into_iter().fold(register, u32::max);
-//!     (register == 3).then_some(()).ok_or(format!("the register holds {register}, expected 3"))
+//!     if register != 3 {
+//!         return Err(format!("the register holds {register}, expected 3"));
+//!     }
+//!     Ok(())
 //! }
 //!
 //! let handout = "**Faults to survive.**\n\n- *Delay*: a write may arrive at any later time.";
@@ -49,8 +52,7 @@ pub const SECONDS_VARIABLE: &str = "SPLITBRAIN_CAMPAIGN_SECONDS";
 /// The scenarios of one exercise, and the faults that its handout allows.
 pub struct Campaign<'a> {
     model: Arc<[Fault]>,
-    /// Each with its number of runs in the short campaign.
-    scenarios: Vec<(Scenario<'a>, u64)>,
+    scenarios: Vec<Scenario<'a>>,
 }
 
 impl<'a> Campaign<'a> {
@@ -82,10 +84,11 @@ impl<'a> Campaign<'a> {
     ) -> Self {
         let scenario = Scenario {
             name,
+            short_runs,
             model: self.model.clone(),
             script: Box::new(script),
         };
-        self.scenarios.push((scenario, short_runs));
+        self.scenarios.push(scenario);
         self
     }
 
@@ -114,28 +117,35 @@ impl<'a> Campaign<'a> {
     pub(crate) fn search(&self, time: Option<Duration>) -> Result<(), String> {
         let base = std::env::var(BASE_SEED_VARIABLE).unwrap_or_default();
         println!("campaign with {BASE_SEED_VARIABLE}='{base}'");
+
         let began = Instant::now();
-        let mut searches = Vec::from_iter(self.scenarios.iter().map(|it| Search::new(&it.0)));
-        for (index, (search, (_, short_runs))) in
-            searches.iter_mut().zip(&self.scenarios).enumerate()
-        {
+        let mut searches = Vec::new();
+        for (index, scenario) in self.scenarios.iter().enumerate() {
             // The scenarios share the time equally.
-            let end =
-                time.map(|time| time.mul_f64((index + 1) as f64 / self.scenarios.len() as f64));
-            let has_time = || end.is_some_and(|end| began.elapsed() < end);
-            while search.failure.is_none() && (search.runs() < *short_runs || has_time()) {
+            let share = (index + 1) as f64 / self.scenarios.len() as f64;
+            let has_time = || time.is_some_and(|time| began.elapsed() < time.mul_f64(share));
+            let mut search = Search::new(scenario);
+            while search.failure.is_none() && (search.runs() < scenario.short_runs || has_time()) {
                 search.make_next_run();
             }
             println!("{search}");
+            searches.push(search);
         }
-        let failures = Vec::from_iter(searches.iter().filter_map(|it| it.failure.as_deref()));
+
+        let failures: Vec<_> = searches
+            .iter()
+            .filter_map(|it| it.failure.as_deref())
+            .collect();
         if !failures.is_empty() {
             return Err(failures.join("\n\n"));
         }
+
+        // A pass says nothing about a fault that never happened.
         let was_injected = |fault| searches.iter().any(|it| it.injected.contains_key(fault));
         match self.model.iter().find(|fault| !was_injected(*fault)) {
             Some(fault) => Err(format!(
-                "the handout lists the fault `{fault}`, but no run has injected it; make it possible at a step of a scenario"
+                "the handout lists the fault `{fault}`, but no run has injected it; make it \
+                 possible at a step of a scenario"
             )),
             None => Ok(()),
         }
@@ -144,11 +154,12 @@ impl<'a> Campaign<'a> {
     pub(crate) fn replay(&self, text: &str) -> Result<(), String> {
         let unknown = || {
             format!(
-                "{REPLAY_VARIABLE} is `{text}`, which is not a run of this campaign; copy the value from the failure's last line"
+                "{REPLAY_VARIABLE} is `{text}`, which is not a run of this campaign; copy the \
+                 value from the failure's last line"
             )
         };
         let (name, seed, strikes) = parse_run(text).ok_or_else(unknown)?;
-        let mut scenarios = self.scenarios.iter().map(|it| &it.0);
+        let mut scenarios = self.scenarios.iter();
         let scenario = scenarios.find(|it| it.name == name).ok_or_else(unknown)?;
         let run = scenario.replay(seed, strikes);
         match run.result {

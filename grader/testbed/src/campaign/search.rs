@@ -23,11 +23,11 @@ pub(super) struct Search<'a> {
     scenario: &'a Scenario<'a>,
     random: Random,
     /// The seed and the steps of the calm run that is being swept.
-    calm_seed: u64,
-    calm_steps: Vec<(StepName, Vec<Fault>)>,
+    baseline_seed: u64,
+    baseline_steps: Vec<(StepName, Vec<Fault>)>,
     /// The single faults that the sweep has yet to try.
     untried: Vec<Strike>,
-    calm_runs: u64,
+    baseline_runs: u64,
     sweep_runs: u64,
     random_runs: u64,
     pub(super) injected: BTreeMap<Fault, u64>,
@@ -39,10 +39,10 @@ impl<'a> Search<'a> {
         Self {
             scenario,
             random: Random::of(scenario.name),
-            calm_seed: 0,
-            calm_steps: Vec::new(),
+            baseline_seed: 0,
+            baseline_steps: Vec::new(),
             untried: Vec::new(),
-            calm_runs: 0,
+            baseline_runs: 0,
             sweep_runs: 0,
             random_runs: 0,
             injected: BTreeMap::new(),
@@ -51,18 +51,18 @@ impl<'a> Search<'a> {
     }
 
     pub(super) fn runs(&self) -> u64 {
-        self.calm_runs + self.sweep_runs + self.random_runs
+        self.baseline_runs + self.sweep_runs + self.random_runs
     }
 
     pub(super) fn make_next_run(&mut self) {
         let run = if self.random_runs < RANDOM_RUNS_PER_SWEEP_RUN * self.sweep_runs {
             self.random_runs += 1;
-            let faults = RandomFaults::new(self.random.next(), &self.calm_steps);
+            let faults = RandomFaults::new(self.random.next(), &self.baseline_steps);
             self.scenario.run(self.random.next(), Plan::Random(faults))
         } else if let Some(strike) = self.untried.pop() {
             self.sweep_runs += 1;
             let plan = Plan::Listed(vec![strike]);
-            self.scenario.run(self.calm_seed, plan)
+            self.scenario.run(self.baseline_seed, plan)
         } else {
             self.begin_sweep()
         };
@@ -76,11 +76,13 @@ impl<'a> Search<'a> {
 
     /// Makes a calm run, and plans every possible fault at each of its steps: once to the end, and once for a random time.
     fn begin_sweep(&mut self) -> Run {
-        self.calm_runs += 1;
-        self.calm_seed = self.random.next();
-        let run = self.scenario.run(self.calm_seed, Plan::Listed(Vec::new()));
-        self.calm_steps.clone_from(&run.history.steps);
-        for &(step, ref possible) in &self.calm_steps {
+        self.baseline_runs += 1;
+        self.baseline_seed = self.random.next();
+        let run = self
+            .scenario
+            .run(self.baseline_seed, Plan::Listed(Vec::new()));
+        self.baseline_steps.clone_from(&run.history.steps);
+        for &(step, ref possible) in &self.baseline_steps {
             for &fault in possible {
                 let seeds = [UNTIL_THE_END, self.random.next() >> 32];
                 // A loss has no duration.
@@ -99,10 +101,11 @@ impl<'a> Search<'a> {
 
 impl fmt::Display for Search<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let complete = self.calm_runs - u64::from(!self.untried.is_empty());
+        let complete = self.baseline_runs - u64::from(!self.untried.is_empty());
         write!(
             f,
-            "{}: {} runs, {} with random faults and {} with one ({complete} complete sweeps, {} runs left of the next); injected:",
+            "{}: {} runs, {} with random faults and {} with one ({complete} complete sweeps, {} \
+             runs left of the next); injected:",
             self.scenario.name,
             self.runs(),
             self.random_runs,

@@ -75,6 +75,7 @@ pub(crate) fn run<V: Debug>(
         outcomes.choose_last_failure();
         result
     };
+
     // How many plainer levels the first failing value has. Its shrinking waits until these have been tried.
     let plainer_levels = Cell::new(None);
     let first = search(plainness::FULL, &|value| {
@@ -92,6 +93,8 @@ pub(crate) fn run<V: Debug>(
     let Some(levels @ 1..) = plainer_levels.get() else {
         return first;
     };
+
+    // Prefer a failure with plainer values, and shrink the original only if there is none.
     for level in 0..levels {
         search(level, check)?;
     }
@@ -106,7 +109,8 @@ pub(crate) fn run<V: Debug>(
 /// A further line for the failure that [`run`] has just returned, if plainer values did not show it.
 pub(crate) fn note_on_unusual_values() -> &'static str {
     if NEEDS_UNUSUAL_VALUES.get() {
-        "\nThe test passes with ordinary values, so look at the unusual ones here: empty, zero, very large or not ASCII."
+        "\nThe test passes with ordinary values, so look at the unusual ones here: empty, zero, \
+         very large or not ASCII."
     } else {
         ""
     }

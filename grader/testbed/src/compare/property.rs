@@ -68,6 +68,7 @@ pub fn property_with_picture<S>(
     if !shrink::is_wanted() {
         config.max_shrink_iters = 0;
     }
+
     let search = Search::begin();
     let outcome = match search.task() {
         Task::Search => cases::run(config, seed_for(name), &strategy, &holds),
@@ -83,6 +84,7 @@ pub fn property_with_picture<S>(
         }
     };
     search.end(outcome.is_err());
+
     if let Err(failure) = outcome {
         let base = std::env::var(BASE_SEED_VARIABLE).unwrap_or_default();
         let note = cases::note_on_unusual_values();

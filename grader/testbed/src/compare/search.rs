@@ -8,7 +8,7 @@ use std::fmt::Debug;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{RecvTimeoutError, channel};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::Duration;
 
@@ -18,6 +18,7 @@ use spacetime::phrase::PANICS_TOO_OFTEN;
 
 use super::{Difference, coverage};
 use crate::compare::cases::{self, Draw};
+use crate::panics::lock;
 use crate::random::seed::{Seed, seed_for};
 use crate::report::recording::Recording;
 use crate::rerun::{self, Search, Task};
@@ -25,15 +26,15 @@ use crate::search::shrink;
 
 /// How long one call may take: a guard against calls that do not return. Most take microseconds.
 /// The unit test of this guard has to wait for it twice.
-const HUNG_AFTER: Duration = Duration::from_secs(if cfg!(test) { 2 } else { 5 });
+const CALL_TIMEOUT: Duration = Duration::from_secs(if cfg!(test) { 2 } else { 5 });
 /// How often the waiting thread looks at the progress, in that time.
-const LOOKS: u32 = 5;
+const POLLS: u32 = 5;
 /// The grader's harness knows by this name that a panic on the thread is one that the test expects or reports.
 const THREAD_NAME: &str = "comparison";
 /// The most attempts to find fewer or simpler calls.
-const SHRINK_ATTEMPTS: u32 = 4_000;
+const MAX_SHRINK_ATTEMPTS: u32 = 4_000;
 /// How long it may take to look for them, in milliseconds: a test has a time limit.
-const SHRINK_TIME: u32 = 4_000;
+const MAX_SHRINK_MS: u32 = 4_000;
 
 /// A list of calls of any type.
 pub(super) trait Calls: Any + Debug + Send {
@@ -70,14 +71,14 @@ pub(super) fn typed<C: 'static>(calls: &dyn Calls) -> &[C] {
 }
 
 type UseStrategy<'a> = &'a mut dyn FnMut(&dyn Draw<Box<dyn Calls>>);
-type OfCalls<T> = Box<dyn Fn(&dyn Calls) -> T + Send>;
+type CallsFn<T> = Box<dyn Fn(&dyn Calls) -> T + Send>;
 
 /// The arguments of [`compare_with_picture`](super::compare_with_picture).
 pub(super) struct Comparison {
     /// Makes the strategy, which cannot be sent to another thread, and lends it out.
     pub(super) calls: Box<dyn FnOnce(UseStrategy<'_>) + Send>,
-    pub(super) differs: OfCalls<Result<(), Difference>>,
-    pub(super) record: OfCalls<Option<Recording>>,
+    pub(super) differs: CallsFn<Result<(), Difference>>,
+    pub(super) record: CallsFn<Option<Recording>>,
 }
 
 #[track_caller]
@@ -109,16 +110,19 @@ fn watch(comparison: Comparison, sequences: u32, seed: Seed) -> Option<String> {
         .name(THREAD_NAME.to_owned())
         .spawn(worker)
         .expect("the system starts a thread");
-    let mut seen = (0, 0);
-    let mut stuck_for = 0;
-    for look in 1.. {
-        let received = receiver.recv_timeout(HUNG_AFTER / LOOKS);
-        let (count, made) = match received {
-            Err(RecvTimeoutError::Timeout) => progress.now(),
+
+    // Wait for the result, and check regularly that the worker is advancing.
+    let mut last_position = (0, 0);
+    let mut stuck_polls = 0;
+    for poll in 1.. {
+        let received = receiver.recv_timeout(CALL_TIMEOUT / POLLS);
+        let (position, made) = match received {
+            Err(RecvTimeoutError::Timeout) => progress.snapshot(),
             _ => Default::default(),
         };
-        let is_stuck = received.is_err() && count == seen;
-        if !is_stuck && stuck_for > 0 {
+        let is_stuck = received.is_err() && position == last_position;
+        if !is_stuck && stuck_polls > 0 {
+            // The slow call has returned after all, so withdraw the warning.
             Record::default().tell_grader();
         }
         match received {
@@ -126,18 +130,19 @@ fn watch(comparison: Comparison, sequences: u32, seed: Seed) -> Option<String> {
             Err(RecvTimeoutError::Disconnected) => break,
             Err(RecvTimeoutError::Timeout) => {}
         }
-        seen = count;
-        stuck_for = if is_stuck { stuck_for + 1 } else { 0 };
+
+        last_position = position;
+        stuck_polls = if is_stuck { stuck_polls + 1 } else { 0 };
         let mut hang = Record::new(
             Kind::Hang,
             "the last call, or a query that the test makes after it, has not returned",
         );
         hang.calls = made;
-        if stuck_for == 1 {
+        if stuck_polls == 1 {
             // In case the test's own time limit comes first.
             hang.tell_grader();
-        } else if stuck_for >= LOOKS && look % LOOKS == 0 {
-            return Some(format!("{hang} after {HUNG_AFTER:?}"));
+        } else if stuck_polls >= POLLS && poll % POLLS == 0 {
+            return Some(format!("{hang} after {CALL_TIMEOUT:?}"));
         }
     }
     Some("the comparison ended without a result".to_owned())
@@ -148,11 +153,11 @@ fn config(sequences: u32) -> Config {
         cases: sequences,
         failure_persistence: None,
         max_shrink_iters: if shrink::is_wanted() {
-            SHRINK_ATTEMPTS
+            MAX_SHRINK_ATTEMPTS
         } else {
             0
         },
-        max_shrink_time: SHRINK_TIME,
+        max_shrink_time: MAX_SHRINK_MS,
         ..Config::default()
     }
 }
@@ -174,12 +179,14 @@ impl Comparison {
 
     /// The message for the student, if the two sides differ.
     fn failure(self, sequences: u32, seed: Seed, progress: &Progress) -> Option<String> {
-        PROGRESS.set(Some(Arc::clone(&progress.done)));
+        PROGRESS.set(Some(Arc::clone(&progress.call_number)));
         let config = config(sequences);
         let check = |calls: Box<dyn Calls>| {
             progress.start(&*calls);
             (self.differs)(&*calls).map_err(|difference| difference.message)
         };
+
+        // If panics cut most lists short, search again to report such a panic.
         let mut outcome = Ok(());
         (self.calls)(&mut |strategy| {
             outcome = cases::run(config.clone(), seed, strategy, &check);
@@ -192,6 +199,7 @@ impl Comparison {
             TestError::Fail(why, calls) => (why.message().to_owned(), calls),
             TestError::Abort(why) => return Some(why.message().to_owned()),
         };
+
         let mut record = Record::new(Kind::WrongValue, &message);
         if coverage::panics_are_differences() {
             record.note += PANICS_TOO_OFTEN;
@@ -201,8 +209,9 @@ impl Comparison {
             return Some(record.to_string());
         }
         record.note += cases::note_on_unusual_values();
-        calls = up_to_the_difference(&*calls, &message, &check);
+        calls = shortest_failing_prefix(&*calls, &message, &check);
         record.calls = calls.texts();
+
         // Once more, so that the last panic and the last prints are those of this run.
         let announced = rerun::with_announcements(&mut || {
             let _ = catch_unwind(AssertUnwindSafe(|| check(calls.prefix(calls.count()))));
@@ -217,6 +226,7 @@ impl Comparison {
             }
             _ => {}
         }
+
         progress.start(&*calls);
         match (self.record)(&*calls) {
             Some(picture) => Some(format!("{record}\n{picture}")),
@@ -227,7 +237,7 @@ impl Comparison {
 
 /// The shortest beginning of `calls` that fails with the same `message`. Shrinking keeps later calls where the strategy
 /// has a least length. [`Difference::after`] does not say where to cut, since a test may make several steps of one call.
-fn up_to_the_difference(
+fn shortest_failing_prefix(
     calls: &dyn Calls,
     message: &str,
     check: &dyn Fn(Box<dyn Calls>) -> Result<(), String>,
@@ -259,8 +269,8 @@ pub(crate) fn record_progress(calls: usize, steps: usize) {
         _ => rerun::before_call(format_args!("step {calls}"), format_args!("of {steps}")),
     });
     PROGRESS.with_borrow(|progress| {
-        if let Some(done) = progress {
-            done.store(calls, Ordering::Relaxed);
+        if let Some(call_number) = progress {
+            call_number.store(calls, Ordering::Relaxed);
         }
     });
 }
@@ -268,26 +278,36 @@ pub(crate) fn record_progress(calls: usize, steps: usize) {
 /// How far a comparison is, for the thread that waits for it.
 #[derive(Default)]
 struct Progress {
-    /// How many lists of calls have begun, and the last one.
-    current: Mutex<(usize, Option<Box<dyn Calls>>)>,
+    current: Mutex<CurrentList>,
     /// The number of the call in it that is being made.
-    done: Arc<AtomicUsize>,
+    call_number: Arc<AtomicUsize>,
+}
+
+/// The list of calls that is being compared.
+#[derive(Default)]
+struct CurrentList {
+    number: usize,
+    calls: Option<Box<dyn Calls>>,
 }
 
 impl Progress {
     fn start(&self, calls: &dyn Calls) {
-        let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
-        current.0 += 1;
-        current.1 = Some(calls.prefix(calls.count()));
-        self.done.store(0, Ordering::Relaxed);
+        let mut current = lock(&self.current);
+        current.number += 1;
+        current.calls = Some(calls.prefix(calls.count()));
+        self.call_number.store(0, Ordering::Relaxed);
     }
 
     /// The numbers of the list and of the call in it, and the calls up to that one.
-    fn now(&self) -> ((usize, usize), Vec<String>) {
-        let current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
-        let done = self.done.load(Ordering::Relaxed);
-        let mut calls = current.1.as_deref().map(Calls::texts).unwrap_or_default();
-        calls.truncate(done);
-        ((current.0, done), calls)
+    fn snapshot(&self) -> ((usize, usize), Vec<String>) {
+        let current = lock(&self.current);
+        let call_number = self.call_number.load(Ordering::Relaxed);
+        let mut calls = current
+            .calls
+            .as_deref()
+            .map(Calls::texts)
+            .unwrap_or_default();
+        calls.truncate(call_number);
+        ((current.number, call_number), calls)
     }
 }

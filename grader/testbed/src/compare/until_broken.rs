@@ -35,14 +35,14 @@ fn run_until_broken(
     count: usize,
     call: &mut dyn FnMut(usize) -> Result<(), BrokenRule>,
 ) -> Result<(), Difference> {
-    run_steps(count, &mut |index, right, found| {
+    run_steps(count, &mut |index, wanted, found| {
         let mut result = Ok(());
         if coverage::is_lost_to_a_panic(count - index, &mut || result = call(index)) {
             return Step::Open;
         }
         coverage::record_compared_step();
         if let Err(broken) = result {
-            right.text(&broken.what, broken.expected, broken.rule);
+            wanted.text(&broken.what, broken.expected, broken.rule);
             found.text(&broken.what, broken.found, broken.rule);
         }
         Step::Compare
@@ -82,7 +82,7 @@ mod tests {
 
     use super::{BrokenRule, unless_it_panics, until_broken};
     use crate::compare::compare;
-    use crate::panics::text_of;
+    use crate::panics::panic_message;
     use crate::strategy::vec;
 
     #[test]
@@ -100,7 +100,7 @@ mod tests {
             });
         });
         let failure = failure.unwrap_err();
-        let message = text_of(&*failure);
+        let message = panic_message(&*failure);
         let listed = ["grant", "revoke", "compact"].map(|call| message.contains(call));
         assert_eq!(listed, [true, true, false], "{message}");
     }
@@ -120,7 +120,7 @@ mod tests {
         };
         assert!(panicking_below(300).is_ok());
         let failure = panicking_below(1_000).unwrap_err();
-        let message = text_of(&*failure);
+        let message = panic_message(&*failure);
         assert!(message.contains("another mistake"), "{message}");
     }
 
@@ -140,7 +140,8 @@ mod tests {
         };
         assert_eq!(until_broken(&[1, 9, 5], call), Ok(()));
         let broken = until_broken(&[1, 5], call).unwrap_err();
-        let expected = "number\n  got:      five\n  expected: less than 5\n  why:      numbers are small (1.3)";
+        let expected = "number\n  got:      five\n  expected: less than 5\n  why:      numbers \
+            are small (1.3)";
         assert_eq!((broken.after, broken.message.as_str()), (2, expected));
     }
 }

@@ -25,20 +25,20 @@ impl Clock {
         }
     }
 
-    fn reads(&self, now: Time) -> u64 {
+    fn read_micros(&self, now: Time) -> u64 {
         let passed = u128::from(now.micros().saturating_sub(self.since.micros()));
         self.reading
             .saturating_add((passed * self.rate / MILLION) as u64)
     }
 
     /// What the clock shows at the true time `now`.
-    pub(crate) fn show(&self, now: Time) -> Duration {
-        Duration::from_micros(self.reads(now))
+    pub(crate) fn read(&self, now: Time) -> Duration {
+        Duration::from_micros(self.read_micros(now))
     }
 
     /// The first true time at which the clock will have moved on by `local_us`.
     pub(crate) fn when_passed(&self, now: Time, local_us: u64) -> Time {
-        let target = u128::from(self.reads(now)) + u128::from(local_us);
+        let target = u128::from(self.read_micros(now)) + u128::from(local_us);
         let needed = target - u128::from(self.reading);
         let true_us = (needed * MILLION).div_ceil(self.rate);
         self.since.after(u64::try_from(true_us).unwrap_or(u64::MAX))
@@ -46,13 +46,13 @@ impl Clock {
 
     /// Sets the clock by `micros`: ahead where positive.
     pub(crate) fn shift(&mut self, now: Time, micros: i64) {
-        self.reading = self.reads(now).saturating_add_signed(micros);
+        self.reading = self.read_micros(now).saturating_add_signed(micros);
         self.since = now;
     }
 
     /// From now on the clock runs `ppm` millionths too fast; at worst it stands almost still.
     pub(crate) fn drift(&mut self, now: Time, ppm: i64) {
-        self.reading = self.reads(now);
+        self.reading = self.read_micros(now);
         self.since = now;
         self.rate = MILLION.saturating_add_signed(i128::from(ppm)).max(1);
     }
@@ -70,8 +70,8 @@ mod tests {
     #[test]
     fn a_true_clock_counts_from_its_start() {
         let clock = Clock::new();
-        assert_eq!(clock.show(at(0)).as_micros(), 1_000_000_000);
-        assert_eq!(clock.show(at(70)).as_micros(), 1_000_000_070);
+        assert_eq!(clock.read(at(0)).as_micros(), 1_000_000_000);
+        assert_eq!(clock.read(at(70)).as_micros(), 1_000_000_070);
         assert_eq!(clock.when_passed(at(70), 30), at(100));
     }
 
@@ -79,7 +79,7 @@ mod tests {
     fn a_shift_moves_the_reading_and_no_timer() {
         let mut clock = Clock::new();
         clock.shift(at(50), -20);
-        assert_eq!(clock.show(at(60)).as_micros(), 1_000_000_040);
+        assert_eq!(clock.read(at(60)).as_micros(), 1_000_000_040);
         assert_eq!(clock.when_passed(at(60), 10), at(70));
     }
 
@@ -87,8 +87,8 @@ mod tests {
     fn a_fast_clock_is_ahead_and_its_timers_are_early() {
         let mut clock = Clock::new();
         clock.drift(at(100), 1_000_000);
-        assert_eq!(clock.show(at(100)).as_micros(), 1_000_000_100);
-        assert_eq!(clock.show(at(110)).as_micros(), 1_000_000_120);
+        assert_eq!(clock.read(at(100)).as_micros(), 1_000_000_100);
+        assert_eq!(clock.read(at(110)).as_micros(), 1_000_000_120);
         assert_eq!(clock.when_passed(at(110), 100), at(160));
     }
 
@@ -99,12 +99,12 @@ mod tests {
             clock.drift(at(13), ppm);
             for (now, after) in [(13, 1), (20, 7), (999, 12_345), (1_000_003, 50_001)] {
                 let end = clock.when_passed(at(now), after);
-                let passed = clock.reads(end) - clock.reads(at(now));
+                let passed = clock.read_micros(end) - clock.read_micros(at(now));
                 assert!(
                     passed >= after,
                     "{ppm} ppm: {passed} of {after} us had passed"
                 );
-                let before = clock.reads(at(end.micros() - 1)) - clock.reads(at(now));
+                let before = clock.read_micros(at(end.micros() - 1)) - clock.read_micros(at(now));
                 assert!(before < after, "{ppm} ppm: {after} us had passed before");
             }
         }

@@ -31,6 +31,7 @@ impl Engine {
         else {
             return sent;
         };
+
         // A message is identified by its time, so it keeps its fate when the shrinker removes earlier requests.
         let place = if self.last_send.0 == self.now {
             self.last_send.1 + 1
@@ -38,6 +39,7 @@ impl Engine {
             0
         };
         self.last_send = (self.now, place);
+
         self.aim_faults(link);
         for index in 0..self.plan.len() {
             let (planned, Phase::Active) = &mut self.plan[index] else {
@@ -47,6 +49,8 @@ impl Engine {
             let FaultKind::Messages(fault) = &mut planned.kind else {
                 continue;
             };
+
+            // Decide whether this fault affects the message.
             let key = micros(planned.begins) << 32 | link.0 << 16 | link.1;
             let bits = self
                 .draws
@@ -54,6 +58,8 @@ impl Engine {
             if !allowed.contains(&kind) || !fault.strikes(link, bits) {
                 continue;
             }
+
+            // Some faults end once they have affected enough messages.
             let effect = fault.effect;
             let sent_after = self.now.micros() - micros(planned.begins);
             let window = micros(planned.ends - planned.begins).max(1);
@@ -61,6 +67,7 @@ impl Engine {
                 self.plan[index].1 = Phase::Over;
             }
             self.record_strike(index as u32, message);
+
             match effect {
                 Effect::Lose => return self.lose(link.0, Cause::Planned),
                 Effect::Jitter(max) => {
@@ -76,9 +83,10 @@ impl Engine {
                     is_copy,
                     is_shuffled,
                 } => {
-                    let offset = match is_shuffled {
-                        true => below(mix(bits), BURST_US),
-                        false => sent_after * BURST_US / window,
+                    let offset = if is_shuffled {
+                        below(mix(bits), BURST_US)
+                    } else {
+                        sent_after * BURST_US / window
                     };
                     let late = at.max(Time::from_micros(micros(burst) + offset));
                     if is_copy {
@@ -91,6 +99,7 @@ impl Engine {
                 }
             }
         }
+
         let at = self.keep_order(link.0, link.1, at);
         Sent::Underway { tag, at, copy_at }
     }
@@ -126,12 +135,13 @@ impl Engine {
     fn record_strike(&mut self, index: u32, message: &dyn Debug) {
         for recorded in self.trace.iter_mut().flat_map(|trace| &mut trace.faults) {
             if let Fault::Planned(planned) = recorded
-                && let (true, FaultKind::Messages(fault)) =
-                    (planned.index == index, &mut planned.kind)
+                && planned.index == index
+                && let FaultKind::Messages(fault) = &mut planned.kind
             {
-                fault
-                    .struck
-                    .extend(Some(kind_of(message)).filter(|kind| !kind.is_empty()));
+                let kind = kind_of(message);
+                if !kind.is_empty() {
+                    fault.struck.insert(kind);
+                }
                 return;
             }
         }

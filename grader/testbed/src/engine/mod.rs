@@ -12,7 +12,7 @@ use std::time::Duration;
 use crate::engine::clock::Clock;
 use crate::engine::queue::{Queue, Tag, Ticket};
 use crate::faults::instance::{Fault, FaultKind, PlannedFault};
-use crate::faults::source::Fates;
+use crate::faults::source::FaultSource;
 use crate::network::Network;
 use crate::network::links::Links;
 use crate::network::traffic::Ledger;
@@ -28,11 +28,11 @@ pub(crate) use send::Sent;
 
 /// So many steps at one instant, or events pending at once, and twice as many for every pair of
 /// nodes, are taken for a run that never ends.
-const CROWD_MAX: u64 = 200_000;
+const RUNAWAY_LIMIT: u64 = 200_000;
 
 /// How many steps there were at the present instant.
 #[derive(Debug, Default)]
-pub(crate) struct Crowd {
+pub(crate) struct StepsAtInstant {
     at: Time,
     steps: u64,
 }
@@ -41,7 +41,7 @@ pub(crate) struct Crowd {
 #[derive(Debug, Clone)]
 pub(crate) struct Settings {
     pub(crate) seed: u64,
-    pub(crate) fates: Fates,
+    pub(crate) fault_source: FaultSource,
     pub(crate) recorded: bool,
 }
 
@@ -50,7 +50,7 @@ impl Settings {
     pub(crate) fn drawn(seed: u64, recorded: bool) -> Self {
         Self {
             seed,
-            fates: Fates::Drawn,
+            fault_source: FaultSource::Drawn,
             recorded,
         }
     }
@@ -62,7 +62,7 @@ pub(crate) struct Engine {
     pub(crate) now: Time,
     pub(crate) steps: u64,
     pub(crate) last: Option<NodeId>,
-    pub(crate) crowd: Crowd,
+    pub(crate) instant: StepsAtInstant,
     pub(crate) queue: Queue,
     pub(crate) links: Links,
     pub(crate) ledger: Ledger,
@@ -70,27 +70,27 @@ pub(crate) struct Engine {
     pub(crate) trace: Option<Trace>,
     pub(crate) plan: Vec<(PlannedFault, Phase)>,
     pub(crate) network: Network,
-    fates: Fates,
+    fault_source: FaultSource,
     nodes: u64,
     clocks: Vec<Clock>,
     paused: Vec<bool>,
-    own_networks: Vec<((NodeId, NodeId), Network)>,
+    link_overrides: Vec<((NodeId, NodeId), Network)>,
     /// By sender and receiver: how many messages there were; a row is made when it is needed.
-    counts: Vec<Vec<u32>>,
+    message_counts: Vec<Vec<u32>>,
     /// By sender and receiver: when the last message of an ordered link arrives.
     arrivals: Vec<Vec<Time>>,
     /// How often which text was sent on which link.
-    sayings: BTreeMap<(NodeId, NodeId, u64), u32>,
-    locals: Vec<u32>,
+    occurrences: BTreeMap<(NodeId, NodeId, u64), u32>,
+    local_counts: Vec<u32>,
     /// When the last message was sent, and how many others were sent before it at that instant.
     last_send: (Time, u64),
     /// The late messages that have already passed the place where their link may be cut.
     pub(crate) past_cuts: BTreeSet<Tag>,
     /// How many times faults have been planned.
-    pub(crate) storms: u64,
+    pub(crate) fault_batches: u64,
     choices: u32,
     pub(crate) has_message_faults: bool,
-    scripted: u64,
+    script_draws: u64,
 }
 
 /// How far a planned fault is.
@@ -103,12 +103,12 @@ pub(crate) enum Phase {
 
 impl Engine {
     pub(crate) fn new(nodes: u64, settings: Settings) -> Self {
-        let places = nodes as usize + 1;
+        let slots = nodes as usize + 1;
         Self {
             now: Time::ZERO,
             steps: 0,
             last: None,
-            crowd: Crowd::default(),
+            instant: StepsAtInstant::default(),
             queue: Queue::default(),
             links: Links::default(),
             ledger: Ledger::new(nodes as usize),
@@ -116,21 +116,21 @@ impl Engine {
             trace: (settings.recorded || rerun::is_announcing()).then(Trace::default),
             plan: Vec::new(),
             network: Network::new(),
-            fates: settings.fates,
+            fault_source: settings.fault_source,
             nodes,
-            clocks: vec![Clock::new(); places],
-            paused: vec![false; places],
-            own_networks: Vec::new(),
-            counts: vec![Vec::new(); places],
-            arrivals: vec![Vec::new(); places],
-            sayings: BTreeMap::new(),
-            locals: vec![0; places],
+            clocks: vec![Clock::new(); slots],
+            paused: vec![false; slots],
+            link_overrides: Vec::new(),
+            message_counts: vec![Vec::new(); slots],
+            arrivals: vec![Vec::new(); slots],
+            occurrences: BTreeMap::new(),
+            local_counts: vec![0; slots],
             last_send: (Time::ZERO, 0),
             past_cuts: BTreeSet::new(),
-            storms: 0,
+            fault_batches: 0,
             choices: 0,
             has_message_faults: false,
-            scripted: 0,
+            script_draws: 0,
         }
     }
 
@@ -144,7 +144,7 @@ impl Engine {
 
     /// The tag of the next event that is `node`'s own.
     pub(crate) fn local_tag(&mut self, node: NodeId) -> Tag {
-        let count = &mut self.locals[node as usize];
+        let count = &mut self.local_counts[node as usize];
         *count += 1;
         Tag::local(node, *count)
     }
@@ -159,12 +159,13 @@ impl Engine {
 
     /// Whether an event has to wait: its node stands still, or its link is held.
     pub(crate) fn is_held_back(&self, ticket: &Ticket) -> bool {
-        let (from, node) = (ticket.tag.from(), ticket.tag.node());
+        let from = ticket.tag.from();
+        let node = ticket.tag.node();
         self.is_paused(node) || (from != 0 && self.links.is_held(from, node))
     }
 
     /// What no longer has to wait happens now.
-    pub(crate) fn let_go(&mut self) {
+    pub(crate) fn release_parked(&mut self) {
         let mut queue = std::mem::take(&mut self.queue);
         queue.unpark(self.now, |ticket| !self.is_held_back(ticket));
         self.queue = queue;
@@ -177,13 +178,13 @@ impl Engine {
     pub(crate) fn skew(&mut self, node: NodeId, by_ms: i64) {
         let now = self.now;
         self.clocks[node as usize].shift(now, by_ms.saturating_mul(1_000));
-        self.tell(node, What::Skewed { by_ms });
+        self.record(node, What::Skewed { by_ms });
     }
 
     pub(crate) fn drift(&mut self, node: NodeId, ppm: i64) {
         let now = self.now;
         self.clocks[node as usize].drift(now, ppm);
-        self.tell(node, What::Drifts { ppm });
+        self.record(node, What::Drifts { ppm });
     }
 
     pub(crate) fn cut(&mut self, from: &[NodeId], to: &[NodeId], both: bool, plan: Option<u32>) {
@@ -193,7 +194,7 @@ impl Engine {
             to: to.to_vec(),
             both_ways: both,
         };
-        self.tell(0, what);
+        self.record(0, what);
     }
 
     /// Whether the scenario's next shrinkable choice takes place in this run.
@@ -201,8 +202,8 @@ impl Engine {
         // Choices share the numbers of planned faults, and count down from the highest.
         let index = u32::MAX - self.choices;
         self.choices += 1;
-        let is_kept = self.fates.happens(index);
-        if let (true, Some(trace)) = (is_kept, &mut self.trace) {
+        let is_kept = self.fault_source.happens(index);
+        if is_kept && let Some(trace) = &mut self.trace {
             trace.choices.push((index, describe()));
         }
         is_kept
@@ -213,16 +214,18 @@ impl Engine {
         for (index, fault) in (self.plan.len() as u32..).zip(&mut drawn) {
             fault.index = index;
         }
-        self.storms += 1;
+        self.fault_batches += 1;
+
+        // Removed faults stay in the plan, so that the others keep their indices.
         let mut happening = Vec::new();
         for fault in &drawn {
-            if !self.fates.happens(fault.index) {
+            if !self.fault_source.happens(fault.index) {
                 continue;
             }
             happening.push(fault.index);
             self.has_message_faults |= matches!(fault.kind, FaultKind::Messages(_));
             if let Some(trace) = &mut self.trace {
-                trace.blame(Fault::Planned(fault.clone()));
+                trace.record_fault(Fault::Planned(fault.clone()));
             }
         }
         self.plan
@@ -237,7 +240,7 @@ impl Engine {
         let nothing = FaultKind::Partition(Vec::new());
         let placeholder = PlannedFault::new(Duration::ZERO, Duration::ZERO, nothing);
         self.plan.push((placeholder, Phase::Waiting));
-        self.fates.happens(index).then_some(index)
+        self.fault_source.happens(index).then_some(index)
     }
 
     /// Moves the planned fault `index` on from `old` to `new`: the fault, if that is where it was.
@@ -257,8 +260,8 @@ impl Engine {
 
     /// A number in `0..bound` from the script's own stream.
     pub(crate) fn script_number(&mut self, bound: u64) -> u64 {
-        self.scripted += 1;
-        below(self.draws.at(Purpose::Script, 0, self.scripted), bound)
+        self.script_draws += 1;
+        below(self.draws.at(Purpose::Script, 0, self.script_draws), bound)
     }
 
     pub(crate) fn is_recorded(&self) -> bool {
@@ -272,17 +275,18 @@ impl Engine {
         at: Time,
         pending: usize,
     ) -> Result<(), Broken> {
-        if self.crowd.at != at {
-            self.crowd = Crowd { at, steps: 0 };
+        if self.instant.at != at {
+            self.instant = StepsAtInstant { at, steps: 0 };
         }
-        self.crowd.steps += 1;
+        self.instant.steps += 1;
         self.now = at;
         self.ledger.advance(at);
         self.steps += 1;
         rerun::heartbeat();
         self.last = node;
-        let bound = CROWD_MAX + 2 * self.nodes * self.nodes;
-        if self.crowd.steps > bound {
+
+        let bound = RUNAWAY_LIMIT + 2 * self.nodes * self.nodes;
+        if self.instant.steps > bound {
             let who = node.unwrap_or(0);
             let message =
                 format!("{bound} steps ran without any time passing, the last at node {who}");
@@ -299,18 +303,19 @@ impl Engine {
     }
 
     /// Records that something happened, if the run is recorded.
-    pub(crate) fn tell(&mut self, node: NodeId, what: What) {
-        self.tell_caused(node, what, None);
+    pub(crate) fn record(&mut self, node: NodeId, what: What) {
+        self.record_with_cause(node, what, None);
     }
 
     /// The same, for what an earlier step has caused.
-    pub(crate) fn tell_caused(&mut self, node: NodeId, what: What, caused_by: Option<u64>) {
-        let (step, at) = (self.steps, self.now.since_start());
+    pub(crate) fn record_with_cause(&mut self, node: NodeId, what: What, caused_by: Option<u64>) {
+        let step = self.steps;
+        let at = self.now.since_start();
         if let Some(trace) = &mut self.trace {
             if rerun::is_announcing() && !matches!(what, What::Broken { .. }) {
                 rerun::before_call(rerun::node_name(node), &what);
             }
-            trace.tell(Event {
+            trace.record(Event {
                 step,
                 at,
                 node,

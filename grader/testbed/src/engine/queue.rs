@@ -14,7 +14,7 @@ pub(crate) struct Tag(pub(crate) u64);
 
 impl Tag {
     /// As many nodes as a tag can tell apart.
-    pub(crate) const NODES_MAX: u64 = 0xffff;
+    pub(crate) const MAX_NODES: u64 = 0xffff;
     const COPY: u64 = 1 << 31;
 
     /// A node's own event: a timer, an input, its start.
@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn a_tag_gives_back_what_it_was_made_of() {
+    fn a_tag_preserves_its_fields() {
         let tag = Tag::message(65_535, 40_000, 2_000_000_000);
         assert_eq!(
             (tag.from(), tag.node(), tag.nth()),
@@ -158,11 +158,9 @@ mod tests {
 
     #[test]
     fn time_goes_first_and_the_tag_breaks_ties() {
-        let (a, b, c) = (
-            Tag::message(2, 1, 0),
-            Tag::message(1, 2, 0),
-            Tag::message(1, 2, 1),
-        );
+        let a = Tag::message(2, 1, 0);
+        let b = Tag::message(1, 2, 0);
+        let c = Tag::message(1, 2, 1);
         let mut queue = Queue::default();
         for pending in [ticket(5, a), ticket(3, c), ticket(3, b), ticket(4, a)] {
             queue.push(pending);
@@ -179,7 +177,8 @@ mod tests {
     #[test]
     fn draining_gives_the_same_order() {
         let mut queue = Queue::default();
-        let (a, b) = (ticket(9, Tag::local(1, 1)), ticket(8, Tag::local(2, 1)));
+        let a = ticket(9, Tag::local(1, 1));
+        let b = ticket(8, Tag::local(2, 1));
         queue.push(a);
         queue.push(b);
         queue.push(ticket(7, Tag::local(3, 1)));

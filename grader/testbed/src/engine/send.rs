@@ -2,7 +2,7 @@
 
 use super::Engine;
 use crate::engine::queue::Tag;
-use crate::faults::list::{Saying, faults_of, hash};
+use crate::faults::list::{Occurrence, faults_of, hash};
 use crate::network::Network;
 use crate::network::cause::Cause;
 use crate::process::NodeId;
@@ -25,8 +25,10 @@ impl Engine {
         if !self.exists(to) {
             return self.lose(from, Cause::NoSuchNode);
         }
-        let nth = next(&mut self.counts[from as usize], to, self.nodes);
+        let nth = next_message_number(&mut self.message_counts[from as usize], to, self.nodes);
         let tag = Tag::message(from, to, nth);
+
+        // A message from a node to itself bypasses the network.
         if from == to {
             let at = self.now.after(self.network.delay_min_us);
             return Sent::Underway {
@@ -35,22 +37,25 @@ impl Engine {
                 copy_at: None,
             };
         }
+
+        // Decide its fate, and record any faults for the shrinker.
         let network = self.network_of(from, to);
-        let saying = text.map(|text| self.count_saying(from, to, text));
+        let occurrence = text.map(|text| self.count_occurrence(from, to, text));
         let fate = self
-            .fates
-            .of(&self.draws, &network, (from, to, nth), saying);
+            .fault_source
+            .of(&self.draws, &network, (from, to, nth), occurrence);
         if self.links.is_cut(from, to) {
             return self.lose(from, Cause::Cut);
         }
-        if let (Some(trace), Some(saying)) = (&mut self.trace, saying) {
-            faults_of(fate, (from, to), saying)
-                .into_iter()
-                .for_each(|fault| trace.blame(fault));
+        if let (Some(trace), Some(occurrence)) = (&mut self.trace, occurrence) {
+            for fault in faults_of(fate, (from, to), occurrence) {
+                trace.record_fault(fault);
+            }
         }
         if fate.lost {
             return self.lose(from, Cause::Network);
         }
+
         let soonest = self.now.after(network.delay_min_us);
         let at = self.in_order(&network, (from, to), soonest.after(fate.late_us));
         self.ledger.of(from).duplicated += u64::from(fate.copy_late_us.is_some());
@@ -61,15 +66,15 @@ impl Engine {
         }
     }
 
-    fn count_saying<'a>(&mut self, from: NodeId, to: NodeId, text: &'a str) -> Saying<'a> {
-        let nth = self.sayings.entry((from, to, hash(text))).or_insert(0);
+    fn count_occurrence<'a>(&mut self, from: NodeId, to: NodeId, text: &'a str) -> Occurrence<'a> {
+        let nth = self.occurrences.entry((from, to, hash(text))).or_insert(0);
         *nth += 1;
-        Saying { text, nth: *nth }
+        Occurrence { text, nth: *nth }
     }
 
     /// Whether [`Engine::send`] has to be told what messages say.
-    pub(crate) fn wants_text(&self) -> bool {
-        self.trace.is_some() || self.fates.want_text()
+    pub(crate) fn needs_message_text(&self) -> bool {
+        self.trace.is_some() || self.fault_source.needs_message_text()
     }
 
     pub(crate) fn lose(&mut self, from: NodeId, cause: Cause) -> Sent {
@@ -105,29 +110,30 @@ impl Engine {
     }
 
     fn network_of(&self, from: NodeId, to: NodeId) -> Network {
-        if self.own_networks.is_empty() {
+        if self.link_overrides.is_empty() {
             return self.network;
         }
         let own = self
-            .own_networks
+            .link_overrides
             .iter()
             .find(|(link, _)| *link == (from, to));
         own.map_or(self.network, |(_, network)| *network)
     }
 
     pub(crate) fn set_link(&mut self, from: NodeId, to: NodeId, network: Network) {
-        self.own_networks.retain(|(link, _)| *link != (from, to));
-        self.own_networks.push(((from, to), network));
+        self.link_overrides.retain(|(link, _)| *link != (from, to));
+        self.link_overrides.push(((from, to), network));
     }
 
     /// No link has conditions of its own any more, and all are reliable.
     pub(crate) fn reliable(&mut self) {
         self.network = self.network.reliable();
-        self.own_networks.clear();
+        self.link_overrides.clear();
     }
 }
 
-fn next(row: &mut Vec<u32>, to: NodeId, nodes: u64) -> u32 {
+/// Counts a message to `to` in its sender's `row`, and returns its number on that link.
+fn next_message_number(row: &mut Vec<u32>, to: NodeId, nodes: u64) -> u32 {
     if row.is_empty() {
         row.resize(nodes as usize + 1, 0);
     }

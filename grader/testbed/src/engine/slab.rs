@@ -6,35 +6,35 @@ use crate::engine::queue::Tag;
 /// used again once its value is taken, so an old reference to it is told by the tag.
 #[derive(Debug)]
 pub(crate) struct Slab<T> {
-    places: Vec<Option<(Tag, T)>>,
+    slots: Vec<Option<(Tag, T)>>,
     free: Vec<u32>,
 }
 
 impl<T> Slab<T> {
     pub(crate) fn new() -> Self {
         Self {
-            places: Vec::new(),
+            slots: Vec::new(),
             free: Vec::new(),
         }
     }
 
     pub(crate) fn put(&mut self, tag: Tag, value: T) -> u32 {
-        if let Some(place) = self.free.pop() {
-            self.places[place as usize] = Some((tag, value));
-            return place;
+        if let Some(slot) = self.free.pop() {
+            self.slots[slot as usize] = Some((tag, value));
+            return slot;
         }
-        self.places.push(Some((tag, value)));
-        (self.places.len() - 1) as u32
+        self.slots.push(Some((tag, value)));
+        (self.slots.len() - 1) as u32
     }
 
     /// How many values there are.
     pub(crate) fn len(&self) -> usize {
-        self.places.len() - self.free.len()
+        self.slots.len() - self.free.len()
     }
 
-    /// The value at `place`, if it is still that of `tag`.
-    pub(crate) fn get(&self, place: u32, tag: Tag) -> Option<&T> {
-        match self.places.get(place as usize) {
+    /// The value at `slot`, if it is still that of `tag`.
+    pub(crate) fn get(&self, slot: u32, tag: Tag) -> Option<&T> {
+        match self.slots.get(slot as usize) {
             Some(Some((owner, value))) if *owner == tag => Some(value),
             _ => None,
         }
@@ -42,15 +42,15 @@ impl<T> Slab<T> {
 
     /// The place, tag and value of each entry.
     pub(crate) fn iter(&self) -> impl Iterator<Item = (u32, Tag, &T)> {
-        let entries = (0..).zip(&self.places);
-        entries.filter_map(|(place, entry)| entry.as_ref().map(|(tag, value)| (place, *tag, value)))
+        let entries = (0..).zip(&self.slots);
+        entries.filter_map(|(slot, entry)| entry.as_ref().map(|(tag, value)| (slot, *tag, value)))
     }
 
-    /// Takes the value at `place`, if it is still that of `tag`.
-    pub(crate) fn take(&mut self, place: u32, tag: Tag) -> Option<T> {
-        self.get(place, tag)?;
-        self.free.push(place);
-        self.places[place as usize].take().map(|(_, value)| value)
+    /// Takes the value at `slot`, if it is still that of `tag`.
+    pub(crate) fn take(&mut self, slot: u32, tag: Tag) -> Option<T> {
+        self.get(slot, tag)?;
+        self.free.push(slot);
+        self.slots[slot as usize].take().map(|(_, value)| value)
     }
 }
 
@@ -61,18 +61,19 @@ mod tests {
 
     #[test]
     fn a_value_is_taken_once_and_its_place_used_again() {
-        let (first, second) = (Tag::local(1, 1), Tag::local(1, 2));
+        let first = Tag::local(1, 1);
+        let second = Tag::local(1, 2);
         let mut slab = Slab::new();
-        let place = slab.put(first, 'a');
-        assert_eq!(slab.get(place, first), Some(&'a'));
-        assert_eq!(slab.get(place, second), None);
-        assert_eq!(slab.take(place, first), Some('a'));
-        assert_eq!(slab.take(place, first), None);
-        assert_eq!(slab.put(second, 'b'), place);
-        assert_eq!(slab.take(place, first), None);
-        assert_ne!(slab.put(first, 'c'), place);
+        let slot = slab.put(first, 'a');
+        assert_eq!(slab.get(slot, first), Some(&'a'));
+        assert_eq!(slab.get(slot, second), None);
+        assert_eq!(slab.take(slot, first), Some('a'));
+        assert_eq!(slab.take(slot, first), None);
+        assert_eq!(slab.put(second, 'b'), slot);
+        assert_eq!(slab.take(slot, first), None);
+        assert_ne!(slab.put(first, 'c'), slot);
         assert_eq!(slab.len(), 2);
-        assert_eq!(slab.take(place, second), Some('b'));
+        assert_eq!(slab.take(slot, second), Some('b'));
         assert_eq!(slab.len(), 1);
     }
 }

@@ -14,8 +14,8 @@ use crate::time::{Time, micros, ms};
 /// ```
 /// use testbed::{Chaos, ms};
 ///
-/// let storm = Chaos::new(ms(5_000)).crashes(2).partitions(2).cuts(1).lasting(ms(100), ms(900));
-/// assert_eq!(storm.faults(), 5);
+/// let chaos = Chaos::new(ms(5_000)).crashes(2).partitions(2).cuts(1).lasting(ms(100), ms(900));
+/// assert_eq!(chaos.faults(), 5);
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Chaos {
@@ -100,63 +100,57 @@ impl Chaos {
         self
     }
 
-    /// The faults of this storm, the `storm`th of the run, numbered from `first`.
+    /// The faults of this storm, the `batch`th of the run, numbered from `first`.
     pub(crate) fn plan(
         &self,
         draws: &Draws,
         nodes: u64,
         now: Time,
-        (storm, first): (u64, u32),
+        batch: u64,
     ) -> Vec<PlannedFault> {
         let mut plan = Vec::new();
         for (&purpose, &count) in &self.counts {
             for nth in 0..count {
-                let dice = Dice {
+                let random = FaultDraws {
                     draws,
                     purpose,
-                    storm,
+                    batch,
                     nth,
                 };
-                let index = first + plan.len() as u32;
-                plan.push(self.fault(&dice, nodes, now, index));
+                plan.push(self.fault(&random, nodes, now));
             }
         }
         plan
     }
 
-    fn fault(&self, dice: &Dice<'_>, nodes: u64, now: Time, index: u32) -> PlannedFault {
-        let begins = now.after(dice.roll(0, micros(self.window)));
-        let (shortest, longest) = (micros(self.lasting.0), micros(self.lasting.1));
-        let ends = begins.after(shortest + dice.roll(1, longest - shortest + 1));
-        let kind = dice.kind(nodes);
-        PlannedFault {
-            index,
-            begins: begins.since_start(),
-            ends: ends.since_start(),
-            kind,
-        }
+    fn fault(&self, random: &FaultDraws<'_>, nodes: u64, now: Time) -> PlannedFault {
+        let begins = now.after(random.draw(0, micros(self.window)));
+        let shortest = micros(self.lasting.0);
+        let longest = micros(self.lasting.1);
+        let ends = begins.after(shortest + random.draw(1, longest - shortest + 1));
+        PlannedFault::new(begins.since_start(), ends.since_start(), random.kind(nodes))
     }
 }
 
 /// The draws of one fault.
-struct Dice<'a> {
+struct FaultDraws<'a> {
     draws: &'a Draws,
     purpose: Purpose,
-    storm: u64,
+    batch: u64,
     nth: u32,
 }
 
-impl Dice<'_> {
+impl FaultDraws<'_> {
     /// The `which`th number of this fault, in `0..bound`.
-    fn roll(&self, which: u64, bound: u64) -> u64 {
+    fn draw(&self, which: u64, bound: u64) -> u64 {
         let bits = self
             .draws
-            .at(self.purpose, self.storm, u64::from(self.nth) << 32 | which);
+            .at(self.purpose, self.batch, u64::from(self.nth) << 32 | which);
         below(bits, bound)
     }
 
     fn node(&self, which: u64, nodes: u64) -> NodeId {
-        1 + self.roll(which, nodes)
+        1 + self.draw(which, nodes)
     }
 
     fn kind(&self, nodes: u64) -> FaultKind {
@@ -175,18 +169,18 @@ impl Dice<'_> {
     fn side(&self, nodes: u64) -> Vec<NodeId> {
         let alone = self.node(2, nodes);
         let apart = self.other(alone, nodes);
-        let joins = |id: &NodeId| *id == alone || (*id != apart && self.roll(9 + id, 2) == 1);
+        let joins = |id: &NodeId| *id == alone || (*id != apart && self.draw(9 + id, 2) == 1);
         (1..=nodes).filter(joins).collect()
     }
 
     /// Another node than `node`, or the same if there is no other.
     fn other(&self, node: NodeId, nodes: u64) -> NodeId {
-        let step = 1 + self.roll(3, nodes.saturating_sub(1));
+        let step = 1 + self.draw(3, nodes.saturating_sub(1));
         1 + (node - 1 + step) % nodes
     }
 
-    fn around_zero(&self, reach: u64) -> i64 {
-        self.roll(4, 2 * reach + 1) as i64 - reach as i64
+    fn around_zero(&self, max: u64) -> i64 {
+        self.draw(4, 2 * max + 1) as i64 - max as i64
     }
 }
 
@@ -200,7 +194,7 @@ mod tests {
     use crate::time::{Time, ms};
 
     fn plan(chaos: &Chaos, seed: u64) -> Vec<PlannedFault> {
-        chaos.plan(&Draws::new(seed), 5, Time::ZERO.after(2_000_000), (0, 10))
+        chaos.plan(&Draws::new(seed), 5, Time::ZERO.after(2_000_000), 0)
     }
 
     fn all_kinds(count: u32) -> Chaos {
@@ -222,12 +216,13 @@ mod tests {
         let mut lasting: Vec<_> = plan.iter().map(|fault| fault.ends - fault.begins).collect();
         lasting.sort();
         assert!(lasting[0] >= ms(10) && lasting[1_799] <= ms(20) && lasting[1_799] > ms(19));
-        assert!((10..).zip(&plan).all(|(index, fault)| fault.index == index));
     }
 
     #[test]
     fn every_node_is_struck_and_no_side_is_empty() {
-        let (mut crashed, mut cut, mut sides) = (vec![], vec![], vec![]);
+        let mut crashed = vec![];
+        let mut cut = vec![];
+        let mut sides = vec![];
         for fault in plan(&all_kinds(300), 2) {
             match fault.kind {
                 FaultKind::Crash(node) => crashed.push(node),
@@ -269,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn a_kind_that_is_added_moves_no_other() {
+    fn adding_a_kind_does_not_change_the_other_faults() {
         let bare = |plan: Vec<PlannedFault>| -> Vec<_> {
             let partitions = plan
                 .into_iter()
@@ -287,10 +282,10 @@ mod tests {
     }
 
     #[test]
-    fn another_seed_or_another_storm_is_another_plan() {
+    fn the_plan_depends_on_the_seed_and_the_batch() {
         let chaos = all_kinds(3);
         let now = Time::ZERO;
-        let of = |seed, storm| chaos.plan(&Draws::new(seed), 5, now, (storm, 0));
+        let of = |seed, batch| chaos.plan(&Draws::new(seed), 5, now, batch);
         assert_eq!(of(1, 0), of(1, 0));
         assert_ne!(of(1, 0), of(2, 0));
         assert_ne!(of(1, 0), of(1, 1));
@@ -309,9 +304,7 @@ mod tests {
     #[test]
     fn a_cluster_of_one_can_be_struck_too() {
         assert_eq!(
-            all_kinds(2)
-                .plan(&Draws::new(1), 1, Time::ZERO, (0, 0))
-                .len(),
+            all_kinds(2).plan(&Draws::new(1), 1, Time::ZERO, 0).len(),
             12
         );
     }

@@ -132,7 +132,11 @@ impl fmt::Display for Fault {
                 message,
                 nth,
             } => {
-                write!(f, "{message} from {from} to {to} is lost ({})", Which(*nth))
+                write!(
+                    f,
+                    "{message} from {from} to {to} is lost ({})",
+                    NthMessage(*nth)
+                )
             }
             Fault::Delayed {
                 from,
@@ -141,7 +145,8 @@ impl fmt::Display for Fault {
                 nth,
                 by,
             } => {
-                let (which, by) = (Which(*nth), Millis(*by));
+                let which = NthMessage(*nth);
+                let by = Millis(*by);
                 write!(f, "{message} from {from} to {to} is late by {by} ({which})")
             }
             Fault::Duplicated {
@@ -151,7 +156,8 @@ impl fmt::Display for Fault {
                 nth,
                 late,
             } => {
-                let (which, late) = (Which(*nth), Millis(*late));
+                let which = NthMessage(*nth);
+                let late = Millis(*late);
                 write!(f, "{message} from {from} to {to} arrives twice, ")?;
                 write!(f, "the copy late by {late} ({which})")
             }
@@ -165,9 +171,9 @@ pub(crate) fn is_or_are(nodes: &[NodeId]) -> &'static str {
 }
 
 /// Which of several equal messages.
-struct Which(u32);
+struct NthMessage(u32);
 
-impl fmt::Display for Which {
+impl fmt::Display for NthMessage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.0 {
             1 => f.write_str("the first such message"),

@@ -11,7 +11,7 @@ use crate::time::micros;
 /// Which of the messages of a link, told by what it says: its text and its number among equals.
 /// Unlike its number on the link, that stays the same when an earlier fault is taken away.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Saying<'a> {
+pub(crate) struct Occurrence<'a> {
     pub(crate) text: &'a str,
     pub(crate) nth: u32,
 }
@@ -69,7 +69,8 @@ impl FaultList {
     pub(crate) fn to_text(&self) -> String {
         let planned = self.planned.iter().map(|index| format!("{index} "));
         let messages = self.messages.iter().map(|((from, to, hash, nth), fate)| {
-            let (lost, late) = (u8::from(fate.lost), fate.late_us);
+            let lost = u8::from(fate.lost);
+            let late = fate.late_us;
             let copy = fate.copy_late_us.map_or(String::new(), |us| us.to_string());
             format!("\n{from} {to} {hash} {nth} {lost} {late} {copy}")
         });
@@ -104,7 +105,7 @@ impl FaultList {
     }
 
     /// Whether any of the faults is that of a message.
-    pub(crate) fn names_messages(&self) -> bool {
+    pub(crate) fn has_message_faults(&self) -> bool {
         !self.messages.is_empty()
     }
 
@@ -117,9 +118,9 @@ impl FaultList {
     pub(crate) fn find(
         &self,
         (from, to): (NodeId, NodeId),
-        saying: Option<Saying<'_>>,
+        occurrence: Option<Occurrence<'_>>,
     ) -> Option<Fate> {
-        let Saying { text, nth } = saying?;
+        let Occurrence { text, nth } = occurrence?;
         self.messages.get(&(from, to, hash(text), nth)).copied()
     }
 }
@@ -135,9 +136,10 @@ pub(crate) fn hash(text: &str) -> u64 {
 pub(crate) fn faults_of(
     fate: Fate,
     (from, to): (NodeId, NodeId),
-    saying: Saying<'_>,
+    occurrence: Occurrence<'_>,
 ) -> Vec<Fault> {
-    let (message, nth) = (saying.text.to_string(), saying.nth);
+    let message = occurrence.text.to_string();
+    let nth = occurrence.nth;
     if fate.lost {
         return vec![Fault::Lost {
             from,
@@ -148,7 +150,8 @@ pub(crate) fn faults_of(
     }
     let mut faults = Vec::new();
     if let Some(late) = fate.copy_late_us {
-        let (late, message) = (Duration::from_micros(late), message.clone());
+        let late = Duration::from_micros(late);
+        let message = message.clone();
         faults.push(Fault::Duplicated {
             from,
             to,
@@ -172,15 +175,15 @@ pub(crate) fn faults_of(
 
 #[cfg(test)]
 mod tests {
-    use super::{FaultList, Saying, faults_of, hash};
+    use super::{FaultList, Occurrence, faults_of, hash};
     use crate::faults::instance::Fault;
-    use crate::faults::source::Fates;
+    use crate::faults::source::FaultSource;
     use crate::network::Network;
     use crate::network::fate::Fate;
     use crate::random::draws::Draws;
 
     #[test]
-    fn a_list_gives_back_the_fates_that_it_was_made_of() {
+    fn fates_survive_a_round_trip_through_a_list() {
         let fates = [
             Fate {
                 lost: true,
@@ -200,15 +203,15 @@ mod tests {
                 ..Fate::default()
             },
         ];
-        let say = |nth| Saying { text: "hello", nth };
+        let say = |nth| Occurrence { text: "hello", nth };
         let faults: Vec<Fault> = (1..)
             .zip(fates)
             .flat_map(|(nth, fate)| faults_of(fate, (3, 4), say(nth)))
             .collect();
         assert_eq!(faults.len(), 5);
         let written = FaultList::new(&faults).to_text();
-        let listed = Fates::Listed(FaultList::from_text(&written));
-        let of = |link, saying| listed.of(&Draws::new(0), &Network::new(), link, saying);
+        let listed = FaultSource::Listed(FaultList::from_text(&written));
+        let of = |link, occurrence| listed.of(&Draws::new(0), &Network::new(), link, occurrence);
         for (nth, fate) in (1..).zip(fates) {
             assert_eq!(of((3, 4, 99), Some(say(nth))), fate);
         }
@@ -217,7 +220,7 @@ mod tests {
         assert_eq!(
             of(
                 (3, 4, 1),
-                Some(Saying {
+                Some(Occurrence {
                     text: "hallo",
                     nth: 1
                 })
@@ -225,8 +228,11 @@ mod tests {
             calm
         );
         assert_eq!(of((3, 4, 1), None), calm);
-        assert!(listed.want_text() && !Fates::Listed(FaultList::new(&[])).want_text());
-        assert!(!Fates::Drawn.want_text());
+        assert!(
+            listed.needs_message_text()
+                && !FaultSource::Listed(FaultList::new(&[])).needs_message_text()
+        );
+        assert!(!FaultSource::Drawn.needs_message_text());
     }
 
     #[test]

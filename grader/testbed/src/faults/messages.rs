@@ -142,7 +142,8 @@ impl MessageFault {
 
     /// Writes a sentence about the fault, which lasts from `begins` to `ends`.
     pub(crate) fn describe(&self, begins: Duration, ends: Duration) -> String {
-        let kinds = Vec::from_iter(self.struck.iter().map(String::as_str)).join(", ");
+        let kinds: Vec<_> = self.struck.iter().map(String::as_str).collect();
+        let kinds = kinds.join(", ");
         let effect = match self.effect {
             Effect::Lose => "are lost".to_owned(),
             Effect::Jitter(max) => format!("are late by up to {}", Millis(max)),
@@ -161,14 +162,16 @@ impl MessageFault {
                 format!("{verb} {}{order}", Millis(at))
             }
         };
-        let (begins, ends) = (Millis(begins), Millis(ends));
+        let begins = Millis(begins);
+        let ends = Millis(ends);
         let sentence = format!(
             "{} that are sent from {begins} to {ends} {effect}",
             self.subject()
         );
-        match kinds.is_empty() {
-            true => sentence,
-            false => format!("{sentence} ({kinds})"),
+        if kinds.is_empty() {
+            sentence
+        } else {
+            format!("{sentence} ({kinds})")
         }
     }
 }

@@ -61,8 +61,8 @@ impl FaultMix {
             assert!(
                 Self::DEFAULT_KINDS.contains(kind)
                     || matches!(kind, Fault::ClockJump | Fault::ClockDrift),
-                "the simulator cannot inject the fault `{kind}` by itself; choose among Loss, Delay, Duplication, \
-                 Partition, Crash, Pause, ClockJump and ClockDrift"
+                "the simulator cannot inject the fault `{kind}` by itself; choose among Loss, \
+                 Delay, Duplication, Partition, Crash, Pause, ClockJump and ClockDrift"
             );
         }
         self
@@ -136,22 +136,29 @@ impl FaultMix {
             moments: Vec::new(),
             random: Random::from_seed(seed),
         };
+
+        // Choose the few moments around which the faults gather.
         for _ in 0..2 + draw.random.below(3) {
-            let moment = match self.busy_times.is_empty() || draw.random.below(4) == 0 {
-                true => draw.any_time(),
-                false => draw.random.pick(&self.busy_times),
+            let moment = if self.busy_times.is_empty() || draw.random.below(4) == 0 {
+                draw.any_time()
+            } else {
+                draw.random.pick(&self.busy_times)
             };
             draw.moments.push(moment);
         }
+
+        // Draw the faults, and skip any that would stop a node that is already stopped.
         let mut faults: Vec<PlannedFault> = Vec::new();
         let mut stopped = Vec::new();
-        let counts: &[usize] = match self.is_aimed {
-            true => &[1, 1, 2],
-            false => &[1, 2, 3, 3, 4, 4, 5, 6, 8, 12],
+        let counts: &[usize] = if self.is_aimed {
+            &[1, 1, 2]
+        } else {
+            &[1, 2, 3, 3, 4, 4, 5, 6, 8, 12]
         };
         for _ in 0..draw.random.pick(counts) {
             let mut begins = if self.is_aimed { ms(0) } else { draw.start() };
-            let (kind, mut ends) = (draw.random.pick(&self.kinds), draw.end(begins));
+            let kind = draw.random.pick(&self.kinds);
+            let mut ends = draw.end(begins);
             let Some(mut kind) = draw.fault(kind, begins, &mut ends) else {
                 continue;
             };
@@ -177,6 +184,7 @@ impl FaultMix {
                 faults.push(fault);
             }
         }
+
         if !self.is_aimed && draw.random.below(3) == 0 {
             faults.extend(draw.noise(now));
         }
@@ -244,6 +252,8 @@ impl Draw<'_> {
     fn fault(&mut self, kind: Fault, begins: Duration, ends: &mut Duration) -> Option<FaultKind> {
         let node = 1 + self.random.next() % self.nodes;
         let sign = self.random.pick(&[1, -1]);
+
+        // Only a fault of messages gets past this match. The others need no route.
         let effect = match kind {
             Fault::Crash => return self.crash(node),
             Fault::Pause => return Some(FaultKind::Pause(node)),
@@ -280,6 +290,8 @@ impl Draw<'_> {
                 }
             }
         };
+
+        // Choose which messages it affects.
         let other = self.other(node);
         let route = self.random.pick(&[
             Route::Any,
@@ -299,7 +311,8 @@ impl Draw<'_> {
 
     /// Draws faults for the whole window that make every message a little late, and some very late or lost.
     fn noise(&mut self, now: Duration) -> Vec<PlannedFault> {
-        let (short, long) = (self.span(0.002, 0.02), self.span(0.02, 0.15));
+        let short = self.span(0.002, 0.02);
+        let long = self.span(0.02, 0.15);
         let mut noise = vec![
             (Fault::Delay, Share::All, Effect::Jitter(short)),
             (Fault::Delay, Share::OneIn(20), Effect::Jitter(long)),
@@ -318,9 +331,10 @@ impl Draw<'_> {
     /// Draws a fault of the network that takes its route from one of the first messages of the window.
     fn aimed_fault(&mut self, kind: Fault, ends: &mut Duration) -> FaultKind {
         let is_copy = kind == Fault::Duplication;
-        *ends = match is_copy || self.random.below(3) > 0 {
-            true => self.mix.window,
-            false => self.span(0.1, 1.0),
+        *ends = if is_copy || self.random.below(3) > 0 {
+            self.mix.window
+        } else {
+            self.span(0.1, 1.0)
         };
         let effect = match kind {
             Fault::Loss | Fault::Partition => Effect::Lose,
@@ -334,6 +348,7 @@ impl Draw<'_> {
         if is_copy && self.random.below(2) == 0 {
             *ends = self.any_time();
         }
+
         let link = Route::FromTo(SENDER, RECEIVER);
         let (route, share) = match (kind, self.random.below(10)) {
             (Fault::Partition, _) => (Route::FromOrTo(SENDER), Share::All),
@@ -348,6 +363,8 @@ impl Draw<'_> {
             (_, 7) => (Route::From(SENDER), Share::All),
             _ => (Route::To(RECEIVER), Share::All),
         };
+
+        // Choose how many messages pass before the one that triggers the fault.
         let max_passing = if is_copy {
             1
         } else {
@@ -373,8 +390,9 @@ impl Draw<'_> {
 
     /// Cuts off `node`, alone or with some of the other nodes.
     fn partition(&mut self, node: NodeId) -> FaultKind {
-        let (apart, is_alone) = (self.other(node), self.random.below(3) > 0);
-        let mut side = Vec::from_iter(1..=self.nodes);
+        let apart = self.other(node);
+        let is_alone = self.random.below(3) > 0;
+        let mut side: Vec<_> = (1..=self.nodes).collect();
         side.retain(|id| *id == node || (*id != apart && !is_alone && self.random.below(2) == 0));
         FaultKind::Partition(side)
     }

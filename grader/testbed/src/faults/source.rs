@@ -1,6 +1,6 @@
 //! Where the fates of messages come from: drawn from the seed, or read from a list of faults.
 
-use crate::faults::list::{FaultList, Saying};
+use crate::faults::list::{FaultList, Occurrence};
 use crate::network::Network;
 use crate::network::fate::Fate;
 use crate::process::NodeId;
@@ -8,38 +8,38 @@ use crate::random::draws::{Draws, Purpose, below};
 
 /// Where fates come from.
 #[derive(Debug, Clone)]
-pub(crate) enum Fates {
+pub(crate) enum FaultSource {
     /// From the seed, under the conditions of the link.
     Drawn,
     /// Calm, but for these.
     Listed(FaultList),
 }
 
-impl Fates {
+impl FaultSource {
     /// The fate of the `nth` message from `from` to `to`, and what it says if that is known.
     pub(crate) fn of(
         &self,
         draws: &Draws,
         network: &Network,
         (from, to, nth): (NodeId, NodeId, u32),
-        saying: Option<Saying<'_>>,
+        occurrence: Option<Occurrence<'_>>,
     ) -> Fate {
         match self {
-            Fates::Drawn => draw(draws, network, from << 16 | to, u64::from(nth)),
-            Fates::Listed(list) => list.find((from, to), saying).unwrap_or_default(),
+            FaultSource::Drawn => draw(draws, network, from << 16 | to, u64::from(nth)),
+            FaultSource::Listed(list) => list.find((from, to), occurrence).unwrap_or_default(),
         }
     }
 
     /// Whether fates depend on what messages say.
-    pub(crate) fn want_text(&self) -> bool {
-        matches!(self, Fates::Listed(list) if list.names_messages())
+    pub(crate) fn needs_message_text(&self) -> bool {
+        matches!(self, FaultSource::Listed(list) if list.has_message_faults())
     }
 
     /// Whether the planned fault `index` happens.
     pub(crate) fn happens(&self, index: u32) -> bool {
         match self {
-            Fates::Drawn => true,
-            Fates::Listed(list) => list.plans(index),
+            FaultSource::Drawn => true,
+            FaultSource::Listed(list) => list.plans(index),
         }
     }
 }
@@ -72,7 +72,7 @@ fn draw(draws: &Draws, network: &Network, link: u64, nth: u64) -> Fate {
 mod tests {
     use std::time::Duration;
 
-    use super::Fates;
+    use super::FaultSource;
     use crate::network::Network;
     use crate::network::fate::Fate;
     use crate::random::draws::Draws;
@@ -81,7 +81,7 @@ mod tests {
     fn drawn(network: Network, count: u32) -> Vec<Fate> {
         let draws = Draws::new(11);
         (1..=count)
-            .map(|nth| Fates::Drawn.of(&draws, &network, (1, 2, nth), None))
+            .map(|nth| FaultSource::Drawn.of(&draws, &network, (1, 2, nth), None))
             .collect()
     }
 
@@ -105,19 +105,19 @@ mod tests {
     }
 
     #[test]
-    fn a_fixed_delay_is_calm() {
+    fn a_fixed_delay_causes_no_faults() {
         let fates = drawn(Network::new().delay(ms(2), ms(2)), 50);
         assert!(fates.iter().all(|fate| *fate == Fate::default()));
     }
 
     #[test]
     fn faults_strike_as_often_as_they_should() {
-        let stormy = Network::new()
+        let lossy = Network::new()
             .delay(ms(1), ms(2))
             .loss(0.1)
             .duplication(0.2)
             .stragglers(0.05, ms(100));
-        let fates = drawn(stormy, 20_000);
+        let fates = drawn(lossy, 20_000);
         let lost = fates.iter().filter(|fate| fate.lost).count();
         let twice = fates
             .iter()
@@ -154,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fault_that_is_added_moves_no_other() {
+    fn adding_duplication_does_not_change_losses_or_delays() {
         let plain = drawn(Network::new().loss(0.3), 200);
         let more = drawn(Network::new().loss(0.3).duplication(0.5), 200);
         let slim = |fates: Vec<Fate>| -> Vec<(bool, u64)> {
@@ -164,11 +164,11 @@ mod tests {
     }
 
     #[test]
-    fn links_draw_apart() {
+    fn each_link_has_its_own_random_stream() {
         let draws = Draws::new(3);
         let on = |from, to| -> Vec<u64> {
             let of = |nth| {
-                Fates::Drawn
+                FaultSource::Drawn
                     .of(&draws, &Network::new(), (from, to, nth), None)
                     .late_us
             };

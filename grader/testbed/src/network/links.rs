@@ -64,7 +64,8 @@ impl Links {
         both_ways: bool,
         planned: Option<u32>,
     ) {
-        let (from, to) = (NodeSet::of(from), NodeSet::of(to));
+        let from = NodeSet::of(from);
+        let to = NodeSet::of(to);
         self.barriers.push(Barrier {
             from,
             to,
@@ -81,7 +82,8 @@ impl Links {
 
     /// Takes back every one-way cut of just this link.
     pub(crate) fn mend(&mut self, from: NodeId, to: NodeId) {
-        let (from, to) = (NodeSet::of(&[from]), NodeSet::of(&[to]));
+        let from = NodeSet::of(&[from]);
+        let to = NodeSet::of(&[to]);
         self.barriers
             .retain(|b| b.both_ways || b.from != from || b.to != to);
     }
@@ -114,7 +116,7 @@ mod tests {
     use super::{Links, NodeSet};
 
     #[test]
-    fn a_set_has_what_it_was_made_of() {
+    fn a_set_contains_exactly_the_given_nodes() {
         let set = NodeSet::of(&[1, 64, 200]);
         let members: Vec<u64> = (0..300).filter(|id| set.has(*id)).collect();
         assert_eq!(members, [1, 64, 200]);

@@ -104,7 +104,9 @@ impl Ledger {
 
     pub(crate) fn total(&self) -> Traffic {
         let mut sum = Traffic::default();
-        self.totals.iter().for_each(|count| sum += *count);
+        for traffic in &self.totals {
+            sum += *traffic;
+        }
         sum
     }
 

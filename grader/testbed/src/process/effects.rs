@@ -47,21 +47,21 @@ pub(crate) enum Effect<P: Process> {
 /// ```
 pub struct Effects<P: Process> {
     pub(crate) list: Vec<Effect<P>>,
-    pub(crate) setting: Setting,
+    pub(crate) context: NodeContext,
 }
 
 /// What a step's effects start from; see [`Effects`].
-pub(crate) struct Setting {
+pub(crate) struct NodeContext {
     pub(crate) id: NodeId,
     pub(crate) nodes: u64,
     pub(crate) clock: Duration,
     pub(crate) time: Time,
     pub(crate) draws: Draws,
     pub(crate) drawn: u64,
-    pub(crate) noting: bool,
+    pub(crate) is_recorded: bool,
 }
 
-impl Setting {
+impl NodeContext {
     /// Draws the next 64 bits from the node's own stream.
     pub(crate) fn random(&mut self) -> u64 {
         self.drawn += 1;
@@ -70,10 +70,10 @@ impl Setting {
 }
 
 impl<P: Process> Effects<P> {
-    pub(crate) fn new(setting: Setting, buffer: Vec<Effect<P>>) -> Self {
+    pub(crate) fn new(context: NodeContext, buffer: Vec<Effect<P>>) -> Self {
         Self {
             list: buffer,
-            setting,
+            context,
         }
     }
 
@@ -84,7 +84,7 @@ impl<P: Process> Effects<P> {
 
     /// Sends `message` to every node but this one, in ascending order.
     pub fn broadcast(&mut self, message: P::Message) {
-        for to in (1..=self.setting.nodes).filter(|to| *to != self.setting.id) {
+        for to in (1..=self.context.nodes).filter(|to| *to != self.context.id) {
             self.list.push(Effect::Send(to, message.clone()));
         }
     }
@@ -103,39 +103,39 @@ impl<P: Process> Effects<P> {
     /// This node's number.
     #[must_use]
     pub fn id(&self) -> NodeId {
-        self.setting.id
+        self.context.id
     }
 
     /// How many nodes the cluster has.
     #[must_use]
     pub fn nodes(&self) -> u64 {
-        self.setting.nodes
+        self.context.nodes
     }
 
     /// What this node's own clock reads. It starts at 1,000 s, and is wrong by the node's skew
     /// and drift.
     #[must_use]
     pub fn now(&self) -> Duration {
-        self.setting.clock
+        self.context.clock
     }
 
     /// 64 random bits, from this node's own stream.
     pub fn random(&mut self) -> u64 {
-        self.setting.random()
+        self.context.random()
     }
 
     /// Returns the true time since the start of the run, whatever the node's clock says.
     pub(crate) fn elapsed(&self) -> Duration {
-        self.setting.time.since_start()
+        self.context.time.since_start()
     }
 
-    pub(crate) fn is_noting(&self) -> bool {
-        self.setting.noting
+    pub(crate) fn is_recorded(&self) -> bool {
+        self.context.is_recorded
     }
 
     /// Adds a line to the printed schedule. `text` is called only where a schedule is recorded.
     pub fn note(&mut self, text: impl FnOnce() -> String) {
-        if self.setting.noting {
+        if self.context.is_recorded {
             self.list.push(Effect::Note(text()));
         }
     }

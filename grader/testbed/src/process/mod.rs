@@ -5,7 +5,7 @@ use std::fmt::Debug;
 mod effects;
 
 pub use effects::Effects;
-pub(crate) use effects::{Effect, Setting};
+pub(crate) use effects::{Effect, NodeContext};
 
 /// A node's number. The nodes of a cluster of `n` are `1..=n`.
 pub type NodeId = u64;

@@ -237,7 +237,7 @@ impl fmt::Display for What {
 
 impl What {
     /// Whether a reader needs the line wherever it stands: faults, not the daily traffic.
-    pub(crate) fn is_rare(&self) -> bool {
+    pub(crate) fn is_notable(&self) -> bool {
         !matches!(
             self,
             What::Received { .. }
@@ -258,7 +258,7 @@ mod tests {
     use crate::network::cause::Cause;
     use crate::time::ms;
 
-    fn told(node: u64, what: What) -> String {
+    fn line(node: u64, what: What) -> String {
         Event {
             step: 7,
             at: ms(12),
@@ -277,11 +277,11 @@ mod tests {
             message: "Vote".to_string(),
         };
         assert_eq!(
-            told(1, got),
+            line(1, got),
             "     7.      12.000 ms  node 1: gets Vote from 2 (sent at 3.000 ms)"
         );
         assert_eq!(
-            told(0, What::Healed),
+            line(0, What::Healed),
             "     7.      12.000 ms  cluster: all links are restored"
         );
     }
@@ -289,7 +289,7 @@ mod tests {
     #[test]
     fn faults_read_as_sentences() {
         let lost = |cause| {
-            told(
+            line(
                 1,
                 What::Lost {
                     to: 3,
@@ -306,7 +306,7 @@ mod tests {
         );
         assert!(lost(Cause::Down).contains("the receiver is down"));
         let cut = |both_ways| {
-            told(
+            line(
                 0,
                 What::Cut {
                     from: vec![1, 2],
@@ -317,19 +317,19 @@ mod tests {
         };
         assert!(cut(true).ends_with("[1, 2] are cut off from [3]"));
         assert!(cut(false).ends_with("[1, 2] cannot reach [3]"));
-        assert!(told(2, What::Started { restarts: 0 }).ends_with("node 2: starts"));
-        assert!(told(2, What::Started { restarts: 2 }).ends_with("node 2: restarts (no. 2)"));
-        assert!(told(2, What::Skewed { by_ms: 5 }).ends_with("jumps by +5 ms"));
+        assert!(line(2, What::Started { restarts: 0 }).ends_with("node 2: starts"));
+        assert!(line(2, What::Started { restarts: 2 }).ends_with("node 2: restarts (no. 2)"));
+        assert!(line(2, What::Skewed { by_ms: 5 }).ends_with("jumps by +5 ms"));
     }
 
     #[test]
-    fn faults_are_rare_and_traffic_is_not() {
-        assert!(What::Crashed.is_rare() && What::Started { restarts: 1 }.is_rare());
+    fn faults_are_notable_and_traffic_is_not() {
+        assert!(What::Crashed.is_notable() && What::Started { restarts: 1 }.is_notable());
         assert!(
             !What::TimerFired {
                 timer: String::new()
             }
-            .is_rare()
+            .is_notable()
         );
         let lost = |cause| What::Lost {
             to: 3,
@@ -337,6 +337,6 @@ mod tests {
             cause,
             message: String::new(),
         };
-        assert!(lost(Cause::Network).is_rare() && !lost(Cause::Down).is_rare());
+        assert!(lost(Cause::Network).is_notable() && !lost(Cause::Down).is_notable());
     }
 }

@@ -136,11 +136,11 @@ pub struct Failure {
 }
 
 /// So many lines before the end are always printed.
-const TAIL: usize = 40;
+const SCHEDULE_TAIL_EVENTS: usize = 40;
 /// So many events are told of a run in which time ran out.
-const LAST_TOLD: usize = 10;
+const MAX_STALL_EVENTS: usize = 10;
 /// So many faults are named.
-const FAULTS_TOLD: usize = 8;
+const MAX_LISTED_FAULTS: usize = 8;
 
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -170,8 +170,9 @@ impl fmt::Display for Failure {
     }
 }
 
-const UNREPEATABLE: &str = "a second run from the same seed behaved differently: the process depends on a clock, on \
-    global randomness or on the order of a HashMap, and not on its inputs alone";
+const UNREPEATABLE: &str = "a second run from the same seed behaved differently: the process \
+    depends on a clock, on global randomness or on the order of a HashMap, and not on its inputs \
+    alone";
 
 impl fmt::Debug for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -227,11 +228,16 @@ impl Failure {
     fn write_picture(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let run = picture::of(&self.schedule, &self.marks, self.is_sim);
         if run.is_none() || (self.is_sim && self.kind == Kind::Panic) {
-            let when = run.as_ref().map_or("", |_| " before this step");
+            let when = if run.is_some() {
+                " before this step"
+            } else {
+                ""
+            };
             for (node, state) in picture::last_states(&self.schedule) {
                 writeln!(f, "  node {node}{when}: {state}")?;
             }
         }
+
         let details = details_follow();
         match (run, self.is_sim) {
             (Some(run), true) => return writeln!(f, "{details}{}", run.full_text()),
@@ -240,6 +246,8 @@ impl Failure {
             (Some(run), false) => return picture::write(&run, f),
             (None, false) => f.write_str(&details)?,
         }
+
+        // Without a diagram, the last events are the best clue.
         if f.alternate() {
             return Ok(()); // the whole schedule follows
         }
@@ -248,36 +256,38 @@ impl Failure {
         }
         // The very last event is the failure itself.
         let before = self.schedule.split_last().map_or(&[][..], |(_, rest)| rest);
-        let mut last = before[before.len().saturating_sub(LAST_TOLD)..].iter();
+        let mut last = before[before.len().saturating_sub(MAX_STALL_EVENTS)..].iter();
         last.try_for_each(|event| writeln!(f, "{event}"))
     }
 
     fn write_faults(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let left = self.faults.len();
+        let needed = self.faults.len();
         let before = self.size_before;
         let reruns = self.reruns;
-        if self.exchange.is_some() && (self.schedule.is_empty() || left > FAULTS_TOLD) {
+        if self.exchange.is_some() && (self.schedule.is_empty() || needed > MAX_LISTED_FAULTS) {
             return Ok(()); // the run was too long to find out which faults it needs
         }
         match self.origin {
-            Origin::Seed(_) if left == 0 => {
+            Origin::Seed(_) if needed == 0 => {
                 writeln!(f, "no fault is needed to cause this failure")?
             }
             Origin::Seed(_) => {
                 writeln!(
                     f,
-                    "faults that this failure needs ({left} of {before}, after {reruns} runs):"
+                    "faults that this failure needs ({needed} of {before}, after {reruns} runs):"
                 )?;
             }
             Origin::Schedule(_) | Origin::Search => {
                 writeln!(f, "shrunk from {before} steps, after {reruns} runs")?;
             }
         }
-        let mut told = self.faults.iter().take(FAULTS_TOLD);
-        told.try_for_each(|fault| writeln!(f, "  - {fault}"))?;
-        if let more @ 1.. = left.saturating_sub(FAULTS_TOLD) {
+        for fault in self.faults.iter().take(MAX_LISTED_FAULTS) {
+            writeln!(f, "  - {fault}")?;
+        }
+        if let more @ 1.. = needed.saturating_sub(MAX_LISTED_FAULTS) {
             writeln!(f, "  and {more} more")?;
         }
+
         if !self.requests.is_empty() {
             writeln!(f, "requests that this failure needs:")?;
         }
@@ -288,10 +298,10 @@ impl Failure {
 
     fn write_schedule(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "schedule:")?;
-        let tail = self.schedule.len().saturating_sub(TAIL);
+        let tail = self.schedule.len().saturating_sub(SCHEDULE_TAIL_EVENTS);
         let mut skipped = self.forgotten;
         for (index, event) in self.schedule.iter().enumerate() {
-            if index < tail && !event.what.is_rare() {
+            if index < tail && !event.what.is_notable() {
                 skipped += 1;
                 continue;
             }

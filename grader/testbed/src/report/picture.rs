@@ -11,9 +11,9 @@ use crate::process::NodeId;
 use crate::report::event::{Event, What};
 
 /// More rows than this no reader takes in.
-pub(crate) const ROWS_MAX: usize = 22;
+pub(crate) const MAX_ROWS: usize = 22;
 /// So many faults are named before a row, the last ones.
-pub(crate) const FAULTS_MAX: usize = 3;
+pub(crate) const MAX_FAULTS: usize = 3;
 /// The diagram of a `Sim` adds at most this many messages that left a node's facts unchanged.
 const MAX_OTHER_MESSAGES: usize = 3;
 
@@ -34,6 +34,7 @@ pub(crate) fn of(schedule: &[Event], marks: &[u64], is_sim: bool) -> Option<Run>
     let select = if is_sim { select_changes } else { select };
     let kept: Vec<u64> = select(&steps, marks).into_iter().collect();
     let first = *kept.first()?;
+
     let mut after = first;
     let mut rows = Vec::new();
     for &number in &kept {
@@ -115,62 +116,80 @@ fn steps(schedule: &[Event]) -> Steps<'_> {
 fn select(steps: &Steps<'_>, marks: &[u64]) -> BTreeSet<u64> {
     let mut kept = BTreeSet::new();
     for &mark in marks {
-        follow(steps, &mut kept, entered(steps, mark));
-        follow(steps, &mut kept, mark);
+        keep_with_causes(steps, &mut kept, step_that_set_role(steps, mark));
+        keep_with_causes(steps, &mut kept, mark);
         let timer = steps.get(&mark).filter(|step| step.from.is_none());
         if let Some(set_in) = timer.and_then(|step| step.caused_by) {
-            follow(steps, &mut kept, set_in);
+            keep_with_causes(steps, &mut kept, set_in);
         }
     }
+
+    // Add what the marked nodes did in between, with its causes.
     let chains = kept.clone();
     for node in marks.iter().filter_map(|mark| Some(steps.get(mark)?.node)) {
-        for heard in between(steps, &kept, node) {
-            follow(steps, &mut kept, heard);
+        for heard in steps_between(steps, &kept, node) {
+            keep_with_causes(steps, &mut kept, heard);
         }
     }
-    if kept.len() > ROWS_MAX {
-        let spare = chains.len().saturating_sub(ROWS_MAX);
-        return chains.into_iter().skip(spare).collect();
+    if kept.len() > MAX_ROWS {
+        let extra = chains.len().saturating_sub(MAX_ROWS);
+        return chains.into_iter().skip(extra).collect();
     }
+
+    // If everything fits, fill the gaps of the other nodes too.
     let mut all = kept.clone();
     let nodes: BTreeSet<NodeId> = kept.iter().map(|step| steps[step].node).collect();
     for node in nodes {
-        all.extend(between(steps, &kept, node));
+        all.extend(steps_between(steps, &kept, node));
     }
-    if all.len() > ROWS_MAX { kept } else { all }
+    if all.len() > MAX_ROWS { kept } else { all }
 }
 
 /// Selects the marked steps and the messages that led to them. The spare rows go to the latest steps that changed the facts
 /// of the same nodes, in equal shares, and then to the last other messages that the marked nodes received.
 fn select_changes(steps: &Steps<'_>, marks: &[u64]) -> BTreeSet<u64> {
-    let marked = Vec::from_iter(steps.iter().filter(|(number, _)| marks.contains(number)));
+    let marked: Vec<_> = steps
+        .iter()
+        .filter(|(number, _)| marks.contains(number))
+        .collect();
     let mut chains = BTreeSet::new();
     for &(&mark, step) in &marked {
-        follow(steps, &mut chains, mark);
+        keep_with_causes(steps, &mut chains, mark);
         // The step that set a timer matters, unless it is only the previous tick.
         let is_no_tick = |by: &u64| steps.get(by).is_some_and(|by| by.cause != step.cause);
         let origin = step.caused_by.filter(is_no_tick);
-        follow(steps, &mut chains, origin.unwrap_or(mark));
+        keep_with_causes(steps, &mut chains, origin.unwrap_or(mark));
     }
-    let mut kept = BTreeSet::from_iter(chains.into_iter().rev().take(ROWS_MAX / 2));
+    let mut kept: BTreeSet<_> = chains.into_iter().rev().take(MAX_ROWS / 2).collect();
     kept.extend(marked.iter().map(|(number, _)| *number));
-    let mut spare = Vec::new();
-    for node in BTreeSet::from_iter(kept.iter().map(|number| steps[number].node)) {
+
+    // Rank the remaining steps per node, so that sorting takes from each node in turn.
+    let mut extra = Vec::new();
+    let nodes: BTreeSet<_> = kept.iter().map(|number| steps[number].node).collect();
+    for node in nodes {
         let latest = steps.iter().rev();
         let own = latest.filter(|(number, step)| step.node == node && !kept.contains(number));
-        let (changes, mut others): (Vec<_>, Vec<_>) = own.partition(|it| it.1.state.is_some());
-        spare.extend((0..).zip(changes.into_iter().filter(|it| it.1.cause != "starts")));
-        others.retain(|it| it.1.from.is_some() && marked.iter().any(|it| it.1.node == node));
-        spare.extend((ROWS_MAX..ROWS_MAX + MAX_OTHER_MESSAGES).zip(others));
+        let (changes, mut others): (Vec<_>, Vec<_>) =
+            own.partition(|(_, step)| step.state.is_some());
+        extra.extend(
+            (0..).zip(
+                changes
+                    .into_iter()
+                    .filter(|(_, step)| step.cause != "starts"),
+            ),
+        );
+        let is_marked = marked.iter().any(|(_, step)| step.node == node);
+        others.retain(|(_, step)| is_marked && step.from.is_some());
+        extra.extend((MAX_ROWS..MAX_ROWS + MAX_OTHER_MESSAGES).zip(others));
     }
-    spare.sort_by_key(|(rank, _)| *rank);
-    spare.truncate(ROWS_MAX.saturating_sub(kept.len()));
-    kept.extend(spare.into_iter().map(|(_, (number, _))| number));
+    extra.sort_by_key(|(rank, _)| *rank);
+    extra.truncate(MAX_ROWS.saturating_sub(kept.len()));
+    kept.extend(extra.into_iter().map(|(_, (number, _))| number));
     kept
 }
 
 /// Keeps a step, the one that sent its message, and so on, back to one that no message caused.
-fn follow(steps: &Steps<'_>, kept: &mut BTreeSet<u64>, mut number: u64) {
+fn keep_with_causes(steps: &Steps<'_>, kept: &mut BTreeSet<u64>, mut number: u64) {
     while let Some(step) = steps.get(&number)
         && kept.insert(number)
         && let (Some(_), Some(sent_in)) = (step.from, step.caused_by)
@@ -180,7 +199,7 @@ fn follow(steps: &Steps<'_>, kept: &mut BTreeSet<u64>, mut number: u64) {
 }
 
 /// The step in which the node of a step took the role that it has there.
-fn entered(steps: &Steps<'_>, number: u64) -> u64 {
+fn step_that_set_role(steps: &Steps<'_>, number: u64) -> u64 {
     let role = |state: &str| state.split(',').next().unwrap_or_default().to_owned();
     let Some(node) = steps.get(&number).map(|step| step.node) else {
         return number;
@@ -200,7 +219,7 @@ fn entered(steps: &Steps<'_>, number: u64) -> u64 {
 }
 
 /// What a node did between its kept steps.
-fn between(steps: &Steps<'_>, kept: &BTreeSet<u64>, node: NodeId) -> Vec<u64> {
+fn steps_between(steps: &Steps<'_>, kept: &BTreeSet<u64>, node: NodeId) -> Vec<u64> {
     let mut own = kept.iter().filter(|number| steps[number].node == node);
     let Some(&first) = own.next() else {
         return Vec::new();
@@ -218,17 +237,19 @@ fn faults(schedule: &[Event], steps: std::ops::Range<u64>, is_sim: bool) -> Vec<
     let is_clutter = |event: &Event| {
         is_sim && matches!(event.what, What::Late { .. }) && event.step + 1 < steps.end
     };
-    let told = schedule
+    let events = schedule
         .iter()
         .filter(|event| steps.contains(&event.step) && !is_clutter(event));
     let brief = if is_sim { str::to_owned } else { brief };
-    let mut told: Vec<String> = told.filter_map(|event| fault(event, brief)).collect();
-    let spare = told.len().saturating_sub(FAULTS_MAX);
-    told.drain(..spare);
-    told
+    let mut lines: Vec<String> = events
+        .filter_map(|event| describe_fault(event, brief))
+        .collect();
+    let extra = lines.len().saturating_sub(MAX_FAULTS);
+    lines.drain(..extra);
+    lines
 }
 
-fn fault(event: &Event, brief: fn(&str) -> String) -> Option<String> {
+fn describe_fault(event: &Event, brief: fn(&str) -> String) -> Option<String> {
     let node = event.node;
     match &event.what {
         What::Lost {
@@ -247,15 +268,12 @@ fn fault(event: &Event, brief: fn(&str) -> String) -> Option<String> {
             is_copy,
             message,
         } => {
-            let (from, is_copy, message) = (*from, *is_copy, brief(message));
-            Some(format!(
-                "node {node} {}",
-                What::Late {
-                    from,
-                    is_copy,
-                    message
-                }
-            ))
+            let late = What::Late {
+                from: *from,
+                is_copy: *is_copy,
+                message: brief(message),
+            };
+            Some(format!("node {node} {late}"))
         }
         What::Cut { .. } | What::Healed | What::CutEnded { .. } | What::Announced { .. } => {
             Some(event.what.to_string())

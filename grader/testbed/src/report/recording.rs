@@ -7,12 +7,12 @@ use std::fmt;
 use spacetime::{Lane, Row, Run};
 
 use crate::process::NodeId;
-use crate::report::picture::{self, FAULTS_MAX, ROWS_MAX};
+use crate::report::picture::{self, MAX_FAULTS, MAX_ROWS};
 
 /// Rows and faults together: a report cuts a message after 40 lines.
-const LINES_MAX: usize = 26;
+const MAX_LINES: usize = 26;
 /// More nodes than this do not fit side by side.
-const NODES_MAX: usize = 7;
+const MAX_NODES: usize = 7;
 
 /// The steps of a run, in order. `Display` draws those that led to the marked ones, for the end of a panic's message.
 ///
@@ -108,42 +108,44 @@ impl Recording {
     /// the same nodes did before, the nearest first. Rows that cannot have influenced a marked one are drawn only in a
     /// run that fits whole.
     fn ranking(&self) -> Vec<usize> {
+        // Walk backwards, and count the changes of state between each row and a marked one.
         let mut distances = vec![None; self.rows.len()];
-        for (place, row) in self.rows.iter().enumerate().rev() {
+        for (index, row) in self.rows.iter().enumerate().rev() {
             if row.is_marked {
-                distances[place] = Some(0);
+                distances[index] = Some(0);
             }
-            let Some(distance) = distances[place] else {
+            let Some(distance) = distances[index] else {
                 continue;
             };
             // A step without a new state belongs to the next one, as each vote does to the decision.
-            let previous = self.previous[place]
-                .map(|place| (place, usize::from(self.rows[place].state.is_some())));
-            let sender = row.sent_in.map(|place| (place, 0));
+            let previous = self.previous[index]
+                .map(|index| (index, usize::from(self.rows[index].state.is_some())));
+            let sender = row.sent_in.map(|index| (index, 0));
             for (earlier, length) in sender.into_iter().chain(previous) {
                 let known = distances[earlier].unwrap_or(usize::MAX);
                 distances[earlier] = Some(known.min(distance + length));
             }
         }
-        let mut places: Vec<usize> = (0..self.rows.len()).collect();
-        if places.len() > ROWS_MAX && distances.iter().any(Option::is_some) {
-            places.retain(|&place| distances[place].is_some());
+
+        let mut indices: Vec<usize> = (0..self.rows.len()).collect();
+        if indices.len() > MAX_ROWS && distances.iter().any(Option::is_some) {
+            indices.retain(|&index| distances[index].is_some());
         }
-        places.sort_by_key(|&place| {
-            let distance = distances[place].unwrap_or(usize::MAX);
-            (!self.rows[place].is_marked, distance, Reverse(place))
+        indices.sort_by_key(|&index| {
+            let distance = distances[index].unwrap_or(usize::MAX);
+            (!self.rows[index].is_marked, distance, Reverse(index))
         });
-        places
+        indices
     }
 
     /// The picture of as many rows as fit.
     fn run(&self) -> Run {
         let mut nodes = BTreeSet::new();
-        let has_lanes = |place: &usize| {
-            let row = &self.rows[*place];
+        let has_lanes = |index: &usize| {
+            let row = &self.rows[*index];
             let mut more = nodes.clone();
             more.extend(row.from.into_iter().chain([row.node]));
-            let fits = more.len() <= NODES_MAX;
+            let fits = more.len() <= MAX_NODES;
             if fits {
                 nodes = more;
             }
@@ -153,12 +155,14 @@ impl Recording {
             .ranking()
             .into_iter()
             .filter(has_lanes)
-            .take(ROWS_MAX)
+            .take(MAX_ROWS)
             .collect();
+
+        // Faults take up lines too, so drop the least important rows until everything fits.
         loop {
             let run = self.run_of(kept.clone());
             let lines: usize = run.rows.iter().map(|row| 1 + row.faults.len()).sum();
-            if lines <= LINES_MAX {
+            if lines <= MAX_LINES {
                 return run;
             }
             kept.pop();
@@ -172,18 +176,18 @@ impl Recording {
             ..Run::default()
         };
         let mut next = 0;
-        for &place in &kept {
-            let since = self.rows[next..=place].iter().flat_map(|row| &row.faults);
-            let mut faults: Vec<String> = since.rev().take(FAULTS_MAX).cloned().collect();
+        for &index in &kept {
+            let since = self.rows[next..=index].iter().flat_map(|row| &row.faults);
+            let mut faults: Vec<String> = since.rev().take(MAX_FAULTS).cloned().collect();
             faults.reverse();
-            let row = self.rows[place].clone();
+            let row = self.rows[index].clone();
             let sent_in = row.sent_in.and_then(|sent| kept.binary_search(&sent).ok());
             run.rows.push(Row {
                 sent_in,
                 faults,
                 ..row
             });
-            next = place + 1;
+            next = index + 1;
         }
         let lane = |node| {
             Some(Lane {
@@ -252,10 +256,7 @@ node   C   P1  P2
         let rows = run.run().rows;
         let steps: Vec<u64> = rows.iter().map(|row| row.step).collect();
         let last_timeouts = (22..=60).step_by(2);
-        assert_eq!(
-            steps,
-            Vec::from_iter([1].into_iter().chain(last_timeouts).chain([62]))
-        );
+        assert_eq!(steps, [vec![1], last_timeouts.collect(), vec![62]].concat());
         assert_eq!(rows[21].sent_in, Some(0));
     }
 

@@ -7,8 +7,10 @@ use crate::network::LATENCY;
 use crate::process::NodeId;
 use crate::report::event::{Event, What};
 
-/// A report has room for this many characters of earlier steps, and for this many characters of retries.
-const MAX_CHARS: (usize, usize) = (2_200, 1_000);
+/// The space in a report for the steps before the retries.
+const MAX_EARLIER_CHARS: usize = 2_200;
+/// The space in a report for the retries.
+const MAX_RETRY_CHARS: usize = 1_000;
 /// A shorter line counts as this long, because a report also limits the number of lines.
 const MIN_LINE_CHARS: usize = 70;
 /// A longer step of a `Sim` is cut off, so that it leaves room for others.
@@ -36,9 +38,12 @@ impl Step {
         name: impl Fn(NodeId) -> String,
         max_delay: Duration,
     ) -> Option<Self> {
-        let link = |from: NodeId, to: NodeId| match from == to {
-            true => name(from),
-            false => format!("{} to {}", name(from), name(to)),
+        let link = |from: NodeId, to: NodeId| {
+            if from == to {
+                name(from)
+            } else {
+                format!("{} to {}", name(from), name(to))
+            }
         };
         let (nodes, message) = match &event.what {
             What::Received {
@@ -46,7 +51,8 @@ impl Step {
                 sent_at,
                 message,
             } if event.at > *sent_at + max_delay => {
-                let (link, sent_at) = (link(*from, event.node), sent_at.as_millis());
+                let link = link(*from, event.node);
+                let sent_at = sent_at.as_millis();
                 (format!("{link} (sent at {sent_at} ms)"), message)
             }
             What::Received { from, message, .. } => (link(*from, event.node), message),
@@ -76,16 +82,16 @@ impl Step {
 pub fn describe(steps: &[Step], window_start: Duration) -> String {
     let kind = |step: &Step| (step.nodes.clone(), step.shape());
     let in_window = steps.iter().filter(|step| step.at > window_start);
-    let endless = BTreeSet::from_iter(in_window.map(kind));
+    let endless: BTreeSet<_> = in_window.map(kind).collect();
     let last_other = steps
         .iter()
         .rposition(|step| !endless.contains(&kind(step)));
     let (earlier, retries) = steps.split_at(last_other.map_or(0, |place| place + 1));
 
     let mut seen = BTreeSet::new();
-    let mut earlier = Vec::from_iter(earlier);
+    let mut earlier: Vec<_> = earlier.iter().collect();
     earlier.retain(|step| seen.insert((&step.nodes, &step.text)));
-    let mut earlier = lines_that_fit(earlier.into_iter().rev(), MAX_CHARS.0);
+    let mut earlier = lines_that_fit(earlier.into_iter().rev(), MAX_EARLIER_CHARS);
     earlier.reverse();
     let mut text = String::new();
     let mut since = "From the start";
@@ -99,7 +105,7 @@ pub fn describe(steps: &[Step], window_start: Duration) -> String {
 
     let mut seen = BTreeSet::new();
     let retries = retries.iter().filter(|step| seen.insert(step.shape()));
-    let retries = lines_that_fit(retries, MAX_CHARS.1).concat();
+    let retries = lines_that_fit(retries, MAX_RETRY_CHARS).concat();
     if retries.is_empty() {
         text += &format!("{since}, no node sends anything.\n");
     } else {
@@ -110,7 +116,7 @@ pub fn describe(steps: &[Step], window_start: Duration) -> String {
 
 /// Returns the lines of as many `steps` as fit into `max_chars`. A last line says how many steps are left out.
 fn lines_that_fit<'a>(steps: impl Iterator<Item = &'a Step>, max_chars: usize) -> Vec<String> {
-    let mut lines = Vec::from_iter(steps.map(Step::line));
+    let mut lines: Vec<_> = steps.map(Step::line).collect();
     let mut chars = 0;
     let first_too_many = lines.iter().position(|line| {
         chars += line.chars().count().max(MIN_LINE_CHARS);
@@ -129,7 +135,8 @@ pub(crate) fn describe_sim(schedule: &[Event]) -> String {
         0 => "the network".to_owned(),
         node => format!("node {node}"),
     };
-    let (mut steps, mut late) = (Vec::new(), BTreeSet::new());
+    let mut steps = Vec::new();
+    let mut late = BTreeSet::new();
     for event in schedule {
         match &event.what {
             What::TimerFired { .. } | What::Broken { .. } | What::Started { restarts: 0 } => {}

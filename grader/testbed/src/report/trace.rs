@@ -6,9 +6,9 @@ use crate::faults::instance::Fault;
 use crate::report::event::Event;
 
 /// So many events of a long run are kept, the last ones.
-const EVENTS_MAX: usize = 20_000;
+const MAX_EVENTS: usize = 20_000;
 /// A run with more faults than this is not shrunk.
-pub(crate) const FAULTS_MAX: usize = 200_000;
+pub(crate) const MAX_FAULTS: usize = 200_000;
 
 /// What a run leaves behind.
 #[derive(Debug, Default)]
@@ -26,16 +26,21 @@ pub(crate) struct Trace {
 }
 
 impl Trace {
-    pub(crate) fn tell(&mut self, event: Event) {
-        if self.events.len() == EVENTS_MAX * if self.is_sim { 10 } else { 1 } {
+    pub(crate) fn record(&mut self, event: Event) {
+        let max_events = if self.is_sim {
+            10 * MAX_EVENTS
+        } else {
+            MAX_EVENTS
+        };
+        if self.events.len() == max_events {
             self.events.pop_front();
             self.forgotten += 1;
         }
         self.events.push_back(event);
     }
 
-    pub(crate) fn blame(&mut self, fault: Fault) {
-        if self.faults.len() < FAULTS_MAX {
+    pub(crate) fn record_fault(&mut self, fault: Fault) {
+        if self.faults.len() < MAX_FAULTS {
             self.faults.push(fault);
         }
     }
@@ -43,7 +48,7 @@ impl Trace {
 
 #[cfg(test)]
 mod tests {
-    use super::{EVENTS_MAX, FAULTS_MAX, Trace};
+    use super::{MAX_EVENTS, MAX_FAULTS, Trace};
     use crate::faults::instance::Fault;
     use crate::report::event::{Event, What};
     use crate::time::ms;
@@ -51,8 +56,8 @@ mod tests {
     #[test]
     fn the_last_events_are_kept() {
         let mut trace = Trace::default();
-        for step in 0..EVENTS_MAX as u64 + 5 {
-            trace.tell(Event {
+        for step in 0..MAX_EVENTS as u64 + 5 {
+            trace.record(Event {
                 step,
                 at: ms(0),
                 node: 1,
@@ -65,21 +70,21 @@ mod tests {
         } = trace;
         assert_eq!(
             (events.len(), events[0].step, forgotten),
-            (EVENTS_MAX, 5, 5)
+            (MAX_EVENTS, 5, 5)
         );
     }
 
     #[test]
     fn faults_are_kept_up_to_a_bound() {
         let mut trace = Trace::default();
-        for nth in 0..FAULTS_MAX as u32 + 3 {
-            trace.blame(Fault::Lost {
+        for nth in 0..MAX_FAULTS as u32 + 3 {
+            trace.record_fault(Fault::Lost {
                 from: 1,
                 to: 2,
                 message: String::new(),
                 nth,
             });
         }
-        assert_eq!(trace.faults.len(), FAULTS_MAX);
+        assert_eq!(trace.faults.len(), MAX_FAULTS);
     }
 }

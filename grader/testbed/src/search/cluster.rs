@@ -6,16 +6,16 @@ use std::rc::Rc;
 use crate::engine::Settings;
 use crate::engine::queue::Tag;
 use crate::faults::injector::Injector;
-use crate::faults::source::Fates;
+use crate::faults::source::FaultSource;
 use crate::process::{Boot, Process};
 use crate::random::draws::{Draws, Purpose};
 use crate::random::seed::seed_for;
 use crate::report::event::Event;
 use crate::report::failure::{Broken, Check, Failure};
 use crate::rerun::{self, Search, Task};
-use crate::search::description::{described, description};
+use crate::search::description::{decode_run, encode_run};
 use crate::search::exhaust::{self, Bounds, Coverage};
-use crate::search::shrink::{Report, diagnose, recorded_failure, unshrunk};
+use crate::search::shrink::{RunOutcome, diagnose, recorded_failure, unshrunk};
 use crate::world::{Factory, World};
 
 /// A fixed number of nodes, each made by the same factory. Every run starts from a new [`World`].
@@ -69,7 +69,7 @@ impl<P: Process> Cluster<P> {
     #[track_caller]
     pub fn new(nodes: u64, factory: impl Fn(Boot<P::Durable>) -> P + 'static) -> Self {
         assert!(
-            (1..=Tag::NODES_MAX).contains(&nodes),
+            (1..=Tag::MAX_NODES).contains(&nodes),
             "a cluster has 1 to 65,535 nodes"
         );
         Self {
@@ -159,9 +159,11 @@ impl<P: Process> Cluster<P> {
     ///
     /// let cluster = Cluster::new(3, |_: Boot<()>| Last(0));
     /// let coverage = cluster.exhaust(&Bounds::new(), |world| {
-    ///     world.finally("everyone heard of someone", |w| match w.nodes().all(|(_, n)| n.0 > 0) {
-    ///         true => Ok(()),
-    ///         false => Err("someone heard of no one".to_string()),
+    ///     world.finally("every node receives a message", |world| {
+    ///         match world.nodes().find(|(_, node)| node.0 == 0) {
+    ///             Some((id, _)) => Err(format!("node {id} has received nothing")),
+    ///             None => Ok(()),
+    ///         }
     ///     });
     ///     Ok(())
     /// });
@@ -189,7 +191,7 @@ impl<P: Process> Cluster<P> {
         let make = |recorded| {
             let settings = Settings {
                 seed: 0,
-                fates: Fates::Listed(Default::default()),
+                fault_source: FaultSource::Listed(Default::default()),
                 recorded,
             };
             World::new(self.nodes, self.factory.clone(), settings)
@@ -254,16 +256,16 @@ impl<P: Process> Cluster<P> {
         let search = Search::begin();
         let mut explored = Explored::default();
         let outcome = match search.task() {
-            Task::Search => (0..).zip(seeds).try_for_each(|(before, seed)| {
+            Task::Search => (1..).zip(seeds).try_for_each(|(number, seed)| {
                 let report = self.run_or_fail(seed, scenario)?;
-                explored.runs = before + 1;
+                explored.runs = number;
                 explored.steps += report.steps;
                 explored.delivered += report.delivered;
                 Ok(())
             }),
             Task::Skip => Ok(()),
             Task::Only(run) => {
-                let settings = described(run);
+                let settings = decode_run(run);
                 let seed = settings.seed;
                 let broken = self.run(settings, scenario).broken;
                 broken.map_or(Ok(()), |broken| Err(Box::new(unshrunk(broken, seed))))
@@ -277,7 +279,7 @@ impl<P: Process> Cluster<P> {
         &self,
         seed: u64,
         scenario: &dyn Fn(&mut World<P>) -> Check,
-    ) -> Result<Report, Box<Failure>> {
+    ) -> Result<RunOutcome, Box<Failure>> {
         let report = self.run(Settings::drawn(seed, false), scenario);
         let Some(broken) = report.broken else {
             return Ok(report);
@@ -289,17 +291,17 @@ impl<P: Process> Cluster<P> {
             }
             scenario(world)
         };
-        let mut rerun = |fates, recorded| {
+        let mut rerun = |fault_source, recorded| {
             self.run(
                 Settings {
                     seed,
-                    fates,
+                    fault_source,
                     recorded,
                 },
                 &limited,
             )
         };
-        Err(Box::new(diagnose(seed, (broken, report.steps), &mut rerun)))
+        Err(Box::new(diagnose(seed, broken, report.steps, &mut rerun)))
     }
 
     /// Runs once, without shrinking: what broke.
@@ -312,9 +314,9 @@ impl<P: Process> Cluster<P> {
         self.run(Settings::drawn(seed, false), &scenario).broken
     }
 
-    fn run(&self, settings: Settings, scenario: &dyn Fn(&mut World<P>) -> Check) -> Report {
-        rerun::start_run(&|| description(&settings));
-        let announced = Announced(settings.seed);
+    fn run(&self, settings: Settings, scenario: &dyn Fn(&mut World<P>) -> Check) -> RunOutcome {
+        rerun::start_run(&|| encode_run(&settings));
+        let guard = PrintSeedOnPanic(settings.seed);
         let mut world = World::new(self.nodes, self.factory.clone(), settings);
         let outcome = catch_unwind(AssertUnwindSafe(|| scenario(&mut world)));
         let outcome = outcome.unwrap_or_else(|panic| world.fail_by_panic(panic));
@@ -322,9 +324,9 @@ impl<P: Process> Cluster<P> {
             Ok(()) => world.end().err(),
             Err(broken) => world.fail::<()>(broken).err(),
         };
-        std::mem::forget(announced);
+        std::mem::forget(guard);
         let delivered = world.total_traffic().delivered;
-        Report {
+        RunOutcome {
             broken,
             steps: world.steps(),
             delivered,
@@ -334,9 +336,9 @@ impl<P: Process> Cluster<P> {
 }
 
 /// Says from which seed a run came that ended in a panic.
-struct Announced(u64);
+struct PrintSeedOnPanic(u64);
 
-impl Drop for Announced {
+impl Drop for PrintSeedOnPanic {
     fn drop(&mut self) {
         eprintln!("(the panic happened in the run with seed {:#018x})", self.0);
     }

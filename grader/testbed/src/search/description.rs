@@ -2,21 +2,24 @@
 
 use crate::engine::Settings;
 use crate::faults::list::FaultList;
-use crate::faults::source::Fates;
+use crate::faults::source::FaultSource;
 
 /// The seed, and then the faults unless they are drawn.
-pub(crate) fn description(settings: &Settings) -> String {
-    match &settings.fates {
-        Fates::Drawn => settings.seed.to_string(),
-        Fates::Listed(faults) => format!("{}\n{}", settings.seed, faults.to_text()),
+pub(crate) fn encode_run(settings: &Settings) -> String {
+    match &settings.fault_source {
+        FaultSource::Drawn => settings.seed.to_string(),
+        FaultSource::Listed(faults) => format!("{}\n{}", settings.seed, faults.to_text()),
     }
 }
 
-pub(crate) fn described(run: &str) -> Settings {
-    let (seed, faults) = run.split_once('\n').unzip();
+pub(crate) fn decode_run(run: &str) -> Settings {
+    let (seed, fault_source) = match run.split_once('\n') {
+        Some((seed, faults)) => (seed, FaultSource::Listed(FaultList::from_text(faults))),
+        None => (run, FaultSource::Drawn),
+    };
     Settings {
-        seed: seed.unwrap_or(run).parse().unwrap_or_default(),
-        fates: faults.map_or(Fates::Drawn, |it| Fates::Listed(FaultList::from_text(it))),
+        seed: seed.parse().unwrap_or_default(),
+        fault_source,
         recorded: false,
     }
 }

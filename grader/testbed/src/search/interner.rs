@@ -13,27 +13,27 @@ use std::hash::Hash;
 #[derive(Debug, Clone)]
 pub struct Interner<T> {
     ids: HashMap<T, usize>,
-    things: Vec<T>,
+    values: Vec<T>,
 }
 
 impl<T> Default for Interner<T> {
     fn default() -> Self {
         Self {
             ids: HashMap::new(),
-            things: Vec::new(),
+            values: Vec::new(),
         }
     }
 }
 
 impl<T: Clone + Eq + Hash> Interner<T> {
-    /// The number of `thing`.
-    pub fn id(&mut self, thing: T) -> usize {
-        if let Some(&id) = self.ids.get(&thing) {
+    /// The number of `value`.
+    pub fn id(&mut self, value: T) -> usize {
+        if let Some(&id) = self.ids.get(&value) {
             return id;
         }
-        self.things.push(thing.clone());
-        self.ids.insert(thing, self.things.len() - 1);
-        self.things.len() - 1
+        self.values.push(value.clone());
+        self.ids.insert(value, self.values.len() - 1);
+        self.values.len() - 1
     }
 
     /// The thing with this number.
@@ -43,6 +43,6 @@ impl<T: Clone + Eq + Hash> Interner<T> {
     /// If none has it.
     #[must_use]
     pub fn get(&self, id: usize) -> &T {
-        &self.things[id]
+        &self.values[id]
     }
 }

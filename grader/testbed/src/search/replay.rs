@@ -9,7 +9,7 @@ use crate::search::cluster::Cluster;
 use crate::world::World;
 
 /// How many seeds are tried if none is given.
-const SEEDS: u64 = 20;
+const DEFAULT_SEED_COUNT: u64 = 20;
 
 type Run = Box<dyn Fn(u64) -> Result<(), Box<Failure>>>;
 
@@ -17,7 +17,7 @@ type Run = Box<dyn Fn(u64) -> Result<(), Box<Failure>>>;
 fn seeds(words: &[String]) -> Option<Vec<u64>> {
     let usual = |run| seed_for(&format!("replay {run}")).as_u64();
     match words {
-        [] => Some((0..SEEDS).map(usual).collect()),
+        [] => Some((0..DEFAULT_SEED_COUNT).map(usual).collect()),
         [seed] => Some(vec![parse_seed(seed)?]),
         _ => None,
     }
@@ -41,7 +41,7 @@ impl Replay {
         self.scenarios.push((name.into(), Box::new(run)));
     }
 
-    /// The program: its arguments are `[SEED] [--all]`. It exits with 1 if a scenario fails.
+    /// The program: its arguments are `[SEED] [--shows_schedule]`. It exits with 1 if a scenario fails.
     #[must_use]
     pub fn main(&self) -> ExitCode {
         let arguments: Vec<String> = std::env::args().skip(1).collect();
@@ -53,7 +53,7 @@ impl Replay {
 
     /// The exit code and the output.
     pub(crate) fn answer(&self, arguments: &[String]) -> (u8, String) {
-        let all = arguments.iter().any(|argument| argument == "--all");
+        let shows_schedule = arguments.iter().any(|argument| argument == "--all");
         let mut words = arguments.to_vec();
         words.retain(|argument| argument != "--all");
         let Some(seeds) = seeds(&words) else {
@@ -61,13 +61,16 @@ impl Replay {
             let remedy = "copy it from your report, such as 0x5f3c9a10d2e4b687";
             return (2, format!("error: `{typed}` is not a seed; {remedy}"));
         };
+
         for seed in &seeds {
-            let text = self.failures(*seed, all);
+            let text = self.failures(*seed, shows_schedule);
             if !text.is_empty() {
                 return (1, text);
             }
         }
-        let (count, seeds) = (self.scenarios.len(), seeds.len());
+
+        let count = self.scenarios.len();
+        let seeds = seeds.len();
         let from = if seeds == 1 {
             "this seed".to_owned()
         } else {
@@ -80,22 +83,22 @@ impl Replay {
     }
 
     /// Each failure that differs from those before it.
-    fn failures(&self, seed: u64, all: bool) -> String {
-        let mut rules = Vec::new();
+    fn failures(&self, seed: u64, shows_schedule: bool) -> String {
+        let mut reported = Vec::new();
         let mut text = String::new();
         for (name, run) in &self.scenarios {
             let Err(failure) = run(seed) else {
                 continue;
             };
             let broken = (failure.rule.clone(), failure.message.clone());
-            if !rules.contains(&broken) {
-                rules.push(broken);
-                let told = if all {
+            if !reported.contains(&broken) {
+                reported.push(broken);
+                let report = if shows_schedule {
                     format!("{failure:#}")
                 } else {
                     failure.to_string()
                 };
-                text += &format!("── fails with {name} ──\n{told}\n");
+                text += &format!("── fails with {name} ──\n{report}\n");
             }
         }
         text

@@ -4,12 +4,12 @@ use spacetime::failure::Kind;
 
 use crate::faults::instance::Fault;
 use crate::faults::list::FaultList;
-use crate::faults::source::Fates;
+use crate::faults::source::FaultSource;
 use crate::report::failure::{Broken, Failure, Origin};
-use crate::report::trace::{FAULTS_MAX, Trace};
+use crate::report::trace::{MAX_FAULTS, Trace};
 
 /// What one run left behind.
-pub(crate) struct Report {
+pub(crate) struct RunOutcome {
     pub(crate) broken: Option<Broken>,
     pub(crate) steps: u64,
     pub(crate) delivered: u64,
@@ -23,10 +23,10 @@ pub const SHRINK_VARIABLE: &str = "SPLITBRAIN_SHRINK";
 
 /// Whether a failure is to be shrunk.
 pub(crate) fn is_wanted() -> bool {
-    says_yes(std::env::var(SHRINK_VARIABLE).ok().as_deref())
+    is_enabled(std::env::var(SHRINK_VARIABLE).ok().as_deref())
 }
 
-fn says_yes(variable: Option<&str>) -> bool {
+fn is_enabled(variable: Option<&str>) -> bool {
     variable != Some("0")
 }
 
@@ -37,19 +37,21 @@ const MAX_STEPS: u64 = 1_000_000;
 const MAX_EXCHANGE_STEPS: u64 = 100_000;
 
 /// Whether a shrinking that has made so many runs and steps may make another run.
-pub(crate) fn may_go_on(runs: usize, steps: u64) -> bool {
+pub(crate) fn has_budget(runs: usize, steps: u64) -> bool {
     is_wanted() && runs < MAX_RUNS && steps < MAX_STEPS
 }
 
 /// Runs again, recorded: under which fates, and whether to keep the record.
-pub(crate) type Rerun<'a> = &'a mut dyn FnMut(Fates, bool) -> Report;
+pub(crate) type Rerun<'a> = &'a mut dyn FnMut(FaultSource, bool) -> RunOutcome;
 
 /// Shrinks the run of `seed` that broke a rule, and records it.
-pub(crate) fn diagnose(seed: u64, (first, steps): (Broken, u64), rerun: Rerun<'_>) -> Failure {
+pub(crate) fn diagnose(seed: u64, first: Broken, steps: u64, rerun: Rerun<'_>) -> Failure {
     if first.exchange.is_some() && steps > MAX_EXCHANGE_STEPS / 2 {
         return unshrunk(first, seed);
     }
-    let recorded = rerun(Fates::Drawn, true);
+
+    // Repeat the run to record its faults. It can be shrunk only if it fails in the same way.
+    let recorded = rerun(FaultSource::Drawn, true);
     let same_rule = recorded
         .broken
         .is_some_and(|broken| broken.rule == first.rule);
@@ -61,6 +63,8 @@ pub(crate) fn diagnose(seed: u64, (first, steps): (Broken, u64), rerun: Rerun<'_
             ..unshrunk(first, seed)
         };
     }
+
+    // Remove the faults and choices that the failure does not need.
     let size_before = trace.faults.len();
     let choices = trace
         .choices
@@ -68,7 +72,9 @@ pub(crate) fn diagnose(seed: u64, (first, steps): (Broken, u64), rerun: Rerun<'_
         .map(|(index, _)| Part::Choice(index));
     let parts = trace.faults.into_iter().map(Part::Fault).chain(choices);
     let (parts, reruns) = shrink_parts(parts.collect(), &first, rerun);
-    let last = rerun(fates_of(&parts), true);
+
+    // Record the shrunk run for the report.
+    let last = rerun(listed_faults(&parts), true);
     let broken = last.broken.unwrap_or(first);
     Failure {
         size_before,
@@ -111,7 +117,7 @@ enum Part {
     Choice(u32),
 }
 
-fn fates_of(parts: &[Part]) -> Fates {
+fn listed_faults(parts: &[Part]) -> FaultSource {
     let mut list = FaultList::new(parts.iter().filter_map(|part| match part {
         Part::Fault(fault) => Some(fault),
         Part::Choice(_) => None,
@@ -121,7 +127,7 @@ fn fates_of(parts: &[Part]) -> Fates {
             list.keep(*index);
         }
     }
-    Fates::Listed(list)
+    FaultSource::Listed(list)
 }
 
 /// Whether two messages describe the same violation. They may differ from their first number, string or list on.
@@ -135,13 +141,14 @@ pub(crate) fn is_same_violation(one: &str, other: &str) -> bool {
 }
 
 fn shrink_parts(mut parts: Vec<Part>, first: &Broken, rerun: Rerun<'_>) -> (Vec<Part>, usize) {
-    let (mut runs, mut steps) = (0, 0);
+    let mut runs = 0;
+    let mut steps = 0;
     let mut exchange_steps = 0;
     let mut fails = |kept: &[Part]| {
-        if !may_go_on(runs, steps) || exchange_steps > MAX_EXCHANGE_STEPS {
+        if !has_budget(runs, steps) || exchange_steps > MAX_EXCHANGE_STEPS {
             return None;
         }
-        let report = rerun(fates_of(kept), false);
+        let report = rerun(listed_faults(kept), false);
         runs += 1;
         steps += report.steps;
         Some(report.broken.is_some_and(|broken| {
@@ -153,6 +160,7 @@ fn shrink_parts(mut parts: Vec<Part>, first: &Broken, rerun: Rerun<'_>) -> (Vec<
                 && (first.kind != Kind::Panic || is_same_violation(&broken.message, &first.message))
         }))
     };
+
     // Most failures do without some whole kind of fault, such as all delays.
     let kinds: [fn(&Fault) -> bool; 4] = [
         |fault| matches!(fault, Fault::Delayed { .. }),
@@ -167,7 +175,7 @@ fn shrink_parts(mut parts: Vec<Part>, first: &Broken, rerun: Rerun<'_>) -> (Vec<
             parts = rest;
         }
     }
-    if parts.len() < FAULTS_MAX {
+    if parts.len() < MAX_FAULTS {
         parts = minimise(parts, &mut fails);
     }
     (parts, runs)
@@ -203,13 +211,13 @@ pub fn minimise<T: Clone>(
 
 #[cfg(test)]
 mod tests {
-    use super::{MAX_RUNS, MAX_STEPS, may_go_on, minimise, says_yes};
+    use super::{MAX_RUNS, MAX_STEPS, has_budget, is_enabled, minimise};
 
     #[test]
-    fn failures_are_shrunk_unless_somebody_says_no() {
-        assert!(says_yes(None));
-        assert!(says_yes(Some("1")));
-        assert!(!says_yes(Some("0")));
+    fn only_the_value_zero_disables_shrinking() {
+        assert!(is_enabled(None));
+        assert!(is_enabled(Some("1")));
+        assert!(!is_enabled(Some("0")));
     }
 
     /// Shrinks `0..size` where exactly the sets that hold `needed` fail.
@@ -238,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn what_can_be_spared_only_after_something_else_is_spared_too() {
+    fn removing_one_item_can_make_another_removable() {
         // An even number below 5 is only superfluous once all odd ones are gone.
         let fails = |kept: &[u32]| {
             let odd = kept.iter().any(|item| item % 2 == 1);
@@ -259,8 +267,8 @@ mod tests {
     }
 
     #[test]
-    fn effort_ends_by_runs_or_by_steps() {
-        assert!(may_go_on(MAX_RUNS - 1, MAX_STEPS - 1));
-        assert!(!may_go_on(MAX_RUNS, 0) && !may_go_on(0, MAX_STEPS));
+    fn the_budget_limits_both_runs_and_steps() {
+        assert!(has_budget(MAX_RUNS - 1, MAX_STEPS - 1));
+        assert!(!has_budget(MAX_RUNS, 0) && !has_budget(0, MAX_STEPS));
     }
 }

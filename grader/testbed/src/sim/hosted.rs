@@ -70,7 +70,7 @@ impl<S: Service> Hosted<S> {
         });
         let mut commands = Vec::new();
         let mut io = Io {
-            node: &mut fx.setting,
+            node: &mut fx.context,
             commands: &mut commands,
         };
         handler(&mut self.service, &mut io);
@@ -83,7 +83,7 @@ impl<S: Service> Hosted<S> {
         actions.has_unsynced_records = self.disk.has_unsynced_records();
         self.environment.actions.set(actions);
 
-        if fx.is_noting() {
+        if fx.is_recorded() {
             self.note_changes(fx, earlier_responses);
         }
     }

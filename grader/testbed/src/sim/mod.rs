@@ -104,7 +104,7 @@ impl<S: Service> Sim<S> {
     #[track_caller]
     pub fn new(nodes: u64, boot: impl Fn(Boot<Vec<S::Record>>) -> S + 'static) -> Self {
         assert!(
-            (1..=Tag::NODES_MAX).contains(&nodes),
+            (1..=Tag::MAX_NODES).contains(&nodes),
             "a cluster has 1 to 65,535 nodes"
         );
         Self {

@@ -7,13 +7,13 @@ use std::sync::Once;
 use spacetime::failure::Kind;
 
 use super::watchdog::{Activity, Code};
-use crate::panics::text_of;
+use crate::panics::panic_message;
 use crate::report::failure::{Broken, Check, NO_PANICS};
 
 /// Calls `work`. If it panics, blames the code that was running.
 pub(super) fn catch<T>(activity: &Activity, work: impl FnOnce() -> T) -> Check<T> {
     panic::catch_unwind(AssertUnwindSafe(work)).map_err(|panic| {
-        let text = text_of(&*panic);
+        let text = panic_message(&*panic);
         let (rule, message) = match activity.code() {
             // The report puts the node and its event in front of this message.
             Code::Node { .. } => (NO_PANICS, format!("the node panics: {text}")),

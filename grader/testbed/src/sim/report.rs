@@ -11,7 +11,7 @@ use crate::engine::Settings;
 use crate::faults::instance::Fault;
 use crate::report::failure::{Broken, Failure};
 use crate::rerun;
-use crate::search::description::{described, description};
+use crate::search::description::{decode_run, encode_run};
 use crate::search::shrink::{self, diagnose, is_same_violation, recorded_failure, unshrunk};
 
 /// The [size](ShrunkRun::size) of a run with three faults and four requests.
@@ -122,9 +122,10 @@ impl<S: Service> Sim<S> {
         // The shrinker's last run is the smallest that fails, so `plan` ends up describing it.
         let failure = diagnose(
             plan.seed.to_u64(),
-            (broken, steps),
-            &mut |fates, is_recorded| {
-                plan.fates = fates;
+            broken,
+            steps,
+            &mut |fault_source, is_recorded| {
+                plan.fault_source = fault_source;
                 plan.is_recorded = is_recorded;
                 plan.save_for_replay();
                 Run::new(self, plan.clone(), activity).execute()
@@ -214,9 +215,11 @@ impl<S: Service> Sim<S> {
         activity: &Activity,
     ) -> Result<(), Box<Failure>> {
         let (check_from, settings) = description.split_once(';').unwrap_or_default();
-        let Settings { seed, fates, .. } = described(settings);
+        let Settings {
+            seed, fault_source, ..
+        } = decode_run(settings);
         let plan = Plan {
-            fates,
+            fault_source,
             check_from: check_from.parse().ok(),
             ..self.plan_of(seed, activity)
         };
@@ -239,7 +242,7 @@ impl Plan {
                 seed: self.seed.to_u64(),
                 ..self.settings()
             };
-            format!("{check_from};{}", description(&settings))
+            format!("{check_from};{}", encode_run(&settings))
         });
     }
 }

@@ -21,12 +21,12 @@ use super::watchdog::{Activity, Code};
 use crate::engine::{Phase, Settings};
 use crate::faults::category::Fault;
 use crate::faults::instance::PlannedFault;
-use crate::faults::source::Fates;
+use crate::faults::source::FaultSource;
 use crate::network::{LATENCY, Network};
 use crate::random::draws::mix;
 use crate::report::event::What;
 use crate::report::failure::{Broken, Check};
-use crate::search::shrink::Report;
+use crate::search::shrink::RunOutcome;
 use crate::time::micros;
 use crate::world::World;
 
@@ -44,7 +44,7 @@ pub(super) struct Plan {
     /// The fault that the seed's `fault_number` stands for.
     pub(super) single_fault: Option<PlannedFault>,
     /// Which faults and requests the shrinker has kept.
-    pub(super) fates: Fates,
+    pub(super) fault_source: FaultSource,
     /// Whether to record the events for a report.
     pub(super) is_recorded: bool,
     /// The step from which to check linearizability after each response, and not just at the end.
@@ -56,7 +56,7 @@ impl Plan {
         Self {
             seed,
             single_fault: None,
-            fates: Fates::Drawn,
+            fault_source: FaultSource::Drawn,
             is_recorded: false,
             check_from: None,
         }
@@ -70,7 +70,7 @@ impl Plan {
     pub(super) fn settings(&self) -> Settings {
         Settings {
             seed: self.seed.random_bits,
-            fates: self.fates.clone(),
+            fault_source: self.fault_source.clone(),
             recorded: self.is_recorded,
         }
     }
@@ -125,17 +125,17 @@ impl<'a, S: Service> Run<'a, S> {
     }
 
     /// Makes the whole run. A panic anywhere in the user's code counts as a broken guarantee.
-    pub(super) fn execute(&mut self) -> Report {
+    pub(super) fn execute(&mut self) -> RunOutcome {
         self.execute_with(&|_| {})
     }
 
     /// Makes the whole run, in a world that `prepare` has set up.
-    pub(super) fn execute_with(&mut self, prepare: &dyn Fn(&mut World<Hosted<S>>)) -> Report {
+    pub(super) fn execute_with(&mut self, prepare: &dyn Fn(&mut World<Hosted<S>>)) -> RunOutcome {
         let activity = self.environment.activity.clone();
         let mut world = match catch(&activity, || self.new_world()) {
             Ok(world) => world,
             Err(panic) => {
-                return Report {
+                return RunOutcome {
                     broken: Some(panic),
                     steps: 0,
                     delivered: 0,
@@ -152,7 +152,7 @@ impl<'a, S: Service> Run<'a, S> {
             Err(panic) => {
                 // The diagram needs an event for the step that did not finish.
                 if let Code::Boot { node, restarts } = activity.code() {
-                    world.engine.tell(node, What::Started { restarts });
+                    world.engine.record(node, What::Started { restarts });
                     world.mark(world.steps());
                 }
                 world.fail_by_step(panic)
@@ -179,7 +179,7 @@ impl<'a, S: Service> Run<'a, S> {
         for node in world.ids() {
             broken = broken.or(catch(&activity, || world.kill(node)).err());
         }
-        Report {
+        RunOutcome {
             broken,
             steps: world.steps(),
             delivered: world.total_traffic().delivered,

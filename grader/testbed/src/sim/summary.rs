@@ -12,7 +12,7 @@ use super::service::Service;
 use super::warning::{Warning, is_unused};
 use crate::faults::category::Fault;
 use crate::search::cluster::Explored;
-use crate::search::shrink::Report;
+use crate::search::shrink::RunOutcome;
 
 /// A kind of request needs this many attempts before a lack of responses is suspicious.
 const MIN_REQUESTS: u64 = 20;
@@ -79,7 +79,7 @@ impl Summary {
         }
     }
 
-    pub(super) fn add_run<S: Service>(&mut self, run: &Run<'_, S>, report: &Report) {
+    pub(super) fn add_run<S: Service>(&mut self, run: &Run<'_, S>, report: &RunOutcome) {
         self.explored.runs += 1;
         self.explored.steps += report.steps;
         self.explored.delivered += report.delivered;

@@ -43,7 +43,7 @@ macro_rules! arbitrary {
 arbitrary!(bool, char, u8, u32, u64, u128, usize, i64, Index);
 
 /// A test may rely on the values of a wider range being distinct, so swarm runs do not favour its ends.
-const WIDEST_WITH_ENDS: usize = 1 << 16;
+const MAX_BIASED_RANGE_LEN: usize = 1 << 16;
 
 fn integers<R>(range: R) -> BoxedStrategy<R::Item>
 where
@@ -52,7 +52,7 @@ where
 {
     let all = from_proptest(range.clone());
     match (range.clone().next(), range.clone().next_back()) {
-        (Some(first), Some(last)) if range.size_hint().0 <= WIDEST_WITH_ENDS => {
+        (Some(first), Some(last)) if range.size_hint().0 <= MAX_BIASED_RANGE_LEN => {
             typed(all.0.with_ends(Just(first).boxed().0, Just(last).boxed().0))
         }
         _ => all,

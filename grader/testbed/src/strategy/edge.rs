@@ -59,10 +59,10 @@ pub fn with_plainer<T>(
     typed(plainness::by_level(levels))
 }
 
-/// A value of `ordinary`, or `most`, or one of the [`NUMBERS`] below it.
-pub fn number(ordinary: impl Strategy<Value = u64>, most: u64) -> BoxedStrategy<u64> {
-    let below = NUMBERS.into_iter().filter(|number| *number < most);
-    or(ordinary.boxed(), below.chain([most]).collect())
+/// A value of `ordinary`, or `max`, or one of the [`NUMBERS`] below it.
+pub fn number(ordinary: impl Strategy<Value = u64>, max: u64) -> BoxedStrategy<u64> {
+    let below = NUMBERS.into_iter().filter(|number| *number < max);
+    or(ordinary.boxed(), below.chain([max]).collect())
 }
 
 /// One of `ordinary` or of the [`TEXTS`].

@@ -11,13 +11,13 @@ use proptest::test_runner::TestRunner;
 #[derive(Debug)]
 pub(super) struct List<T: Debug> {
     lists: VecStrategy<BoxedStrategy<T>>,
-    least: usize,
+    min_len: usize,
 }
 
 impl<T: Debug> List<T> {
     pub(super) fn new(item: BoxedStrategy<T>, size: SizeRange) -> Self {
         Self {
-            least: size.start(),
+            min_len: size.start(),
             lists: vec(item, size),
         }
     }
@@ -30,7 +30,7 @@ impl<T: Debug + 'static> Strategy for List<T> {
     fn new_tree(&self, runner: &mut TestRunner) -> NewTree<Self> {
         Ok(ListTree {
             list: Box::new(self.lists.new_tree(runner)?),
-            least: self.least,
+            min_len: self.min_len,
             tried: 0,
             removed: Vec::new(),
         })
@@ -39,7 +39,7 @@ impl<T: Debug + 'static> Strategy for List<T> {
 
 pub(super) struct ListTree<T> {
     list: Box<dyn ValueTree<Value = Vec<T>>>,
-    least: usize,
+    min_len: usize,
     /// How many items the second round has tried to remove; 0 until proptest is done.
     tried: usize,
     /// The places of those that stay removed, in ascending order.
@@ -51,8 +51,8 @@ impl<T: Debug> ValueTree for ListTree<T> {
 
     fn current(&self) -> Vec<T> {
         let mut list = self.list.current();
-        for place in self.removed.iter().rev() {
-            list.remove(*place);
+        for index in self.removed.iter().rev() {
+            list.remove(*index);
         }
         list
     }
@@ -62,7 +62,7 @@ impl<T: Debug> ValueTree for ListTree<T> {
             return true;
         }
         let length = self.list.current().len();
-        if self.tried == length || length - self.removed.len() <= self.least {
+        if self.tried == length || length - self.removed.len() <= self.min_len {
             return false;
         }
         self.removed.push(self.tried);
@@ -74,7 +74,7 @@ impl<T: Debug> ValueTree for ListTree<T> {
         if self.tried == 0 {
             return self.list.complicate();
         }
-        let last_try = self.removed.pop_if(|place| *place + 1 == self.tried);
+        let last_try = self.removed.pop_if(|index| *index + 1 == self.tried);
         last_try.is_some()
     }
 }

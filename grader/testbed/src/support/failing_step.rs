@@ -16,16 +16,16 @@ pub struct FailingStep {
 }
 
 /// One run in which the first step fails, one in which the second fails, and so on. The last run is the first that ends before
-/// its failing step, so a test need not know how many steps a solution takes. There are at most `most` runs.
+/// its failing step, so a test need not know how many steps a solution takes. There are at most `max_runs` runs.
 ///
 /// ```
 /// let written = |step: testbed::FailingStep| (0..3).take_while(|_| !step.fails()).count();
 /// let runs: Vec<usize> = testbed::failing_steps(100).map(written).collect();
 /// assert_eq!(runs, [0, 1, 2, 3]);
 /// ```
-pub fn failing_steps(most: usize) -> impl Iterator<Item = FailingStep> {
+pub fn failing_steps(max_runs: usize) -> impl Iterator<Item = FailingStep> {
     let mut last: Option<FailingStep> = None;
-    (1..=most).map_while(move |number| {
+    (1..=max_runs).map_while(move |number| {
         if last.as_ref().is_some_and(|last| !last.has_failed()) {
             return None;
         }

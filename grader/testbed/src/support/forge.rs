@@ -6,10 +6,10 @@ pub type Change<'a, T> = (&'a str, &'a dyn Fn(&mut T));
 /// A copy of `valid` for each of the `changes`.
 pub fn fields<T: Clone>(valid: &T, changes: &[Change<'_, T>]) -> Vec<(String, T)> {
     let mut forged = Vec::new();
-    for (words, change) in changes {
+    for (description, change) in changes {
         let mut copy = valid.clone();
         change(&mut copy);
-        forged.push(((*words).to_owned(), copy));
+        forged.push(((*description).to_owned(), copy));
     }
     forged
 }
@@ -21,11 +21,11 @@ pub fn items<T: Clone>(valid: &[T], changes: &[Change<'_, T>]) -> Vec<(String, V
         let with = |by: &[T]| [&valid[..index], by, &valid[index + 1..]].concat();
         forged.push((format!("item {index} left out"), with(&[])));
         for other in (0..valid.len()).filter(|other| *other != index) {
-            let words = format!("item {index} replaced by item {other}");
-            forged.push((words, with(&valid[other..=other])));
+            let description = format!("item {index} replaced by item {other}");
+            forged.push((description, with(&valid[other..=other])));
         }
-        for (words, changed) in fields(item, changes) {
-            forged.push((format!("item {index} with {words}"), with(&[changed])));
+        for (description, changed) in fields(item, changes) {
+            forged.push((format!("item {index} with {description}"), with(&[changed])));
         }
     }
     forged

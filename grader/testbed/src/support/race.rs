@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use spacetime::failure::Kind;
 
-use crate::panics::text_of;
+use crate::panics::panic_message;
 use crate::rerun;
 
 /// How long the threads may go without finishing a round.
@@ -17,7 +17,7 @@ const STALLED_AFTER: Duration = Duration::from_secs(4);
 /// How long they go on with extra rounds because they have not met often enough.
 const EXTRA_TIME: Duration = Duration::from_millis(500);
 /// The extra rounds are bounded in number too, since the object may grow with each.
-const MOST_TIMES_THE_ROUNDS: usize = 50;
+const MAX_ROUNDS_FACTOR: usize = 50;
 
 /// Calls `work(thread, round)` on the threads 0 and 1, at least `rounds` times each, and returns how many rounds each has made.
 ///
@@ -71,6 +71,8 @@ pub(crate) fn try_race(
         // Not a scoped thread: a deadlocked one could never be joined.
         thread::spawn(move || sender.send(catch_unwind(AssertUnwindSafe(|| race.run(thread)))));
     }
+
+    // Wait for both threads. They count as deadlocked if neither finishes a round in time.
     let made = || [0, 1].map(|thread| race.made[thread].load(SeqCst));
     let mut running = 2;
     let mut seen = made();
@@ -80,7 +82,7 @@ pub(crate) fn try_race(
             Ok(Ok(())) => running -= 1,
             Ok(Err(panic)) => {
                 race.has_failed.store(true, SeqCst);
-                return Err(format!("a thread panicked ({})", text_of(&*panic)));
+                return Err(format!("a thread panicked ({})", panic_message(&*panic)));
             }
             Err(_) if made() != seen => (seen, since) = (made(), Instant::now()),
             Err(_) if since.elapsed() < stalled_after || rerun::is_shown() => {}
@@ -99,7 +101,7 @@ impl Race {
         self.start.wait();
         let began = Instant::now();
         let other = &self.made[1 - thread];
-        for round in 0..self.rounds * MOST_TIMES_THE_ROUNDS {
+        for round in 0..self.rounds * MAX_ROUNDS_FACTOR {
             let is_enough = round >= self.rounds
                 && (self.overlaps.load(SeqCst) >= self.rounds || began.elapsed() > EXTRA_TIME);
             if is_enough || self.has_failed.load(SeqCst) {

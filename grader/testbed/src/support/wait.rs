@@ -43,7 +43,8 @@ macro_rules! within {
 #[macro_export]
 macro_rules! until {
     ($limit:expr, $pause:expr, $expected:expr, $condition:expr $(,)?) => {{
-        let (limit, start) = ($limit, ::tokio::time::Instant::now());
+        let limit = $limit;
+        let start = ::tokio::time::Instant::now();
         while !$condition {
             if start.elapsed() >= limit {
                 ::core::panic!("{}", $crate::timeout_message(limit, &$expected));

@@ -10,7 +10,8 @@ use crate::{Check, Network, World, ms};
 
 fn handout(names: &str) -> String {
     format!(
-        "# Title\n\n- *Forgery*: not this list.\n\n**Faults to survive.** These,\nin any mix:\n\n- {names}: at any\n  time.\n\n- *Forgery*: nor this.\n"
+        "# Title\n\n- *Forgery*: not this list.\n\n**Faults to survive.** These,\nin any \
+         mix:\n\n- {names}: at any\n  time.\n\n- *Forgery*: nor this.\n"
     )
 }
 
@@ -88,13 +89,16 @@ fn each_fault_has_its_own_name() {
 
 #[test]
 fn the_sweep_tries_each_fault_alone_at_each_step_briefly_and_to_the_end() {
-    let (first_seed, tried) = (RefCell::new(None), RefCell::new(BTreeSet::new()));
+    let first_seed = RefCell::new(None);
+    let tried = RefCell::new(BTreeSet::new());
     let script = |faults: &Injector| {
-        let strikes = Vec::from_iter((0..20).filter_map(|step| {
-            let mut injection = faults.at("a step", &[Fault::Crash, Fault::Delay])?;
-            let lasting = injection.lasting(ms(1), ms(9));
-            Some((step, injection.fault, lasting.is_none()))
-        }));
+        let strikes: Vec<_> = (0..20)
+            .filter_map(|step| {
+                let mut injection = faults.at("a step", &[Fault::Crash, Fault::Delay])?;
+                let lasting = injection.lasting(ms(1), ms(9));
+                Some((step, injection.fault, lasting.is_none()))
+            })
+            .collect();
         if *first_seed.borrow_mut().get_or_insert(faults.seed()) == faults.seed() {
             assert!(strikes.len() <= 1, "{strikes:?} in a run of the sweep");
             tried.borrow_mut().extend(strikes);

@@ -1,7 +1,7 @@
 //! Random faults of nodes and links, and their end.
 
 use super::faults::reach;
-use super::toys::{Diary, even, script};
+use super::toys::{Diary, fixed_delay, script};
 use crate::{Chaos, Check, Network, World, ms};
 
 #[test]
@@ -66,7 +66,7 @@ fn clocks(w: &mut World<Diary>) -> Check<Vec<std::time::Duration>> {
 #[test]
 fn calm_ends_everything() {
     script(3, |w| {
-        w.network(even().loss(1.0));
+        w.network(fixed_delay().loss(1.0));
         w.link(1, 3, Network::new().loss(1.0));
         w.chaos(
             &Chaos::new(ms(100))
@@ -95,7 +95,7 @@ fn calm_ends_everything() {
 }
 
 #[test]
-fn calm_sets_the_clocks_of_a_storm_back_and_another_storm_may_follow() {
+fn calm_resets_the_clocks_and_allows_further_chaos() {
     script(3, |w| {
         w.chaos(
             &Chaos::new(ms(1))
@@ -118,7 +118,7 @@ fn calm_sets_the_clocks_of_a_storm_back_and_another_storm_may_follow() {
 }
 
 #[test]
-fn every_storm_of_a_run_is_another() {
+fn each_call_of_chaos_draws_different_faults() {
     script(5, |w| {
         let chaos = Chaos::new(ms(1_000)).crashes(4);
         w.chaos(&chaos);

@@ -23,15 +23,14 @@ fn state(w: &World<Diary>) -> Vec<String> {
 
 /// Explores diaries: the coverage, the states on the way, the states at the end.
 fn states(bounds: Bounds, nodes: u64, prepare: Scenario) -> (Coverage, States, States) {
-    let (way, end) = (
-        Rc::new(RefCell::new(States::new())),
-        Rc::new(RefCell::new(States::new())),
-    );
+    let visited = Rc::new(RefCell::new(States::new()));
+    let end = Rc::new(RefCell::new(States::new()));
     let coverage = diaries(nodes).exhaust(&bounds, |w| {
         prepare(w)?;
-        let (way, end) = (way.clone(), end.clone());
+        let visited = visited.clone();
+        let end = end.clone();
         w.invariant("collect", move |w| {
-            way.borrow_mut().insert(state(w));
+            visited.borrow_mut().insert(state(w));
             Ok(())
         });
         w.finally("collect", move |w| {
@@ -40,7 +39,7 @@ fn states(bounds: Bounds, nodes: u64, prepare: Scenario) -> (Coverage, States, S
         });
         Ok(())
     });
-    (coverage, way.take(), end.take())
+    (coverage, visited.take(), end.take())
 }
 
 fn two_by_two(w: &mut World<Diary>) -> Check {
@@ -108,13 +107,13 @@ fn reduction_misses_no_state_on_the_way_or_at_the_end() {
     ];
     for (nodes, prepare) in scenarios {
         for bounds in all {
-            let (reduced, way, end) = states(bounds, nodes, prepare);
-            let (full, full_way, full_end) = states(bounds.reduce(false), nodes, prepare);
+            let (reduced, visited, end) = states(bounds, nodes, prepare);
+            let (full, all_visited, full_end) = states(bounds.reduce(false), nodes, prepare);
             assert!(
                 reduced.schedules < full.schedules,
                 "{bounds:?}: {reduced:?} {full:?}"
             );
-            assert_eq!(way, full_way, "{bounds:?}");
+            assert_eq!(visited, all_visited, "{bounds:?}");
             assert_eq!(end, full_end, "{bounds:?}");
             assert_eq!(reduced.deepest, full.deepest);
             assert_eq!(reduced.complete, full.complete);
@@ -171,11 +170,11 @@ fn drops_copies_and_crashes_are_tried_as_often_as_allowed() {
         seconds(Bounds::new().crashes(1)),
         [got, start, got, start][..2].to_vec()
     );
-    let (_, way, _) = states(Bounds::new().crashes(1), 2, one);
-    assert!(way.contains(&vec![start.to_string(), "down".to_string()]));
-    assert!(!way.contains(&vec!["down".to_string(), "down".to_string()]));
-    let (_, way, _) = states(Bounds::new().crashes(2), 2, one);
-    assert!(way.contains(&vec!["down".to_string(), "down".to_string()]));
+    let (_, visited, _) = states(Bounds::new().crashes(1), 2, one);
+    assert!(visited.contains(&vec![start.to_string(), "down".to_string()]));
+    assert!(!visited.contains(&vec!["down".to_string(), "down".to_string()]));
+    let (_, visited, _) = states(Bounds::new().crashes(2), 2, one);
+    assert!(visited.contains(&vec!["down".to_string(), "down".to_string()]));
 }
 
 #[test]
@@ -202,12 +201,12 @@ fn cut_held_and_paused_things_do_not_happen() {
 
 #[test]
 fn a_node_that_the_preparation_crashed_stays_down() {
-    let (coverage, way, _) = states(Bounds::new().crashes(1), 2, |w| {
+    let (coverage, visited, _) = states(Bounds::new().crashes(1), 2, |w| {
         w.run_for(ms(1))?;
         w.crash(2);
         Ok(())
     });
-    assert!(way.iter().all(|state| state[1] == "down"));
+    assert!(visited.iter().all(|state| state[1] == "down"));
     // Either the other crashes and restarts, or nothing happens: the end of one schedule alone.
     assert_eq!((coverage.schedules, coverage.deepest), (1, 2));
 }
@@ -250,16 +249,16 @@ fn coverage_that_is_cut_short_is_not_complete() {
 #[test]
 fn a_clock_does_not_betray_the_order_of_steps_elsewhere() {
     let seen = Rc::new(RefCell::new(BTreeSet::new()));
-    let told = seen.clone();
+    let shared = seen.clone();
     diaries(3).exhaust(&Bounds::new().reduce(false), move |w| {
-        w.network(super::toys::even());
+        w.network(super::toys::fixed_delay());
         w.input(1, Do::Set("bell", ms(30)))?;
         w.input(1, Do::Send(2, "a"))?;
         w.input_after(ms(7), 3, Do::Send(2, "b"));
-        let told = told.clone();
+        let shared = shared.clone();
         w.finally("collect", move |w| {
             for (id, node) in w.nodes() {
-                told.borrow_mut().insert((id, node.lines.clone()));
+                shared.borrow_mut().insert((id, node.lines.clone()));
             }
             Ok(())
         });
@@ -309,18 +308,19 @@ fn a_rule_for_the_end_is_checked_at_the_end_of_each_schedule() {
 #[test]
 fn a_node_never_goes_back_in_time() {
     let late = Rc::new(RefCell::new(0));
-    let told = late.clone();
+    let shared = late.clone();
     diaries(2).exhaust(&Bounds::new(), move |w| {
-        w.network(super::toys::even());
+        w.network(super::toys::fixed_delay());
         w.input(1, Do::Set("bell", ms(30)))?;
         w.input(2, Do::Send(1, "a"))?;
-        let told = told.clone();
+        let shared = shared.clone();
         w.finally("time goes on", move |w| {
             let lines = &w.node(1).lines;
-            *told.borrow_mut() += usize::from(lines[2] == (ms(30), "2: a".to_string()));
-            match lines.is_sorted_by_key(|(at, _)| *at) {
-                true => Ok(()),
-                false => Err(format!("{lines:?}")),
+            *shared.borrow_mut() += usize::from(lines[2] == (ms(30), "2: a".to_string()));
+            if lines.is_sorted_by_key(|(at, _)| *at) {
+                Ok(())
+            } else {
+                Err(format!("{lines:?}"))
             }
         });
         Ok(())

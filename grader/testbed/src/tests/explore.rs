@@ -8,7 +8,7 @@ use crate::{
     World, ms,
 };
 
-fn stormy(w: &mut World<Voter>) -> Check {
+fn lossy(w: &mut World<Voter>) -> Check {
     w.network(
         Network::new()
             .delay(ms(1), ms(30))
@@ -26,9 +26,9 @@ fn stormy(w: &mut World<Voter>) -> Check {
 }
 
 #[test]
-fn a_right_election_survives_the_storm() {
+fn a_correct_election_survives_random_faults() {
     let explored = voters(3, Bug::None).explore("planted", 60, |w| {
-        stormy(w)?;
+        lossy(w)?;
         w.calm()?;
         w.run_until("a leader at last", ms(20_000), |w| {
             w.nodes().any(|(_, node)| node.role == Role::Leader)
@@ -101,7 +101,7 @@ fn count(failure: &Failure, is_such: fn(&Fault) -> bool) -> (usize, usize) {
 }
 
 #[test]
-fn duels_of_right_voters_harm_nobody() {
+fn competing_candidates_are_safe_with_correct_voters() {
     voters_without_timers(3, Bug::None).explore("planted", 300, duels);
     voters_without_timers(5, Bug::None).explore("planted", 100, duels);
 }

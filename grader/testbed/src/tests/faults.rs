@@ -1,6 +1,6 @@
 //! The verbs that break things, and mend them.
 
-use super::toys::{Diary, Do, even, script};
+use super::toys::{Diary, Do, fixed_delay, script};
 use crate::{Check, Network, World, ms};
 
 /// Has `from` send `message` to `to`, and waits until it must have arrived.
@@ -224,7 +224,7 @@ fn a_link_has_conditions_of_its_own() {
     script(3, |w| {
         w.link(1, 2, Network::new().loss(1.0));
         w.link(1, 3, Network::new().loss(1.0));
-        w.link(1, 3, even());
+        w.link(1, 3, fixed_delay());
         assert_eq!(reach(w, "a")?.len(), 5);
         assert!(!send(w, 1, 2, "b")?);
         w.network(Network::new().loss(1.0));
@@ -237,7 +237,7 @@ fn a_link_has_conditions_of_its_own() {
 fn an_ordered_link_never_lets_a_message_overtake() {
     let order = |in_order: bool| {
         let sorted = std::rc::Rc::new(std::cell::Cell::new(true));
-        let told = sorted.clone();
+        let shared = sorted.clone();
         script(2, move |w| {
             w.network(Network::new().delay(ms(1), ms(90)).in_order(in_order));
             for message in ["a", "b", "c", "d", "e", "f", "g", "h"] {
@@ -246,7 +246,7 @@ fn an_ordered_link_never_lets_a_message_overtake() {
             }
             w.run_for(ms(100))?;
             w.expect("all arrived", |w| w.node(2).lines.len() == 9)?;
-            told.set(w.node(2).words()[1..].is_sorted());
+            shared.set(w.node(2).words()[1..].is_sorted());
             Ok(())
         });
         sorted.get()
@@ -256,7 +256,7 @@ fn an_ordered_link_never_lets_a_message_overtake() {
 }
 
 #[test]
-fn a_filter_takes_what_it_names() {
+fn a_filter_drops_the_matching_messages() {
     script(3, |w| {
         w.lose_if(|from, to, message| (from, to) == (1, 2) && *message == "x");
         w.lose_if(|_, _, message| *message == "y");
@@ -277,11 +277,12 @@ fn traffic_is_counted_by_sender_and_receiver() {
         w.input(1, Do::Send(9, "to nobody"))?;
         w.input(1, Do::Send(0, "to nobody"))?;
         w.run_for(ms(10))?;
-        w.link(1, 2, even().duplication(1.0));
-        w.link(1, 3, even().loss(1.0));
+        w.link(1, 2, fixed_delay().duplication(1.0));
+        w.link(1, 3, fixed_delay().loss(1.0));
         w.input(1, Do::Broadcast("b"))?;
         w.run_for(ms(25))?;
-        let (one, two) = (w.traffic(1), w.traffic(2));
+        let one = w.traffic(1);
+        let two = w.traffic(2);
         assert_eq!(
             (one.sent, one.lost, one.duplicated, one.delivered),
             (6, 3, 1, 0)

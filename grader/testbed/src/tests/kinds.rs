@@ -106,7 +106,8 @@ fn a_panic_on_either_thread_fails_the_race() {
 
 #[test]
 fn locks_in_the_opposite_order_are_reported_as_a_deadlock() {
-    let (locks, both_locked) = ([Mutex::new(()), Mutex::new(())], Barrier::new(2));
+    let locks = [Mutex::new(()), Mutex::new(())];
+    let both_locked = Barrier::new(2);
     let work = move |thread: usize, _| {
         let _first = lock(&locks[thread]);
         both_locked.wait();

@@ -55,7 +55,7 @@ fn a_process_that_spins_is_stopped() {
 }
 
 #[test]
-fn messages_that_breed_are_stopped() {
+fn messages_that_multiply_are_stopped() {
     let cluster = Cluster::new(2, |_: Boot<()>| Breeder);
     let outcome = cluster.run_unshrunk(1, |w| w.run_for(ms(10_000)));
     assert_eq!(
@@ -65,7 +65,7 @@ fn messages_that_breed_are_stopped() {
 }
 
 #[test]
-fn the_report_of_messages_that_breed_shows_their_exchange() {
+fn the_report_of_multiplying_messages_shows_their_exchange() {
     let cluster = Cluster::new(2, |_: Boot<()>| Breeder);
     let failure = cluster.replay(1, |w| w.run_for(ms(10_000))).unwrap_err();
     let report = failure.to_string();

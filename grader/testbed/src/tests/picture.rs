@@ -50,7 +50,7 @@ node   1   3
 }
 
 #[test]
-fn where_time_ran_out_each_node_tells_its_state() {
+fn a_timeout_shows_the_state_of_each_node() {
     let explored = voters(3, Bug::None).try_explore("where_time_ran_out", 1, |world| {
         world.run_until("pigs fly", ms(1_000), |_| false)
     });

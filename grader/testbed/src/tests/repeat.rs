@@ -7,7 +7,7 @@ use crate::engine::Settings;
 
 use crate::{Boot, Chaos, Check, Cluster, Effects, Event, Network, NodeId, Process, World, ms};
 
-fn stormy(w: &mut World<Diary>) -> Check {
+fn lossy(w: &mut World<Diary>) -> Check {
     w.network(
         Network::new()
             .loss(0.2)
@@ -47,10 +47,10 @@ fn events(seed: u64, scenario: impl Fn(&mut World<Diary>) -> Check) -> Vec<Event
 
 #[test]
 fn equal_seeds_give_equal_runs_and_others_do_not() {
-    let first = events(5, stormy);
+    let first = events(5, lossy);
     assert!(first.len() > 1_000);
-    assert_eq!(first, events(5, stormy));
-    assert_ne!(first, events(6, stormy));
+    assert_eq!(first, events(5, lossy));
+    assert_ne!(first, events(6, lossy));
 }
 
 #[test]
@@ -58,7 +58,7 @@ fn recording_changes_nothing() {
     let lines = |recorded| {
         let settings = Settings::drawn(9, recorded);
         let mut world = World::new(5, std::rc::Rc::new(|_| Diary::default()), settings);
-        stormy(&mut world).unwrap();
+        lossy(&mut world).unwrap();
         let lines: Vec<_> = world.nodes().map(|(_, node)| node.lines.clone()).collect();
         (lines, world.steps(), world.total_traffic())
     };
@@ -140,7 +140,7 @@ fn the_order_of_sends_to_different_peers_changes_nothing() {
 }
 
 #[test]
-fn a_process_that_is_not_repeatable_is_told_so() {
+fn a_nondeterministic_process_is_reported() {
     let calls = Cell::new(0);
     let failure = diaries(1)
         .replay(1, |w| {

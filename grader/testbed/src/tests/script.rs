@@ -7,7 +7,7 @@ use super::toys::{Do, diaries, failing, script};
 use crate::{Check, ms};
 
 #[test]
-fn nodes_boot_at_the_first_verb_and_once() {
+fn nodes_boot_once_when_the_run_first_advances() {
     script(2, |w| {
         assert!(w.node(1).lines.is_empty());
         w.run_for(ms(1))?;
@@ -163,9 +163,12 @@ fn an_invariant_is_checked_after_every_step_and_keeps_history() {
 #[test]
 fn a_rule_for_the_end_is_checked_at_the_end() {
     let failure = failing(|w| {
-        w.finally("the bell has rung", |w| match w.node(1).has("bell") {
-            true => Ok(()),
-            false => Err(format!("silence until {:?}", w.now())),
+        w.finally("the bell has rung", |w| {
+            if w.node(1).has("bell") {
+                Ok(())
+            } else {
+                Err(format!("silence until {:?}", w.now()))
+            }
         });
         w.input(1, Do::Set("bell", ms(50)))?;
         w.run_for(ms(40))
@@ -175,9 +178,12 @@ fn a_rule_for_the_end_is_checked_at_the_end() {
         ("the bell has rung", "silence until 40ms")
     );
     script(1, |w| {
-        w.finally("the bell has rung", |w| match w.node(1).has("bell") {
-            true => Ok(()),
-            false => Err("silence".to_string()),
+        w.finally("the bell has rung", |w| {
+            if w.node(1).has("bell") {
+                Ok(())
+            } else {
+                Err("silence".to_string())
+            }
         });
         w.input(1, Do::Set("bell", ms(50)))?;
         w.run_for(ms(60))
@@ -211,7 +217,7 @@ fn a_failure_that_the_script_overlooks_still_fails_the_run() {
 }
 
 #[test]
-fn a_text_is_a_failure_too() {
+fn a_string_converts_into_a_failure() {
     let failure = failing(|_| Err(format!("no {}", "luck"))?);
     assert_eq!(
         (&*failure.rule, &*failure.message),

@@ -5,7 +5,7 @@ use crate::engine::Phase;
 use crate::{Cause, Chaos, Fault, FaultKind, Network, What, ms};
 
 #[test]
-fn the_schedule_tells_the_run_in_order() {
+fn the_schedule_lists_events_in_order() {
     let failure = failing(|w| {
         w.input(1, Do::Send(2, "hello"))?;
         w.input(1, Do::Note("a note"))?;
@@ -13,13 +13,13 @@ fn the_schedule_tells_the_run_in_order() {
         w.expect("nodes are up", |w| w.is_up(2))?;
         w.expect("pigs fly", |_| false)
     });
-    let told: Vec<(u64, u64)> = failure
+    let recorded: Vec<(u64, u64)> = failure
         .schedule
         .iter()
         .map(|event| (event.step, event.node))
         .collect();
     assert_eq!(
-        told,
+        recorded,
         [
             (1, 1),
             (2, 2),
@@ -61,7 +61,7 @@ fn the_schedule_tells_the_run_in_order() {
 }
 
 #[test]
-fn a_long_schedule_is_told_by_its_faults_and_its_end() {
+fn a_long_schedule_shows_only_its_faults_and_its_end() {
     let failure = failing(|w| {
         w.run_for(ms(1))?;
         w.crash(3);
@@ -81,7 +81,7 @@ fn a_long_schedule_is_told_by_its_faults_and_its_end() {
 }
 
 #[test]
-fn every_fault_of_a_script_is_told() {
+fn every_scripted_fault_is_reported() {
     let failure = failing(|w| {
         w.partition(&[1], &[2]);
         w.partition_one_way(&[1, 2], &[3]);
@@ -159,7 +159,7 @@ fn every_fault_of_a_script_is_told() {
 }
 
 #[test]
-fn planned_faults_are_shrunk_and_told() {
+fn planned_faults_are_shrunk_and_reported() {
     let failure = diaries(4)
         .try_explore("planned", 20, |w| {
             w.chaos(
@@ -194,7 +194,7 @@ fn planned_faults_are_shrunk_and_told() {
 }
 
 #[test]
-fn every_kind_of_fault_has_words() {
+fn every_kind_of_fault_has_a_description() {
     script(3, |w| {
         w.chaos(
             &Chaos::new(ms(9))
@@ -214,7 +214,8 @@ fn every_kind_of_fault_has_words() {
         Ok(())
     });
     let words = |kind| {
-        let (begins, ends) = (ms(1), ms(2));
+        let begins = ms(1);
+        let ends = ms(2);
         Fault::Planned(crate::PlannedFault {
             index: 3,
             begins,
@@ -244,7 +245,9 @@ fn every_kind_of_fault_has_words() {
         words(FaultKind::Partition(vec![2])),
         format!("[2] is cut off from the others{when} (cut 3)")
     );
-    let (from, to, message) = (1, 2, "Ack".to_string());
+    let from = 1;
+    let to = 2;
+    let message = "Ack".to_string();
     let copied = Fault::Duplicated {
         from,
         to,

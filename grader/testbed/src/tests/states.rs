@@ -9,7 +9,8 @@ use crate::{Interner, Steps, every_state, try_every_state};
 fn the_eight_puzzle_has_its_known_number_of_positions() {
     let moves = |tiles: &[u8; 9], steps: &mut Steps<[u8; 9]>| {
         let gap = tiles.iter().position(|&tile| tile == 0).unwrap();
-        let (row, column) = (gap / 3, gap % 3);
+        let row = gap / 3;
+        let column = gap % 3;
         for to in 0..9_usize {
             if (to / 3).abs_diff(row) + (to % 3).abs_diff(column) == 1 {
                 let mut tiles = *tiles;
@@ -112,19 +113,22 @@ fn two_phase_commit_has_as_many_states_as_its_specification() {
 }
 
 #[test]
-fn a_shortest_way_to_a_broken_rule_is_told_step_by_step() {
-    let way = try_every_state(START, 1_000, two_phase(true)).expect_err("two of 3");
+fn a_counterexample_lists_a_shortest_path() {
+    let counterexample = try_every_state(START, 1_000, two_phase(true)).expect_err("two of 3");
     // Two yeses, both heard, the decision; one gives up, and one commits.
-    assert_eq!(way.steps.len(), 7, "{way}");
-    assert_eq!(way.message, "one has committed, and one has aborted");
-    let report = way.to_string();
+    assert_eq!(counterexample.steps.len(), 7, "{counterexample}");
+    assert_eq!(
+        counterexample.message,
+        "one has committed, and one has aborted"
+    );
+    let report = counterexample.to_string();
     assert!(report.starts_with("after these calls:\n  0 "), "{report}");
-    assert_eq!(report.lines().nth(8), Some(way.message.as_str()));
-    assert_eq!(format!("{way:?}"), report);
+    assert_eq!(report.lines().nth(8), Some(counterexample.message.as_str()));
+    assert_eq!(format!("{counterexample:?}"), report);
 }
 
 #[test]
-fn the_steps_that_are_told_lead_there() {
+fn the_reported_steps_lead_to_the_failing_state() {
     let next = |n: &u64, steps: &mut Steps<u64>| {
         steps.add(n + 1, || "add 1".to_owned());
         steps.add(n * 2, || "double".to_owned());
@@ -133,11 +137,11 @@ fn the_steps_that_are_told_lead_there() {
             _ => Ok(()),
         }
     };
-    let way = try_every_state(1, 10_000, next).expect_err("any number can be reached");
+    let counterexample = try_every_state(1, 10_000, next).expect_err("any number can be reached");
     let follow = |n: u64, step: &String| if step == "double" { n * 2 } else { n + 1 };
-    assert_eq!(way.steps.iter().fold(1, follow), 1_000);
+    assert_eq!(counterexample.steps.iter().fold(1, follow), 1_000);
     // 1,000 is 1111101000 in binary: nine doublings, and an addition for each further 1.
-    assert_eq!(way.steps.len(), 9 + 5);
+    assert_eq!(counterexample.steps.len(), 9 + 5);
 }
 
 fn count(n: &u32, steps: &mut Steps<u32>) -> Result<(), String> {
@@ -162,20 +166,26 @@ fn it_stops_at_its_limit_and_says_so() {
 #[test]
 fn all_states_up_to_the_limit_are_checked() {
     let never = |n: u32| {
-        move |at: &u32, steps: &mut Steps<u32>| match *at == n {
-            true => Err("there".to_owned()),
-            false => count(at, steps),
+        move |at: &u32, steps: &mut Steps<u32>| {
+            if *at == n {
+                Err("there".to_owned())
+            } else {
+                count(at, steps)
+            }
         }
     };
-    let way = try_every_state(0, 10, never(9)).expect_err("the tenth state");
-    assert_eq!(way.steps.last().map(String::as_str), Some("to 9"));
+    let counterexample = try_every_state(0, 10, never(9)).expect_err("the tenth state");
+    assert_eq!(
+        counterexample.steps.last().map(String::as_str),
+        Some("to 9")
+    );
     assert!(try_every_state(0, 10, never(10)).is_ok());
-    let way = try_every_state(0, 10, never(0)).expect_err("the start is a state too");
-    assert!(way.steps.is_empty());
+    let counterexample = try_every_state(0, 10, never(0)).expect_err("the start is a state too");
+    assert!(counterexample.steps.is_empty());
 }
 
 #[test]
-fn a_system_that_goes_another_way_the_second_time_is_found_out() {
+fn a_nondeterministic_system_is_detected() {
     let calls = Cell::new(0_u32);
     let fickle = |n: &u32, steps: &mut Steps<u32>| {
         calls.set(calls.get() + 1);
@@ -185,15 +195,15 @@ fn a_system_that_goes_another_way_the_second_time_is_found_out() {
             _ => Ok(()),
         }
     };
-    let way = try_every_state(0, 10, fickle).expect_err("there are four");
+    let counterexample = try_every_state(0, 10, fickle).expect_err("there are four");
     assert_eq!(
-        way.steps,
+        counterexample.steps,
         ["(from here on, a second run behaved differently)"]
     );
 }
 
 #[test]
-fn equal_things_have_one_number() {
+fn equal_values_get_the_same_id() {
     let mut sets = Interner::default();
     let ids = [vec![1], vec![], vec![1], vec![1, 2]].map(|set| sets.id(set));
     assert_eq!(ids, [0, 1, 0, 2]);

@@ -5,7 +5,7 @@ use std::panic::catch_unwind;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 
-use crate::panics::text_of;
+use crate::panics::panic_message;
 use crate::strategy::{self, BoxedStrategy, edge};
 use crate::{Difference, compare};
 
@@ -14,13 +14,17 @@ macro_rules! of_everything {
     () => {
         vec(
             prop_oneof![
-                3 => (0..9u8, any::<bool>(), select(&["a", "b", "c"][..])).prop_map(|all| format!("{all:?}")),
+                3 => (0..9u8, any::<bool>(), select(&["a", "b", "c"][..]))
+                    .prop_map(|all| format!("{all:?}")),
                 1 => Just(String::new()),
                 2 => (option::of(1..=70u64), option::weighted(0.9, -5..5i64), bool::weighted(0.2))
                     .prop_map(|all| format!("{all:?}")),
-                2 => subsequence(vec![1, 2, 3, 4], 1..=3).prop_shuffle().prop_map(|all| format!("{all:?}")),
-                1 => (1..5usize).prop_flat_map(|length| vec(0.0..1.0, length)).prop_map(|all| format!("{all:?}")),
-                1 => (0..9u16).prop_filter_map("odd", |number| (number % 2 == 0).then(|| number.to_string())),
+                2 => subsequence(vec![1, 2, 3, 4], 1..=3).prop_shuffle()
+                    .prop_map(|all| format!("{all:?}")),
+                1 => (1..5usize).prop_flat_map(|length| vec(0.0..1.0, length))
+                    .prop_map(|all| format!("{all:?}")),
+                1 => (0..9u16)
+                    .prop_filter_map("odd", |number| (number % 2 == 0).then(|| number.to_string())),
                 1 => vec![0..3i8, 3..9].prop_map(|all| format!("{all:?}")),
                 1 => [0..4u32, 4..8].prop_map(|all| format!("{all:?}")),
                 1 => prop_oneof![any::<u64>(), any::<Index>().prop_map(|at| at.index(9) as u64)]
@@ -99,7 +103,7 @@ fn failure_of(calls: fn() -> BoxedStrategy<Vec<u64>>, fails: fn(&[u64]) -> bool)
         })
     };
     let failure = catch_unwind(|| compare("shrinking", 200, calls, differs));
-    text_of(&*failure.unwrap_err()).to_owned()
+    panic_message(&*failure.unwrap_err()).to_owned()
 }
 
 #[test]
@@ -124,7 +128,7 @@ fn an_unusual_value_stays_only_if_the_failure_needs_it_and_then_the_message_says
 }
 
 #[test]
-fn the_plainest_level_that_fails_is_told() {
+fn the_plainest_failing_level_is_reported() {
     use crate::strategy::{Just, Strategy};
     let calls = || {
         let [small, large, unusual] =

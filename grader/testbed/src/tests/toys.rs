@@ -91,14 +91,14 @@ pub(super) fn diaries(nodes: u64) -> Cluster<Diary> {
 }
 
 /// Every message takes exactly 2 ms.
-pub(super) fn even() -> Network {
+pub(super) fn fixed_delay() -> Network {
     Network::new().delay(ms(2), ms(2))
 }
 
 /// Runs a scenario on diaries whose messages take 2 ms; it has to succeed.
 pub(super) fn script(nodes: u64, scenario: impl Fn(&mut World<Diary>) -> Check) {
     let outcome = diaries(nodes).replay(1, |world| {
-        world.network(even());
+        world.network(fixed_delay());
         scenario(world)
     });
     outcome.unwrap_or_else(|failure| panic!("{failure}"));
@@ -107,7 +107,7 @@ pub(super) fn script(nodes: u64, scenario: impl Fn(&mut World<Diary>) -> Check) 
 /// Runs a scenario that has to fail.
 pub(super) fn failing(scenario: impl Fn(&mut World<Diary>) -> Check) -> Box<Failure> {
     let outcome = diaries(3).replay(1, |world| {
-        world.network(even());
+        world.network(fixed_delay());
         scenario(world)
     });
     outcome.expect_err("the scenario should have failed")

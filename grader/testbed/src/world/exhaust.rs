@@ -32,10 +32,12 @@ impl<P: Process> World<P> {
         else {
             return None;
         };
-        let (message, sent_at, sent_in) = (message.clone(), *sent_at, *sent_in);
+        let message = message.clone();
+        let sent_at = *sent_at;
+        let sent_in = *sent_in;
         let from = ticket.tag.from();
         self.engine.ledger.of(from).duplicated += 1;
-        self.tell_duplicated(from, ticket.tag.node(), &message);
+        self.record_duplicate(from, ticket.tag.node(), &message);
         let tag = ticket.tag.copy();
         let slot = self.slab.put(
             tag,
@@ -60,10 +62,11 @@ impl<P: Process> World<P> {
         else {
             return Ok(());
         };
-        let (from, to) = (ticket.tag.from(), ticket.tag.node());
+        let from = ticket.tag.from();
+        let to = ticket.tag.node();
         self.begin_step(Some(to), ticket.at)?;
         self.engine.lose(from, Cause::Network);
-        self.tell_lost(from, to, &message, (sent_at, Cause::Network));
+        self.record_loss(from, to, &message, sent_at, Cause::Network);
         self.check_rules()
     }
 

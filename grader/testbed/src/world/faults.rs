@@ -57,27 +57,27 @@ impl<P: Process> World<P> {
     /// Takes back every [`World::cut`] from `from` to `to`; partitions stay.
     pub fn mend(&mut self, from: NodeId, to: NodeId) {
         self.engine.links.mend(from, to);
-        self.engine.tell(from, What::Mended { to });
+        self.engine.record(from, What::Mended { to });
     }
 
     /// Takes back all cuts and partitions, also those of a [`Chaos`] that are in force.
     pub fn heal(&mut self) {
         self.engine.links.mend_all();
-        self.engine.tell(0, What::Healed);
+        self.engine.record(0, What::Healed);
     }
 
     /// From now on messages from `from` to `to` wait: they are late, not lost.
     pub fn hold(&mut self, from: NodeId, to: NodeId) {
         self.assert_known(&[from, to]);
         self.engine.links.hold(from, to);
-        self.engine.tell(from, What::Held { to });
+        self.engine.record(from, What::Held { to });
     }
 
     /// What waits between `from` and `to` arrives now, at once.
     pub fn release(&mut self, from: NodeId, to: NodeId) {
         self.engine.links.release(from, to);
-        self.engine.tell(from, What::Released { to });
-        self.engine.let_go();
+        self.engine.record(from, What::Released { to });
+        self.engine.release_parked();
     }
 
     /// The node stands still, as in a long garbage collection: its clock goes on, its messages
@@ -85,15 +85,15 @@ impl<P: Process> World<P> {
     pub fn pause(&mut self, id: NodeId) {
         self.assert_known(&[id]);
         self.engine.set_paused(id, true);
-        self.engine.tell(id, What::Paused);
+        self.engine.record(id, What::Paused);
     }
 
     /// The node goes on; what waited for it happens now.
     pub fn resume(&mut self, id: NodeId) {
         self.assert_known(&[id]);
         self.engine.set_paused(id, false);
-        self.engine.tell(id, What::Resumed);
-        self.engine.let_go();
+        self.engine.record(id, What::Resumed);
+        self.engine.release_parked();
     }
 
     /// The node crashes. Its process and timers are gone, its disk stays; messages to it are lost
@@ -101,9 +101,9 @@ impl<P: Process> World<P> {
     pub fn crash(&mut self, id: NodeId) {
         if self.is_up(id) {
             self.kill(id);
-            self.engine.tell(id, What::Crashed);
+            self.engine.record(id, What::Crashed);
             self.engine.set_paused(id, false);
-            self.engine.let_go();
+            self.engine.release_parked();
         }
     }
 
@@ -129,7 +129,7 @@ impl<P: Process> World<P> {
             "node {id} is up: crash it before its disk is wiped"
         );
         self.host_mut(id).disk = P::Durable::default();
-        self.engine.tell(id, What::Wiped);
+        self.engine.record(id, What::Wiped);
     }
 
     /// Sets the node's clock by `by_ms` milliseconds: ahead where positive. Pending timers stay.
@@ -148,8 +148,12 @@ impl<P: Process> World<P> {
     /// Random faults over a window that begins now. They strike while time runs.
     pub fn chaos(&mut self, chaos: &Chaos) {
         let engine = &self.engine;
-        let numbers = (engine.storms, engine.plan.len() as u32);
-        self.plan_faults(chaos.plan(&engine.draws, engine.nodes(), engine.now, numbers));
+        self.plan_faults(chaos.plan(
+            &engine.draws,
+            engine.nodes(),
+            engine.now,
+            engine.fault_batches,
+        ));
     }
 
     /// Plans a few long, overlapping faults in a window that begins now. They strike while time runs.
@@ -165,7 +169,10 @@ impl<P: Process> World<P> {
     }
 
     pub(super) fn draw_faults(&self, mix: &FaultMix) -> Vec<PlannedFault> {
-        let seed = self.engine.draws.at(Purpose::Mix, 0, self.engine.storms);
+        let seed = self
+            .engine
+            .draws
+            .at(Purpose::Mix, 0, self.engine.fault_batches);
         mix.draw(seed, self.engine.nodes(), self.now())
     }
 
@@ -182,7 +189,7 @@ impl<P: Process> World<P> {
     pub(crate) fn plan_reserved_fault(&mut self, index: u32, mut fault: PlannedFault) {
         fault.index = index;
         if let Some(trace) = &mut self.engine.trace {
-            trace.blame(Fault::Planned(fault.clone()));
+            trace.record_fault(Fault::Planned(fault.clone()));
         }
         self.engine.plan[index as usize].0 = fault;
         self.schedule_fault(index);
@@ -205,6 +212,8 @@ impl<P: Process> World<P> {
     pub fn calm(&mut self) -> Check {
         self.begin()?;
         self.stop_injecting();
+
+        // Repair the network.
         if self.engine.has_message_faults {
             self.engine.hasten_messages();
         }
@@ -212,15 +221,19 @@ impl<P: Process> World<P> {
         self.lose_nothing();
         self.heal();
         self.engine.links.release_all();
+
+        // Cancel the planned faults that have not begun, and end the others.
         for index in 0..self.engine.plan.len() as u32 {
             self.engine
                 .advance_planned(index, Phase::Waiting, Phase::Over);
             self.end_planned(index);
         }
+
+        // Get every node running again.
         for id in self.ids() {
             self.engine.set_paused(id, false);
         }
-        self.engine.let_go();
+        self.engine.release_parked();
         self.ids().try_for_each(|id| self.restart(id))
     }
 
@@ -264,8 +277,10 @@ impl<P: Process> World<P> {
             FaultKind::Crash(_) | FaultKind::Stop(_) => {}
             FaultKind::Messages(fault) => self.announce(&fault, "up to here"),
             FaultKind::PowerFailure => {
-                let down = Vec::from_iter(self.ids().filter(|id| !self.is_up(*id)));
-                down.into_iter().for_each(|id| self.reboot(id));
+                let down: Vec<_> = self.ids().filter(|id| !self.is_up(*id)).collect();
+                for id in down {
+                    self.reboot(id);
+                }
             }
             FaultKind::Pause(id) => self.resume(id),
             FaultKind::SlowDisk(..) | FaultKind::LateTimers(_) => {}
@@ -273,7 +288,7 @@ impl<P: Process> World<P> {
             FaultKind::Drift(id, _) => self.drift(id, 0),
             FaultKind::Cut(..) | FaultKind::Partition(_) | FaultKind::PartialPartition(..) => {
                 self.engine.links.end_planned(index);
-                self.engine.tell(0, What::CutEnded { planned: index });
+                self.engine.record(0, What::CutEnded { planned: index });
             }
         }
     }
@@ -282,7 +297,7 @@ impl<P: Process> World<P> {
     fn announce(&mut self, fault: &MessageFault, when: &str) {
         if fault.effect == Effect::Lose && fault.waits_for.is_none() && self.engine.is_recorded() {
             let text = format!("{when}, {} are lost", fault.subject());
-            self.engine.tell(0, What::Announced { text });
+            self.engine.record(0, What::Announced { text });
         }
     }
 

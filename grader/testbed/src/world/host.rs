@@ -44,7 +44,7 @@ pub(super) struct Host<P: Process> {
 }
 
 impl<P: Process> Host<P> {
-    pub(super) fn new(factory: &Factory<P>, draws: &Draws, of: (NodeId, u64)) -> Self {
+    pub(super) fn new(factory: &Factory<P>, draws: &Draws, id: NodeId, nodes: u64) -> Self {
         let mut host = Self {
             process: None,
             disk: P::Durable::default(),
@@ -52,12 +52,12 @@ impl<P: Process> Host<P> {
             drawn: 0,
             timers: BTreeMap::new(),
         };
-        host.boot(factory, draws, of);
+        host.boot(factory, draws, id, nodes);
         host
     }
 
     /// Makes the process from what is on the disk.
-    pub(super) fn boot(&mut self, factory: &Factory<P>, draws: &Draws, (id, nodes): (NodeId, u64)) {
+    pub(super) fn boot(&mut self, factory: &Factory<P>, draws: &Draws, id: NodeId, nodes: u64) {
         let seed = draws.at(Purpose::Boot, id, self.restarts);
         let durable = std::mem::take(&mut self.disk);
         self.process = Some(factory(Boot {
@@ -137,10 +137,11 @@ impl<P: Process> World<P> {
 
     /// Makes a new process from the disk.
     pub(super) fn revive(&mut self, id: NodeId) {
-        let (factory, draws) = (self.factory.clone(), self.engine.draws);
+        let factory = self.factory.clone();
+        let draws = self.engine.draws;
         let nodes = self.engine.nodes();
         let host = self.host_mut(id);
         host.restarts += 1;
-        host.boot(&factory, &draws, (id, nodes));
+        host.boot(&factory, &draws, id, nodes);
     }
 }

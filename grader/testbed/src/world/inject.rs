@@ -90,6 +90,7 @@ impl<P: Process> World<P> {
     /// The world injects loss, delay, duplication, partition, crash, disk loss, pause, clock jump and clock drift, as far as the
     /// handout lists them. A late message arrives even if its sender has crashed or lost its disk since.
     pub fn inject(&mut self, injector: &Injector, limits: FaultLimits<P>) {
+        // Some runs take their faults from a mix, which cannot respect a bound on delays.
         let mut kinds = FaultMix::DEFAULT_KINDS.to_vec();
         let is_bounded = limits.longest_delay.is_some();
         kinds.retain(|kind| {
@@ -99,7 +100,9 @@ impl<P: Process> World<P> {
         let mix = FaultMix::new(limits.longest)
             .kinds(kinds)
             .crash_only(self.ids());
-        let mut numbers = self.engine.storms << 8..;
+
+        // Number the faults uniquely across calls, so that a replay can name the ones to keep.
+        let mut numbers = self.engine.fault_batches << 8..;
         let mut faults = self.draw_faults(&mix);
         faults.retain(|fault| numbers.next().is_some_and(|nth| injector.keeps(nth, fault)));
         self.plan_faults(faults);
@@ -186,6 +189,7 @@ impl<P: Process> World<P> {
         ) else {
             return sent;
         };
+
         if injection.fault == Fault::Loss {
             return self.engine.lose(from, Cause::Network);
         }
@@ -201,7 +205,12 @@ impl<P: Process> World<P> {
 
     /// The node that has just made a step may be hit. So may the others, in turns, since an idle node makes no steps.
     pub(super) fn inject_into_nodes(&mut self, stepped: NodeId) {
-        if self.injecting.as_ref().is_some_and(|it| !it.0.is_mixed()) && stepped != 0 {
+        if self
+            .injecting
+            .as_ref()
+            .is_some_and(|(injector, _)| !injector.is_mixed())
+            && stepped != 0
+        {
             self.inject_into_node(stepped);
             let other = self.steps() % self.engine.nodes() + 1;
             if other != stepped {
@@ -211,7 +220,10 @@ impl<P: Process> World<P> {
     }
 
     fn inject_into_node(&mut self, node: NodeId) {
-        let Some((injector, limits)) = self.injecting.as_ref().filter(|_| self.is_up(node)) else {
+        if !self.is_up(node) {
+            return;
+        }
+        let Some((injector, limits)) = &self.injecting else {
             return;
         };
         let Some(mut injection) = injector.at_key(
@@ -221,6 +233,7 @@ impl<P: Process> World<P> {
         ) else {
             return;
         };
+
         let lasting = limits.lasting(&mut injection);
         note_duration(injector, lasting);
         let sign = [1, -1][injection.below(2)];
@@ -237,6 +250,7 @@ impl<P: Process> World<P> {
                 FaultKind::Drift(node, sign * ppm as i64)
             }
         };
+
         self.begin_injected(kind, lasting);
         if injection.fault == Fault::DiskLoss {
             self.wipe(node);
@@ -250,7 +264,7 @@ impl<P: Process> World<P> {
         injector: &Injector,
         injection: &mut Injection,
     ) -> FaultKind {
-        let mut side = Vec::from_iter(self.ids().filter(|id| *id != node));
+        let mut side: Vec<_> = self.ids().filter(|id| *id != node).collect();
         let other = side.get(injection.below(side.len().max(1))).copied();
         let kind = match (injection.below(4), other) {
             (0, Some(other)) if injector.allows(Fault::Loss) => FaultKind::Cut(node, other),

@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use super::World;
-use super::script::down;
+use super::script::node_down_message;
 use crate::network::traffic::Traffic;
 use crate::process::{NodeId, Process};
 
@@ -30,7 +30,8 @@ impl<P: Process> World<P> {
     #[must_use]
     #[track_caller]
     pub fn node(&self, id: NodeId) -> &P {
-        self.get(id).unwrap_or_else(|| panic!("{}", down(id)))
+        self.get(id)
+            .unwrap_or_else(|| panic!("{}", node_down_message(id)))
     }
 
     /// The process of the node `id`, to be changed without effects; see [`World::call`].
@@ -44,7 +45,7 @@ impl<P: Process> World<P> {
         self.host_mut(id)
             .process
             .as_mut()
-            .unwrap_or_else(|| panic!("{}", down(id)))
+            .unwrap_or_else(|| panic!("{}", node_down_message(id)))
     }
 
     /// The process of the node `id`, if it is up.

@@ -20,7 +20,7 @@ use crate::engine::slab::Slab;
 use crate::engine::{Engine, Sent, Settings};
 use crate::faults::injector::Injector;
 use crate::network::cause::Cause;
-use crate::process::{Boot, Effect, Effects, NodeId, Process, Setting};
+use crate::process::{Boot, Effect, Effects, NodeContext, NodeId, Process};
 use crate::report::event::What;
 use crate::report::failure::{Broken, Check};
 use crate::time::Time;
@@ -38,7 +38,7 @@ pub use steer::Envelope;
 pub(crate) type Factory<P> = Rc<dyn Fn(Boot<<P as Process>::Durable>) -> P>;
 
 /// With fewer tickets in line it is not worth looking for dead ones.
-const TICKETS_MIN: usize = 4_096;
+const MIN_STALE_TICKETS: usize = 4_096;
 
 /// One run of a cluster, as a scenario sees it: nodes, network, clocks, rules.
 ///
@@ -69,7 +69,7 @@ impl<P: Process> World<P> {
     pub(crate) fn new(nodes: u64, factory: Factory<P>, settings: Settings) -> Self {
         let engine = Engine::new(nodes, settings);
         let hosts = (1..=nodes)
-            .map(|id| Host::new(&factory, &engine.draws, (id, nodes)))
+            .map(|id| Host::new(&factory, &engine.draws, id, nodes))
             .collect();
         Self {
             engine,
@@ -96,12 +96,12 @@ impl<P: Process> World<P> {
         let Some(ticket) = self.next_ticket(None) else {
             return Ok(false);
         };
-        self.happen(ticket).map(|()| true)
+        self.execute(ticket).map(|()| true)
     }
 
     /// Boots every node that is up, once.
     pub(crate) fn begin(&mut self) -> Check {
-        self.go_on()?;
+        self.check_not_broken()?;
         if std::mem::replace(&mut self.begun, true) {
             return Ok(());
         }
@@ -115,7 +115,7 @@ impl<P: Process> World<P> {
     }
 
     /// `Err` for good once a rule is broken, even if the scenario overlooks it.
-    pub(crate) fn go_on(&self) -> Check {
+    pub(crate) fn check_not_broken(&self) -> Check {
         self.broken.clone().map_or(Ok(()), Err)
     }
 
@@ -123,8 +123,9 @@ impl<P: Process> World<P> {
     pub(crate) fn fail<T>(&mut self, mut broken: Broken) -> Check<T> {
         if self.broken.is_none() {
             self.explain_stall(&mut broken);
-            let (rule, message) = (broken.rule.clone(), broken.message.clone());
-            self.engine.tell(0, What::Broken { rule, message });
+            let rule = broken.rule.clone();
+            let message = broken.message.clone();
+            self.engine.record(0, What::Broken { rule, message });
             if let Some(trace) = &mut self.engine.trace {
                 trace.marks = self.marks.take();
             }
@@ -153,7 +154,7 @@ impl<P: Process> World<P> {
     }
 
     /// One step: the event of `ticket` happens, and every rule is checked.
-    pub(crate) fn happen(&mut self, ticket: Ticket) -> Check {
+    pub(crate) fn execute(&mut self, ticket: Ticket) -> Check {
         // Before the event is taken out, so that it stays pending.
         self.check_interruption()?;
         self.advance_sampler()?;
@@ -161,33 +162,29 @@ impl<P: Process> World<P> {
             return Ok(());
         };
         let node = ticket.tag.node();
+
+        // If a fault held the message back, the report says so before it arrives.
         if let Pending::Message { message, .. } = &pending
             && self.engine.is_recorded()
             && self.engine.past_cuts.contains(&ticket.tag)
         {
-            let (from, is_copy, message) = (
-                ticket.tag.from(),
-                ticket.tag.is_copy(),
-                format!("{message:?}"),
-            );
-            self.engine.tell(
-                node,
-                What::Late {
-                    from,
-                    is_copy,
-                    message,
-                },
-            );
+            let what = What::Late {
+                from: ticket.tag.from(),
+                is_copy: ticket.tag.is_copy(),
+                message: format!("{message:?}"),
+            };
+            self.engine.record(node, what);
         }
+
         self.begin_step((node != 0).then_some(node), ticket.at)?;
         match pending {
             Pending::Message {
                 message,
                 sent_at,
                 sent_in,
-            } => self.arrive(ticket.tag, message, (sent_at, sent_in)),
+            } => self.arrive(ticket.tag, message, sent_at, sent_in),
             Pending::Timer { timer, set_in, .. } => self.fire(node, timer, set_in),
-            Pending::Input(input) => self.hand_in(node, input),
+            Pending::Input(input) => self.deliver_input(node, input),
             Pending::Begins(index) => self.begin_planned(index),
             Pending::Ends(index) => self.end_planned(index),
         }
@@ -203,28 +200,35 @@ impl<P: Process> World<P> {
             .or_else(|broken| self.fail(broken))
     }
 
-    fn arrive(&mut self, tag: Tag, message: P::Message, (sent_at, sent_in): (Time, u64)) {
-        let (from, to) = (tag.from(), tag.node());
-        let cause = match () {
-            () if !self.is_up(to) => Some(Cause::Down),
-            () if self.engine.past_cuts.contains(&tag) => None,
-            () if from != to && self.engine.links.is_cut(from, to) => Some(Cause::Cut),
-            () => None,
+    fn arrive(&mut self, tag: Tag, message: P::Message, sent_at: Time, sent_in: u64) {
+        let from = tag.from();
+        let to = tag.node();
+        let is_cut = from != to
+            && self.engine.links.is_cut(from, to)
+            && !self.engine.past_cuts.contains(&tag);
+        let cause = if !self.is_up(to) {
+            Some(Cause::Down)
+        } else if is_cut {
+            Some(Cause::Cut)
+        } else {
+            None
         };
         if let Some(cause) = cause {
             self.engine.lose(from, cause);
-            self.tell_lost(from, to, &message, (sent_at, cause));
+            self.record_loss(from, to, &message, sent_at, cause);
             return;
         }
+
         self.engine.ledger.of(to).delivered += 1;
         if self.engine.is_recorded() {
-            let (sent_at, message) = (sent_at.since_start(), format!("{message:?}"));
+            let sent_at = sent_at.since_start();
+            let message = format!("{message:?}");
             let what = What::Received {
                 from,
                 sent_at,
                 message,
             };
-            self.engine.tell_caused(to, what, Some(sent_in));
+            self.engine.record_with_cause(to, what, Some(sent_in));
         }
         self.receive(from, to, message);
     }
@@ -236,17 +240,17 @@ impl<P: Process> World<P> {
             let what = What::TimerFired {
                 timer: format!("{timer:?}"),
             };
-            self.engine.tell_caused(node, what, Some(set_in));
+            self.engine.record_with_cause(node, what, Some(set_in));
         }
         self.act(node, |process, fx| process.on_timer(timer, fx));
     }
 
-    fn hand_in(&mut self, node: NodeId, input: P::Input) {
+    fn deliver_input(&mut self, node: NodeId, input: P::Input) {
         if !self.is_up(node) {
             return;
         }
         if self.engine.is_recorded() {
-            self.engine.tell(
+            self.engine.record(
                 node,
                 What::Input {
                     input: format!("{input:?}"),
@@ -265,35 +269,38 @@ impl<P: Process> World<P> {
 
     fn boot_up(&mut self, id: NodeId) {
         let restarts = self.host(id).restarts;
-        self.engine.tell(id, What::Started { restarts });
+        self.engine.record(id, What::Started { restarts });
         self.act(id, Process::on_start);
     }
 
     /// Lets the process of `id` act, then has its effects happen.
     fn act<T>(&mut self, id: NodeId, act: impl FnOnce(&mut P, &mut Effects<P>) -> T) -> T {
-        let setting = Setting {
+        let context = NodeContext {
             id,
             nodes: self.engine.nodes(),
-            clock: self.engine.clock(id).show(self.engine.now),
+            clock: self.engine.clock(id).read(self.engine.now),
             time: self.engine.now,
             draws: self.engine.draws,
             drawn: self.host(id).drawn,
-            noting: self.engine.is_recorded(),
+            is_recorded: self.engine.is_recorded(),
         };
-        let mut fx = Effects::new(setting, std::mem::take(&mut self.buffer));
+        let mut fx = Effects::new(context, std::mem::take(&mut self.buffer));
+
+        // If the process panics, the flag stays set, and tells `fail_by_panic` whom to blame.
         self.is_acting = true;
         let host = self.host_mut(id);
         let process = host.process.as_mut().expect("only a node that is up acts");
         let value = act(process, &mut fx);
-        host.drawn = fx.setting.drawn;
+        host.drawn = fx.context.drawn;
         self.is_acting = false;
+
         let mut effects = fx.list;
         for effect in effects.drain(..) {
             match effect {
                 Effect::Send(to, message) => self.send(id, to, message),
                 Effect::Set(timer, after) => self.set_timer(id, timer, after),
                 Effect::Cancel(timer) => self.cancel_timer(id, &timer),
-                Effect::Note(text) => self.engine.tell(id, What::Noted { text }),
+                Effect::Note(text) => self.engine.record(id, What::Noted { text }),
             }
         }
         self.buffer = effects;
@@ -301,7 +308,11 @@ impl<P: Process> World<P> {
     }
 
     fn send(&mut self, from: NodeId, to: NodeId, message: P::Message) {
-        let text = self.engine.wants_text().then(|| format!("{message:?}"));
+        // The network decides first. Then each other source of faults may change the outcome.
+        let text = self
+            .engine
+            .needs_message_text()
+            .then(|| format!("{message:?}"));
         let sent = match self.engine.send(from, to, text.as_deref()) {
             Sent::Underway { .. } if self.is_filtered(from, to, &message) => {
                 self.engine.lose(from, Cause::Filter)
@@ -312,12 +323,13 @@ impl<P: Process> World<P> {
                 self.inject_into_message((from, to), &message, sent)
             }
         };
+
         match sent {
-            Sent::Lost(cause) => self.tell_lost(from, to, &message, (self.engine.now, cause)),
+            Sent::Lost(cause) => self.record_loss(from, to, &message, self.engine.now, cause),
             Sent::Underway { tag, at, copy_at } => {
                 if let Some(copy_at) = copy_at {
                     if !self.engine.past_cuts.contains(&tag.copy()) {
-                        self.tell_duplicated(from, to, &message);
+                        self.record_duplicate(from, to, &message);
                     }
                     self.dispatch(tag.copy(), copy_at, message.clone());
                 }
@@ -339,7 +351,7 @@ impl<P: Process> World<P> {
         let slot = self.slab.put(tag, pending);
         self.engine.queue.push(Ticket { at, tag, slot });
         // Timers that are set again and again leave their old tickets behind.
-        if self.engine.queue.len() > 4 * self.slab.len() + TICKETS_MIN {
+        if self.engine.queue.len() > 4 * self.slab.len() + MIN_STALE_TICKETS {
             let slab = &self.slab;
             self.engine
                 .queue
@@ -348,11 +360,18 @@ impl<P: Process> World<P> {
         slot
     }
 
-    fn tell_lost(&mut self, from: NodeId, to: NodeId, message: &P::Message, why: (Time, Cause)) {
+    fn record_loss(
+        &mut self,
+        from: NodeId,
+        to: NodeId,
+        message: &P::Message,
+        sent_at: Time,
+        cause: Cause,
+    ) {
         if self.engine.is_recorded() {
-            let (sent_at, cause) = (why.0.since_start(), why.1);
+            let sent_at = sent_at.since_start();
             let message = format!("{message:?}");
-            self.engine.tell(
+            self.engine.record(
                 from,
                 What::Lost {
                     to,
@@ -364,9 +383,9 @@ impl<P: Process> World<P> {
         }
     }
 
-    fn tell_duplicated(&mut self, from: NodeId, to: NodeId, message: &P::Message) {
+    fn record_duplicate(&mut self, from: NodeId, to: NodeId, message: &P::Message) {
         if self.engine.is_recorded() {
-            self.engine.tell(
+            self.engine.record(
                 from,
                 What::Duplicated {
                     to,

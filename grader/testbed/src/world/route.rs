@@ -39,7 +39,7 @@ impl<P: Process> World<P> {
         self.begin()?;
         let left = deadline.saturating_sub(self.now());
         match self.next_ticket(Some(self.after(left))) {
-            Some(ticket) => self.happen(ticket).map(|()| true),
+            Some(ticket) => self.execute(ticket).map(|()| true),
             None => self.run_for(left).map(|()| false),
         }
     }

@@ -6,7 +6,7 @@ use std::panic::resume_unwind;
 use spacetime::failure::Kind;
 
 use super::World;
-use crate::panics::text_of;
+use crate::panics::panic_message;
 use crate::process::{NodeId, Process};
 use crate::report::failure::{Broken, Check, NO_PANICS};
 
@@ -99,7 +99,7 @@ impl<P: Process> World<P> {
         if !std::mem::take(&mut self.is_acting) {
             resume_unwind(panic);
         }
-        let message = Kind::Panic.mark(text_of(&*panic));
+        let message = Kind::Panic.mark(panic_message(&*panic));
         self.fail_by_step(Broken::of_kind(Kind::Panic, NO_PANICS, message))
     }
 
@@ -118,7 +118,7 @@ impl<P: Process> World<P> {
 
     /// The scenario is over: what it overlooked, and what holds at the end.
     pub(crate) fn end(&mut self) -> Check {
-        self.go_on()?;
+        self.check_not_broken()?;
         self.check_rules()?;
         let mut rules = std::mem::take(&mut self.rules.finally);
         let outcome = first_broken(&mut rules, self);
@@ -126,9 +126,9 @@ impl<P: Process> World<P> {
         outcome.or_else(|broken| self.fail(broken))
     }
 
-    /// Loses every message for which `takes` says so, until [`World::lose_nothing`].
-    pub fn lose_if(&mut self, takes: impl FnMut(NodeId, NodeId, &P::Message) -> bool + 'static) {
-        self.filters.push(Box::new(takes));
+    /// Loses every message for which `filter` says so, until [`World::lose_nothing`].
+    pub fn lose_if(&mut self, filter: impl FnMut(NodeId, NodeId, &P::Message) -> bool + 'static) {
+        self.filters.push(Box::new(filter));
     }
 
     /// Takes back every [`World::lose_if`], and [`World::route`].
@@ -140,7 +140,7 @@ impl<P: Process> World<P> {
     pub(super) fn is_filtered(&mut self, from: NodeId, to: NodeId, message: &P::Message) -> bool {
         self.filters
             .iter_mut()
-            .any(|takes| takes(from, to, message))
+            .any(|filter| filter(from, to, message))
     }
 }
 

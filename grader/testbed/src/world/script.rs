@@ -34,12 +34,7 @@ impl<P: Process> World<P> {
         })?;
         match found {
             Some(value) => {
-                self.engine.tell(
-                    0,
-                    What::Reached {
-                        rule: rule.to_string(),
-                    },
-                );
+                self.record_reached(rule);
                 Ok(value)
             }
             None => {
@@ -57,12 +52,7 @@ impl<P: Process> World<P> {
     pub fn expect(&mut self, rule: &str, condition: impl FnOnce(&World<P>) -> bool) -> Check {
         self.begin()?;
         if condition(self) {
-            self.engine.tell(
-                0,
-                What::Reached {
-                    rule: rule.to_string(),
-                },
-            );
+            self.record_reached(rule);
             return Ok(());
         }
         let message = format!("it does not hold at {}", Millis(self.engine.elapsed()));
@@ -85,12 +75,7 @@ impl<P: Process> World<P> {
             let message = format!("it no longer holds at {}", Millis(self.engine.elapsed()));
             return self.fail_by_step(Broken::new(rule, message));
         }
-        self.engine.tell(
-            0,
-            What::Reached {
-                rule: rule.to_string(),
-            },
-        );
+        self.record_reached(rule);
         Ok(())
     }
 
@@ -102,7 +87,7 @@ impl<P: Process> World<P> {
     pub fn input(&mut self, id: NodeId, input: P::Input) -> Check {
         self.begin()?;
         self.begin_step(Some(id), self.engine.now)?;
-        self.hand_in(id, input);
+        self.deliver_input(id, input);
         self.check_rules()?;
         self.inject_into_nodes(id);
         Ok(())
@@ -128,9 +113,12 @@ impl<P: Process> World<P> {
         self.begin()?;
         self.begin_step(Some(id), self.engine.now)?;
         if !self.is_up(id) {
-            return self.fail(Broken::new("the script calls a node that is up", down(id)));
+            return self.fail(Broken::new(
+                "the script calls a node that is up",
+                node_down_message(id),
+            ));
         }
-        self.engine.tell(id, What::Called);
+        self.engine.record(id, What::Called);
         let value = self.act(id, call);
         self.check_rules().map(|()| value)
     }
@@ -143,7 +131,7 @@ impl<P: Process> World<P> {
             return Ok(true);
         }
         while let Some(ticket) = self.next_ticket(Some(deadline)) {
-            self.happen(ticket)?;
+            self.execute(ticket)?;
             if stop(self) {
                 return Ok(true);
             }
@@ -153,11 +141,16 @@ impl<P: Process> World<P> {
         Ok(stop(self))
     }
 
+    fn record_reached(&mut self, rule: &str) {
+        let rule = rule.to_string();
+        self.engine.record(0, What::Reached { rule });
+    }
+
     pub(super) fn after(&self, time: Duration) -> Time {
         self.engine.now.after(micros(time))
     }
 }
 
-pub(super) fn down(id: NodeId) -> String {
+pub(super) fn node_down_message(id: NodeId) -> String {
     format!("node {id} is down")
 }

@@ -69,8 +69,12 @@ impl<P: Process> World<P> {
         self.sampler.is_steered = true;
         self.advance_sampler()?;
         self.begin_step(Some(envelope.tag.node()), self.engine.now)?;
-        let sent = (envelope.sent_at, envelope.sent_in);
-        self.arrive(envelope.tag, envelope.message.clone(), sent);
+        self.arrive(
+            envelope.tag,
+            envelope.message.clone(),
+            envelope.sent_at,
+            envelope.sent_in,
+        );
         self.check_rules()
     }
 
@@ -97,7 +101,7 @@ impl<P: Process> World<P> {
     pub fn postpone_timers(&mut self, id: NodeId, time: Duration) {
         let later = |moment: Duration| Time::from_micros(micros(moment + time));
         let spans = self.timer_spans(id);
-        let mut spans = Vec::from_iter(spans.map(|(timer, span)| (timer.clone(), span)));
+        let mut spans: Vec<_> = spans.map(|(timer, span)| (timer.clone(), span)).collect();
         // Timers that are due at the same moment keep their order.
         spans.sort_by_key(|(timer, _)| self.ticket_of_timer(id, timer));
         for (timer, span) in spans {
@@ -112,7 +116,7 @@ impl<P: Process> World<P> {
             return Ok(());
         };
         let at = ticket.at.max(self.engine.now);
-        self.happen(Ticket { at, ..ticket })
+        self.execute(Ticket { at, ..ticket })
     }
 
     /// Moves the clock without firing a timer.

@@ -83,14 +83,18 @@ impl Injector {
         if state.is_stopped {
             return None;
         }
+
         let count = state.counts.entry(key).or_default();
         *count += 1;
         let name = StepName { key, nth: *count };
+
+        // A sweep needs to know every step, including those without a fault.
         let mut possible = possible.to_vec();
         possible.retain(|fault| self.allows(*fault));
         let position = state.history.steps.len();
         let strike = state.plan.strike(name, position, &possible);
         state.history.steps.push((name, possible));
+
         let strike = strike?;
         state.history.strikes.push(strike);
         if self.is_reported {

@@ -62,10 +62,12 @@ pub(crate) struct RandomFaults {
 const FAULTS_PER_RUN: (f64, f64) = (0.7, 40.0);
 
 impl RandomFaults {
-    /// `calm_run` has the faults that were possible at each step of a run without faults.
-    pub(crate) fn new(seed: u64, calm_run: &[(StepName, Vec<Fault>)]) -> Self {
+    /// `baseline` has the faults that were possible at each step of a run without faults.
+    pub(crate) fn new(seed: u64, baseline: &[(StepName, Vec<Fault>)]) -> Self {
         let mut random = Random::from_seed(seed);
-        let steps = calm_run.len().max(1);
+
+        // Choose the part of the run in which faults can happen.
+        let steps = baseline.len().max(1);
         let (stretch, share) = if random.below(2) == 0 {
             (0..usize::MAX, 1.0)
         } else {
@@ -73,13 +75,15 @@ impl RandomFaults {
             let first = random.below(steps);
             (first..first + 4 + (steps as f64 * share) as usize, share)
         };
-        let most = log_uniform(&mut random, FAULTS_PER_RUN.0, FAULTS_PER_RUN.1);
+
+        // Enable two thirds of the kinds on average, each with its own rate.
+        let max = log_uniform(&mut random, FAULTS_PER_RUN.0, FAULTS_PER_RUN.1);
         let mut chances = BTreeMap::new();
         for (fault, _) in Fault::ALL {
             if random.below(3) > 0 {
-                let occasions = calm_run.iter().filter(|step| step.1.contains(&fault));
+                let occasions = baseline.iter().filter(|step| step.1.contains(&fault));
                 let occasions = occasions.count().max(1) as f64 * share;
-                let expected = log_uniform(&mut random, FAULTS_PER_RUN.0, most);
+                let expected = log_uniform(&mut random, FAULTS_PER_RUN.0, max);
                 chances.insert(fault, (expected / occasions).min(0.5));
             }
         }

@@ -49,7 +49,7 @@ impl Choice {
     }
 
     /// Whether it uses up a bound that all nodes share.
-    fn is_rationed(self) -> bool {
+    fn uses_fault_budget(self) -> bool {
         matches!(
             self,
             Choice::Duplicate(_) | Choice::Drop(_) | Choice::Crash(_)
@@ -59,7 +59,7 @@ impl Choice {
     /// Whether the two lead to the same state in either order, and neither opens or closes the
     /// other: they change different nodes, and do not compete for the same bound.
     pub(crate) fn commutes_with(self, other: Choice) -> bool {
-        self.node() != other.node() && !(self.is_rationed() && other.is_rationed())
+        self.node() != other.node() && !(self.uses_fault_budget() && other.uses_fault_budget())
     }
 }
 
@@ -70,7 +70,8 @@ mod tests {
 
     #[test]
     fn steps_of_different_nodes_commute_unless_they_share_a_bound() {
-        let (a, b) = (Tag::message(3, 1, 1), Tag::message(3, 2, 1));
+        let a = Tag::message(3, 1, 1);
+        let b = Tag::message(3, 2, 1);
         assert!(Choice::Take(a).commutes_with(Choice::Take(b)));
         assert!(!Choice::Take(a).commutes_with(Choice::Take(Tag::message(2, 1, 1))));
         assert!(Choice::Drop(a).commutes_with(Choice::Take(b)));

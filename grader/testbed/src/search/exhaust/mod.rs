@@ -8,12 +8,12 @@ mod subject;
 use crate::process::Process;
 use crate::report::failure::{Broken, Check, Failure, Origin};
 use crate::rerun::{self, Task};
-use crate::search::shrink::{may_go_on, minimise, recorded_failure, unshrunk};
+use crate::search::shrink::{has_budget, minimise, recorded_failure, unshrunk};
 use crate::world::World;
 
 pub use bounds::{Bounds, Coverage};
 use choice::Choice;
-use search::{Arena, Search};
+use search::{Search, System};
 use subject::Subject;
 
 /// Explores; see [`Cluster::exhaust`](crate::Cluster::exhaust).
@@ -28,8 +28,11 @@ pub(crate) fn run<P: Process>(
         Task::Search => search_and_shrink(bounds, subject()),
         Task::Skip => Ok(Coverage::default()),
         Task::Only(run) => {
-            let choices = run.split_whitespace().filter_map(Choice::from_word);
-            match follow(&mut subject(), &Vec::from_iter(choices)) {
+            let choices: Vec<_> = run
+                .split_whitespace()
+                .filter_map(Choice::from_word)
+                .collect();
+            match follow(&mut subject(), &choices) {
                 Some(broken) => Err(Box::new(unshrunk(broken, 0))),
                 None => Ok(Coverage::default()),
             }
@@ -50,8 +53,8 @@ fn search_and_shrink<P: Process>(
     let schedule = search.schedule();
     let number = search.coverage().schedules + 1;
     let size_before = schedule.len();
-    let (few, reruns) = shrink(schedule, &broken.rule, &mut subject);
-    let (broken_again, trace) = subject.record(&few);
+    let (shrunk, reruns) = shrink(schedule, &broken.rule, &mut subject);
+    let (broken_again, trace) = subject.record(&shrunk);
     Err(Box::new(Failure {
         origin: Origin::Schedule(number),
         faults: Vec::new(),
@@ -63,39 +66,39 @@ fn search_and_shrink<P: Process>(
 
 /// The shortest part of `schedule` that still breaks `rule`: steps that are left out just have
 /// not happened yet.
-fn shrink(schedule: Vec<Choice>, rule: &str, arena: &mut dyn Arena) -> (Vec<Choice>, usize) {
+fn shrink(schedule: Vec<Choice>, rule: &str, system: &mut dyn System) -> (Vec<Choice>, usize) {
     let mut runs = 0;
     let mut steps = 0;
 
-    let few = minimise(schedule, &mut |kept: &[Choice]| {
-        if !may_go_on(runs, steps) {
+    let shrunk = minimise(schedule, &mut |kept: &[Choice]| {
+        if !has_budget(runs, steps) {
             return None;
         }
         runs += 1;
         steps += kept.len() as u64;
-        Some(follow(arena, kept).is_some_and(|broken| broken.rule == rule))
+        Some(follow(system, kept).is_some_and(|broken| broken.rule == rule))
     });
-    (few, runs)
+    (shrunk, runs)
 }
 
 /// Takes `choices` from the start, as far as they are open: the rule that was broken.
-fn follow(arena: &mut dyn Arena, choices: &[Choice]) -> Option<Broken> {
-    if let Err(broken) = arena.reset() {
+fn follow(system: &mut dyn System, choices: &[Choice]) -> Option<Broken> {
+    if let Err(broken) = system.reset() {
         return Some(broken);
     }
-    let mut open = Vec::new();
+    let mut enabled = Vec::new();
     for choice in choices {
-        arena.open(&mut open);
-        if !open.contains(choice) {
+        system.enabled(&mut enabled);
+        if !enabled.contains(choice) {
             continue;
         }
-        if let Err(broken) = arena.take(*choice) {
+        if let Err(broken) = system.take(*choice) {
             return Some(broken);
         }
     }
-    arena.open(&mut open);
-    if open.is_empty() {
-        arena.end().err()
+    system.enabled(&mut enabled);
+    if enabled.is_empty() {
+        system.end().err()
     } else {
         None
     }

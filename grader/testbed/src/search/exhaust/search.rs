@@ -11,11 +11,11 @@ use super::choice::Choice;
 use crate::report::failure::Check;
 
 /// What is searched.
-pub(crate) trait Arena {
+pub(crate) trait System {
     /// Back to the starting point.
     fn reset(&mut self) -> Check;
     /// Everything that may happen next, in ascending order.
-    fn open(&self, into: &mut Vec<Choice>);
+    fn enabled(&self, choices: &mut Vec<Choice>);
     /// `choice` happens.
     fn take(&mut self, choice: Choice) -> Check;
     /// Nothing is left to happen: what has to hold at the end.
@@ -62,11 +62,11 @@ impl Search {
     }
 
     /// Runs every schedule, to the first that breaks a rule.
-    pub(crate) fn run(&mut self, arena: &mut dyn Arena) -> Check {
-        arena.reset()?;
+    pub(crate) fn run(&mut self, system: &mut dyn System) -> Check {
+        system.reset()?;
         loop {
-            self.descend(arena)?;
-            if !self.retreat() {
+            self.descend(system)?;
+            if !self.backtrack() {
                 return Ok(());
             }
             if self.coverage.schedules >= self.bounds.schedules
@@ -75,28 +75,30 @@ impl Search {
                 self.coverage.complete = false;
                 return Ok(());
             }
-            self.return_to_fork(arena)?;
+            self.return_to_fork(system)?;
         }
     }
 
     /// Goes on from here to the end of a schedule.
-    fn descend(&mut self, arena: &mut dyn Arena) -> Check {
-        let mut open = Vec::new();
+    fn descend(&mut self, system: &mut dyn System) -> Check {
+        let mut enabled = Vec::new();
         loop {
-            arena.open(&mut open);
+            system.enabled(&mut enabled);
             let depth = self.path.len();
             self.coverage.deepest = self.coverage.deepest.max(depth);
-            if open.is_empty() {
+            if enabled.is_empty() {
                 self.coverage.schedules += 1;
-                return arena.end();
+                return system.end();
             }
             if depth >= self.bounds.depth {
                 self.coverage.schedules += 1;
                 self.coverage.complete = false;
                 return Ok(());
             }
-            let asleep = self.sleep_of_next();
-            let mut todo = open.clone();
+
+            // Branch on the choices that no earlier schedule has covered.
+            let asleep = self.next_sleep_set();
+            let mut todo = enabled.clone();
             todo.retain(|choice| !asleep.contains(choice));
             todo.reverse();
             if todo.is_empty() {
@@ -108,22 +110,22 @@ impl Search {
                 taken: None,
                 asleep,
             });
-            self.take_next(arena)?;
+            self.take_next(system)?;
         }
     }
 
     /// Takes the next choice of the last fork.
-    fn take_next(&mut self, arena: &mut dyn Arena) -> Check {
+    fn take_next(&mut self, system: &mut dyn System) -> Check {
         let Some(fork) = self.path.last_mut() else {
             return Ok(());
         };
         fork.taken = fork.todo.pop();
         self.coverage.steps += 1;
-        fork.taken.map_or(Ok(()), |choice| arena.take(choice))
+        fork.taken.map_or(Ok(()), |choice| system.take(choice))
     }
 
     /// What sleeps after the last taken choice: all that slept or was tried before and commutes.
-    fn sleep_of_next(&self) -> Vec<Choice> {
+    fn next_sleep_set(&self) -> Vec<Choice> {
         let Some(Fork {
             taken: Some(taken),
             asleep,
@@ -138,7 +140,7 @@ impl Search {
     }
 
     /// Back to the last fork at which something is still to be tried; `false` if there is none.
-    fn retreat(&mut self) -> bool {
+    fn backtrack(&mut self) -> bool {
         while let Some(fork) = self.path.last_mut() {
             if self.bounds.reduce {
                 fork.asleep.extend(fork.taken);
@@ -153,12 +155,12 @@ impl Search {
     }
 
     /// Runs the way to the last fork again, and takes its next choice.
-    fn return_to_fork(&mut self, arena: &mut dyn Arena) -> Check {
-        arena.reset()?;
+    fn return_to_fork(&mut self, system: &mut dyn System) -> Check {
+        system.reset()?;
         for choice in self.path.iter().filter_map(|fork| fork.taken) {
             self.coverage.steps += 1;
-            arena.take(choice)?;
+            system.take(choice)?;
         }
-        self.take_next(arena)
+        self.take_next(system)
     }
 }

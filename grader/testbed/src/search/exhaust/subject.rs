@@ -5,7 +5,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use super::bounds::Bounds;
 use super::choice::Choice;
 use super::follow;
-use super::search::Arena;
+use super::search::System;
 use crate::engine::queue::{Tag, Ticket};
 use crate::process::{NodeId, Process};
 use crate::report::failure::{Broken, Check};
@@ -29,7 +29,7 @@ pub(super) struct Subject<'a, P: Process> {
     times: Vec<Time>,
     fired: Vec<u32>,
     /// Which nodes a step of the schedule crashed; only these restart.
-    fallen: Vec<bool>,
+    has_crashed: Vec<bool>,
     drops: u32,
     duplicates: u32,
     crashes: u32,
@@ -42,7 +42,7 @@ impl<'a, P: Process> Subject<'a, P> {
         prepare: &'a dyn Fn(&mut World<P>) -> Check,
     ) -> Self {
         let world = make(false);
-        let places = world.engine.nodes() as usize + 1;
+        let slots = world.engine.nodes() as usize + 1;
         Self {
             bounds,
             make,
@@ -50,9 +50,9 @@ impl<'a, P: Process> Subject<'a, P> {
             recorded: false,
             world,
             pool: Vec::new(),
-            times: vec![Time::ZERO; places],
-            fired: vec![0; places],
-            fallen: vec![false; places],
+            times: vec![Time::ZERO; slots],
+            fired: vec![0; slots],
+            has_crashed: vec![false; slots],
             drops: 0,
             duplicates: 0,
             crashes: 0,
@@ -91,7 +91,7 @@ impl<'a, P: Process> Subject<'a, P> {
         same.next().is_some_and(|first| first.tag == tag)
     }
 
-    fn open_messages(&self, into: &mut Vec<Choice>) {
+    fn add_message_choices(&self, choices: &mut Vec<Choice>) {
         for ticket in &self.pool {
             let tag = ticket.tag;
             let held = tag.node() == 0 || self.world.engine.is_held_back(ticket);
@@ -99,18 +99,18 @@ impl<'a, P: Process> Subject<'a, P> {
                 continue;
             }
             if tag.from() == 0 {
-                into.push(Choice::Take(tag));
+                choices.push(Choice::Take(tag));
                 continue;
             }
             if self.bounds.in_order && !self.is_first_of_link(tag) {
                 continue;
             }
-            into.push(Choice::Take(tag));
+            choices.push(Choice::Take(tag));
             if self.drops < self.bounds.drops {
-                into.push(Choice::Drop(tag));
+                choices.push(Choice::Drop(tag));
             }
             if self.may_duplicate() && !tag.is_copy() {
-                into.push(Choice::Duplicate(tag));
+                choices.push(Choice::Duplicate(tag));
             }
         }
     }
@@ -120,56 +120,58 @@ impl<'a, P: Process> Subject<'a, P> {
         self.duplicates < self.bounds.duplicates && !self.bounds.in_order
     }
 
-    fn open_node(&self, node: NodeId, into: &mut Vec<Choice>) {
+    fn add_node_choices(&self, node: NodeId, choices: &mut Vec<Choice>) {
         if !self.world.is_up(node) {
-            into.extend(self.fallen[node as usize].then_some(Choice::Restart(node)));
+            if self.has_crashed[node as usize] {
+                choices.push(Choice::Restart(node));
+            }
             return;
         }
         if self.crashes < self.bounds.crashes {
-            into.push(Choice::Crash(node));
+            choices.push(Choice::Crash(node));
         }
         let may_fire = self.fired[node as usize] < self.bounds.timers_per_node;
         if may_fire && !self.world.engine.is_paused(node) {
-            into.extend(self.earliest_timer(node).map(Choice::Take));
+            choices.extend(self.earliest_timer(node).map(Choice::Take));
         }
     }
 
-    fn take_ticket(&mut self, tag: Tag, again: bool) -> Check {
-        let Some(place) = self.pool.iter().position(|ticket| ticket.tag == tag) else {
+    fn take_ticket(&mut self, tag: Tag, is_duplicated: bool) -> Check {
+        let Some(index) = self.pool.iter().position(|ticket| ticket.tag == tag) else {
             return Ok(());
         };
-        let ticket = self.pool.remove(place);
+        let ticket = self.pool.remove(index);
         let node = tag.node();
         if self.world.is_timer(&ticket) {
             self.fired[node as usize] += 1;
         }
-        if again {
+        if is_duplicated {
             self.duplicates += 1;
             self.pool.extend(self.world.copy_of(&ticket));
         }
-        let at = self.move_on(node, ticket.at);
-        self.world.happen(Ticket { at, ..ticket })
+        let at = self.advance_time(node, ticket.at);
+        self.world.execute(Ticket { at, ..ticket })
     }
 
     fn drop_ticket(&mut self, tag: Tag) -> Check {
-        let Some(place) = self.pool.iter().position(|ticket| ticket.tag == tag) else {
+        let Some(index) = self.pool.iter().position(|ticket| ticket.tag == tag) else {
             return Ok(());
         };
         self.drops += 1;
-        let ticket = self.pool.remove(place);
-        let at = self.move_on(tag.node(), ticket.at);
+        let ticket = self.pool.remove(index);
+        let at = self.advance_time(tag.node(), ticket.at);
         self.world.drop_message(Ticket { at, ..ticket })
     }
 
     /// The time of `node` at a step that cannot be before `at`.
-    fn move_on(&mut self, node: NodeId, at: Time) -> Time {
+    fn advance_time(&mut self, node: NodeId, at: Time) -> Time {
         let time = &mut self.times[node as usize];
         *time = at.max(*time);
         *time
     }
 }
 
-impl<P: Process> Arena for Subject<'_, P> {
+impl<P: Process> System for Subject<'_, P> {
     fn reset(&mut self) -> Check {
         self.world = (self.make)(self.recorded);
         rerun::start_run(&String::new);
@@ -181,19 +183,21 @@ impl<P: Process> Arena for Subject<'_, P> {
         self.pool.clear();
         self.times.fill(self.world.engine.now);
         self.fired.fill(0);
-        self.fallen.fill(false);
-        (self.drops, self.duplicates, self.crashes) = (0, 0, 0);
+        self.has_crashed.fill(false);
+        self.drops = 0;
+        self.duplicates = 0;
+        self.crashes = 0;
         self.collect();
         Ok(())
     }
 
-    fn open(&self, into: &mut Vec<Choice>) {
-        into.clear();
-        self.open_messages(into);
+    fn enabled(&self, choices: &mut Vec<Choice>) {
+        choices.clear();
+        self.add_message_choices(choices);
         for node in self.world.ids() {
-            self.open_node(node, into);
+            self.add_node_choices(node, choices);
         }
-        into.sort_unstable();
+        choices.sort_unstable();
     }
 
     fn take(&mut self, choice: Choice) -> Check {
@@ -204,7 +208,7 @@ impl<P: Process> Arena for Subject<'_, P> {
             Choice::Drop(tag) => self.drop_ticket(tag),
             Choice::Crash(node) => {
                 self.crashes += 1;
-                self.fallen[node as usize] = true;
+                self.has_crashed[node as usize] = true;
                 let at = self.times[node as usize];
                 self.world.crash_step(node, at)
             }

@@ -12,7 +12,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use spacetime::failure::Kind;
 
-use crate::panics::text_of;
+use crate::panics::panic_message;
 use crate::rerun::{self, Search, Task};
 
 pub use report::{Counterexample, Covered};
@@ -23,7 +23,7 @@ pub struct Steps<S, L = String> {
     reached: Vec<S>,
     /// The step whose label is wanted.
     wanted: Option<usize>,
-    told: Option<L>,
+    label: Option<L>,
 }
 
 impl<S, L> Steps<S, L> {
@@ -31,21 +31,21 @@ impl<S, L> Steps<S, L> {
         Self {
             reached: Vec::new(),
             wanted,
-            told: None,
+            label: None,
         }
     }
 
     /// `state` may come next. `what` says in a few words what happens then; it is called only for a report.
     pub fn add(&mut self, state: S, what: impl FnOnce() -> L) {
         if self.wanted == Some(self.reached.len()) {
-            self.told = Some(what());
+            self.label = Some(what());
         }
         self.reached.push(state);
     }
 }
 
 /// Visits every state that can be reached from `start`, each once and the nearest first. `visit` adds all that may
-/// happen in a state, and returns an error if the state breaks a rule. The search ends after `most` states, and says
+/// happen in a state, and returns an error if the state breaks a rule. The search ends after `max_states` states, and says
 /// so in what it returns.
 ///
 /// A state has to hold all that the future depends on, and nothing else: what is not hashed is taken for equal. Keep
@@ -82,13 +82,13 @@ impl<S, L> Steps<S, L> {
 #[track_caller]
 pub fn every_state<S: Clone + Hash>(
     start: S,
-    most: usize,
+    max_states: usize,
     visit: impl FnMut(&S, &mut Steps<S>) -> Result<(), String>,
 ) -> Covered {
     // Not inside a closure: its panic would be located here, not at the caller.
-    match try_every_state(start, most, visit) {
+    match try_every_state(start, max_states, visit) {
         Ok(covered) => covered,
-        Err(way) => panic!("{way}"),
+        Err(path) => panic!("{path}"),
     }
 }
 
@@ -99,15 +99,15 @@ pub fn every_state<S: Clone + Hash>(
 /// A shortest way to a state that breaks a rule.
 pub fn try_every_state<S: Clone + Hash>(
     start: S,
-    most: usize,
+    max_states: usize,
     visit: impl FnMut(&S, &mut Steps<S>) -> Result<(), String>,
 ) -> Result<Covered, Box<Counterexample>> {
-    try_every_state_with_labels(start, most, visit).map_err(|mut way| {
-        if !way.is_repeatable {
-            way.steps
+    try_every_state_with_labels(start, max_states, visit).map_err(|mut path| {
+        if !path.is_repeatable {
+            path.steps
                 .push("(from here on, a second run behaved differently)".to_owned());
         }
-        way
+        path
     })
 }
 
@@ -118,20 +118,20 @@ pub fn try_every_state<S: Clone + Hash>(
 /// A shortest way to a state that breaks a rule.
 pub fn try_every_state_with_labels<S: Clone + Hash, L>(
     start: S,
-    most: usize,
+    max_states: usize,
     mut visit: impl FnMut(&S, &mut Steps<S, L>) -> Result<(), String>,
 ) -> Result<Covered, Box<Counterexample<L>>> {
     let mut visit = |state: &S, steps: &mut Steps<S, L>| {
         catch_unwind(AssertUnwindSafe(|| visit(state, steps)))
-            .unwrap_or_else(|panic| Err(Kind::Panic.mark(text_of(&*panic))))
+            .unwrap_or_else(|panic| Err(Kind::Panic.mark(panic_message(&*panic))))
     };
     let search = Search::begin();
     let outcome = match search.task() {
-        Task::Search => nearest_first(start, most, &mut visit),
+        Task::Search => breadth_first(start, max_states, &mut visit),
         Task::Skip => Ok(Covered::default()),
         Task::Only(run) => {
-            let way = Vec::from_iter(run.split_whitespace().flat_map(str::parse));
-            let (steps, state) = follow(start, &way, &mut visit);
+            let path: Vec<_> = run.split_whitespace().flat_map(str::parse).collect();
+            let (steps, state) = follow(start, &path, &mut visit);
             rerun::before_call(
                 "the last state",
                 "is checked, and each step from it is tried",
@@ -151,25 +151,25 @@ pub fn try_every_state_with_labels<S: Clone + Hash, L>(
     outcome
 }
 
-fn nearest_first<S: Clone + Hash, L>(
+fn breadth_first<S: Clone + Hash, L>(
     start: S,
-    most: usize,
+    max_states: usize,
     visit: &mut impl FnMut(&S, &mut Steps<S, L>) -> Result<(), String>,
 ) -> Result<Covered, Box<Counterexample<L>>> {
     let mut steps = Steps::new(None);
-    let mut seen = Seen::new(most);
+    let mut seen = Seen::new(max_states);
     let mut covered = Covered::default();
     seen.add(hash(&start), (0, 0));
-    let mut nearest = vec![start.clone()];
-    while !nearest.is_empty() {
-        let mut farther = Vec::new();
-        for state in nearest {
+    let mut frontier = vec![start.clone()];
+    while !frontier.is_empty() {
+        let mut next_frontier = Vec::new();
+        for state in frontier {
             if let Err(message) = visit(&state, &mut steps) {
-                let way = seen.way_to(covered.states);
-                rerun::start_run(&|| way.iter().map(|nth| format!("{nth} ")).collect());
-                let (steps, _) = follow(start, &way, visit);
+                let path = seen.path_to(covered.states);
+                rerun::start_run(&|| path.iter().map(|nth| format!("{nth} ")).collect());
+                let (steps, _) = follow(start, &path, visit);
                 return Err(Box::new(Counterexample {
-                    is_repeatable: steps.len() == way.len(),
+                    is_repeatable: steps.len() == path.len(),
                     steps,
                     message,
                     covered,
@@ -178,15 +178,15 @@ fn nearest_first<S: Clone + Hash, L>(
             for (nth, state) in steps.reached.drain(..).enumerate() {
                 covered.steps += 1;
                 if seen.add(hash(&state), (covered.states, nth)) {
-                    farther.push(state);
+                    next_frontier.push(state);
                 }
             }
             covered.states += 1;
         }
-        covered.farthest += usize::from(!farther.is_empty());
-        nearest = farther;
+        covered.farthest += usize::from(!next_frontier.is_empty());
+        frontier = next_frontier;
     }
-    covered.complete = !seen.has_refused();
+    covered.complete = !seen.has_overflowed();
     Ok(covered)
 }
 
@@ -200,12 +200,12 @@ fn hash(state: &impl Hash) -> u64 {
 /// The labels of the steps with these numbers, each taken from where the one before it leads, and the state after them.
 fn follow<S, L>(
     start: S,
-    way: &[usize],
+    path: &[usize],
     visit: &mut impl FnMut(&S, &mut Steps<S, L>) -> Result<(), String>,
 ) -> (Vec<L>, S) {
     let mut state = start;
     let mut labels = Vec::new();
-    for &nth in way {
+    for &nth in path {
         rerun::before_call(
             format_args!("state {}", labels.len()),
             "each step from it is tried",
@@ -215,7 +215,7 @@ fn follow<S, L>(
             break;
         }
         state = steps.reached.swap_remove(nth);
-        labels.extend(steps.told);
+        labels.extend(steps.label);
     }
     (labels, state)
 }

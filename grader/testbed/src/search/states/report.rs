@@ -28,7 +28,8 @@ impl fmt::Display for Covered {
         } else {
             write!(
                 f,
-                "the nearest {states} states, up to {farthest} steps away; there are more, but that is the limit"
+                "the nearest {states} states, up to {farthest} steps away; there are more, but \
+                 that is the limit"
             )
         }
     }

@@ -5,28 +5,28 @@ use std::hash::{BuildHasherDefault, Hasher};
 
 /// Hashes of states, each with the number of the state, and of the step from there, that led to it first.
 pub(super) struct Seen {
-    hashes: HashSet<u64, BuildHasherDefault<AsItIs>>,
+    hashes: HashSet<u64, BuildHasherDefault<IdentityHasher>>,
     origins: Vec<(u32, u32)>,
-    most: usize,
-    has_refused: bool,
+    max_states: usize,
+    has_overflowed: bool,
 }
 
 impl Seen {
-    pub(super) fn new(most: usize) -> Self {
+    pub(super) fn new(max_states: usize) -> Self {
         Self {
             hashes: HashSet::default(),
             origins: Vec::new(),
             // Their numbers have 32 bits.
-            most: most.min(u32::MAX as usize),
-            has_refused: false,
+            max_states: max_states.min(u32::MAX as usize),
+            has_overflowed: false,
         }
     }
 
     /// Adds a state, the start first. Returns whether it is new, and not one too many. States have numbers from 0 on, in
     /// the order in which they are added.
     pub(super) fn add(&mut self, hash: u64, (from, step): (usize, usize)) -> bool {
-        if self.origins.len() == self.most {
-            self.has_refused |= !self.hashes.contains(&hash);
+        if self.origins.len() == self.max_states {
+            self.has_overflowed |= !self.hashes.contains(&hash);
             return false;
         }
         let is_new = self.hashes.insert(hash);
@@ -36,28 +36,28 @@ impl Seen {
         is_new
     }
 
-    pub(super) fn has_refused(&self) -> bool {
-        self.has_refused
+    pub(super) fn has_overflowed(&self) -> bool {
+        self.has_overflowed
     }
 
     /// The steps from the start to a state.
-    pub(super) fn way_to(&self, mut state: usize) -> Vec<usize> {
-        let mut way = Vec::new();
+    pub(super) fn path_to(&self, mut state: usize) -> Vec<usize> {
+        let mut path = Vec::new();
         while state > 0 {
             let (from, step) = self.origins[state];
-            way.push(step as usize);
+            path.push(step as usize);
             state = from as usize;
         }
-        way.reverse();
-        way
+        path.reverse();
+        path
     }
 }
 
 /// A hash needs no hashing.
 #[derive(Default)]
-struct AsItIs(u64);
+struct IdentityHasher(u64);
 
-impl Hasher for AsItIs {
+impl Hasher for IdentityHasher {
     fn finish(&self) -> u64 {
         self.0
     }
