@@ -47,6 +47,12 @@ fn every_failure_reaches_the_grader_as_a_record() {
         assert!(printed.contains("test result: ok. 1 passed"), "{printed}");
         return;
     }
+
+    // A record holds no marks itself, and is the same after its journey.
+    let stall = Record::new(Kind::Stall, testbed::no_progress("x"));
+    assert_eq!(stall.what, "no progress: x");
+    assert_eq!(record_of(|| panic!("{stall}")), stall);
+
     let wrong = comparison(|call, right, found| {
         testbed::before_isolated_call(call, format_args!("{call}.tick()"));
         right.equal("time", 1, "it ticks (1.3)");

@@ -221,7 +221,7 @@ impl Comparison {
                 let own = announced.iter().filter(|other| other.node == last.node);
                 record.calls = own.map(|own| own.call.clone()).collect();
             }
-            Some(last) if message.starts_with(&Kind::Panic.mark("")) => {
+            Some(last) if Kind::Panic.strip_mark(&message).is_some() => {
                 record.what = format!("{}: {}: {message}", last.node, last.call);
             }
             _ => {}

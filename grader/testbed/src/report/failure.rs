@@ -210,9 +210,10 @@ impl Failure {
             }
             return writeln!(f, "{message}");
         }
-        let marks = [Kind::Stall.mark(""), Kind::Setup.mark("")];
-        let has_own_kind = |mark: &String| rule.contains(mark) || message.contains(mark);
-        let mut record = if marks.iter().any(has_own_kind) {
+
+        // If the test has called `no_progress` or `in_setup`, do not add a second label.
+        let is_marked = |kind: Kind| kind.is_marked_in(rule) || kind.is_marked_in(message);
+        let mut record = if is_marked(Kind::Stall) || is_marked(Kind::Setup) {
             Record::new(Kind::WrongValue, rule)
         } else {
             Record::new(self.kind, rule)

@@ -23,6 +23,7 @@ struct Step<'a> {
     from: Option<NodeId>,
     caused_by: Option<u64>,
     cause: String,
+    is_first_boot: bool,
     state: Option<&'a str>,
 }
 
@@ -106,6 +107,7 @@ fn steps(schedule: &[Event]) -> Steps<'_> {
             from,
             caused_by: event.caused_by,
             cause,
+            is_first_boot: matches!(event.what, What::Started { restarts: 0 }),
             state: None,
         });
     }
@@ -171,13 +173,7 @@ fn select_changes(steps: &Steps<'_>, marks: &[u64]) -> BTreeSet<u64> {
         let own = latest.filter(|(number, step)| step.node == node && !kept.contains(number));
         let (changes, mut others): (Vec<_>, Vec<_>) =
             own.partition(|(_, step)| step.state.is_some());
-        extra.extend(
-            (0..).zip(
-                changes
-                    .into_iter()
-                    .filter(|(_, step)| step.cause != "starts"),
-            ),
-        );
+        extra.extend((0..).zip(changes.into_iter().filter(|(_, step)| !step.is_first_boot)));
         let is_marked = marked.iter().any(|(_, step)| step.node == node);
         others.retain(|(_, step)| is_marked && step.from.is_some());
         extra.extend((MAX_ROWS..MAX_ROWS + MAX_OTHER_MESSAGES).zip(others));

@@ -133,7 +133,7 @@ fn listed_faults(parts: &[Part]) -> FaultSource {
 /// Whether two messages describe the same violation. They may differ from their first number, string or list on.
 pub(crate) fn is_same_violation(one: &str, other: &str) -> bool {
     let gist = |text: &str| {
-        let text = text.strip_prefix(&Kind::Panic.mark("")).unwrap_or(text);
+        let text = Kind::Panic.strip_mark(text).unwrap_or(text);
         let is_detail = |letter: char| letter.is_ascii_digit() || "\n\"[{".contains(letter);
         text.split(is_detail).next().unwrap_or_default().to_owned()
     };

@@ -38,7 +38,14 @@ pub(crate) struct History {
     pub(crate) steps: Vec<(StepName, Vec<Fault>)>,
     pub(crate) strikes: Vec<Strike>,
     /// The faults and the notes of a run that is reported.
-    pub(crate) lines: Vec<String>,
+    pub(crate) lines: Vec<Line>,
+}
+
+/// A line in the report of a failed run.
+pub(crate) enum Line {
+    /// A fault, with a description of where it happened.
+    Fault(Fault, String),
+    Note(String),
 }
 
 impl Injector {
@@ -98,7 +105,7 @@ impl Injector {
         let strike = strike?;
         state.history.strikes.push(strike);
         if self.is_reported {
-            let line = format!("FAULT {}: {step}", strike.fault);
+            let line = Line::Fault(strike.fault, step.to_string());
             state.history.lines.push(line);
         }
         Some(Injection {
@@ -132,7 +139,7 @@ impl Injector {
                 state
                     .history
                     .lines
-                    .push(format!("FAULT {}: {planned}", strike.fault));
+                    .push(Line::Fault(strike.fault, planned.to_string()));
             }
         }
         is_kept
@@ -152,7 +159,8 @@ impl Injector {
     /// Adds a line to the report of a failed run, such as a client's call and its result. Other runs do not format it.
     pub fn note(&self, line: impl Display) {
         if self.is_reported {
-            lock(&self.state).history.lines.push(line.to_string());
+            let note = Line::Note(line.to_string());
+            lock(&self.state).history.lines.push(note);
         }
     }
 
