@@ -18,14 +18,14 @@ const MAX_VALUE_CHARS: usize = 2_000;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub enum Kind {
-    /// A value is not what the handout says.
+    /// A value differs from what the handout requires.
     #[default]
     WrongValue,
     /// An invariant of a simulated cluster was violated.
     BrokenGuarantee,
-    /// A step failed that only prepares the situation which the test is about.
+    /// A step failed while the test was still setting up its scenario.
     Setup,
-    /// Something that had to happen did not happen in time. No rule was seen broken.
+    /// An expected event did not happen in time, although no rule was violated.
     Stall,
     /// No run of a search reached the situation that the test is about.
     Unreached,
@@ -38,7 +38,7 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// The words that begin a failure of this kind.
+    /// Returns the text with which a message of this kind begins.
     #[must_use]
     pub fn label(self) -> &'static str {
         match self {
@@ -51,33 +51,33 @@ impl Kind {
     }
 }
 
-/// How a test failed. `Display` makes its sentences.
+/// Describes how a test failed.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct Record {
-    /// What the test saw.
+    /// The kind of failure.
     pub kind: Kind,
-    /// The calls that led there, if the test lists them.
+    /// The calls that led to the failure, if the test lists them.
     pub calls: Vec<String>,
-    /// What was looked at, or what happened. Of a plain `assert!` this is the whole message.
+    /// What was checked, or what happened. For a plain `assert!`, this is the whole message.
     pub what: String,
-    /// The value that came.
+    /// The actual value.
     pub found: Option<String>,
-    /// The value that had to come, or a description of those that would do.
+    /// The expected value, or a description of the acceptable values.
     pub expected: Option<String>,
-    /// What the handout says of it.
+    /// The rule of the handout that applies.
     pub rule: Option<String>,
     /// The message of the submission's panic.
     pub panic: Option<String>,
-    /// What else the test has to say, such as the state of each node.
+    /// Further information, such as the state of each node.
     pub note: String,
 }
 
 impl Record {
-    /// A failure that compares no values.
+    /// Creates a record without an actual or an expected value.
     #[must_use]
     pub fn new(kind: Kind, what: impl fmt::Display) -> Self {
         let what = what.to_string();
@@ -92,7 +92,7 @@ impl Record {
         }
     }
 
-    /// A value that is not the expected one. The `rule` may be empty.
+    /// Creates a record of a wrong value. The `rule` may be empty.
     #[must_use]
     pub fn mismatch(what: &str, found: String, expected: String, rule: &str) -> Self {
         let mut record = Self::new(Kind::WrongValue, what);

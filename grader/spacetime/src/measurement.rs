@@ -2,12 +2,13 @@
 
 use crate::failure::SECRET_VARIABLE;
 
-/// What a report writes above the lines.
+/// The heading of the measurements in a report.
 pub const HEADING: &str = "Your figures, with those of the reference in brackets:";
-/// Follows the random word that a submission cannot know.
+/// Follows the grader's secret, so that a submission cannot forge a measurement.
 const MARK: &str = "~measured~";
 
-/// Tells the grader one line, such as `a write: 4 (2) messages`. Without a grader, it prints the line.
+/// Tells the grader one line, such as `a write: 4 (2) messages`. Without a grader, it prints the
+/// line.
 pub fn tell_measurement(line: impl std::fmt::Display) {
     match std::env::var(SECRET_VARIABLE) {
         Ok(secret) => eprintln!("{secret}{MARK}{line}"),
@@ -15,7 +16,7 @@ pub fn tell_measurement(line: impl std::fmt::Display) {
     }
 }
 
-/// The lines that a test with this `secret` has told on its standard error.
+/// Extracts the measurements from the standard error of a test that was given this `secret`.
 #[must_use]
 pub fn read(stderr: &str, secret: &str) -> Option<String> {
     let mark = format!("{secret}{MARK}");

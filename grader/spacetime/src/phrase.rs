@@ -1,24 +1,25 @@
-//! The phrases by which the message of a failed test told its kind before there was a [record](crate::failure).
+//! The phrases that identify the kind of a failure in its message.
 //!
-//! The grader still reads them in results that were stored without one. So they never change.
+//! The grader relies on them for results that were stored without a [record](crate::failure), so
+//! they must never change.
 
 /// Begins the message of a simulated cluster whose invariant was violated.
 pub const BROKEN: &str = "broken: ";
 
-/// Something that had to happen did not happen in time. No rule was seen broken.
+/// Begins the message when an expected event did not happen in time.
 pub const NO_PROGRESS: &str = "no progress: ";
 
-/// A step failed that only prepares the situation which the test is about.
+/// Begins the message when a test failed while setting up its scenario.
 pub const IN_SETUP: &str = "while the test was being set up: ";
 
-/// A call did not return.
+/// Appears in the message about a call that hangs.
 pub const NOT_RETURNED: &str = "has not returned";
 
-/// On standard error: the call that took long has returned after all.
+/// Appears on standard error when a call that seemed to hang has returned.
 pub const RETURNED: &str = "(the slow call has returned)";
 
 /// A test caught a panic of the submission. The panic's own message follows.
 pub const PANICS: &str = "the submission panics: ";
 
-/// Ends the message of a comparison that forgives a panic now and then.
+/// Ends the message of a comparison that tolerates occasional panics, but met too many.
 pub const PANICS_TOO_OFTEN: &str = "\nIt panics so often that this rule could not be checked.";

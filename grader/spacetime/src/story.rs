@@ -1,4 +1,4 @@
-//! A story that has been run, as data: what `why`, the lessons and the book show without running any code.
+//! Recorded stories, which `why`, the lessons and the book can show without running any code.
 
 mod svg;
 mod text;
@@ -19,7 +19,7 @@ pub const RECORDED: &str = "recorded";
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Recording {
-    /// What both runs share.
+    /// The texts that accompany both runs.
     pub narration: Narration,
     /// The mutant's run: a frame for each scene.
     pub without_rule: Vec<Frame>,
@@ -33,7 +33,7 @@ pub struct Recording {
 pub struct Narration {
     /// The file's name, without `.story`.
     pub name: String,
-    /// A heading.
+    /// The story's title.
     pub title: String,
     /// The handout's sections, such as `1.9`. The first states the rule.
     pub sections: Vec<String>,
@@ -41,7 +41,7 @@ pub struct Narration {
     pub mistake: String,
     /// The rule, as a sentence.
     pub rule: String,
-    /// In order.
+    /// The scenes, in the order in which they are played.
     pub scenes: Vec<Scene>,
 }
 
@@ -51,7 +51,8 @@ pub struct Narration {
 pub struct Scene {
     /// What happens, in words that are true with the rule and without it.
     pub text: String,
-    /// What the reader should predict before seeing this scene without the rule; empty in most scenes.
+    /// What the reader should predict before seeing this scene without the rule; empty in most
+    /// scenes.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub question: String,
     /// The answer, for the run without the rule.
@@ -63,7 +64,7 @@ pub struct Scene {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Frame {
-    /// In order.
+    /// The events, in the order in which they happened.
     pub events: Vec<Event>,
     /// All nodes. Events refer to them by index.
     pub nodes: Vec<Node>,
@@ -79,11 +80,11 @@ pub struct Frame {
 pub enum Event {
     /// The sender, the receiver and the text of a message that arrived.
     Delivered(usize, usize, String),
-    /// The same for a message that was dropped, or whose receiver was down.
+    /// The sender, receiver and text of a message that was dropped, or whose receiver was down.
     Lost(usize, usize, String),
     /// A timer, an input, a crash or a restart at a node.
     Local(usize, String),
-    /// The clock moved by so many milliseconds.
+    /// The clock moved by this many milliseconds.
     Waited(u64),
 }
 
@@ -91,9 +92,9 @@ pub enum Event {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Node {
-    /// As the story calls it.
+    /// The node's name in the story.
     pub name: String,
-    /// If so, the facts are those from before its crash.
+    /// Whether the node has crashed. Its facts are then those from before the crash.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_down: bool,
     /// Names and values, such as `role` and `Leader`.
@@ -111,12 +112,12 @@ pub enum Finding {
     Unmet(String),
     /// A step that only sets the scene has failed, so the run says nothing about the story's rule.
     Stalled(String),
-    /// The code has panicked; the text has the place.
+    /// The code has panicked. The text includes the source location.
     Panicked(String),
 }
 
 impl Finding {
-    /// Whether the run cannot go on after it.
+    /// Whether this finding stops the run.
     #[must_use]
     pub fn ends_the_run(&self) -> bool {
         matches!(self, Self::Stalled(_) | Self::Panicked(_))
@@ -129,7 +130,7 @@ impl Finding {
     }
 }
 
-/// The finding that stands for a whole run: a broken guarantee, or else the first. None if the run passes.
+/// Returns the first broken guarantee, or else the first finding. A passing run has none.
 #[must_use]
 pub fn main_finding(frames: &[Frame]) -> Option<&Finding> {
     let all = || frames.iter().flat_map(|frame| &frame.findings);
@@ -139,7 +140,7 @@ pub fn main_finding(frames: &[Frame]) -> Option<&Finding> {
 }
 
 impl Node {
-    /// Its name, and whether it is down.
+    /// Returns the node's name, followed by `(down)` if it has crashed.
     #[must_use]
     pub fn label(&self) -> String {
         format!("{}{}", self.name, if self.is_down { " (down)" } else { "" })

@@ -1,4 +1,5 @@
-//! Delivered messages a second, on one core, with a process that does next to nothing; and states a second.
+//! Delivered messages a second, on one core, with a process that does next to nothing; and states a
+//! second.
 //!
 //! `cargo bench -p testbed`
 

@@ -1,7 +1,8 @@
-//! Comparison of a submission with the reference: the same calls on both, and what a caller can see
-//! after each of them.
+//! Compares a submission with the reference, by making the same calls on both and checking what a
+//! caller can observe after each one.
 //!
-//! Generic functions here only pass trait objects on: they are compiled for each test of each submission.
+//! Generic functions are compiled again for each test of each submission, so the ones here do
+//! little more than convert their arguments to trait objects.
 
 mod cases;
 mod coverage;
@@ -38,37 +39,37 @@ enum Seen {
 }
 
 impl View {
-    /// The value must be equal. `rule` is what the handout says of it, with its section.
+    /// Records a value that must be equal on both sides. `rule` quotes the handout, with its
+    /// section.
     pub fn equal(&mut self, name: impl Into<String>, value: impl Debug, rule: &'static str) {
         let value = format!("{value:?}");
         self.seen.push((name.into(), Seen::Equal(value), rule));
     }
 
-    /// As [`equal`](Self::equal), for text that is shown without quotation marks.
+    /// Like [`equal`](Self::equal), but for text that is shown without quotation marks.
     pub fn text(&mut self, name: impl Into<String>, value: String, rule: &'static str) {
         self.seen.push((name.into(), Seen::Equal(value), rule));
     }
 
-    /// The value may differ by `within`.
+    /// Records a number that may differ from the reference's by up to `within`.
     pub fn near(&mut self, name: impl Into<String>, value: f64, within: f64, rule: &'static str) {
         let seen = Seen::Near(value, within);
         self.seen.push((name.into(), seen, rule));
     }
 
-    /// The value may be smaller than the reference's. It is a bound, which [`lockstep_bounds`] checks
-    /// too.
+    /// Records a number that must not exceed the reference's. [`lockstep_bounds`] checks it too.
     pub fn at_most(&mut self, name: impl Into<String>, value: f64, rule: &'static str) {
         self.seen.push((name.into(), Seen::AtMost(value), rule));
     }
 
-    /// The condition must hold, whatever the reference does: for rules that leave room. It is a bound,
-    /// which [`lockstep_bounds`] checks too. A message shows the `statement` in quotation marks.
+    /// Records a condition that must hold, for rules that allow several results.
+    /// [`lockstep_bounds`] checks it too. A failure message quotes the `statement`.
     pub fn holds(&mut self, statement: impl Into<String>, holds: bool, rule: &'static str) {
         let name = format!("\"{}\"", statement.into());
         self.seen.push((name, Seen::Holds(holds), rule));
     }
 
-    /// The handout leaves the value open after these calls.
+    /// Records a value that is not compared, because the handout leaves it unspecified here.
     pub fn open(&mut self, name: impl Into<String>) {
         self.seen.push((name.into(), Seen::Open, ""));
     }
@@ -103,13 +104,13 @@ impl Seen {
 /// The first difference between the submission and the reference.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Difference {
-    /// After how many calls it shows.
+    /// The number of calls after which the difference appears.
     pub after: usize,
     /// What the submission shows, what is expected, and the rule.
     pub message: String,
 }
 
-/// One of the two sides, from its first state on.
+/// Adapts the reference or the submission for a comparison.
 pub trait Side<Call> {
     /// Makes the call, and adds to `view` what a caller can see then.
     fn apply(&mut self, call: &Call, view: &mut View);
@@ -119,8 +120,8 @@ pub trait Side<Call> {
 ///
 /// # Errors
 ///
-/// The first [`Difference`]. A submission that panics differs; after calls on which the reference
-/// panics, the handout leaves everything open.
+/// Returns the first [`Difference`], which may be a panic of the submission. If the reference
+/// panics, the behaviour is unspecified, and the remaining calls are skipped.
 pub fn lockstep<C>(
     calls: &[C],
     reference: &mut impl Side<C>,
@@ -139,9 +140,10 @@ fn panics(work: &mut dyn FnMut()) -> bool {
     catch_unwind(AssertUnwindSafe(work)).is_err()
 }
 
-/// As [`lockstep`], but compares only the bounds, [`View::at_most`] and [`View::holds`], as far as both
-/// sides show them: for essential rules, which no other mistake may break. A panic of the submission
-/// only ends the list of calls, but [`compare`] fails if panics leave next to nothing to compare.
+/// Like [`lockstep`], but checks only the [`View::at_most`] and [`View::holds`] values that both
+/// sides record. Use it for essential rules, whose tests must not fail for unrelated mistakes. A
+/// panic of the submission merely skips the remaining calls, but [`compare`] fails if almost all
+/// calls are skipped.
 ///
 /// # Errors
 ///
@@ -172,24 +174,25 @@ fn keep_common_bounds(wanted: &mut View, found: &mut View) {
         view.seen
             .retain(|(_, seen, _)| matches!(seen, Seen::AtMost(_) | Seen::Holds(_)));
     }
-    // What a bound is about may be missing for another reason.
+    // An unrelated mistake may have left a value out on one side.
     let names = wanted.names();
     let others = found.names();
     wanted.seen.retain(|(name, ..)| others.contains(name));
     found.seen.retain(|(name, ..)| names.contains(name));
 }
 
-/// What a step of [`lockstep_with`] comes to.
+/// Tells [`lockstep_with`] how to continue after a call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Step {
     /// The two views must agree.
     Compare,
-    /// The handout says nothing of this call or any later one.
+    /// The handout leaves this call unspecified, so the comparison of this list ends.
     Open,
 }
 
-/// As [`lockstep`], for comparisons that must do something between the calls: `both` makes a call on
-/// the reference, which fills the first view, and on the submission, which fills the second.
+/// Like [`lockstep`], but for comparisons that must do something between the calls: `both` makes a
+/// call on the reference, which fills the first view, and on the submission, which fills the
+/// second.
 ///
 /// # Errors
 ///
@@ -259,12 +262,12 @@ fn difference(wanted: &View, found: &View) -> Option<Record> {
     Some(Record::mismatch(name, extra.text(), "nothing".into(), ""))
 }
 
-/// For a rule that can be read in several ways: a submission may follow any reading, but the same one
-/// throughout.
+/// Passes if any of the comparisons does. If a rule has several valid readings, this lets a
+/// submission follow whichever it likes, as long as it is consistent.
 ///
 /// # Errors
 ///
-/// The difference of the reading that holds longest, if none holds to the end.
+/// If all readings fail, returns the difference that appeared latest.
 pub fn any_reading(
     readings: impl IntoIterator<Item = Result<(), Difference>>,
 ) -> Result<(), Difference> {
@@ -277,15 +280,15 @@ pub fn any_reading(
 }
 
 /// Compares the submission with the reference on `sequences` lists of calls, drawn from `calls` by
-/// the seed of the test `name`. `differs` makes the calls of one list, most often with [`lockstep`].
+/// the seed of the test `name`. `differs` makes the calls of one list, most often with
+/// [`lockstep`].
 ///
 /// A third as many swarm runs follow. Each leaves out a random subset of the choices of every
 /// [`prop_oneof!`](crate::prop_oneof), and favours the ends of some ranges.
 ///
 /// # Panics
 ///
-/// At the caller's line, with the fewest and simplest calls found, if the two differ; or if a call
-/// does not return.
+/// If the two sides differ, or a call does not return. The message lists the shrunk calls.
 #[track_caller]
 pub fn compare<S, C>(
     name: &str,
@@ -300,11 +303,12 @@ pub fn compare<S, C>(
     compare_boxed(name, sequences, calls, Box::new(differs), None);
 }
 
-/// As [`compare`]. `record` makes the fewest failing calls once more, and returns what happened if they fail again.
+/// Like [`compare`], but adds a diagram to a failure. `record` repeats the shrunk calls, and
+/// returns a recording if they fail again.
 ///
 /// # Panics
 ///
-/// As [`compare`], with the picture below the calls.
+/// In the same cases as [`compare`].
 #[track_caller]
 pub fn compare_with_picture<S, C>(
     name: &str,
@@ -356,7 +360,7 @@ mod tests {
         lockstep_with, panic_message,
     };
 
-    /// A counter that stops at `limit`; asked to add `hangs_at`, it does not return.
+    /// A counter that saturates at `limit`, and hangs when asked to add `hangs_at`.
     struct Counter {
         value: u32,
         limit: u32,

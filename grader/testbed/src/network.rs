@@ -1,4 +1,4 @@
-//! The conditions on a link.
+//! Models the links between nodes: their delays and losses, their cuts, and their traffic.
 
 pub(crate) mod cause;
 pub(crate) mod fate;
@@ -14,8 +14,8 @@ pub(crate) const LATENCY: Duration = Duration::from_millis(2);
 
 /// What a link does to the messages that cross it.
 ///
-/// Without more: a delay of 1 to 10 ms, uniform, so that messages overtake each other, and no
-/// loss.
+/// By default, no message is lost, and each takes between 1 and 10 ms, so messages can overtake
+/// each other.
 ///
 /// ```
 /// use testbed::{Network, ms};
@@ -34,7 +34,7 @@ pub struct Network {
     pub(crate) in_order: bool,
 }
 
-/// A probability, as a number of 2^64.
+/// A probability, scaled by 2^64.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Chance(u64);
 
@@ -47,7 +47,7 @@ impl Chance {
             (0.0..=1.0).contains(&probability),
             "a probability must be between 0 and 1, but got {probability}"
         );
-        // The cast saturates: 1.0 is u64::MAX, which `strikes` takes for certain.
+        // The cast saturates, so 1.0 becomes `u64::MAX`, which `strikes` treats as certain.
         Chance((probability * 18_446_744_073_709_551_616.0) as u64)
     }
 
@@ -55,7 +55,7 @@ impl Chance {
         self.0 == 0
     }
 
-    /// Whether 64 uniform bits fall into the chance.
+    /// Uses 64 random bits to decide whether the event happens.
     pub(crate) fn strikes(self, bits: u64) -> bool {
         bits < self.0 || self.0 == u64::MAX
     }
@@ -68,7 +68,7 @@ impl Default for Network {
 }
 
 impl Network {
-    /// A delay of 1 to 10 ms, no loss, no duplicates, no stragglers, no order.
+    /// Creates a reliable but unordered network with delays of 1 to 10 ms.
     #[must_use]
     pub fn new() -> Self {
         Self {
@@ -82,7 +82,7 @@ impl Network {
         }
     }
 
-    /// Every message takes between `shortest` and `longest`, uniformly drawn.
+    /// Sets the range from which each message's delay is drawn uniformly.
     ///
     /// # Panics
     ///
@@ -99,11 +99,11 @@ impl Network {
         self
     }
 
-    /// A message is lost with this probability.
+    /// Sets the probability that a message is lost.
     ///
     /// # Panics
     ///
-    /// If the probability is not between 0 and 1; so do all the others.
+    /// If the probability is not between 0 and 1. This applies to every method that takes one.
     #[must_use]
     #[track_caller]
     pub fn loss(mut self, probability: f64) -> Self {
@@ -111,7 +111,7 @@ impl Network {
         self
     }
 
-    /// A message arrives a second time with this probability, with a delay of its own.
+    /// Sets the probability that a message arrives twice. The copy has its own delay.
     #[must_use]
     #[track_caller]
     pub fn duplication(mut self, probability: f64) -> Self {
@@ -119,7 +119,7 @@ impl Network {
         self
     }
 
-    /// A message is late by up to `up_to` more with this probability: it is overtaken by many.
+    /// Sets the probability that a message gets an extra delay of at most `up_to`.
     #[must_use]
     #[track_caller]
     pub fn stragglers(mut self, probability: f64, up_to: Duration) -> Self {
@@ -128,15 +128,14 @@ impl Network {
         self
     }
 
-    /// Whether a message never overtakes an earlier one of the same link, as on a TCP
-    /// connection. Such a link makes no duplicates.
+    /// Sets whether each link delivers its messages in order and without duplicates, as TCP does.
     #[must_use]
     pub fn in_order(mut self, in_order: bool) -> Self {
         self.in_order = in_order;
         self
     }
 
-    /// The same delays without loss, duplicates and stragglers.
+    /// Turns off loss, duplicates and stragglers, but keeps the delays.
     #[must_use]
     pub fn reliable(self) -> Self {
         Self {

@@ -1,4 +1,4 @@
-//! Random choices of a test, one after the other.
+//! Reproducible random numbers for tests and for the simulator.
 
 pub(crate) mod draws;
 pub(crate) mod seed;
@@ -6,27 +6,27 @@ pub(crate) mod seed;
 use crate::random::draws::{GOLDEN, mix};
 use crate::random::seed::seed_for;
 
-/// Numbers that depend on a test's name and the run's seed alone (SplitMix64).
+/// A seeded random number generator (SplitMix64).
 ///
-/// For tests that make their own choices. A simulated cluster draws by address instead, so that no
-/// choice shifts another.
+/// It is meant for tests that make their own choices. A simulated cluster instead keeps a separate
+/// stream for each purpose, so that one choice never shifts another.
 #[derive(Debug, Clone)]
 pub struct Random(u64);
 
 impl Random {
-    /// The numbers of the test called `test`.
+    /// Creates a generator from the name of a test and the base seed.
     #[must_use]
     pub fn of(test: &str) -> Self {
         Self(seed_for(test).as_u64())
     }
 
-    /// The numbers of a seed that a failed run has printed.
+    /// Creates a generator from a seed, such as one that a failed run has printed.
     #[must_use]
     pub fn from_seed(seed: u64) -> Self {
         Self(seed)
     }
 
-    /// 64 uniform bits.
+    /// Draws 64 random bits.
     #[allow(
         clippy::should_implement_trait,
         reason = "it never ends, and is no iterator"
@@ -37,11 +37,11 @@ impl Random {
         mix(state)
     }
 
-    /// A number in `0..bound`.
+    /// Draws a number in `0..bound`.
     ///
     /// # Panics
     ///
-    /// If `bound` is 0: there is no such number.
+    /// If `bound` is 0.
     pub fn below(&mut self, bound: usize) -> usize {
         (self.next() % bound as u64) as usize
     }
@@ -56,12 +56,12 @@ impl Random {
     }
 }
 
-/// A number in `0..1`.
+/// Draws a number in `0..1`.
 pub(crate) fn fraction(random: &mut Random) -> f64 {
     (random.next() >> 11) as f64 / (1_u64 << 53) as f64
 }
 
-/// Each order of magnitude between the bounds is equally likely.
+/// Draws a number between the bounds, such that each order of magnitude is equally likely.
 pub(crate) fn log_uniform(random: &mut Random, min: f64, max: f64) -> f64 {
     min * (max / min).powf(fraction(random))
 }

@@ -1,9 +1,12 @@
-//! Running the shortest failing run of a test again, without the search for it. `cargo xtask replay` starts a test twice:
+//! Repeats the shortest failing run of a test without the search that found it.
+//! `cargo xtask replay` starts the test twice:
 //!
-//! 1. With [`FIND_VARIABLE`], each search writes down every run before it makes it. When the process ends, however it
-//!    ends, the file names the run that failed: the number of its search, and a description.
-//! 2. With [`SHOW_VARIABLE`], that search makes this run alone, and the other searches are skipped. Each call is announced
-//!    on standard output before it is made, so the submission's own prints stand below their call.
+//! 1. With [`FIND_VARIABLE`], each search writes down every run before it makes it. When the
+//!    process ends, however it ends, the file names the run that failed: the number of its search,
+//!    and a description.
+//! 2. With [`SHOW_VARIABLE`], that search makes this run alone, and the other searches are skipped.
+//!    Each call is announced on standard output before it is made, so the submission's own prints
+//!    appear below their call.
 //!
 //! Without these variables nothing here has an effect.
 
@@ -18,17 +21,17 @@ use std::time::{Duration, Instant, SystemTime};
 use crate::panics::lock;
 use crate::process::NodeId;
 
-/// The environment variable with the path of the file to write.
+/// The environment variable that names the file in which to save the failing run.
 pub const FIND_VARIABLE: &str = "SPLITBRAIN_FIND";
-/// The environment variable with the path of the file to read.
+/// The environment variable that names the file from which to load the run to show.
 pub const SHOW_VARIABLE: &str = "SPLITBRAIN_SHOW";
-/// The environment variable that asks for [`end_of_runs`] alone.
+/// The environment variable that enables [`end_of_runs`] outside of a replay.
 const MARK_VARIABLE: &str = "SPLITBRAIN_MARK_RESULT";
 /// The environment variable with the path of the file for [`heartbeat`].
 const HEARTBEAT_VARIABLE: &str = "SPLITBRAIN_HEARTBEAT";
 const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(100);
 const MAX_SEARCH_TIME: Duration = Duration::from_secs(120);
-/// Ends the file once a search has failed, and the runs in the output of a program.
+/// Marks the end of the file after a failure, and the end of the runs in a program's output.
 const END: char = '■';
 
 enum Mode {
@@ -60,7 +63,7 @@ static IS_SILENT: AtomicBool = AtomicBool::new(false);
 static NODE_NAMES: Mutex<Vec<String>> = Mutex::new(Vec::new());
 
 thread_local! {
-    /// Only inside [`with_announcements`].
+    /// Collects the announced calls while [`with_announcements`] is running.
     static ANNOUNCED: RefCell<Option<Vec<Announcement>>> = const { RefCell::new(None) };
 }
 
@@ -80,7 +83,7 @@ pub enum Task {
 pub struct Search(Task);
 
 impl Search {
-    /// Counts a search as begun.
+    /// Registers the start of a search. Call [`Search::task`] to learn which runs it should make.
     #[must_use]
     pub fn begin() -> Self {
         if matches!(*MODE, Mode::Off) || DEPTH.fetch_add(1, Relaxed) > 0 {
@@ -104,7 +107,7 @@ impl Search {
         self.0
     }
 
-    /// If the search has failed, the run that it started last is the one to show.
+    /// Ends the search. If it has failed, the run that it started last is saved as the one to show.
     pub fn end(self, has_failed: bool) {
         match &*MODE {
             Mode::Find(file) if has_failed && DEPTH.load(Relaxed) == 1 => {
@@ -125,7 +128,7 @@ impl Drop for Search {
     }
 }
 
-/// Writes down the run that the present search is about to make.
+/// Writes down the run that the current search is about to make.
 pub fn start_run(description: &dyn Fn() -> String) {
     write(true, &|| {
         format!("{}:{}", ENDED.load(Relaxed), description())
@@ -157,8 +160,8 @@ pub(crate) fn is_out_of_time() -> bool {
     matches!(*MODE, Mode::Find(_)) && BEGAN.elapsed() > MAX_SEARCH_TIME
 }
 
-/// Tells `cargo xtask replay` that the process is making progress, by renewing the modification time
-/// of a file. This is how it tells a long search from a step that never returns.
+/// Tells `cargo xtask replay` that the process is making progress, by renewing the modification
+/// time of a file. This is how it tells a long search from a step that never returns.
 pub(crate) fn heartbeat() {
     static HEARTBEAT: LazyLock<Option<(File, Mutex<Instant>)>> = LazyLock::new(|| {
         let path = std::env::var_os(HEARTBEAT_VARIABLE)?;
@@ -174,7 +177,8 @@ pub(crate) fn heartbeat() {
     }
 }
 
-/// Whether this process shows a run. It may then stand still in a debugger, so no watchdog may end it.
+/// Whether this process is showing a run. Watchdogs must then stay quiet, because it may be stopped
+/// in a debugger.
 #[must_use]
 pub fn is_shown() -> bool {
     matches!(*MODE, Mode::Show(..))
@@ -188,15 +192,17 @@ pub(crate) fn is_announcing() -> bool {
     is_shown() && !IS_SILENT.load(Relaxed)
 }
 
-/// Announces a call that `node` is about to get, in a test that has several nodes but no [`Cluster`](crate::Cluster).
-/// `cargo xtask replay` marks the submission's prints with the node, and a comparison names the call if it panics. Nothing
-/// is formatted otherwise: `before_call(format_args!("member {id}"), format_args!("{input:?}"))`.
+/// Announces a call that `node` is about to get, in a test that has several nodes but no
+/// [`Cluster`](crate::Cluster). `cargo xtask replay` marks the submission's prints with the node,
+/// and a comparison names the call if it panics. Nothing is formatted otherwise:
+/// `before_call(format_args!("member {id}"), format_args!("{input:?}"))`.
 pub fn before_call(node: impl Display, call: impl Display) {
     announce(&node, &call, false);
 }
 
-/// As [`before_call`], for a node whose inputs all come from the reference, so that its own calls alone repeat its
-/// failure. A comparison then lists these in place of the drawn calls. Write `call` as a student would: `node2.tick()`.
+/// Like [`before_call`], but for a node whose inputs all come from the reference, so that its own
+/// calls alone repeat its failure. A comparison then lists these in place of the drawn calls. Write
+/// `call` as a student would: `node2.tick()`.
 pub fn before_isolated_call(node: impl Display, call: impl Display) {
     announce(&node, &call, true);
 }
@@ -229,7 +235,7 @@ pub(crate) fn with_announcements(work: &mut dyn FnMut()) -> Vec<Announcement> {
     ANNOUNCED.take().unwrap_or_default()
 }
 
-/// Gives the nodes 1, 2, … of the next clusters these names in what is announced.
+/// Sets the names under which the nodes 1, 2, … appear in announced calls.
 pub fn name_nodes(names: &[String]) {
     if is_shown() {
         *lock(&NODE_NAMES) = names.to_vec();

@@ -1,8 +1,9 @@
 //! The strategies of proptest behind one type, for hidden tests.
 //!
-//! Hidden tests are compiled anew with each submission, and each combinator of proptest is a new type with some hundred
-//! generic functions. These have the same names and draw the same values, but proptest is compiled once, for
-//! values of any type. [`from_proptest`] takes any strategy that is missing here.
+//! Hidden tests are recompiled with each submission, and every proptest combinator instantiates
+//! around a hundred generic functions. The strategies here have the same names and draw the same
+//! values, but erase their types, so proptest is compiled only once. [`from_proptest`] wraps any
+//! strategy that is missing.
 //!
 //! ```
 //! use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, vec};
@@ -46,15 +47,16 @@ use untyped::{Tree, Untyped, Value};
 /// Draws values of `T`. It is also a strategy of proptest.
 pub struct BoxedStrategy<T>(Untyped, PhantomData<fn() -> T>);
 
-/// What values can be drawn from: a [`BoxedStrategy`], a range of numbers, [`Just`], or a tuple, an array or a `Vec` of these.
+/// A source of random values: a [`BoxedStrategy`], a range of numbers, [`Just`], or a tuple, array
+/// or `Vec` of these.
 pub trait Strategy: Sized {
-    /// What is drawn.
+    /// The type of the generated values.
     type Value: Debug + 'static;
 
-    /// The same as the one type of all strategies.
+    /// Converts this strategy into a [`BoxedStrategy`].
     fn boxed(self) -> BoxedStrategy<Self::Value>;
 
-    /// What `map` makes of each value.
+    /// Applies `map` to each value.
     fn prop_map<U>(self, map: impl Fn(Self::Value) -> U + 'static) -> BoxedStrategy<U>
     where
         U: Debug + 'static,
@@ -63,7 +65,7 @@ pub trait Strategy: Sized {
         typed(self.boxed().0.map(Box::new(map)))
     }
 
-    /// A value of the strategy that `then` makes of each value.
+    /// Passes each value to `then`, and draws from the strategy that it returns.
     fn prop_flat_map<S: Strategy>(
         self,
         then: impl Fn(Self::Value) -> S + 'static,
@@ -72,7 +74,8 @@ pub trait Strategy: Sized {
         typed(self.boxed().0.flat_map(Box::new(then)))
     }
 
-    /// What `map` makes of each value; where that is `None`, another one is drawn for this `reason`.
+    /// Applies `map` to each value, and draws again if it returns `None`. The `reason` is reported
+    /// if that happens too often.
     fn prop_filter_map<U: Debug + 'static>(
         self,
         reason: &'static str,
@@ -82,7 +85,7 @@ pub trait Strategy: Sized {
         typed(self.boxed().0.filter_map(reason, Box::new(map)))
     }
 
-    /// Each list in a random order.
+    /// Shuffles each generated list.
     fn prop_shuffle(self) -> BoxedStrategy<Self::Value>
     where
         Self::Value: proptest::strategy::Shuffleable,
@@ -103,7 +106,7 @@ fn typed<T>(untyped: Untyped) -> BoxedStrategy<T> {
     BoxedStrategy(untyped, PhantomData)
 }
 
-/// Any strategy of proptest.
+/// Wraps a proptest strategy.
 pub fn from_proptest<S>(strategy: S) -> BoxedStrategy<S::Value>
 where
     S: proptest::strategy::Strategy + 'static,
@@ -111,13 +114,13 @@ where
     typed(Untyped::of(strategy))
 }
 
-/// Lists of so many values of `element`.
+/// Generates lists of `element` values, with a length in `size`.
 pub fn vec<S: Strategy>(element: S, size: impl Into<SizeRange>) -> BoxedStrategy<Vec<S::Value>> {
     let element = element.boxed().0;
     typed(element.list(size.into(), basic::list_of::<S::Value>))
 }
 
-/// One of the `values`; the first is the simplest.
+/// Picks one of the `values`, and shrinks towards the first.
 pub fn select<T>(values: impl Into<Cow<'static, [T]>>) -> BoxedStrategy<T>
 where
     T: Clone + Debug + 'static,
@@ -126,7 +129,7 @@ where
     (0..values.len()).prop_map(move |index| values[index].clone())
 }
 
-/// So many of the `values`, in their order.
+/// Picks `size` of the `values`, and keeps their order.
 pub fn subsequence<T>(
     values: impl Into<Cow<'static, [T]>>,
     size: impl Into<SizeRange>,
@@ -145,16 +148,16 @@ where
     })
 }
 
-/// Values that may be missing.
+/// Strategies for `Option`.
 pub mod option {
     use super::{BoxedStrategy, Strategy, Value, typed};
 
-    /// A value of `some` in half of the cases.
+    /// Generates `Some` half of the time.
     pub fn of<S: Strategy>(some: S) -> BoxedStrategy<Option<S::Value>> {
         weighted(0.5, some)
     }
 
-    /// A value of `some` with this `probability`.
+    /// Generates `Some` with this `probability`.
     pub fn weighted<S: Strategy>(probability: f64, some: S) -> BoxedStrategy<Option<S::Value>> {
         typed(some.boxed().0.optional(probability, |value| {
             Value::of(value.map(Value::take::<S::Value>))
@@ -162,18 +165,19 @@ pub mod option {
     }
 }
 
-/// Truth values.
+/// Strategies for `bool`.
 pub mod bool {
     use super::{BoxedStrategy, from_proptest};
 
-    /// True with this `probability`.
+    /// Generates `true` with this `probability`.
     #[must_use]
     pub fn weighted(probability: f64) -> BoxedStrategy<bool> {
         from_proptest(proptest::bool::weighted(probability))
     }
 }
 
-/// A value of one of the `choices`, each with its weight; the first is the simplest. A weight of 0 leaves one out.
+/// Draws from one of the weighted `choices`, and shrinks towards the first. A choice with weight 0
+/// is never used.
 #[must_use]
 pub fn one_of<T>(choices: Vec<(u32, BoxedStrategy<T>)>) -> BoxedStrategy<T> {
     let mut untyped = Vec::new();
@@ -185,7 +189,7 @@ pub fn one_of<T>(choices: Vec<(u32, BoxedStrategy<T>)>) -> BoxedStrategy<T> {
     typed(Untyped::one_of(untyped))
 }
 
-/// [`one_of`] the strategies, which may have weights: `prop_oneof![3 => a, 1 => b]`.
+/// Calls [`one_of`] with optional weights: `prop_oneof![3 => a, 1 => b]`.
 #[macro_export]
 macro_rules! prop_oneof {
     ($($choice:expr),+ $(,)?) => {

@@ -27,12 +27,12 @@ impl Time {
     }
 }
 
-/// Whole microseconds of `duration`; what is finer is cut off.
+/// Converts `duration` to microseconds, rounding down and saturating.
 pub(crate) fn micros(duration: Duration) -> u64 {
     u64::try_from(duration.as_micros()).unwrap_or(u64::MAX)
 }
 
-/// `count` milliseconds.
+/// Returns a duration of `count` milliseconds.
 ///
 /// ```
 /// assert_eq!(testbed::ms(1_500), std::time::Duration::from_millis(1_500));
@@ -42,7 +42,7 @@ pub const fn ms(count: u64) -> Duration {
     Duration::from_millis(count)
 }
 
-/// Milliseconds to the microsecond: `12.034 ms`.
+/// Displays a duration in milliseconds with three decimals, such as `12.034 ms`.
 pub(crate) struct Millis(pub(crate) Duration);
 
 impl fmt::Display for Millis {

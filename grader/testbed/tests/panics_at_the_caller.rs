@@ -1,7 +1,7 @@
 //! A failed exploration panics at the line of the test that asked for it: the grader tells a failed
 //! assertion from a panic of the submission by its place.
 //!
-//! Alone in its program, because a panic hook is the whole process's.
+//! This test has its own binary, because a panic hook affects the whole process.
 
 use std::future::pending;
 use std::panic::{AssertUnwindSafe, catch_unwind};

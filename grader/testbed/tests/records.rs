@@ -1,4 +1,5 @@
-//! What a grader reads in the message of each kind of failure. It needs a variable, which is read once in a process.
+//! Tests the record that the grader reads from each kind of failure. The secret is read once per
+//! process, so the test restarts itself with the variable set.
 
 use std::panic::{UnwindSafe, catch_unwind};
 use std::process::Command;
@@ -48,7 +49,7 @@ fn every_failure_reaches_the_grader_as_a_record() {
         return;
     }
 
-    // A record holds no marks itself, and is the same after its journey.
+    // A record holds no marks itself, and survives a round trip through a message.
     let stall = Record::new(Kind::Stall, testbed::no_progress("x"));
     assert_eq!(stall.what, "no progress: x");
     assert_eq!(record_of(|| panic!("{stall}")), stall);

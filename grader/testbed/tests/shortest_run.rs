@@ -1,6 +1,7 @@
 //! Each kind of search makes its shortest failing run alone when `cargo xtask replay` asks for it.
 //!
-//! A test here starts this program again, with only itself and with [`INNER`] set. It is then the failing test.
+//! A test here starts this program again, with only itself and with [`INNER`] set. It is then the
+//! failing test.
 
 use std::time::Duration;
 
@@ -35,7 +36,7 @@ fn replay(failing_test: impl FnOnce()) -> Rerun {
     rerun
 }
 
-/// Each print, behind the node of the call above it.
+/// Returns each printed line, prefixed with the node that was being called.
 fn prints(rerun: &Rerun) -> Vec<String> {
     let mut node = "";
     let lines = rerun.transcript.lines.iter().filter_map(|line| match line {
@@ -49,7 +50,7 @@ fn prints(rerun: &Rerun) -> Vec<String> {
     lines.collect()
 }
 
-/// Compares a sum with one that goes wrong from 200 on, in the way of `bug`.
+/// Compares a correct sum with one that calls `bug` and goes wrong from 200 on.
 fn compare_sums(bug: fn()) {
     testbed::compare(
         "sums",

@@ -45,7 +45,8 @@ enum Mark {
     Part(Part),
 }
 
-/// The letter of each mark. A wrong value is the default, and only the grader assigns [`Kind::Other`], so those two have none.
+/// The letter of each mark. A wrong value is the default, and only the grader assigns
+/// [`Kind::Other`], so those two have none.
 const LETTERS: [(Mark, char); 14] = [
     (Mark::Kind(Kind::BrokenGuarantee), 'G'),
     (Mark::Kind(Kind::Setup), 'I'),
@@ -83,14 +84,16 @@ impl Part {
     }
 }
 
-/// Returns a mark that excludes the rest of a message from its record. Put it before details such as a diagram or a seed.
+/// Returns a mark that excludes the rest of a message from its record. Put it before details such
+/// as a diagram or a seed.
 #[must_use]
 pub fn details_follow() -> String {
     Part::Details.mark()
 }
 
 impl Kind {
-    /// Prefixes `text` with this kind's mark and label, unless it has them already. The grader recognises the result anywhere in a message, up to [`details_follow`].
+    /// Prefixes `text` with this kind's mark and label, unless it has them already. The grader
+    /// recognises the result anywhere in a message, up to [`details_follow`].
     #[must_use]
     pub fn mark(self, text: impl fmt::Display) -> String {
         let text = text.to_string();
@@ -149,7 +152,8 @@ impl fmt::Display for Record {
 }
 
 impl Record {
-    /// Decodes the `message` of a test that was given this `secret`. Returns the record, and the message without its marks.
+    /// Decodes the `message` of a test that was given this `secret`. Returns the record, and the
+    /// message without its marks.
     #[must_use]
     pub fn read(message: &str, secret: &str) -> (Self, String) {
         let separator = format!("{secret}{SEPARATOR}");
@@ -192,14 +196,17 @@ impl Record {
         (record, plain)
     }
 
-    /// Sends the record to the grader, if there is one, as a line on standard error. Use it when the test may be killed before it can fail. A record of any kind but [`Kind::Hang`] and [`Kind::Stall`] withdraws the previous one.
+    /// Sends the record to the grader, if there is one, as a line on standard error. Use it when
+    /// the test may be killed before it can fail. A record of any kind but [`Kind::Hang`] and
+    /// [`Kind::Stall`] withdraws the previous one.
     pub fn tell_grader(&self) {
         if SECRET.is_some() {
             eprintln!("{}", self.to_string().replace('\n', "\0"));
         }
     }
 
-    /// Removes the messages of [`Record::tell_grader`] from a test's standard error. Returns the remaining output, and the last such message.
+    /// Removes the messages of [`Record::tell_grader`] from a test's standard error. Returns the
+    /// remaining output, and the last such message.
     #[must_use]
     pub fn extract_grader_message(stderr: &str, secret: &str) -> (String, Option<String>) {
         let mut printed = String::new();

@@ -4,7 +4,7 @@ use super::{Event, Frame, Node};
 
 const WIDTH: usize = 660;
 const NARROW_WIDTH: usize = 360;
-/// The least width of a card with a node's state. Cards that do not fit side by side take several rows.
+/// Each node's state is shown on a card. Cards that do not fit side by side take several rows.
 const MIN_CARD_WIDTH: usize = 110;
 const MARGIN: usize = 10;
 const LINE_HEIGHT: usize = 16;
@@ -15,14 +15,15 @@ const GREY: &str = "#656d76";
 const BLUE: &str = "#0969da";
 const RED: &str = "#cf222e";
 
-/// Draws the events of `frames` from top to bottom, and the nodes' states after each frame. A frame may have a caption.
-/// The drawing has its own background and uses no style sheet, so it works as a file and inside any page.
+/// Draws the events of `frames` from top to bottom, and the nodes' states after each frame. A frame
+/// may have a caption. The drawing has its own background and uses no style sheet, so it works as a
+/// file and inside any page.
 #[must_use]
 pub fn svg<'a>(frames: impl IntoIterator<Item = (&'a str, &'a Frame)>) -> String {
     draw(WIDTH, frames)
 }
 
-/// As [`svg`], for a phone: the letters keep their size, and the lanes move closer together.
+/// Like [`svg`], but for a phone. The text keeps its size, and the lanes move closer together.
 #[must_use]
 pub fn narrow_svg<'a>(frames: impl IntoIterator<Item = (&'a str, &'a Frame)>) -> String {
     draw(NARROW_WIDTH, frames)
@@ -73,7 +74,7 @@ impl Canvas {
         MARGIN + self.lane_width * node + self.lane_width / 2
     }
 
-    /// Writes lines around `x`, as far as the edges allow, and moves below them.
+    /// Writes wrapped text, centred on `x` as far as the edges allow, and moves below it.
     fn text(&mut self, x: usize, width: usize, text: &str, attributes: &str) {
         for line in textwrap::wrap(text, width / CHAR_WIDTH) {
             let half = (line.chars().count() * CHAR_WIDTH / 2).min(self.width / 2);
@@ -90,7 +91,7 @@ impl Canvas {
         }
     }
 
-    /// Text that hides the lanes behind it.
+    /// Writes text with a white outline, which hides the lanes behind it.
     fn label(&mut self, x: usize, text: &str, colour: &str) {
         let halo =
             "stroke=\"#fff\" stroke-width=\"5\" stroke-linejoin=\"round\" paint-order=\"stroke\"";

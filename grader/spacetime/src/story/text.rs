@@ -6,7 +6,8 @@ use super::{Event, Finding, Frame, Node, Recording};
 
 const COLUMNS: usize = 78;
 
-/// `text` in lines that fit a terminal. The first begins with `prefix`, and the others are indented as far.
+/// Wraps `text` for a terminal. The first line begins with `prefix`, and the others are indented to
+/// match.
 #[must_use]
 pub fn wrap(prefix: &str, text: &str) -> String {
     let indent = " ".repeat(prefix.chars().count());
@@ -18,7 +19,7 @@ pub fn wrap(prefix: &str, text: &str) -> String {
     textwrap::fill(text, options) + "\n"
 }
 
-/// A row for each node. Neighbours that have the same facts share a header.
+/// Formats the nodes' facts as a table. Consecutive nodes with the same columns share a header.
 #[must_use]
 pub fn table(nodes: &[Node]) -> String {
     let header =
@@ -64,7 +65,7 @@ impl fmt::Display for Finding {
 }
 
 impl Frame {
-    /// A line for each event.
+    /// Describes each event, wrapped for a terminal.
     #[must_use]
     pub fn event_lines(&self) -> Vec<String> {
         let name = |index: &usize| self.nodes.get(*index).map_or("?", |node| &node.name);
@@ -81,7 +82,7 @@ impl Frame {
         self.events.iter().map(line).collect()
     }
 
-    /// The table, and below it the findings that `is_shown` selects.
+    /// Formats the [`table`] of nodes, followed by the findings that `is_shown` selects.
     #[must_use]
     pub fn state_text(&self, is_shown: fn(&Finding) -> bool) -> String {
         let findings = self.findings.iter().filter(|finding| is_shown(finding));
@@ -92,7 +93,7 @@ impl Frame {
 }
 
 impl Recording {
-    /// The run without the rule, and how the run with the rule ends.
+    /// Formats the story for a lesson: each scene without the rule, then the final state with it.
     #[must_use]
     pub fn figure(&self) -> String {
         let mut text = wrap("", &format!("Without the rule: {}", self.narration.mistake));

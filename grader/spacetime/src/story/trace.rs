@@ -1,4 +1,4 @@
-//! Runs step by step, on their way from an exercise's simulation to an exam sheet.
+//! The detailed runs that an exercise's simulation produces for exam sheets.
 
 use serde::{Deserialize, Serialize};
 
@@ -20,9 +20,9 @@ pub struct Variations {
 pub struct Trace {
     /// The nodes before the first step.
     pub start: Vec<Node>,
-    /// The loss of a message is not a step.
+    /// The steps in order. Losing a message does not count as a step.
     pub steps: Vec<Step>,
-    /// None if the run passes.
+    /// How the run failed, or `None` if it passed.
     pub finding: Option<Finding>,
 }
 
@@ -30,7 +30,7 @@ pub struct Trace {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Step {
-    /// Never [`Event::Lost`].
+    /// The event that triggered the step, which is never [`Event::Lost`].
     pub event: Event,
     /// The index of the step that sent the message which arrives here.
     pub sent_in: Option<usize>,
@@ -41,7 +41,7 @@ pub struct Step {
 }
 
 impl Step {
-    /// A step without any reaction.
+    /// Creates a step that sends and changes nothing.
     #[must_use]
     pub fn new(event: Event) -> Self {
         Self {
@@ -52,7 +52,7 @@ impl Step {
         }
     }
 
-    /// The node that acts; none if only time passes.
+    /// Returns the node that makes the step, or `None` if only time passes.
     #[must_use]
     pub fn node(&self) -> Option<usize> {
         match self.event {

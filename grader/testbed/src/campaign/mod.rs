@@ -1,8 +1,9 @@
 //! Fault campaigns: a reference is tried under every fault that its handout allows.
 //!
-//! A scenario runs the system once, and checks its guarantees from outside. At each step at which something could go wrong, it
-//! asks an [`Injector`] whether something does. The [`Campaign`] runs the scenario many times, in two ways. The *sweep* takes a
-//! calm run, and repeats it with each possible fault at each step. The other runs have random faults.
+//! A scenario runs the system once, and checks its guarantees from outside. At each step at which
+//! something could go wrong, it asks an [`Injector`] whether something does. The [`Campaign`] runs
+//! the scenario many times, in two ways. The *sweep* takes a fault-free run, and repeats it with
+//! each possible fault at each step. The other runs have random faults.
 //!
 //! ```
 //! use testbed::campaign::{Campaign, Fault, Injector};
@@ -28,7 +29,8 @@
 //! Campaign::new(handout).scenario("three writes", 50, three_writes).run();
 //! ```
 //!
-//! A [`Cluster`](crate::Cluster) asks the injector by itself: see [`Cluster::run_with_faults`](crate::Cluster::run_with_faults).
+//! A [`Cluster`](crate::Cluster) asks the injector by itself: see
+//! [`Cluster::run_with_faults`](crate::Cluster::run_with_faults).
 
 mod model;
 mod run;
@@ -46,7 +48,8 @@ pub use crate::faults::injector::{Injection, Injector};
 use crate::random::seed::BASE_SEED_VARIABLE;
 pub use crate::world::FaultLimits;
 
-/// The environment variable that makes a campaign run for so many seconds, instead of its short, fixed number of runs.
+/// The environment variable that makes a campaign run for that many seconds, instead of its short,
+/// fixed number of runs.
 pub const SECONDS_VARIABLE: &str = "SPLITBRAIN_CAMPAIGN_SECONDS";
 
 /// The scenarios of one exercise, and the faults that its handout allows.
@@ -56,8 +59,8 @@ pub struct Campaign<'a> {
 }
 
 impl<'a> Campaign<'a> {
-    /// A campaign with the faults in the list that follows `**Faults to survive.**` in `handout`. Each item begins with the names
-    /// of [faults](Fault) and a colon: `- *Loss*, *delay*: …`.
+    /// Creates a campaign for the faults listed after `**Faults to survive.**` in `handout`. Each
+    /// item begins with the names of [faults](Fault) and a colon: `- *Loss*, *delay*: …`.
     ///
     /// # Panics
     ///
@@ -74,7 +77,8 @@ impl<'a> Campaign<'a> {
         }
     }
 
-    /// Adds a scenario, which the short campaign runs `short_runs` times. A run fails if it returns an error or panics.
+    /// Adds a scenario, which the short campaign runs `short_runs` times. A run fails if it returns
+    /// an error or panics.
     #[must_use]
     pub fn scenario(
         mut self,
@@ -92,12 +96,13 @@ impl<'a> Campaign<'a> {
         self
     }
 
-    /// Runs the campaign, and prints what it has covered. [`SECONDS_VARIABLE`] makes it long, and [`REPLAY_VARIABLE`] selects
-    /// one run.
+    /// Runs the campaign, and prints what it has covered. [`SECONDS_VARIABLE`] makes it long, and
+    /// [`REPLAY_VARIABLE`] selects one run.
     ///
     /// # Panics
     ///
-    /// With the first failing run of each scenario, shrunk; or if one of the handout's faults was never injected.
+    /// If a run fails, or one of the handout's faults was never injected. The message shows the
+    /// first failure of each scenario, after shrinking.
     #[track_caller]
     pub fn run(&self) {
         let result = match (
@@ -113,7 +118,7 @@ impl<'a> Campaign<'a> {
         }
     }
 
-    /// Without a `time`, this is the short campaign.
+    /// Makes each scenario's fixed number of runs, and continues until `time` is up, if given.
     pub(crate) fn search(&self, time: Option<Duration>) -> Result<(), String> {
         let base = std::env::var(BASE_SEED_VARIABLE).unwrap_or_default();
         println!("campaign with {BASE_SEED_VARIABLE}='{base}'");

@@ -4,7 +4,7 @@ use crate::faults::category::Fault;
 
 const HEADING: &str = "**Faults to survive.**";
 
-/// The faults are the names in italics with which the items of the list after [`HEADING`] begin.
+/// Parses the list after [`HEADING`]. Each item begins with the names of faults, in italics.
 pub(super) fn read(handout: &str) -> Result<Vec<Fault>, String> {
     let Some((_, rest)) = handout.split_once(HEADING) else {
         return Err(format!(

@@ -16,13 +16,13 @@ use crate::faults::category::Fault;
 use crate::faults::injector::{Plan, RandomFaults, StepName, Strike, UNTIL_THE_END};
 use crate::random::Random;
 
-/// Random runs for each run of the sweep. Most defects need several faults.
+/// Random runs get the larger share, because most bugs need several faults.
 const RANDOM_RUNS_PER_SWEEP_RUN: u64 = 2;
 
 pub(super) struct Search<'a> {
     scenario: &'a Scenario<'a>,
     random: Random,
-    /// The seed and the steps of the calm run that is being swept.
+    /// The seed and the steps of the fault-free run that is being swept.
     baseline_seed: u64,
     baseline_steps: Vec<(StepName, Vec<Fault>)>,
     /// The single faults that the sweep has yet to try.
@@ -74,7 +74,7 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Makes a calm run, and plans every possible fault at each of its steps: once to the end, and once for a random time.
+    /// Makes a fault-free run, and queues every possible fault at each of its steps.
     fn begin_sweep(&mut self) -> Run {
         self.baseline_runs += 1;
         self.baseline_seed = self.random.next();

@@ -1,7 +1,7 @@
 //! Runs proptest behind trait objects.
 //!
-//! Hidden tests are compiled anew with each submission. With trait objects, proptest's runner is compiled once for each type
-//! of value, not once for each test.
+//! Hidden tests are recompiled with each submission. With trait objects, proptest's runner is
+//! compiled once for each type of value, not once for each test.
 
 use std::cell::{Cell, RefCell};
 use std::fmt::{self, Debug};
@@ -21,7 +21,7 @@ const RUNS_PER_SWARM_RUN: u32 = 3;
 
 type Tree<'a, V> = Box<dyn ValueTree<Value = V> + 'a>;
 
-/// A strategy as a trait object.
+/// An object-safe version of proptest's `Strategy`.
 pub(crate) trait Draw<V> {
     fn draw<'a>(&'a self, runner: &mut TestRunner) -> Result<Tree<'a, V>, Reason>;
 }
@@ -32,7 +32,7 @@ impl<S: Strategy> Draw<S::Value> for S {
     }
 }
 
-/// A trait object as a strategy.
+/// Turns a [`Draw`] back into a `Strategy`.
 pub(crate) struct Drawn<'a, V>(pub(crate) &'a dyn Draw<V>);
 
 impl<V> Debug for Drawn<'_, V> {
@@ -54,10 +54,11 @@ thread_local! {
     static NEEDS_UNUSUAL_VALUES: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Checks values of `strategy`, first in ordinary runs and then in swarm runs, and shrinks the first one that fails.
+/// Checks values of `strategy`, first in ordinary runs and then in swarm runs, and shrinks the
+/// first one that fails.
 ///
-/// If that one has unusual values, the search is first repeated with [plainer](plainness) ones. This changes only how a
-/// test fails, never whether it does.
+/// If that one has unusual values, the search is first repeated with [plainer](plainness) ones.
+/// This changes only how a test fails, never whether it does.
 pub(crate) fn run<V: Debug>(
     config: Config,
     seed: Seed,
@@ -76,7 +77,8 @@ pub(crate) fn run<V: Debug>(
         result
     };
 
-    // How many plainer levels the first failing value has. Its shrinking waits until these have been tried.
+    // Search with all values first. If the failing value has plainer alternatives, note how many
+    // levels there are, and postpone shrinking.
     let plainer_levels = Cell::new(None);
     let first = search(plainness::FULL, &|value| {
         let levels = plainness::levels_below_last_value();
@@ -102,11 +104,11 @@ pub(crate) fn run<V: Debug>(
         let is_unusual = plainness::levels_below_last_value() > 0;
         check(value).inspect_err(|_| NEEDS_UNUSUAL_VALUES.set(is_unusual))
     });
-    // A failure that depends on the order of a `HashMap` need not come again.
+    // A failure that depends on the order of a `HashMap` may not recur.
     shrunk.and(first)
 }
 
-/// A further line for the failure that [`run`] has just returned, if plainer values did not show it.
+/// Returns a hint if the latest failure of [`run`] occurs only with unusual values.
 pub(crate) fn note_on_unusual_values() -> &'static str {
     if NEEDS_UNUSUAL_VALUES.get() {
         "\nThe test passes with ordinary values, so look at the unusual ones here: empty, zero, \
@@ -116,7 +118,7 @@ pub(crate) fn note_on_unusual_values() -> &'static str {
     }
 }
 
-/// The value of the run that [`run`] has described as `description`. No value is checked.
+/// Regenerates the value of a run from the `description` that [`run`] saved, without checking it.
 pub(crate) fn value_of_run<V: Debug>(
     config: Config,
     seed: Seed,
@@ -145,8 +147,8 @@ pub(crate) fn value_of_run<V: Debug>(
 const PASSED: u8 = b'.';
 const FAILED: u8 = b'x';
 
-/// How each run so far has ended. proptest's next value follows from these, the level of plainness and the seed, so they
-/// describe a run.
+/// Identifies a run by the plainness level and the outcomes of all earlier runs. Together with the
+/// seed, these determine proptest's next value.
 struct Outcomes(RefCell<Vec<u8>>);
 
 impl Outcomes {
@@ -167,7 +169,7 @@ impl Outcomes {
         outcomes.push(PASSED);
     }
 
-    /// The last run that failed is the shortest.
+    /// Saves the last failing run for `replay`, because shrinking has made it the smallest.
     fn choose_last_failure(&self) {
         let outcomes = self.0.borrow();
         if let Some(last) = outcomes.iter().rposition(|outcome| *outcome == FAILED) {

@@ -1,12 +1,13 @@
-//! How much of a comparison of bounds was lost to panics of the submission.
+//! Counts the steps that a comparison of bounds skips because the submission panics.
 //!
-//! A panic does not break a bound, so it only ends its list of calls. But a submission that panics at once would then
-//! pass without having been compared. The counts belong to the thread on which the comparison runs.
+//! A panic does not break a bound, so it only ends its list of calls. But a submission that panics
+//! at once would then pass without having been compared. The counts belong to the thread on which
+//! the comparison runs.
 
 use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-/// A comparison counts as not made if panics cost it this many times the steps that it compared.
+/// A comparison fails if it skips more than this many steps for each step that it compares.
 const LOST_PER_COMPARED: usize = 10;
 
 thread_local! {
@@ -19,7 +20,8 @@ pub(crate) fn record_compared_step() {
     COMPARED.set(COMPARED.get() + 1);
 }
 
-/// Makes a `call` on the submission. If it panics, so many `steps` are lost.
+/// Makes a `call` on the submission, and returns whether it panicked. If so, `steps` more steps
+/// count as skipped.
 pub(crate) fn is_lost_to_a_panic(steps: usize, call: &mut dyn FnMut()) -> bool {
     if panics_are_differences() {
         call();

@@ -1,4 +1,4 @@
-//! Properties driven from plain tests.
+//! Property tests that run inside an ordinary test function.
 //!
 //! `proptest!` hides the test function inside a macro, where the grader cannot prove that its end
 //! was reached. Here the runner is a function call, and the seed is the test's own.
@@ -22,8 +22,7 @@ use crate::search::shrink;
 ///
 /// # Panics
 ///
-/// At the caller's line, with the smallest value found, the broken rule and the seed, if `holds`
-/// fails for some value.
+/// If `holds` fails for some value. The message gives the shrunk value, the rule and the seed.
 ///
 /// ```
 /// testbed::property("addition_commutes", 64, (0u32..100, 0u32..100), |(a, b)| {
@@ -43,12 +42,12 @@ pub fn property<S>(
     property_with_picture(name, cases, strategy, holds, |_| None);
 }
 
-/// As [`property`]. `record` runs the smallest failing value once more; if that fails again, it returns the broken
-/// rule and what happened.
+/// Like [`property`], but reports a diagram instead of the value. `record` repeats the shrunk case,
+/// and returns the broken rule and a recording if it fails again.
 ///
 /// # Panics
 ///
-/// As [`property`], with the picture in place of the value.
+/// If `holds` fails for some value.
 #[track_caller]
 pub fn property_with_picture<S>(
     name: &str,

@@ -1,6 +1,8 @@
-//! The search for the fewest calls that show a difference, on a thread that is watched for calls that hang.
+//! The search for the fewest calls that show a difference, on a thread that is watched for calls
+//! that hang.
 //!
-//! Lists of calls are trait objects here, so this code is compiled with this crate and not with each submission.
+//! Lists of calls are trait objects here, so this code is compiled with this crate and not with
+//! each submission.
 
 use std::any::Any;
 use std::cell::RefCell;
@@ -24,16 +26,16 @@ use crate::report::recording::Recording;
 use crate::rerun::{self, Search, Task};
 use crate::search::shrink;
 
-/// How long one call may take: a guard against calls that do not return. Most take microseconds.
-/// The unit test of this guard has to wait for it twice.
+/// A call that takes this long counts as hung; most take microseconds. Unit tests use a shorter
+/// limit, because they have to wait for it.
 const CALL_TIMEOUT: Duration = Duration::from_secs(if cfg!(test) { 2 } else { 5 });
-/// How often the waiting thread looks at the progress, in that time.
+/// How often the worker's progress is checked within [`CALL_TIMEOUT`].
 const POLLS: u32 = 5;
-/// The grader's harness knows by this name that a panic on the thread is one that the test expects or reports.
+/// The grader's harness knows by this name that a panic on the thread is one that the test expects
+/// or reports.
 const THREAD_NAME: &str = "comparison";
-/// The most attempts to find fewer or simpler calls.
 const MAX_SHRINK_ATTEMPTS: u32 = 4_000;
-/// How long it may take to look for them, in milliseconds: a test has a time limit.
+/// Shrinking must finish well within the test's time limit.
 const MAX_SHRINK_MS: u32 = 4_000;
 
 /// A list of calls of any type.
@@ -163,7 +165,7 @@ fn config(sequences: u32) -> Config {
 }
 
 impl Comparison {
-    /// Makes the calls of one run alone, on this thread.
+    /// Repeats a single run on this thread, for `cargo xtask replay`.
     fn failure_of_run(self, sequences: u32, seed: Seed, run: &str) -> Option<String> {
         let mut calls = None;
         (self.calls)(&mut |strategy| {
@@ -177,7 +179,7 @@ impl Comparison {
         Some(difference.message)
     }
 
-    /// The message for the student, if the two sides differ.
+    /// Runs the search, and returns the message for the student if the two sides differ.
     fn failure(self, sequences: u32, seed: Seed, progress: &Progress) -> Option<String> {
         PROGRESS.set(Some(Arc::clone(&progress.call_number)));
         let config = config(sequences);
@@ -212,7 +214,7 @@ impl Comparison {
         calls = shortest_failing_prefix(&*calls, &message, &check);
         record.calls = calls.texts();
 
-        // Once more, so that the last panic and the last prints are those of this run.
+        // Repeat the shrunk run, so that the last panic and the last output belong to it.
         let announced = rerun::with_announcements(&mut || {
             let _ = catch_unwind(AssertUnwindSafe(|| check(calls.prefix(calls.count()))));
         });
@@ -235,8 +237,9 @@ impl Comparison {
     }
 }
 
-/// The shortest beginning of `calls` that fails with the same `message`. Shrinking keeps later calls where the strategy
-/// has a least length. [`Difference::after`] does not say where to cut, since a test may make several steps of one call.
+/// Returns the shortest prefix of `calls` that fails with the same `message`. Shrinking leaves
+/// extra calls if the strategy has a minimum length. [`Difference::after`] cannot tell us where to
+/// cut, because one call may take several steps.
 fn shortest_failing_prefix(
     calls: &dyn Calls,
     message: &str,
@@ -244,7 +247,7 @@ fn shortest_failing_prefix(
 ) -> Box<dyn Calls> {
     let counts: Vec<usize> = (1..calls.count()).collect();
     let too_few = counts.partition_point(|&count| {
-        // A test may rely on the least length.
+        // The test itself may panic on a list below the minimum length.
         let outcome = catch_unwind(AssertUnwindSafe(|| check(calls.prefix(count))));
         !matches!(outcome, Ok(Err(found)) if found == message)
     });
@@ -252,13 +255,13 @@ fn shortest_failing_prefix(
 }
 
 thread_local! {
-    /// Where the calls of this thread's comparison are counted.
+    /// The counter through which this thread reports its progress to [`watch`].
     static PROGRESS: RefCell<Option<Arc<AtomicUsize>>> = const { RefCell::new(None) };
-    /// The calls of the run that is shown.
+    /// The calls of the run that `cargo xtask replay` is showing.
     static SHOWN: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
 }
 
-/// The step with the number `calls`, of `steps` in all, begins.
+/// Reports that step number `calls`, out of `steps`, is about to begin.
 pub(crate) fn record_progress(calls: usize, steps: usize) {
     SHOWN.with_borrow(|texts| match texts.len() {
         0 => {}
@@ -275,11 +278,11 @@ pub(crate) fn record_progress(calls: usize, steps: usize) {
     });
 }
 
-/// How far a comparison is, for the thread that waits for it.
+/// The worker's progress, shared with the thread that watches it.
 #[derive(Default)]
 struct Progress {
     current: Mutex<CurrentList>,
-    /// The number of the call in it that is being made.
+    /// The number of the call in progress, counted from 1.
     call_number: Arc<AtomicUsize>,
 }
 
@@ -298,7 +301,7 @@ impl Progress {
         self.call_number.store(0, Ordering::Relaxed);
     }
 
-    /// The numbers of the list and of the call in it, and the calls up to that one.
+    /// Returns the numbers of the current list and call, and the calls made so far.
     fn snapshot(&self) -> ((usize, usize), Vec<String>) {
         let current = lock(&self.current);
         let call_number = self.call_number.load(Ordering::Relaxed);

@@ -1,10 +1,12 @@
-//! The two sides of a comparison: one file, compiled once for the reference and once for the submission.
+//! The two sides of a comparison: one file, compiled once for the reference and once for the
+//! submission.
 //!
-//! The macros expand in the hidden tests, and name nothing that a submission can define: `reference` is the name
-//! that `hidden/mod.rs` imports, which the grader binds to a library with a random name.
+//! The macros expand in the hidden tests, and name nothing that a submission can define:
+//! `reference` is the name that `hidden/mod.rs` imports, which the grader binds to a library with a
+//! random name.
 
-/// Declares the modules `reference_side` and `submission_side` in a file of `hidden/`. Both include the same
-/// files, in which `api` is the crate of that side.
+/// Declares the modules `reference_side` and `submission_side` in a file of `hidden/`. Both include
+/// the same files, in which `api` is the crate of that side.
 ///
 /// | Call | Effect |
 /// |---|---|
@@ -36,7 +38,8 @@ macro_rules! sides {
 }
 
 /// [`compare`](crate::compare()) with [`lockstep`](crate::lockstep), for the modules of [`sides!`]:
-/// `compare_sides!("clocks", 300, calls, Clocks::new())` builds a `Clocks` of each side for each list of calls.
+/// `compare_sides!("clocks", 300, calls, Clocks::new())` builds a `Clocks` of each side for each
+/// list of calls.
 #[macro_export]
 macro_rules! compare_sides {
     ($($arguments:tt)+) => {
@@ -44,7 +47,8 @@ macro_rules! compare_sides {
     };
 }
 
-/// As [`compare_sides!`], with [`lockstep_bounds`](crate::lockstep_bounds): for essential rules.
+/// Like [`compare_sides!`], but with [`lockstep_bounds`](crate::lockstep_bounds): for essential
+/// rules.
 #[macro_export]
 macro_rules! compare_bounds {
     ($($arguments:tt)+) => {

@@ -1,4 +1,4 @@
-//! Calls on a submission alone, until it breaks an essential rule.
+//! Checks essential rules on the submission alone, without the reference.
 
 use std::cell::Cell;
 
@@ -7,18 +7,19 @@ use crate::compare::{Difference, Step, coverage, record_progress, run_steps};
 /// How a submission breaks an essential rule.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BrokenRule {
-    /// What was looked at.
+    /// The name of the value that was checked.
     pub what: String,
-    /// What it was.
+    /// The actual value.
     pub found: String,
-    /// What it must be.
+    /// The expected value.
     pub expected: String,
-    /// What the handout says of it, with its section.
+    /// The rule of the handout, with its section.
     pub rule: &'static str,
 }
 
-/// Makes the calls on the submission until it breaks an essential rule. Another mistake, such as a panic,
-/// ends the calls: it has a test of its own. But [`compare`](crate::compare()) fails if panics leave next to nothing to check.
+/// Makes the calls on the submission until it breaks an essential rule. A panic merely skips the
+/// remaining calls, because other tests cover it, but [`compare`](crate::compare()) fails if almost
+/// all calls are skipped.
 ///
 /// # Errors
 ///
@@ -49,8 +50,9 @@ fn run_until_broken(
     })
 }
 
-/// As [`until_broken`], for a `check` that makes all the `calls` itself. A panic leaves the whole list unchecked.
-/// Before each call, `check` passes its number, from 1, to the function that it gets: a report then names the call that hangs or panics.
+/// Like [`until_broken`], but for a `check` that makes all the `calls` itself. A panic leaves the
+/// whole list unchecked. Before each call, `check` passes its number, from 1, to the function that
+/// it gets: a report then names the call that hangs or panics.
 ///
 /// # Errors
 ///

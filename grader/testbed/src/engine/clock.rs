@@ -1,14 +1,15 @@
-//! The nodes' own clocks, which are wrong by a skew and a drift.
+//! The nodes' local clocks, which can jump and drift.
 
 use std::time::Duration;
 
 use crate::time::Time;
 
-/// Where every node's clock stands at the start: far enough from zero to be set back.
+/// The initial reading of every clock, which leaves room to set it back.
 const START_US: u64 = 1_000_000_000;
 const MILLION: u128 = 1_000_000;
 
-/// One node's clock. It is right in neither origin nor rate, but never jumps unless set.
+/// A clock that showed `reading` at the true time `since`, and has advanced by `rate` microseconds
+/// per second from then on.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Clock {
     since: Time,
@@ -36,7 +37,7 @@ impl Clock {
         Duration::from_micros(self.read_micros(now))
     }
 
-    /// The first true time at which the clock will have moved on by `local_us`.
+    /// Returns the earliest true time at which the clock will have advanced by `local_us`.
     pub(crate) fn when_passed(&self, now: Time, local_us: u64) -> Time {
         let target = u128::from(self.read_micros(now)) + u128::from(local_us);
         let needed = target - u128::from(self.reading);
@@ -44,13 +45,13 @@ impl Clock {
         self.since.after(u64::try_from(true_us).unwrap_or(u64::MAX))
     }
 
-    /// Sets the clock by `micros`: ahead where positive.
+    /// Moves the clock forward by `micros`, or back if that is negative.
     pub(crate) fn shift(&mut self, now: Time, micros: i64) {
         self.reading = self.read_micros(now).saturating_add_signed(micros);
         self.since = now;
     }
 
-    /// From now on the clock runs `ppm` millionths too fast; at worst it stands almost still.
+    /// Makes the clock run fast by `ppm` parts per million. It never stops or runs backwards.
     pub(crate) fn drift(&mut self, now: Time, ppm: i64) {
         self.reading = self.read_micros(now);
         self.since = now;

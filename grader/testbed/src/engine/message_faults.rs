@@ -32,7 +32,8 @@ impl Engine {
             return sent;
         };
 
-        // A message is identified by its time, so it keeps its fate when the shrinker removes earlier requests.
+        // A message is identified by its time, so it keeps its fate when the shrinker removes
+        // earlier requests.
         let place = if self.last_send.0 == self.now {
             self.last_send.1 + 1
         } else {

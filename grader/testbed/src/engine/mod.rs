@@ -1,4 +1,4 @@
-//! The part of a world that does not know what a process is.
+//! The part of a world that is independent of the process type, and so is compiled only once.
 
 mod clock;
 mod message_faults;
@@ -26,18 +26,18 @@ use crate::time::Time;
 
 pub(crate) use send::Sent;
 
-/// So many steps at one instant, or events pending at once, and twice as many for every pair of
-/// nodes, are taken for a run that never ends.
+/// A run counts as endless if it makes this many steps at one instant, or has this many events
+/// pending. Larger clusters get an extra allowance for each link.
 const RUNAWAY_LIMIT: u64 = 200_000;
 
-/// How many steps there were at the present instant.
+/// Counts the steps since virtual time last advanced.
 #[derive(Debug, Default)]
 pub(crate) struct StepsAtInstant {
     at: Time,
     steps: u64,
 }
 
-/// How a run is made: with what seed, under which fates, recorded or not.
+/// Everything that distinguishes one run of a scenario from another.
 #[derive(Debug, Clone)]
 pub(crate) struct Settings {
     pub(crate) seed: u64,
@@ -56,7 +56,7 @@ impl Settings {
     }
 }
 
-/// Time, network, clocks, counts and record of one run.
+/// The time, network, clocks, counters and trace of one run.
 #[derive(Debug)]
 pub(crate) struct Engine {
     pub(crate) now: Time,
@@ -75,11 +75,11 @@ pub(crate) struct Engine {
     clocks: Vec<Clock>,
     paused: Vec<bool>,
     link_overrides: Vec<((NodeId, NodeId), Network)>,
-    /// By sender and receiver: how many messages there were; a row is made when it is needed.
+    /// The number of messages sent, indexed by sender and receiver. Rows are allocated on demand.
     message_counts: Vec<Vec<u32>>,
-    /// By sender and receiver: when the last message of an ordered link arrives.
+    /// The latest arrival time on each ordered link, indexed by sender and receiver.
     arrivals: Vec<Vec<Time>>,
-    /// How often which text was sent on which link.
+    /// How often each message has been sent, keyed by its link and the hash of its text.
     occurrences: BTreeMap<(NodeId, NodeId, u64), u32>,
     local_counts: Vec<u32>,
     /// When the last message was sent, and how many others were sent before it at that instant.
@@ -93,7 +93,7 @@ pub(crate) struct Engine {
     script_draws: u64,
 }
 
-/// How far a planned fault is.
+/// Whether a planned fault has begun or ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Phase {
     Waiting,
@@ -142,7 +142,7 @@ impl Engine {
         (1..=self.nodes).contains(&node)
     }
 
-    /// The tag of the next event that is `node`'s own.
+    /// Allocates a tag for a timer, an input or another event that has no sender.
     pub(crate) fn local_tag(&mut self, node: NodeId) -> Tag {
         let count = &mut self.local_counts[node as usize];
         *count += 1;
@@ -157,14 +157,14 @@ impl Engine {
         self.paused[node as usize] = paused;
     }
 
-    /// Whether an event has to wait: its node stands still, or its link is held.
+    /// Whether an event must wait, because its node is paused or its link is held.
     pub(crate) fn is_held_back(&self, ticket: &Ticket) -> bool {
         let from = ticket.tag.from();
         let node = ticket.tag.node();
         self.is_paused(node) || (from != 0 && self.links.is_held(from, node))
     }
 
-    /// What no longer has to wait happens now.
+    /// Makes the parked events due now, unless they are still held back.
     pub(crate) fn release_parked(&mut self) {
         let mut queue = std::mem::take(&mut self.queue);
         queue.unpark(self.now, |ticket| !self.is_held_back(ticket));
@@ -243,7 +243,7 @@ impl Engine {
         self.fault_source.happens(index).then_some(index)
     }
 
-    /// Moves the planned fault `index` on from `old` to `new`: the fault, if that is where it was.
+    /// If the planned fault `index` is in phase `old`, moves it to `new` and returns its kind.
     pub(crate) fn advance_planned(
         &mut self,
         index: u32,
@@ -258,7 +258,7 @@ impl Engine {
         Some(fault.kind.clone())
     }
 
-    /// A number in `0..bound` from the script's own stream.
+    /// Draws a number in `0..bound` from the scenario's own stream.
     pub(crate) fn script_number(&mut self, bound: u64) -> u64 {
         self.script_draws += 1;
         below(self.draws.at(Purpose::Script, 0, self.script_draws), bound)
@@ -268,7 +268,7 @@ impl Engine {
         self.trace.is_some()
     }
 
-    /// A new step, at `node`, at `at`. `Err` if the run shows no sign of ever ending.
+    /// Advances the time to `at`, and counts a step of `node`. Fails if the run appears endless.
     pub(crate) fn begin_step(
         &mut self,
         node: Option<NodeId>,
@@ -307,7 +307,7 @@ impl Engine {
         self.record_with_cause(node, what, None);
     }
 
-    /// The same, for what an earlier step has caused.
+    /// Records an event together with the earlier step that caused it.
     pub(crate) fn record_with_cause(&mut self, node: NodeId, what: What, caused_by: Option<u64>) {
         let step = self.steps;
         let at = self.now.since_start();

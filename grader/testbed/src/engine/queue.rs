@@ -1,4 +1,4 @@
-//! What is still to happen, in the order in which it will.
+//! The queue of pending events.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -6,18 +6,18 @@ use std::collections::BinaryHeap;
 use crate::process::NodeId;
 use crate::time::Time;
 
-/// The name of a pending event: whose it is, who sent it, its number on that way, and whether it
-/// is the second copy of a message. It is the same in every run in which the same things were
-/// sent, whatever happened elsewhere; among events of one instant it decides the order.
+/// Identifies a pending event, and breaks ties between simultaneous events. From the highest bit
+/// down, it holds the receiver (16 bits), the sender (16), a flag for duplicates (1) and the
+/// sequence number on that link (31). Traffic on other links therefore never changes a tag.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) struct Tag(pub(crate) u64);
 
 impl Tag {
-    /// As many nodes as a tag can tell apart.
+    /// The largest node id that fits into a tag.
     pub(crate) const MAX_NODES: u64 = 0xffff;
     const COPY: u64 = 1 << 31;
 
-    /// A node's own event: a timer, an input, its start.
+    /// Creates the tag of an event without a sender, such as a timer or an input.
     pub(crate) fn local(node: NodeId, nth: u32) -> Self {
         Self::message(0, node, nth)
     }
@@ -38,7 +38,7 @@ impl Tag {
         self.0 & Self::COPY != 0
     }
 
-    /// The node at which it happens; 0 for a fault of the plan.
+    /// Returns the node at which the event happens, or 0 for a planned fault.
     pub(crate) fn node(self) -> NodeId {
         self.0 >> 48
     }
@@ -54,7 +54,8 @@ impl Tag {
     }
 }
 
-/// A pending event: when, which, and where its content lies. The order of the fields is that of the events.
+/// A queue entry, which refers to the event's payload by its `slot` in the slab. The derived
+/// ordering relies on the order of the fields.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Ticket {
     pub(crate) at: Time,
@@ -62,7 +63,7 @@ pub(crate) struct Ticket {
     pub(crate) slot: u32,
 }
 
-/// The pending events: a heap while time decides, a plain list while an exploration chooses.
+/// The pending events, earliest first. Events for paused nodes or held links are parked.
 #[derive(Debug, Default)]
 pub(crate) struct Queue {
     heap: BinaryHeap<Reverse<Ticket>>,
@@ -82,24 +83,23 @@ impl Queue {
         self.heap.pop().map(|next| next.0)
     }
 
-    /// How many are in line, cancelled timers included.
+    /// Returns the number of queued tickets, including those of cancelled timers.
     pub(crate) fn len(&self) -> usize {
         self.heap.len()
     }
 
-    /// Keeps only what is `wanted`.
     pub(crate) fn retain(&mut self, wanted: impl Fn(&Ticket) -> bool) {
         self.heap.retain(|next| wanted(&next.0));
     }
 
-    /// Everything pending, in order.
+    /// Removes all queued tickets, and returns them in order.
     pub(crate) fn drain(&mut self) -> Vec<Ticket> {
         let mut all: Vec<Ticket> = self.heap.drain().map(|next| next.0).collect();
         all.sort_unstable();
         all
     }
 
-    /// No message arrives after `latest`. Those that would have, arrive then, in the order in which each link carried them.
+    /// Moves every message that is due after `latest` to that time, keeping each link's send order.
     pub(crate) fn hasten_messages(&mut self, latest: Time) {
         for mut ticket in self.drain() {
             if ticket.tag.from() != 0 {
@@ -114,7 +114,7 @@ impl Queue {
         self.parked.push(ticket);
     }
 
-    /// Has every parked event happen now that `ready` no longer holds back.
+    /// Requeues the parked events that are `ready`, so that they are due `now`.
     pub(crate) fn unpark(&mut self, now: Time, ready: impl Fn(&Ticket) -> bool) {
         for ticket in std::mem::take(&mut self.parked) {
             if ready(&ticket) {

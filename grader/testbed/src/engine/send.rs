@@ -1,4 +1,4 @@
-//! What becomes of a message: its number, its fate, its time.
+//! Decides whether and when a message arrives.
 
 use super::Engine;
 use crate::engine::queue::Tag;
@@ -19,7 +19,7 @@ pub(crate) enum Sent {
 }
 
 impl Engine {
-    /// Decides over a message from `from` to `to`, and counts it.
+    /// Counts a message from `from` to `to`, and decides whether and when it arrives.
     pub(crate) fn send(&mut self, from: NodeId, to: NodeId, text: Option<&str>) -> Sent {
         self.ledger.of(from).sent += 1;
         if !self.exists(to) {
@@ -72,7 +72,7 @@ impl Engine {
         Occurrence { text, nth: *nth }
     }
 
-    /// Whether [`Engine::send`] has to be told what messages say.
+    /// Whether [`Engine::send`] needs the text of each message, which is slow to format.
     pub(crate) fn needs_message_text(&self) -> bool {
         self.trace.is_some() || self.fault_source.needs_message_text()
     }
@@ -82,12 +82,13 @@ impl Engine {
         Sent::Lost(cause)
     }
 
-    /// When a message arrives that is due `at`. On an ordered link, later messages wait behind it.
+    /// Returns the arrival time of a message that is due `at`. On an ordered link, it must wait for
+    /// earlier messages.
     pub(crate) fn keep_order(&mut self, from: NodeId, to: NodeId, at: Time) -> Time {
         self.in_order(&self.network_of(from, to), (from, to), at)
     }
 
-    /// Every message in flight arrives within the network's longest delay.
+    /// Makes every message in flight arrive within the network's maximum delay.
     pub(crate) fn hasten_messages(&mut self) {
         let latest = self.now.after(self.network.delay_max_us);
         self.queue.hasten_messages(latest);
@@ -125,7 +126,7 @@ impl Engine {
         self.link_overrides.push(((from, to), network));
     }
 
-    /// No link has conditions of its own any more, and all are reliable.
+    /// Makes the network reliable, and removes the settings of individual links.
     pub(crate) fn reliable(&mut self) {
         self.network = self.network.reliable();
         self.link_overrides.clear();

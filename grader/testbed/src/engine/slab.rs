@@ -1,9 +1,9 @@
-//! The contents of pending events, in reused places.
+//! Storage for the payloads of pending events.
 
 use crate::engine::queue::Tag;
 
-/// A store in which each value lies under the tag of the event that it belongs to. A place is
-/// used again once its value is taken, so an old reference to it is told by the tag.
+/// A vector whose slots are reused. Each value is stored with its event's tag, so that a stale
+/// ticket cannot reach the next occupant of its slot.
 #[derive(Debug)]
 pub(crate) struct Slab<T> {
     slots: Vec<Option<(Tag, T)>>,
@@ -27,12 +27,11 @@ impl<T> Slab<T> {
         (self.slots.len() - 1) as u32
     }
 
-    /// How many values there are.
     pub(crate) fn len(&self) -> usize {
         self.slots.len() - self.free.len()
     }
 
-    /// The value at `slot`, if it is still that of `tag`.
+    /// Returns the value in `slot`, if it still belongs to `tag`.
     pub(crate) fn get(&self, slot: u32, tag: Tag) -> Option<&T> {
         match self.slots.get(slot as usize) {
             Some(Some((owner, value))) if *owner == tag => Some(value),
@@ -40,13 +39,13 @@ impl<T> Slab<T> {
         }
     }
 
-    /// The place, tag and value of each entry.
+    /// Iterates over the slot, tag and value of each entry.
     pub(crate) fn iter(&self) -> impl Iterator<Item = (u32, Tag, &T)> {
         let entries = (0..).zip(&self.slots);
         entries.filter_map(|(slot, entry)| entry.as_ref().map(|(tag, value)| (slot, *tag, value)))
     }
 
-    /// Takes the value at `slot`, if it is still that of `tag`.
+    /// Removes the value in `slot`, if it still belongs to `tag`.
     pub(crate) fn take(&mut self, slot: u32, tag: Tag) -> Option<T> {
         self.get(slot, tag)?;
         self.free.push(slot);

@@ -27,7 +27,7 @@ pub enum Fault {
     DiskLoss,
     /// A read or a write of the disk fails.
     DiskError,
-    /// A process stands still for a while, and then continues.
+    /// A process freezes for a while, and then continues.
     Pause,
     /// A clock is set forward or back.
     ClockJump,

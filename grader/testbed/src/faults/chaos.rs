@@ -8,8 +8,8 @@ use crate::process::NodeId;
 use crate::random::draws::{Draws, Purpose, below};
 use crate::time::{Time, micros, ms};
 
-/// How many faults of which kind strike within a window. Which node, when and for how long comes
-/// from the run's seed, each kind from a stream of its own.
+/// A fixed number of faults of each kind within a window of time. The run's seed decides their
+/// nodes, times and durations, independently for each kind.
 ///
 /// ```
 /// use testbed::{Chaos, ms};
@@ -25,8 +25,8 @@ pub struct Chaos {
 }
 
 impl Chaos {
-    /// No fault yet, in the `window` that begins when the world is told of it. Each lasts 50 ms
-    /// to 1 s, if [`Chaos::lasting`] says nothing else, and may end after the window.
+    /// Creates an empty plan for a `window` that begins with [`World::chaos`](crate::World::chaos).
+    /// By default a fault lasts 50 ms to 1 s, and it may outlast the window.
     #[must_use]
     pub fn new(window: Duration) -> Self {
         Self {
@@ -36,7 +36,7 @@ impl Chaos {
         }
     }
 
-    /// How long a fault lasts, uniformly drawn.
+    /// Sets the range from which the duration of each fault is drawn uniformly.
     ///
     /// # Panics
     ///
@@ -52,43 +52,43 @@ impl Chaos {
         self
     }
 
-    /// A node crashes, so many times; it restarts from its disk.
+    /// Sets how often a node crashes and later restarts from its disk.
     #[must_use]
     pub fn crashes(self, count: u32) -> Self {
         self.with(Purpose::Crash, count)
     }
 
-    /// The cluster splits in two, so many times.
+    /// Sets how often the cluster splits in two.
     #[must_use]
     pub fn partitions(self, count: u32) -> Self {
         self.with(Purpose::Partition, count)
     }
 
-    /// A link fails in one direction, so many times.
+    /// Sets how often a link fails in one direction.
     #[must_use]
     pub fn cuts(self, count: u32) -> Self {
         self.with(Purpose::Cut, count)
     }
 
-    /// A node stands still and goes on, so many times.
+    /// Sets how often a node is paused.
     #[must_use]
     pub fn pauses(self, count: u32) -> Self {
         self.with(Purpose::Pause, count)
     }
 
-    /// A clock is wrong by up to a second, so many times.
+    /// Sets how often a clock jumps, by up to a second.
     #[must_use]
     pub fn skews(self, count: u32) -> Self {
         self.with(Purpose::Skew, count)
     }
 
-    /// A clock runs up to a tenth too fast or too slow, so many times.
+    /// Sets how often a clock drifts, by up to 10% in either direction.
     #[must_use]
     pub fn drifts(self, count: u32) -> Self {
         self.with(Purpose::Drift, count)
     }
 
-    /// How many faults there are in all.
+    /// Returns the total number of faults.
     #[must_use]
     pub fn faults(&self) -> u32 {
         self.counts.values().sum()
@@ -100,7 +100,8 @@ impl Chaos {
         self
     }
 
-    /// The faults of this storm, the `batch`th of the run, numbered from `first`.
+    /// Draws the faults of a window that begins `now`. Each `batch` of a run gets different ones.
+    /// Their indices are left for the engine to fill in.
     pub(crate) fn plan(
         &self,
         draws: &Draws,
@@ -132,7 +133,7 @@ impl Chaos {
     }
 }
 
-/// The draws of one fault.
+/// The random numbers that determine one fault.
 struct FaultDraws<'a> {
     draws: &'a Draws,
     purpose: Purpose,
@@ -141,7 +142,7 @@ struct FaultDraws<'a> {
 }
 
 impl FaultDraws<'_> {
-    /// The `which`th number of this fault, in `0..bound`.
+    /// Draws a number in `0..bound`. Each parameter of the fault uses its own value of `which`.
     fn draw(&self, which: u64, bound: u64) -> u64 {
         let bits = self
             .draws
@@ -165,7 +166,7 @@ impl FaultDraws<'_> {
         }
     }
 
-    /// One side of a split: neither nobody nor everybody, unless there is only one node.
+    /// Draws one side of a partition. Neither side is empty, unless there is only one node.
     fn side(&self, nodes: u64) -> Vec<NodeId> {
         let alone = self.node(2, nodes);
         let apart = self.other(alone, nodes);
@@ -173,7 +174,7 @@ impl FaultDraws<'_> {
         (1..=nodes).filter(joins).collect()
     }
 
-    /// Another node than `node`, or the same if there is no other.
+    /// Draws a node other than `node`, unless the cluster has no other.
     fn other(&self, node: NodeId, nodes: u64) -> NodeId {
         let step = 1 + self.draw(3, nodes.saturating_sub(1));
         1 + (node - 1 + step) % nodes

@@ -1,4 +1,4 @@
-//! What can go wrong in a run, as data.
+//! Concrete faults, with their nodes and times, as a failure lists them.
 
 use std::fmt;
 use std::time::Duration;
@@ -7,8 +7,7 @@ use crate::faults::messages::MessageFault;
 use crate::process::NodeId;
 use crate::time::Millis;
 
-/// Something that went wrong in a run because the dice said so. A failing run is shrunk to the
-/// few faults without which it does not fail.
+/// A fault that the simulator injected into a run. Shrinking keeps only those that a failure needs.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 #[non_exhaustive]
@@ -21,7 +20,7 @@ pub enum Fault {
         to: NodeId,
         /// The message, in its debug form.
         message: String,
-        /// Its number among the equal messages of the link, from 1.
+        /// Which of the identical messages on this link it was, counted from 1.
         nth: u32,
     },
     /// A message took longer than the shortest delay.
@@ -32,9 +31,9 @@ pub enum Fault {
         to: NodeId,
         /// The message, in its debug form.
         message: String,
-        /// Its number among the equal messages of the link, from 1.
+        /// Which of the identical messages on this link it was, counted from 1.
         nth: u32,
-        /// How much longer.
+        /// The extra delay.
         by: Duration,
     },
     /// A message arrived twice.
@@ -45,7 +44,7 @@ pub enum Fault {
         to: NodeId,
         /// The message, in its debug form.
         message: String,
-        /// Its number among the equal messages of the link, from 1.
+        /// Which of the identical messages on this link it was, counted from 1.
         nth: u32,
         /// How much longer than the shortest delay the copy took.
         late: Duration,
@@ -59,13 +58,13 @@ pub enum Fault {
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 #[non_exhaustive]
 pub struct PlannedFault {
-    /// Its number in the run's plan, from 0.
+    /// The fault's index in the run's plan.
     pub index: u32,
-    /// When it begins, in true time since the start.
+    /// When the fault begins, in true time since the start of the run.
     pub begins: Duration,
-    /// When it ends.
+    /// When the fault ends.
     pub ends: Duration,
-    /// What it is.
+    /// What the fault does.
     pub kind: FaultKind,
 }
 
@@ -92,7 +91,7 @@ impl PlannedFault {
     }
 }
 
-/// What kind of fault it is.
+/// What a [`PlannedFault`] does while it lasts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 #[non_exhaustive]
@@ -101,13 +100,13 @@ pub enum FaultKind {
     Crash(NodeId),
     /// These nodes and the others cannot reach each other.
     Partition(Vec<NodeId>),
-    /// Nothing gets from the first to the second; the way back is open.
+    /// The link from the first node to the second fails, in that direction only.
     Cut(NodeId, NodeId),
-    /// The node stands still, as in a long garbage collection, then goes on.
+    /// The node freezes, as in a long garbage collection.
     Pause(NodeId),
-    /// The node's clock is set by so many milliseconds (ahead where positive), and set back.
+    /// The node's clock jumps by this many milliseconds, and jumps back at the end.
     Skew(NodeId, i64),
-    /// The node's clock runs so many millionths too fast.
+    /// The node's clock runs fast by this many parts per million, or slow if that is negative.
     Drift(NodeId, i64),
     /// The node crashes, and never restarts.
     Stop(NodeId),
@@ -170,7 +169,7 @@ pub(crate) fn is_or_are(nodes: &[NodeId]) -> &'static str {
     if nodes.len() == 1 { "is" } else { "are" }
 }
 
-/// Which of several equal messages.
+/// Displays which of several identical messages is meant.
 struct NthMessage(u32);
 
 impl fmt::Display for NthMessage {

@@ -1,4 +1,4 @@
-//! Faults as a list: what a shrunk run is made of.
+//! The explicit list of faults with which the shrinker repeats a run.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -8,15 +8,15 @@ use crate::network::fate::Fate;
 use crate::process::NodeId;
 use crate::time::micros;
 
-/// Which of the messages of a link, told by what it says: its text and its number among equals.
-/// Unlike its number on the link, that stays the same when an earlier fault is taken away.
+/// Identifies a message as the `nth` on its link with this `text`. Unlike its sequence number, this
+/// usually stays the same when an earlier fault is removed.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Occurrence<'a> {
     pub(crate) text: &'a str,
     pub(crate) nth: u32,
 }
 
-/// Faults, to be looked up.
+/// The fates of individual messages, and the indices of the planned faults and choices to keep.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct FaultList {
     messages: BTreeMap<(NodeId, NodeId, u64, u32), Fate>,
@@ -65,7 +65,8 @@ impl FaultList {
         self.planned.push(choice);
     }
 
-    /// One line for the planned faults, and one for each message.
+    /// Encodes the list for `replay`, with one line for the planned faults and one for each
+    /// message.
     pub(crate) fn to_text(&self) -> String {
         let planned = self.planned.iter().map(|index| format!("{index} "));
         let messages = self.messages.iter().map(|((from, to, hash, nth), fate)| {
@@ -104,17 +105,16 @@ impl FaultList {
             .or_default()
     }
 
-    /// Whether any of the faults is that of a message.
     pub(crate) fn has_message_faults(&self) -> bool {
         !self.messages.is_empty()
     }
 
-    /// Whether the planned fault `index` is one of them.
+    /// Whether the list includes the planned fault `index`.
     pub(crate) fn plans(&self, index: u32) -> bool {
         self.planned.contains(&index)
     }
 
-    /// The fate of a message from `from` to `to` that says this, if a fault strikes it.
+    /// Returns the fate of a message, or `None` if no listed fault affects it.
     pub(crate) fn find(
         &self,
         (from, to): (NodeId, NodeId),
@@ -132,7 +132,7 @@ pub(crate) fn hash(text: &str) -> u64 {
     })
 }
 
-/// The faults that `fate` amounts to.
+/// Splits a message's `fate` into faults that the shrinker can remove one by one.
 pub(crate) fn faults_of(
     fate: Fate,
     (from, to): (NodeId, NodeId),

@@ -19,8 +19,8 @@ pub struct MessageFault {
     pub(crate) route: Route,
     pub(crate) share: Share,
     pub(crate) effect: Effect,
-    /// How many more messages pass before the one that this fault is aimed at. Until then the fault strikes nothing, and
-    /// its route has [`SENDER`] and [`RECEIVER`] in place of nodes.
+    /// How many more messages pass before the one that this fault is aimed at. Until then the fault
+    /// strikes nothing, and its route has [`SENDER`] and [`RECEIVER`] in place of nodes.
     pub(crate) waits_for: Option<u32>,
     /// The kinds of the messages that the fault has struck. Only a recorded run fills this in.
     pub(crate) struck: BTreeSet<String>,
@@ -53,8 +53,8 @@ pub(crate) enum Effect {
     Lose,
     /// Each message is late by a random time up to this one.
     Jitter(Duration),
-    /// Each message arrives a second time, up to `max_delay` after it was sent. The number of copies
-    /// is limited, because replies to copies are copied too, and would multiply.
+    /// Each message arrives a second time, up to `max_delay` after it was sent. The number of
+    /// copies is limited, because replies to copies are copied too, and would multiply.
     Echo {
         max_delay: Duration,
         copies_left: u32,
@@ -78,7 +78,8 @@ impl MessageFault {
         }
     }
 
-    /// Counts a message on `link`. If the fault is aimed at this message, it takes its route from it and returns `true`.
+    /// Counts a message on `link`. If the fault is aimed at this message, it takes its route from
+    /// it and returns `true`.
     pub(crate) fn take_aim(&mut self, link: (NodeId, NodeId)) -> bool {
         let is_target = self.waits_for == Some(0);
         self.waits_for = self.waits_for.and_then(|count| count.checked_sub(1));
@@ -176,7 +177,8 @@ impl MessageFault {
     }
 }
 
-/// Returns the names with which a message's `Debug` form begins. For `Raft(Vote { term: 2 })`, that is `Raft Vote`.
+/// Returns the names with which a message's `Debug` form begins. For `Raft(Vote { term: 2 })`, that
+/// is `Raft Vote`.
 pub(crate) fn kind_of(message: &dyn Debug) -> String {
     /// Stops the formatting at the first character that does not belong to a name.
     struct Names(String);

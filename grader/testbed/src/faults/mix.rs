@@ -1,9 +1,10 @@
 //! Draws the faults of a random run, without knowing anything about the protocol.
 //!
-//! Independent faults at a steady rate rarely add up to the situations in which real bugs hide. So each run gets only a
-//! few faults, which tend to be long, and to begin and end at the same few moments. A duplication repeats old messages
-//! in a burst, long after they first arrived. A third of the runs also have a noisy network, for the bugs that need a few
-//! neighbouring messages to swap places.
+//! Independent faults at a steady rate rarely add up to the situations in which real bugs hide. So
+//! each run gets only a few faults, which tend to be long, and to begin and end at the same few
+//! moments. A duplication repeats old messages in a burst, long after they first arrived. A third
+//! of the runs also have a noisy network, for the bugs that need a few neighbouring messages to
+//! swap places.
 
 use std::time::Duration;
 
@@ -14,8 +15,8 @@ use crate::process::NodeId;
 use crate::random::{Random, log_uniform};
 use crate::time::{micros, ms};
 
-/// The faults that a system has to survive. [`World::random_faults`](crate::World::random_faults) draws a different mix
-/// of them for each seed. A [`Sim`](crate::sim::Sim) does that by itself.
+/// The faults that a system has to survive. [`World::random_faults`](crate::World::random_faults)
+/// draws a different mix of them for each seed. A [`Sim`](crate::sim::Sim) does that by itself.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[must_use]
 pub struct FaultMix {
@@ -37,7 +38,8 @@ impl FaultMix {
         Fault::Pause,
     ];
 
-    /// Allows loss, delay, duplication, partitions, crashes and pauses. All faults are over by the end of the `window`.
+    /// Allows loss, delay, duplication, partitions, crashes and pauses. All faults are over by the
+    /// end of the `window`.
     pub fn new(window: Duration) -> Self {
         Self {
             window,
@@ -74,19 +76,21 @@ impl FaultMix {
         self
     }
 
-    /// Names the times, counted from the start of the window, at which clients make requests. Faults gather around them.
+    /// Names the times, counted from the start of the window, at which clients make requests.
+    /// Faults gather around them.
     pub fn around(mut self, times: impl IntoIterator<Item = Duration>) -> Self {
         self.busy_times = times.into_iter().collect();
         self
     }
 
-    /// Draws only one or two faults, and starts each at one of the first messages of the window. Such faults find the
-    /// nodes that are at work, such as a leader, whereas a fault on a random link may strike nothing.
+    /// Draws only one or two faults, and starts each at one of the first messages of the window.
+    /// Such faults find the nodes that are at work, such as a leader, whereas a fault on a random
+    /// link may strike nothing.
     ///
     /// - A loss or a delay strikes that message's link, its sender or its receiver.
     /// - A partition cuts off its sender.
-    /// - Duplication strikes all links, or the links to the sender. It often lasts for only the first part of the window,
-    ///   but the copies arrive when the window ends.
+    /// - Duplication strikes all links, or the links to the sender. It often lasts for only the
+    ///   first part of the window, but the copies arrive when the window ends.
     ///
     /// ```
     /// use testbed::campaign::Fault;
@@ -125,7 +129,8 @@ impl FaultMix {
         self
     }
 
-    /// Draws the faults of a window that begins `now`. Their indices are left for the engine to fill in.
+    /// Draws the faults of a window that begins `now`. Their indices are left for the engine to
+    /// fill in.
     pub(crate) fn draw(&self, seed: u64, nodes: u64, now: Duration) -> Vec<PlannedFault> {
         if self.kinds.is_empty() {
             return Vec::new();
@@ -165,7 +170,8 @@ impl FaultMix {
             match (&mut kind, self.max_stopped) {
                 (FaultKind::Messages(fault), _) => {
                     if let Effect::Burst { at, is_copy, .. } = &mut fault.effect {
-                        // Half of the replays repeat all that their route has carried since the window began.
+                        // Half of the replays repeat all that their route has carried since the
+                        // window began.
                         if *is_copy && !self.is_aimed && draw.random.below(2) == 0 {
                             (begins, ends) = (Duration::ZERO, *at);
                         }
@@ -193,7 +199,7 @@ impl FaultMix {
     }
 }
 
-/// What the faults of one run have in common.
+/// The state that is shared while the faults of one run are drawn.
 struct Draw<'a> {
     mix: &'a FaultMix,
     random: Random,
@@ -207,7 +213,8 @@ impl Draw<'_> {
         Duration::from_micros(self.random.next() % micros(self.mix.window).max(1))
     }
 
-    /// Draws a time between a fraction of the window and the whole window. Each order of magnitude is equally likely.
+    /// Draws a duration between two fractions of the window. Each order of magnitude is equally
+    /// likely.
     fn span(&mut self, shortest: f64, longest: f64) -> Duration {
         let share = log_uniform(&mut self.random, shortest, longest);
         Duration::from_micros((micros(self.mix.window) as f64 * share) as u64)
@@ -248,7 +255,8 @@ impl Draw<'_> {
         1 + (node + self.random.next() % (self.nodes - 1).max(1)) % self.nodes
     }
 
-    /// Draws a fault of this kind. A fault that makes messages late may stop taking further messages before `ends`.
+    /// Draws a fault of this kind. A fault that makes messages late may stop taking further
+    /// messages before `ends`.
     fn fault(&mut self, kind: Fault, begins: Duration, ends: &mut Duration) -> Option<FaultKind> {
         let node = 1 + self.random.next() % self.nodes;
         let sign = self.random.pick(&[1, -1]);
@@ -309,7 +317,8 @@ impl Draw<'_> {
         Some(FaultKind::Messages(MessageFault::new(route, share, effect)))
     }
 
-    /// Draws faults for the whole window that make every message a little late, and some very late or lost.
+    /// Draws faults for the whole window that make every message a little late, and some very late
+    /// or lost.
     fn noise(&mut self, now: Duration) -> Vec<PlannedFault> {
         let short = self.span(0.002, 0.02);
         let long = self.span(0.02, 0.15);
@@ -328,7 +337,8 @@ impl Draw<'_> {
         noise.into_iter().map(plan).collect()
     }
 
-    /// Draws a fault of the network that takes its route from one of the first messages of the window.
+    /// Draws a fault of the network that takes its route from one of the first messages of the
+    /// window.
     fn aimed_fault(&mut self, kind: Fault, ends: &mut Duration) -> FaultKind {
         let is_copy = kind == Fault::Duplication;
         *ends = if is_copy || self.random.below(3) > 0 {
@@ -355,7 +365,8 @@ impl Draw<'_> {
             // Copies hold nothing up, so a run can afford many of them.
             (Fault::Duplication, 0..=3) => (Route::Any, Share::All),
             (Fault::Duplication, 4..=6) => (Route::Any, Share::OneIn(2)),
-            // The copy of a question gets a fresh answer, which would hide the effect of an old one.
+            // The copy of a question gets a fresh answer, which would hide the effect of an old
+            // one.
             (Fault::Duplication, _) => (Route::To(SENDER), Share::All),
             (Fault::Delay, 0 | 1) => (link, Share::First),
             (_, 0..=5) => (link, Share::All),

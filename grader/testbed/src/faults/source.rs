@@ -1,4 +1,4 @@
-//! Where the fates of messages come from: drawn from the seed, or read from a list of faults.
+//! Decides the fate of each message, either at random or from a list of faults.
 
 use crate::faults::list::{FaultList, Occurrence};
 use crate::network::Network;
@@ -6,17 +6,18 @@ use crate::network::fate::Fate;
 use crate::process::NodeId;
 use crate::random::draws::{Draws, Purpose, below};
 
-/// Where fates come from.
+/// Where a run gets its faults from.
 #[derive(Debug, Clone)]
 pub(crate) enum FaultSource {
-    /// From the seed, under the conditions of the link.
+    /// Faults are drawn from the seed, according to each link's settings.
     Drawn,
-    /// Calm, but for these.
+    /// Only the listed faults happen.
     Listed(FaultList),
 }
 
 impl FaultSource {
-    /// The fate of the `nth` message from `from` to `to`, and what it says if that is known.
+    /// Returns the fate of the `nth` message from `from` to `to`. Only a list needs its
+    /// `occurrence`.
     pub(crate) fn of(
         &self,
         draws: &Draws,
@@ -30,7 +31,7 @@ impl FaultSource {
         }
     }
 
-    /// Whether fates depend on what messages say.
+    /// Whether a message's fate depends on its text.
     pub(crate) fn needs_message_text(&self) -> bool {
         matches!(self, FaultSource::Listed(list) if list.has_message_faults())
     }

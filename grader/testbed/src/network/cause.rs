@@ -13,7 +13,7 @@ pub enum Cause {
     Cut,
     /// The receiver was down.
     Down,
-    /// A filter of the script took it.
+    /// A [filter](crate::World::lose_if) of the scenario dropped it.
     Filter,
     /// A planned fault loses such messages for a while.
     Planned,

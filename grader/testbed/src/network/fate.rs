@@ -1,11 +1,11 @@
 //! What becomes of a message.
 
-/// The fate of one message.
+/// Whether a message is lost, delayed or duplicated. The default is a prompt delivery.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct Fate {
     pub(crate) lost: bool,
-    /// Microseconds over the shortest delay.
+    /// The delay beyond the link's minimum, in microseconds.
     pub(crate) late_us: u64,
-    /// The same of the copy, if there is one.
+    /// The extra delay of the duplicate, if there is one.
     pub(crate) copy_late_us: Option<u64>,
 }

@@ -27,13 +27,13 @@ impl NodeSet {
     }
 }
 
-/// Who stands on which side of a cut.
+/// A cut between two groups of nodes.
 #[derive(Debug, Clone)]
 struct Barrier {
     from: NodeSet,
     to: NodeSet,
     both_ways: bool,
-    /// The number of the planned fault that made it; a script's own has none.
+    /// The index of the planned fault that made this cut, or `None` if the scenario did.
     planned: Option<u32>,
 }
 
@@ -44,7 +44,7 @@ impl Barrier {
     }
 }
 
-/// The state of all links. Cuts overlap: each lasts until it is taken back itself.
+/// The cut and held links. Cuts may overlap, and a link works only when none of them covers it.
 #[derive(Debug, Default)]
 pub(crate) struct Links {
     barriers: Vec<Barrier>,
@@ -74,13 +74,13 @@ impl Links {
         });
     }
 
-    /// Takes back what the planned fault `index` cut.
+    /// Removes the cuts of the planned fault `index`.
     pub(crate) fn end_planned(&mut self, index: u32) {
         self.barriers
             .retain(|barrier| barrier.planned != Some(index));
     }
 
-    /// Takes back every one-way cut of just this link.
+    /// Removes the one-way cuts that cover exactly this link.
     pub(crate) fn mend(&mut self, from: NodeId, to: NodeId) {
         let from = NodeSet::of(&[from]);
         let to = NodeSet::of(&[to]);

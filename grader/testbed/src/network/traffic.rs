@@ -1,11 +1,12 @@
-//! What was sent and what arrived, by node and by round.
+//! Counts messages and timers for each node and round.
 
 use std::ops::{AddAssign, Sub};
 use std::time::Duration;
 
 use crate::time::{Time, micros};
 
-/// Counts of one node, or of all. `later - earlier` is what happened in between.
+/// The message and timer counts of a node or a cluster. Subtract an earlier reading to get the
+/// traffic since then.
 ///
 /// ```
 /// use testbed::{Boot, Cluster, Effects, NodeId, Process, ms};
@@ -34,8 +35,7 @@ use crate::time::{Time, micros};
 /// ```
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Traffic {
-    /// Messages that the node sent, also those that were lost. A copy that the network made is
-    /// not counted.
+    /// Messages that the node sent, including lost ones but not the network's duplicates.
     pub sent: u64,
     /// Messages that the node received, copies included.
     pub delivered: u64,
@@ -43,7 +43,7 @@ pub struct Traffic {
     pub lost: u64,
     /// Messages of this node that the network copied.
     pub duplicated: u64,
-    /// Timers of this node that ran out.
+    /// Timers that fired on this node.
     pub timers: u64,
 }
 
@@ -71,7 +71,7 @@ impl AddAssign for Traffic {
     }
 }
 
-/// All counts of a run. Index 0 stands for nobody.
+/// The traffic of a run, indexed by node id. Index 0 is unused.
 #[derive(Debug)]
 pub(crate) struct Ledger {
     totals: Vec<Traffic>,
@@ -82,7 +82,7 @@ pub(crate) struct Ledger {
 struct Rounds {
     length_us: u64,
     next: Time,
-    /// The totals as they stood at the start of each round.
+    /// A snapshot of the totals at the start of each round.
     starts: Vec<Vec<Traffic>>,
 }
 
@@ -121,7 +121,7 @@ impl Ledger {
         });
     }
 
-    /// Time moves on to `now`: whole rounds may have ended.
+    /// Closes every round that has ended by `now`.
     pub(crate) fn advance(&mut self, now: Time) {
         let Some(rounds) = &mut self.rounds else {
             return;
@@ -132,14 +132,13 @@ impl Ledger {
         }
     }
 
-    /// How many rounds have ended.
     pub(crate) fn rounds_ended(&self) -> usize {
         self.rounds
             .as_ref()
             .map_or(0, |rounds| rounds.starts.len() - 1)
     }
 
-    /// What `node` did in `round`, so far if it is the current one; nothing if it is to come.
+    /// Returns the traffic of `node` in `round` so far, which is zero for a future round.
     pub(crate) fn round(&self, round: usize, node: u64) -> Traffic {
         let Some(rounds) = &self.rounds else {
             return Traffic::default();

@@ -6,7 +6,7 @@ use super::{NodeId, Process};
 use crate::random::draws::{Draws, Purpose};
 use crate::time::Time;
 
-/// One thing that a process did.
+/// An action that a process has requested during a step.
 pub(crate) enum Effect<P: Process> {
     Send(NodeId, P::Message),
     Set(P::Timer, Duration),
@@ -14,9 +14,9 @@ pub(crate) enum Effect<P: Process> {
     Note(String),
 }
 
-/// The effects of one step of a process, and what it may look at: its number and its clock.
+/// Lets a process send messages, set timers and read its clock during a step.
 ///
-/// Effects happen in the order in which they are asked for, at the end of the step.
+/// The simulator applies the effects in order, at the end of the step.
 ///
 /// ```
 /// use testbed::{Effects, NodeId, Process, ms};
@@ -50,7 +50,7 @@ pub struct Effects<P: Process> {
     pub(crate) context: NodeContext,
 }
 
-/// What a step's effects start from; see [`Effects`].
+/// What a node can read during a step: its id, its clock and its random stream.
 pub(crate) struct NodeContext {
     pub(crate) id: NodeId,
     pub(crate) nodes: u64,
@@ -77,7 +77,8 @@ impl<P: Process> Effects<P> {
         }
     }
 
-    /// Sends `message` to the node `to`. To itself it is reliable; to nobody, it is lost.
+    /// Sends `message` to the node `to`. A message to the sender itself is reliable, and one to an
+    /// unknown node is lost.
     pub fn send(&mut self, to: NodeId, message: P::Message) {
         self.list.push(Effect::Send(to, message));
     }
@@ -89,13 +90,13 @@ impl<P: Process> Effects<P> {
         }
     }
 
-    /// Has `timer` run out `after` that time of this node's own clock. A pending timer of that
-    /// name is replaced.
+    /// Sets `timer` to fire once `after` has passed on this node's clock. It replaces an equal
+    /// timer that is pending.
     pub fn set_timer(&mut self, timer: P::Timer, after: Duration) {
         self.list.push(Effect::Set(timer, after));
     }
 
-    /// Takes `timer` back. Nothing happens if it is not pending.
+    /// Cancels `timer`, if it is pending.
     pub fn cancel_timer(&mut self, timer: &P::Timer) {
         self.list.push(Effect::Cancel(timer.clone()));
     }
@@ -112,14 +113,13 @@ impl<P: Process> Effects<P> {
         self.context.nodes
     }
 
-    /// What this node's own clock reads. It starts at 1,000 s, and is wrong by the node's skew
-    /// and drift.
+    /// Reads this node's clock, which starts at 1,000 s and is subject to skew and drift.
     #[must_use]
     pub fn now(&self) -> Duration {
         self.context.clock
     }
 
-    /// 64 random bits, from this node's own stream.
+    /// Draws 64 random bits from this node's own stream.
     pub fn random(&mut self) -> u64 {
         self.context.random()
     }

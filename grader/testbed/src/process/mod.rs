@@ -1,4 +1,4 @@
-//! What the simulation asks of a process.
+//! The interface between the simulator and the code of a node.
 
 use std::fmt::Debug;
 
@@ -12,12 +12,10 @@ pub type NodeId = u64;
 
 /// A sans-io process: inputs come in through its methods, effects go out through [`Effects`].
 ///
-/// The simulation knows nothing else of it. It never clones or compares a process, so an adapter
-/// around a type without `Clone` will do. For a run to be repeatable, what a process does may
-/// depend only on what it was handed: no wall clock, no global randomness, no order of iteration
-/// over a `HashMap` (the order of sends to *different* peers is the exception: it changes
-/// nothing). A failure that a second run from the same seed does not show again is reported as
-/// such.
+/// The simulator never clones or compares a process, so it can wrap any type. To be repeatable, a
+/// process must depend only on its inputs, and not on the wall clock, global randomness or the
+/// iteration order of a `HashMap`. (The order of sends to *different* peers does not matter.) If a
+/// failure does not recur with the same seed, its report says so.
 ///
 /// ```
 /// use testbed::{Effects, NodeId, Process};
@@ -42,38 +40,38 @@ pub type NodeId = u64;
 pub trait Process: Sized {
     /// What processes send each other.
     type Message: Clone + Debug;
-    /// What names a timer. Setting a pending timer again replaces it.
+    /// Identifies a timer. Setting a pending timer again replaces it.
     type Timer: Clone + Ord + Debug;
-    /// What a client hands in; `()` if there is nothing.
+    /// A request from a client, or `()` if there are no clients.
     type Input: Clone + Debug;
     /// What survives a crash; `()` if nothing does. The default is an empty disk.
     type Durable: Default;
 
-    /// The node has booted: for the first time, or after a crash.
+    /// Called when the node boots, both at first and after each crash.
     fn on_start(&mut self, fx: &mut Effects<Self>) {
         let _ = fx;
     }
 
-    /// A message of `from` has arrived.
+    /// Called when a message arrives from the node `from`.
     fn on_message(&mut self, from: NodeId, message: Self::Message, fx: &mut Effects<Self>);
 
-    /// A timer has run out. It is no longer pending.
+    /// Called when a timer fires. The timer is no longer pending.
     fn on_timer(&mut self, timer: Self::Timer, fx: &mut Effects<Self>) {
         let _ = (timer, fx);
     }
 
-    /// A client hands in something.
+    /// Called when a client submits an input.
     fn on_input(&mut self, input: Self::Input, fx: &mut Effects<Self>) {
         let _ = (input, fx);
     }
 
-    /// The node crashes: what is on its disk at this moment. All else is lost.
+    /// Called when the node crashes. Returns the contents of its disk; everything else is lost.
     fn persist(self) -> Self::Durable {
         Self::Durable::default()
     }
 }
 
-/// What a factory makes a process from.
+/// The information from which a cluster's factory creates a process.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Boot<D> {
@@ -81,7 +79,7 @@ pub struct Boot<D> {
     pub id: NodeId,
     /// How many nodes the cluster has; they are `1..=nodes`.
     pub nodes: u64,
-    /// Random bits for the process's own generator: another value for every run, node and boot.
+    /// A seed for the process's own generator. It differs for every run, node and boot.
     pub seed: u64,
     /// How many times the node has been restarted; 0 at its first boot.
     pub restarts: u64,

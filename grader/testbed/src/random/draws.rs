@@ -1,4 +1,4 @@
-//! Random draws that are addressed, not consumed.
+//! Random numbers that are looked up by key instead of being drawn in sequence.
 //!
 //! A draw is a pure function of the run's seed, its purpose, a key (a node or a link) and its
 //! number. So there is one stream for every purpose on every link, and a fault that is added or
@@ -44,7 +44,7 @@ impl Draws {
         self.seed
     }
 
-    /// The `nth` draw for `purpose` at `key`: 64 uniform bits.
+    /// Returns the `nth` 64 random bits of the stream for `purpose` and `key`.
     pub(crate) fn at(&self, purpose: Purpose, key: u64, nth: u64) -> u64 {
         let stream = self.seed ^ (purpose as u64).wrapping_mul(GOLDEN);
         let place = mix(stream).wrapping_add(key.wrapping_mul(0xd134_2543_de82_ef95));
@@ -52,7 +52,7 @@ impl Draws {
     }
 }
 
-/// A uniform number in `0..bound` from 64 uniform bits; 0 for the bound 0.
+/// Scales 64 random bits to a number in `0..bound`. Returns 0 if `bound` is 0.
 pub(crate) fn below(bits: u64, bound: u64) -> u64 {
     ((u128::from(bits) * u128::from(bound)) >> 64) as u64
 }

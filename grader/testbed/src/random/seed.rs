@@ -1,4 +1,4 @@
-//! Seeds: one base for a whole run, one stream for each test.
+//! Derives the seed of each test from a base seed that all tests share.
 
 use sha2::{Digest, Sha256};
 
@@ -9,7 +9,7 @@ use sha2::{Digest, Sha256};
 /// is the empty string, so that `cargo test` is reproducible too.
 pub const BASE_SEED_VARIABLE: &str = "SPLITBRAIN_SEED";
 
-/// The 32 bytes that a test's random choices grow from.
+/// The seed of a test's random choices.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Seed(pub [u8; 32]);
 

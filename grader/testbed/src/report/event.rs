@@ -1,4 +1,4 @@
-//! What happened in a run, told in order.
+//! The events of a recorded run, and their descriptions.
 
 use std::fmt;
 use std::time::Duration;
@@ -13,21 +13,21 @@ use crate::time::Millis;
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 #[non_exhaustive]
 pub struct Event {
-    /// The number of the step, from 1; what a script does between two steps bears the number of
-    /// the step before.
+    /// The number of the step, counted from 1. A scenario's action between two steps has the number
+    /// of the earlier one.
     pub step: u64,
-    /// True time since the start. In an exhaustive exploration: the earliest time at which the
-    /// node can have got here.
+    /// The true time since the start. In an exhaustive exploration, this is the earliest time at
+    /// which the node could have reached this step.
     pub at: Duration,
-    /// Where it happened; 0 stands for the cluster as a whole.
+    /// The node at which the event happened, or 0 for the whole cluster.
     pub node: NodeId,
-    /// What happened.
+    /// The kind of event, with its details.
     pub what: What,
-    /// The step that sent the message, or set the timer, that this is about.
+    /// The step that sent this event's message or set its timer.
     pub caused_by: Option<u64>,
 }
 
-/// What happened.
+/// The kinds of [`Event`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 #[non_exhaustive]
@@ -39,32 +39,33 @@ pub enum What {
     },
     /// A message arrived.
     Received {
-        /// Who sent it.
+        /// The sender.
         from: NodeId,
-        /// When.
+        /// When the message was sent.
         sent_at: Duration,
         /// The message, in its debug form.
         message: String,
     },
     /// A message of this node will not arrive.
     Lost {
-        /// Who should have got it.
+        /// The intended receiver.
         to: NodeId,
         /// When it was sent.
         sent_at: Duration,
-        /// Why.
+        /// Why the message was lost.
         cause: Cause,
         /// The message, in its debug form.
         message: String,
     },
     /// A message of this node will arrive twice.
     Duplicated {
-        /// Who gets it.
+        /// The receiver.
         to: NodeId,
         /// The message, in its debug form.
         message: String,
     },
-    /// A planned fault has held a message back, or has kept a copy of it, and the message arrives in the next step.
+    /// A planned fault has held a message back, or has kept a copy of it, and the message arrives
+    /// in the next step.
     Late {
         /// The sender.
         from: NodeId,
@@ -78,17 +79,17 @@ pub enum What {
         /// A sentence that says what changes.
         text: String,
     },
-    /// A timer ran out.
+    /// A timer fired.
     TimerFired {
         /// The timer, in its debug form.
         timer: String,
     },
-    /// A client handed something in.
+    /// A client submitted an input.
     Input {
-        /// What, in its debug form.
+        /// The input, in its debug form.
         input: String,
     },
-    /// The script called the process itself.
+    /// The scenario called the process directly.
     Called,
     /// The node crashed.
     Crashed,
@@ -96,60 +97,60 @@ pub enum What {
     Wiped,
     /// Links were cut.
     Cut {
-        /// Senders.
+        /// The nodes whose messages are blocked.
         from: Vec<NodeId>,
-        /// Receivers.
+        /// The nodes that they can no longer reach.
         to: Vec<NodeId>,
-        /// Whether the way back is cut as well.
+        /// Whether the opposite direction is cut as well.
         both_ways: bool,
     },
-    /// The one-way cut of the link from this node was taken back.
+    /// A one-way cut of a link from this node was removed.
     Mended {
         /// The receiver.
         to: NodeId,
     },
-    /// All cuts were taken back.
+    /// All cuts were removed.
     Healed,
-    /// The cuts of a planned fault were taken back.
+    /// The cuts of a planned fault were removed.
     CutEnded {
         /// The number of the planned fault.
         planned: u32,
     },
-    /// Messages of this node to `to` wait from now on.
+    /// The node's messages to `to` are held back from now on.
     Held {
         /// The receiver.
         to: NodeId,
     },
-    /// They move on.
+    /// The node's held messages to `to` were released.
     Released {
         /// The receiver.
         to: NodeId,
     },
-    /// The node stands still.
+    /// The node was paused.
     Paused,
-    /// The node goes on.
+    /// The node resumed after a pause.
     Resumed,
-    /// The node's clock was set.
+    /// The node's clock jumped.
     Skewed {
-        /// By so many milliseconds, ahead where positive.
+        /// The size of the jump in milliseconds. A positive jump is forward.
         by_ms: i64,
     },
     /// The node's clock changed its rate.
     Drifts {
-        /// So many millionths too fast.
+        /// The drift in parts per million. A positive drift is fast.
         ppm: i64,
     },
-    /// What the process noted.
+    /// The process added a [note](crate::Effects::note).
     Noted {
-        /// Its words.
+        /// The text of the note.
         text: String,
     },
-    /// What the script expected came true.
+    /// An expectation of the scenario was met.
     Reached {
         /// The rule or milestone.
         rule: String,
     },
-    /// A rule was broken: the end.
+    /// A rule was broken, which ends the run.
     Broken {
         /// The rule.
         rule: String,
@@ -236,7 +237,7 @@ impl fmt::Display for What {
 }
 
 impl What {
-    /// Whether a reader needs the line wherever it stands: faults, not the daily traffic.
+    /// Whether a shortened schedule keeps this event. It keeps faults, but omits routine traffic.
     pub(crate) fn is_notable(&self) -> bool {
         !matches!(
             self,

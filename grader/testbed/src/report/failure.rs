@@ -1,4 +1,4 @@
-//! What a broken rule looks like.
+//! Broken rules, and the report of a failing run.
 
 use std::fmt;
 
@@ -9,14 +9,14 @@ use crate::report::event::Event;
 use crate::report::exchange::Exchange;
 use crate::report::{picture, stall};
 
-/// What a scenario's verbs return: go on with `?`.
+/// The result of an action in a scenario. Propagate it with `?`.
 pub type Check<T = ()> = Result<T, Broken>;
 
 /// The rule that a node breaks if it panics in a step.
 pub(crate) const NO_PANICS: &str = "no node panics";
 
-/// A rule was broken, and the run is over. Made by the world's verbs, or from a text:
-/// `return Err("no leader".into())`.
+/// A broken rule, which ends the run. The methods of [`World`](crate::World) return it, and a
+/// scenario can make one from a string: `return Err("no leader".into())`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Broken {
     pub(crate) kind: Kind,
@@ -27,12 +27,13 @@ pub struct Broken {
 }
 
 impl Broken {
-    /// Reports that the guarantee named `rule` is broken. While a run is shrunk, it has to keep breaking this rule.
+    /// Reports that the guarantee named `rule` is broken. While a run is shrunk, it has to keep
+    /// breaking this rule.
     pub fn new(rule: &str, message: impl Into<String>) -> Self {
         Self::of_kind(Kind::BrokenGuarantee, rule, message)
     }
 
-    /// A wait has timed out, or the run shows no sign of ever ending.
+    /// Reports that a wait has timed out, or that the run appears endless.
     pub(crate) fn stall(rule: &str, message: String) -> Self {
         Self::of_kind(Kind::Stall, rule, message)
     }
@@ -52,7 +53,7 @@ impl Broken {
         &self.rule
     }
 
-    /// How it was broken.
+    /// Explains how the rule was broken.
     #[must_use]
     pub fn message(&self) -> &str {
         &self.message
@@ -79,20 +80,20 @@ impl fmt::Display for Broken {
 
 impl std::error::Error for Broken {}
 
-/// Which run it was that failed.
+/// Identifies the run that failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 #[non_exhaustive]
 pub enum Origin {
-    /// A run with drawn faults. The seed alone brings it back.
+    /// A random run, which this seed reproduces.
     Seed(u64),
-    /// The so-many-th schedule of an exhaustive exploration.
+    /// The schedule with this number in an exhaustive exploration.
     Schedule(u64),
     /// No single run failed, but the search as a whole did not test what it should have.
     Search,
 }
 
-/// A failing run, shrunk. `Display` tells a reader what led to it; `{:#}` adds the whole schedule.
+/// A failing run after shrinking. `Display` writes its report, and `{:#}` adds the schedule.
 #[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 #[non_exhaustive]
@@ -109,18 +110,18 @@ pub struct Failure {
     pub(crate) explanation: String,
     /// The rule that was broken: the name of an invariant, or the sentence of an expectation.
     pub rule: String,
-    /// How it was broken.
+    /// Explains how the rule was broken.
     pub message: String,
-    /// Which run it was.
+    /// Identifies the run, so that it can be repeated.
     pub origin: Origin,
-    /// Without any one of these the run does not fail (or the shrinking ran out of effort).
+    /// The faults that the failure needs. Some may be unnecessary if shrinking reached its limit.
     pub faults: Vec<Fault>,
     /// The clients' requests that the failure needs, or other choices that the scenario made with
     /// [`World::keeps`](crate::World::keeps).
     pub requests: Vec<String>,
     /// How many runs a [`Sim`](crate::sim::Sim) made to find the failure.
     pub runs: Option<u32>,
-    /// How many faults (or, of an exhaustive exploration, steps) the run had at first.
+    /// The number of faults before shrinking, or of steps in an exhaustive exploration.
     pub size_before: usize,
     /// How many runs the shrinking took.
     pub reruns: usize,
@@ -128,18 +129,17 @@ pub struct Failure {
     pub schedule: Vec<Event>,
     /// The steps that the broken rule is about; none for an expectation.
     pub marks: Vec<u64>,
-    /// How many events from before [`Failure::schedule`] were not kept.
+    /// The number of early events that were dropped from [`Failure::schedule`] to save memory.
     pub forgotten: u64,
     /// Whether a second run from the same seed failed in the same way. If not, the process
     /// depends on something that the simulation does not control.
     pub repeatable: bool,
 }
 
-/// So many lines before the end are always printed.
+/// A printed schedule always includes this many of the last events.
 const SCHEDULE_TAIL_EVENTS: usize = 40;
-/// So many events are told of a run in which time ran out.
+/// The report of a timeout shows this many of the last events.
 const MAX_STALL_EVENTS: usize = 10;
-/// So many faults are named.
 const MAX_LISTED_FAULTS: usize = 8;
 
 impl fmt::Display for Failure {
@@ -192,12 +192,12 @@ impl fmt::Display for WithoutFaults<'_> {
 }
 
 impl Failure {
-    /// The rule and the picture. A campaign lists the faults and the seed itself.
+    /// Displays only the rule and the diagram, because a campaign lists the faults and seed itself.
     pub(crate) fn without_faults(&self) -> impl fmt::Display {
         WithoutFaults(self)
     }
 
-    /// Only a rule that was seen broken is called so.
+    /// Writes what went wrong, labelled as a panic, a stall or a broken guarantee.
     fn write_heading(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { rule, message, .. } = self;
         if self.kind == Kind::Panic {
@@ -225,7 +225,8 @@ impl Failure {
         writeln!(f, "{record}")
     }
 
-    /// What led to a broken rule. Where time ran out instead: in which state each node is.
+    /// Draws the steps that led to a broken rule. After a timeout, it lists the nodes' states
+    /// instead.
     fn write_picture(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let run = picture::of(&self.schedule, &self.marks, self.is_sim);
         if run.is_none() || (self.is_sim && self.kind == Kind::Panic) {

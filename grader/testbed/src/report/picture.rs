@@ -1,4 +1,4 @@
-//! Which steps of a failed run led to the broken rule: what a reader sees of it first.
+//! Selects the steps of a failed run that its space-time diagram shows.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -10,16 +10,16 @@ use crate::network::cause::Cause;
 use crate::process::NodeId;
 use crate::report::event::{Event, What};
 
-/// More rows than this no reader takes in.
+/// A longer diagram would be too hard to read.
 pub(crate) const MAX_ROWS: usize = 22;
-/// So many faults are named before a row, the last ones.
+/// Only this many of the most recent faults are listed before a row.
 pub(crate) const MAX_FAULTS: usize = 3;
 /// The diagram of a `Sim` adds at most this many messages that left a node's facts unchanged.
 const MAX_OTHER_MESSAGES: usize = 3;
 
 struct Step<'a> {
     node: NodeId,
-    /// Who sent the message that began it.
+    /// The sender, if a message triggered the step.
     from: Option<NodeId>,
     caused_by: Option<u64>,
     cause: String,
@@ -29,7 +29,8 @@ struct Step<'a> {
 
 type Steps<'a> = BTreeMap<u64, Step<'a>>;
 
-/// The picture of a run in which a rule about the steps `marks` was broken. None if there are none, since time broke it.
+/// Builds a diagram of what led to the steps in `marks`. Returns `None` if no step is marked, as
+/// after a timeout.
 pub(crate) fn of(schedule: &[Event], marks: &[u64], is_sim: bool) -> Option<Run> {
     let steps = steps(schedule);
     let select = if is_sim { select_changes } else { select };
@@ -65,7 +66,7 @@ pub(crate) fn of(schedule: &[Event], marks: &[u64], is_sim: bool) -> Option<Run>
     })
 }
 
-/// Writes the picture in letters, and for a grader also as data.
+/// Writes the diagram as text, and also embeds it as data if the grader asks for that.
 pub(crate) fn write(run: &Run, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     writeln!(f, "{}{}", details_follow(), run.text())?;
     match std::env::var_os(spacetime::VARIABLE) {
@@ -74,7 +75,7 @@ pub(crate) fn write(run: &Run, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     }
 }
 
-/// What each node noted last.
+/// Returns each node's latest note, which by convention describes its state.
 pub(crate) fn last_states(schedule: &[Event]) -> BTreeMap<NodeId, &str> {
     let noted = schedule.iter().filter_map(|event| match &event.what {
         What::Noted { text } => Some((event.node, text.as_str())),
@@ -114,7 +115,7 @@ fn steps(schedule: &[Event]) -> Steps<'_> {
     steps
 }
 
-/// The steps that led to the marked ones; where there is room, also all that the same nodes did in between.
+/// Selects the marked steps and their causes, and fills the gaps between them if there is room.
 fn select(steps: &Steps<'_>, marks: &[u64]) -> BTreeSet<u64> {
     let mut kept = BTreeSet::new();
     for &mark in marks {
@@ -147,8 +148,9 @@ fn select(steps: &Steps<'_>, marks: &[u64]) -> BTreeSet<u64> {
     if all.len() > MAX_ROWS { kept } else { all }
 }
 
-/// Selects the marked steps and the messages that led to them. The spare rows go to the latest steps that changed the facts
-/// of the same nodes, in equal shares, and then to the last other messages that the marked nodes received.
+/// Selects the marked steps and the messages that led to them. The spare rows go to the latest
+/// steps that changed the facts of the same nodes, in equal shares, and then to the last other
+/// messages that the marked nodes received.
 fn select_changes(steps: &Steps<'_>, marks: &[u64]) -> BTreeSet<u64> {
     let marked: Vec<_> = steps
         .iter()
@@ -194,7 +196,7 @@ fn keep_with_causes(steps: &Steps<'_>, kept: &mut BTreeSet<u64>, mut number: u64
     }
 }
 
-/// The step in which the node of a step took the role that it has there.
+/// Finds the step in which the node of step `number` took on its current role.
 fn step_that_set_role(steps: &Steps<'_>, number: u64) -> u64 {
     let role = |state: &str| state.split(',').next().unwrap_or_default().to_owned();
     let Some(node) = steps.get(&number).map(|step| step.node) else {
@@ -214,7 +216,7 @@ fn step_that_set_role(steps: &Steps<'_>, number: u64) -> u64 {
     same.last().map_or(number, |(first, _)| first)
 }
 
-/// What a node did between its kept steps.
+/// Lists the steps of `node` from its first kept step to its last.
 fn steps_between(steps: &Steps<'_>, kept: &BTreeSet<u64>, node: NodeId) -> Vec<u64> {
     let mut own = kept.iter().filter(|number| steps[number].node == node);
     let Some(&first) = own.next() else {
@@ -227,7 +229,7 @@ fn steps_between(steps: &Steps<'_>, kept: &BTreeSet<u64>, node: NodeId) -> Vec<u
     inside.map(|(number, _)| *number).collect()
 }
 
-/// The faults that struck from one step to another, in words.
+/// Describes the most recent faults within a range of steps.
 fn faults(schedule: &[Event], steps: std::ops::Range<u64>, is_sim: bool) -> Vec<String> {
     // In a `Sim`, late messages that have no row of their own would crowd out the crashes.
     let is_clutter = |event: &Event| {
@@ -286,7 +288,7 @@ fn describe_fault(event: &Event, brief: fn(&str) -> String) -> Option<String> {
     }
 }
 
-/// The links that were already cut when the picture begins.
+/// Describes the latest cut before the step `first`, unless a cut has ended since.
 fn last_cut(schedule: &[Event], first: u64) -> Vec<String> {
     let mut last = Vec::new();
     for event in schedule.iter().take_while(|event| event.step < first) {

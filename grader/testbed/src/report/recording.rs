@@ -1,4 +1,4 @@
-//! The picture of a failed run that a test records by hand, since no [`Cluster`](crate::Cluster) runs it.
+//! Diagrams for tests that drive their nodes without a [`Cluster`](crate::Cluster).
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -9,12 +9,13 @@ use spacetime::{Lane, Row, Run};
 use crate::process::NodeId;
 use crate::report::picture::{self, MAX_FAULTS, MAX_ROWS};
 
-/// Rows and faults together: a report cuts a message after 40 lines.
+/// The limit on rows and faults together, because a report cuts a message off after 40 lines.
 const MAX_LINES: usize = 26;
 /// More nodes than this do not fit side by side.
 const MAX_NODES: usize = 7;
 
-/// The steps of a run, in order. `Display` draws those that led to the marked ones, for the end of a panic's message.
+/// A run that a test records by hand. `Display` draws the steps that led to the marked ones, and
+/// belongs at the end of a panic message.
 ///
 /// ```
 /// let mut run = testbed::Recording::default();
@@ -41,13 +42,13 @@ pub struct Recording {
 }
 
 impl Recording {
-    /// Names a node by its role and its number in that role, in 16 letters at most: `acceptor 2`. Nodes are drawn in
-    /// the order of their ids.
+    /// Names a node by its role and its number in that role, in 16 letters at most: `acceptor 2`.
+    /// Nodes are drawn in the order of their ids.
     pub fn name(&mut self, node: NodeId, name: impl Into<String>) {
         self.names.insert(node, name.into());
     }
 
-    /// Adds a step that a call or a timer began.
+    /// Adds a step that was triggered by a call or a timer.
     pub fn step(&mut self, node: NodeId, cause: impl Into<String>) {
         self.push(node, None, cause.into());
     }
@@ -59,12 +60,14 @@ impl Recording {
         }
     }
 
-    /// Adds the step in which a message arrives. Its arrow begins where `from` last sent the same text.
+    /// Adds the step in which a message arrives. Its arrow begins where `from` last sent the same
+    /// text.
     pub fn receive(&mut self, node: NodeId, from: NodeId, message: impl Into<String>) {
         self.push(node, Some(from), message.into());
     }
 
-    /// Sets the state of the node after its last step. A box holds some 18 letters, up to the first `, `.
+    /// Sets the node's state after its last step. A web report shows it up to the first `, `, in a
+    /// box that fits about 18 characters.
     pub fn set_state(&mut self, node: NodeId, state: impl Into<String>) {
         if let Some(&row) = self.last.get(&node) {
             self.rows[row].state = Some(state.into());
@@ -83,7 +86,7 @@ impl Recording {
         }
     }
 
-    /// Marks earlier steps.
+    /// Marks every step so far for which `is_meant` returns `true`.
     pub fn mark_where(&mut self, mut is_meant: impl FnMut(&Row) -> bool) {
         for row in &mut self.rows {
             row.is_marked |= is_meant(row);
@@ -104,9 +107,9 @@ impl Recording {
         });
     }
 
-    /// The rows to draw, the most important first: the marked ones, the chains of messages that led to them, then what
-    /// the same nodes did before, the nearest first. Rows that cannot have influenced a marked one are drawn only in a
-    /// run that fits whole.
+    /// The rows to draw, the most important first: the marked ones, the chains of messages that led
+    /// to them, then what the same nodes did before, the nearest first. Rows that cannot have
+    /// influenced a marked one are drawn only in a run that fits whole.
     fn ranking(&self) -> Vec<usize> {
         // Walk backwards, and count the changes of state between each row and a marked one.
         let mut distances = vec![None; self.rows.len()];
@@ -117,7 +120,8 @@ impl Recording {
             let Some(distance) = distances[index] else {
                 continue;
             };
-            // A step without a new state belongs to the next one, as each vote does to the decision.
+            // A step without a new state belongs to the next one, as each vote does to the
+            // decision.
             let previous = self.previous[index]
                 .map(|index| (index, usize::from(self.rows[index].state.is_some())));
             let sender = row.sent_in.map(|index| (index, 0));
@@ -138,7 +142,7 @@ impl Recording {
         indices
     }
 
-    /// The picture of as many rows as fit.
+    /// Builds a diagram from the most important rows that fit.
     fn run(&self) -> Run {
         let mut nodes = BTreeSet::new();
         let has_lanes = |index: &usize| {
@@ -213,7 +217,8 @@ impl fmt::Display for Recording {
 mod tests {
     use super::Recording;
 
-    /// The coordinator, node 0, aborts; then `between` happens; then participant 1 receives the decision and commits.
+    /// The coordinator, node 0, aborts; then `between` happens; then participant 1 receives the
+    /// decision and commits.
     fn ignored_abort(between: impl FnOnce(&mut Recording)) -> Recording {
         let mut run = Recording::default();
         run.name(0, "coordinator");

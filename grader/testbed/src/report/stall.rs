@@ -1,4 +1,5 @@
-//! The steps of a run that stalls. Such a run ends with a long series of retries, so the cause is in the steps before those.
+//! The steps of a run that stalls. Such a run ends with a long series of retries, so the cause is
+//! in the steps before those.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -32,7 +33,8 @@ impl Step {
         Self { at, nodes, text }
     }
 
-    /// Describes the arrival or the loss of a message. A message that took longer than `max_delay` says when it was sent.
+    /// Describes the arrival or the loss of a message. A message that took longer than `max_delay`
+    /// says when it was sent.
     pub fn of_message(
         event: &Event,
         name: impl Fn(NodeId) -> String,
@@ -76,8 +78,8 @@ impl Step {
     }
 }
 
-/// Lists the last steps before the endless retries began, and then each kind of retry once. A step counts as an endless
-/// retry if a step like it happens after `window_start`.
+/// Lists the last steps before the endless retries began, and then each kind of retry once. A step
+/// counts as an endless retry if a step like it happens after `window_start`.
 #[must_use]
 pub fn describe(steps: &[Step], window_start: Duration) -> String {
     let kind = |step: &Step| (step.nodes.clone(), step.shape());
@@ -114,7 +116,8 @@ pub fn describe(steps: &[Step], window_start: Duration) -> String {
     text
 }
 
-/// Returns the lines of as many `steps` as fit into `max_chars`. A last line says how many steps are left out.
+/// Returns the lines of as many `steps` as fit into `max_chars`. A last line says how many steps
+/// are left out.
 fn lines_that_fit<'a>(steps: impl Iterator<Item = &'a Step>, max_chars: usize) -> Vec<String> {
     let mut lines: Vec<_> = steps.map(Step::line).collect();
     let mut chars = 0;
@@ -129,7 +132,8 @@ fn lines_that_fit<'a>(steps: impl Iterator<Item = &'a Step>, max_chars: usize) -
     lines
 }
 
-/// Describes a stalled run of a [`Sim`](crate::sim::Sim) by its messages, requests, faults and facts.
+/// Describes a stalled run of a [`Sim`](crate::sim::Sim) by its messages, requests, faults and
+/// facts.
 pub(crate) fn describe_sim(schedule: &[Event]) -> String {
     let name = |node| match node {
         0 => "the network".to_owned(),

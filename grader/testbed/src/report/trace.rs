@@ -1,27 +1,28 @@
-//! The record of a run: nothing in a first run, everything in the one that is printed.
+//! The events and faults of a run. Recording is slow, so only failing runs are repeated with it.
 
 use std::collections::VecDeque;
 
 use crate::faults::instance::Fault;
 use crate::report::event::Event;
 
-/// So many events of a long run are kept, the last ones.
+/// A long run keeps only this many of its most recent events.
 const MAX_EVENTS: usize = 20_000;
 /// A run with more faults than this is not shrunk.
 pub(crate) const MAX_FAULTS: usize = 200_000;
 
-/// What a run leaves behind.
 #[derive(Debug, Default)]
 pub(crate) struct Trace {
     pub(crate) events: VecDeque<Event>,
-    /// How many events before these were not kept.
+    /// The number of old events that have been dropped.
     pub(crate) forgotten: u64,
     pub(crate) faults: Vec<Fault>,
-    /// The number and the description of each choice that [`World::keeps`](crate::World::keeps) has kept.
+    /// The number and the description of each choice that [`World::keeps`](crate::World::keeps) has
+    /// kept.
     pub(crate) choices: Vec<(u32, String)>,
     /// The steps that the broken rule is about.
     pub(crate) marks: Vec<u64>,
-    /// A [`Sim`](crate::sim::Sim) keeps ten times as many events, because the cause of a stall is long before its end.
+    /// A [`Sim`](crate::sim::Sim) keeps ten times as many events, because the cause of a stall is
+    /// long before its end.
     pub(crate) is_sim: bool,
 }
 

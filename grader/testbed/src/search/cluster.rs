@@ -1,4 +1,4 @@
-//! A cluster: what scenarios are run on.
+//! Runs a scenario on a cluster: with random seeds, in every order, or under the caller's control.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::rc::Rc;
@@ -18,8 +18,9 @@ use crate::search::exhaust::{self, Bounds, Coverage};
 use crate::search::shrink::{RunOutcome, diagnose, recorded_failure, unshrunk};
 use crate::world::{Factory, World};
 
-/// A fixed number of nodes, each made by the same factory. Every run starts from a new [`World`].
-/// A [`Sim`](crate::sim::Sim) is easier to use. Choose a `Cluster` to write your own scenario, or to try every order of events.
+/// A fixed number of nodes, each made by the same factory. Every run starts from a new [`World`]. A
+/// [`Sim`](crate::sim::Sim) is easier to use. Choose a `Cluster` to write your own scenario, or to
+/// try every order of events.
 pub struct Cluster<P: Process> {
     nodes: u64,
     factory: Factory<P>,
@@ -38,20 +39,22 @@ impl<P: Process> Clone for Cluster<P> {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 #[non_exhaustive]
 pub struct Explored {
-    /// Runs, each from a seed of its own.
+    /// The number of runs, each with its own seed.
     pub runs: u32,
-    /// Steps of all runs together.
+    /// The total number of steps.
     pub steps: u64,
-    /// Messages delivered in all runs together.
+    /// The total number of messages delivered.
     pub delivered: u64,
-    /// The runs of a [`Sim`](crate::sim::Sim) whose history was too hard to check for linearizability to its end.
+    /// The runs of a [`Sim`](crate::sim::Sim) whose history was too hard to check for
+    /// linearizability to its end.
     pub undecided: u32,
 }
 
 /// A failing run, stopped before its last step.
 #[non_exhaustive]
 pub struct BeforeFailure<P: Process> {
-    /// Ready to be steered. Its invariants remember the run, and its network no longer has faults.
+    /// The world, ready to be steered. Its invariants keep their history, but its network is now
+    /// reliable.
     pub world: World<P>,
     /// The event with which the last step began.
     pub next: Option<Event>,
@@ -60,7 +63,7 @@ pub struct BeforeFailure<P: Process> {
 }
 
 impl<P: Process> Cluster<P> {
-    /// A cluster of the nodes `1..=nodes`.
+    /// Creates a cluster of the nodes `1..=nodes`. `factory` is called whenever a node boots.
     ///
     /// # Panics
     ///
@@ -82,7 +85,7 @@ impl<P: Process> Cluster<P> {
     ///
     /// # Panics
     ///
-    /// At the caller's line, with the shrunk [`Failure`], if a run fails.
+    /// If a run fails. The message shows the shrunk [`Failure`].
     #[track_caller]
     pub fn explore(
         &self,
@@ -90,14 +93,14 @@ impl<P: Process> Cluster<P> {
         runs: u32,
         scenario: impl Fn(&mut World<P>) -> Check,
     ) -> Explored {
-        // Not inside a closure: its panic would be located here, not at the caller.
+        // A panic inside a closure would not be attributed to the caller.
         match self.try_explore(name, runs, scenario) {
             Ok(explored) => explored,
             Err(failure) => panic!("{failure}"),
         }
     }
 
-    /// The same, for a caller that wants the failure.
+    /// Like [`Cluster::explore`], but returns a failure instead of panicking.
     ///
     /// # Errors
     ///
@@ -126,17 +129,16 @@ impl<P: Process> Cluster<P> {
         self.search(&mut [seed].into_iter(), &scenario).map(|_| ())
     }
 
-    /// Runs every order of events within `bounds`, and says how many schedules that were.
+    /// Tries every order of events within `bounds`, and returns what it covered.
     ///
-    /// `prepare` makes the starting point: it sets rules, hands in inputs, cuts links, and may
-    /// run time (without faults). From there any pending message may be the next to arrive, and
-    /// any node's earliest timer the next to run out, whatever the clock says: a message may take
-    /// any time. Messages that never arrive need no bound of their own, for every rule is checked
-    /// after every step, before they arrive.
+    /// `prepare` sets up the initial state. It can add rules, submit inputs, cut links and let time
+    /// pass without faults. After that, any pending message or any node's earliest timer may come
+    /// next, regardless of the clock. Invariants are checked after every step, so the search also
+    /// covers messages that never arrive.
     ///
     /// # Panics
     ///
-    /// At the caller's line, with the shrunk [`Failure`], if a rule is broken.
+    /// If a rule is broken. The message shows the shrunk [`Failure`].
     ///
     /// ```
     /// use testbed::{Boot, Bounds, Cluster, Effects, NodeId, Process};
@@ -178,7 +180,7 @@ impl<P: Process> Cluster<P> {
         }
     }
 
-    /// The same, for a caller that wants the failure.
+    /// Like [`Cluster::exhaust`], but returns a failure instead of panicking.
     ///
     /// # Errors
     ///
@@ -199,8 +201,8 @@ impl<P: Process> Cluster<P> {
         exhaust::run(bounds, &make, &prepare)
     }
 
-    /// One run of a [campaign](crate::campaign). The scenario calls [`World::inject`] where the faults are to begin, and
-    /// [`World::calm`] where they end.
+    /// Makes one run of a [campaign](crate::campaign). The scenario calls [`World::inject`] to
+    /// start the faults, and [`World::calm`] to end them.
     ///
     /// # Errors
     ///
@@ -219,7 +221,8 @@ impl<P: Process> Cluster<P> {
         Err(failure.without_faults().to_string())
     }
 
-    /// A world in which the caller is the network: see [`World::take_messages`] and [`World::timers`].
+    /// Creates a world in which the caller chooses each event. See [`World::take_messages`] and
+    /// [`World::timers`].
     #[must_use]
     pub fn steer(&self, seed: u64) -> World<P> {
         World::new(
@@ -229,7 +232,8 @@ impl<P: Process> Cluster<P> {
         )
     }
 
-    /// Runs `scenario` from `seed` up to the step that breaks a rule. None if the run passes.
+    /// Runs `scenario` from `seed` up to the step that breaks a rule. Returns `None` if the run
+    /// passes.
     pub fn steer_before_failure(
         &self,
         seed: u64,
@@ -304,7 +308,7 @@ impl<P: Process> Cluster<P> {
         Err(Box::new(diagnose(seed, broken, report.steps, &mut rerun)))
     }
 
-    /// Runs once, without shrinking: what broke.
+    /// Makes one run without shrinking, and returns the rule that it broke.
     #[cfg(test)]
     pub(crate) fn run_unshrunk(
         &self,
@@ -335,7 +339,7 @@ impl<P: Process> Cluster<P> {
     }
 }
 
-/// Says from which seed a run came that ended in a panic.
+/// Prints the run's seed while a panic unwinds. A run that ends normally forgets this guard.
 struct PrintSeedOnPanic(u64);
 
 impl Drop for PrintSeedOnPanic {

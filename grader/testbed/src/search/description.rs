@@ -4,7 +4,7 @@ use crate::engine::Settings;
 use crate::faults::list::FaultList;
 use crate::faults::source::FaultSource;
 
-/// The seed, and then the faults unless they are drawn.
+/// Writes the seed, followed by the list of faults if the run has one.
 pub(crate) fn encode_run(settings: &Settings) -> String {
     match &settings.fault_source {
         FaultSource::Drawn => settings.seed.to_string(),

@@ -1,9 +1,9 @@
-//! Numbers that stand for larger things.
+//! Replaces large values with small ids.
 
 use std::collections::HashMap;
 use std::hash::Hash;
 
-/// Gives equal things one number, from 0 on, so that a state can hold the number.
+/// Assigns consecutive ids to distinct values, so that a state can store an id instead of a value.
 ///
 /// ```
 /// let mut words = testbed::Interner::default();
@@ -26,7 +26,7 @@ impl<T> Default for Interner<T> {
 }
 
 impl<T: Clone + Eq + Hash> Interner<T> {
-    /// The number of `value`.
+    /// Returns the id of `value`, assigning a new one if necessary.
     pub fn id(&mut self, value: T) -> usize {
         if let Some(&id) = self.ids.get(&value) {
             return id;
@@ -36,11 +36,11 @@ impl<T: Clone + Eq + Hash> Interner<T> {
         self.values.len() - 1
     }
 
-    /// The thing with this number.
+    /// Returns the value with this `id`.
     ///
     /// # Panics
     ///
-    /// If none has it.
+    /// If the id has not been assigned.
     #[must_use]
     pub fn get(&self, id: usize) -> &T {
         &self.values[id]

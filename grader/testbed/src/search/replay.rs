@@ -13,7 +13,7 @@ const DEFAULT_SEED_COUNT: u64 = 20;
 
 type Run = Box<dyn Fn(u64) -> Result<(), Box<Failure>>>;
 
-/// The seed that `words` name, or the usual ones if they are empty.
+/// Parses the seed in `words`, or returns the default seeds if there is none.
 fn seeds(words: &[String]) -> Option<Vec<u64>> {
     let usual = |run| seed_for(&format!("replay {run}")).as_u64();
     match words {
@@ -23,7 +23,8 @@ fn seeds(words: &[String]) -> Option<Vec<u64>> {
     }
 }
 
-/// The scenarios of one exercise. A report names a seed but no scenario, so each is run from that seed.
+/// The scenarios of one exercise. A report names a seed but no scenario, so each is run from that
+/// seed.
 #[derive(Default)]
 pub struct Replay {
     scenarios: Vec<(String, Run)>,
@@ -41,7 +42,8 @@ impl Replay {
         self.scenarios.push((name.into(), Box::new(run)));
     }
 
-    /// The program: its arguments are `[SEED] [--shows_schedule]`. It exits with 1 if a scenario fails.
+    /// Runs the program with the arguments `[SEED] [--all]`. The exit code is 1 if a scenario
+    /// fails.
     #[must_use]
     pub fn main(&self) -> ExitCode {
         let arguments: Vec<String> = std::env::args().skip(1).collect();
@@ -51,7 +53,7 @@ impl Replay {
         ExitCode::from(code)
     }
 
-    /// The exit code and the output.
+    /// Runs the scenarios, and returns the exit code and the text to print.
     pub(crate) fn answer(&self, arguments: &[String]) -> (u8, String) {
         let shows_schedule = arguments.iter().any(|argument| argument == "--all");
         let mut words = arguments.to_vec();
@@ -82,7 +84,7 @@ impl Replay {
         )
     }
 
-    /// Each failure that differs from those before it.
+    /// Runs every scenario with `seed`, and reports each distinct failure once.
     fn failures(&self, seed: u64, shows_schedule: bool) -> String {
         let mut reported = Vec::new();
         let mut text = String::new();

@@ -1,4 +1,4 @@
-//! From a failing run to the few faults without which it does not fail.
+//! Shrinks a failing run to the few faults that it needs.
 
 use spacetime::failure::Kind;
 
@@ -8,7 +8,6 @@ use crate::faults::source::FaultSource;
 use crate::report::failure::{Broken, Failure, Origin};
 use crate::report::trace::{MAX_FAULTS, Trace};
 
-/// What one run left behind.
 pub(crate) struct RunOutcome {
     pub(crate) broken: Option<Broken>,
     pub(crate) steps: u64,
@@ -16,9 +15,9 @@ pub(crate) struct RunOutcome {
     pub(crate) trace: Option<Trace>,
 }
 
-/// The environment variable that says whether a failure is shrunk before it is told: `0` is no.
+/// The environment variable that turns shrinking off when it is set to `0`.
 ///
-/// `cargo xtask verify` sets it while it tries mutants, of which thousands fail and nobody reads how.
+/// `cargo xtask verify` sets it for mutants, where it only matters whether a test fails.
 pub const SHRINK_VARIABLE: &str = "SPLITBRAIN_SHRINK";
 
 /// Whether a failure is to be shrunk.
@@ -30,18 +29,18 @@ fn is_enabled(variable: Option<&str>) -> bool {
     variable != Some("0")
 }
 
-/// How much a shrinking may cost: so many runs, and so many steps in them together.
+/// Shrinking stops after this many runs, or after [`MAX_STEPS`] steps in total.
 const MAX_RUNS: usize = 400;
 const MAX_STEPS: u64 = 1_000_000;
 /// Runs that end in an endless exchange are long and hardly shrink, so they get fewer steps.
 const MAX_EXCHANGE_STEPS: u64 = 100_000;
 
-/// Whether a shrinking that has made so many runs and steps may make another run.
+/// Whether the shrinker may make another run, given the runs and steps that it has used.
 pub(crate) fn has_budget(runs: usize, steps: u64) -> bool {
     is_wanted() && runs < MAX_RUNS && steps < MAX_STEPS
 }
 
-/// Runs again, recorded: under which fates, and whether to keep the record.
+/// Repeats the failing run with the given faults. The flag says whether to record a trace.
 pub(crate) type Rerun<'a> = &'a mut dyn FnMut(FaultSource, bool) -> RunOutcome;
 
 /// Shrinks the run of `seed` that broke a rule, and records it.
@@ -83,12 +82,12 @@ pub(crate) fn diagnose(seed: u64, first: Broken, steps: u64, rerun: Rerun<'_>) -
     }
 }
 
-/// A failure without a record of its run.
+/// Creates a failure that has no trace.
 pub(crate) fn unshrunk(broken: Broken, seed: u64) -> Failure {
     recorded_failure(broken, seed, Trace::default())
 }
 
-/// A failure with the `trace` of its run, and without the figures of a shrinking.
+/// Creates a failure from a `trace`. The caller fills in the statistics of shrinking.
 pub(crate) fn recorded_failure(broken: Broken, seed: u64, trace: Trace) -> Failure {
     Failure {
         kind: broken.kind,
@@ -130,7 +129,8 @@ fn listed_faults(parts: &[Part]) -> FaultSource {
     FaultSource::Listed(list)
 }
 
-/// Whether two messages describe the same violation. They may differ from their first number, string or list on.
+/// Whether two messages describe the same violation. They may differ from their first number,
+/// string or list on.
 pub(crate) fn is_same_violation(one: &str, other: &str) -> bool {
     let gist = |text: &str| {
         let text = Kind::Panic.strip_mark(text).unwrap_or(text);
@@ -161,7 +161,7 @@ fn shrink_parts(mut parts: Vec<Part>, first: &Broken, rerun: Rerun<'_>) -> (Vec<
         }))
     };
 
-    // Most failures do without some whole kind of fault, such as all delays.
+    // Try removing whole kinds of fault first, since most failures need only one or two kinds.
     let kinds: [fn(&Fault) -> bool; 4] = [
         |fault| matches!(fault, Fault::Delayed { .. }),
         |fault| matches!(fault, Fault::Duplicated { .. }),
@@ -181,11 +181,11 @@ fn shrink_parts(mut parts: Vec<Part>, first: &Broken, rerun: Rerun<'_>) -> (Vec<
     (parts, runs)
 }
 
-/// The fewest of `items` with which it still `fails`, as far as taking away finds them: no single
-/// one can be spared, if enough runs were allowed (Zeller, Hildebrandt: Simplifying and Isolating
-/// Failure-Inducing Input, 2002, in the variant that only ever takes away).
+/// Removes as many `items` as possible while `fails` still holds. Given enough runs, no single item
+/// of the result can be removed. This is a variant of delta debugging (Zeller, Hildebrandt:
+/// Simplifying and Isolating Failure-Inducing Input, 2002).
 ///
-/// `fails` returns `None` when it allows no further run.
+/// `fails` can return `None` to stop early.
 pub fn minimise<T: Clone>(
     mut items: Vec<T>,
     fails: &mut dyn FnMut(&[T]) -> Option<bool>,

@@ -1,4 +1,4 @@
-//! What is a strategy by itself: constants, ranges of numbers, tuples, arrays and lists.
+//! Implements `Strategy` for constants, ranges, tuples, arrays and lists.
 
 use std::fmt::Debug;
 use std::ops::{Range, RangeInclusive};
@@ -6,7 +6,7 @@ use std::ops::{Range, RangeInclusive};
 use super::untyped::{Untyped, Value, Values};
 use super::{BoxedStrategy, Index, Strategy, from_proptest, typed};
 
-/// Always this value.
+/// A strategy that always generates the same value.
 #[derive(Debug, Clone, Copy)]
 pub struct Just<T>(pub T);
 
@@ -18,13 +18,13 @@ impl<T: Clone + Debug + 'static> Strategy for Just<T> {
     }
 }
 
-/// A type of which [`any`] value can be drawn.
+/// A type that [`any`] can generate.
 pub trait Arbitrary: Sized {
-    /// Draws from all its values.
+    /// Returns a strategy for all values of this type.
     fn arbitrary() -> BoxedStrategy<Self>;
 }
 
-/// Any value of `T`.
+/// Generates arbitrary values of `T`.
 #[must_use]
 pub fn any<T: Arbitrary>() -> BoxedStrategy<T> {
     T::arbitrary()
@@ -42,7 +42,8 @@ macro_rules! arbitrary {
 
 arbitrary!(bool, char, u8, u32, u64, u128, usize, i64, Index);
 
-/// A test may rely on the values of a wider range being distinct, so swarm runs do not favour its ends.
+/// A test may rely on the values of a wider range being distinct, so swarm runs do not favour its
+/// ends.
 const MAX_BIASED_RANGE_LEN: usize = 1 << 16;
 
 fn integers<R>(range: R) -> BoxedStrategy<R::Item>
@@ -122,9 +123,9 @@ impl<S: Strategy> Strategy for Vec<S> {
     }
 }
 
-/// The `values` as one `Vec<T>`.
+/// Collects the `values` into a `Vec<T>`.
 pub(super) fn list_of<T: 'static>(values: Values<'_>) -> Value {
-    // A loop, since `collect` is a dozen generic functions more.
+    // `collect` would instantiate a dozen more generic functions for each `T`.
     let mut list: Vec<T> = Vec::new();
     for value in values {
         list.push(value.take());

@@ -1,6 +1,7 @@
-//! Lists that lose items once more at the end of their shrinking.
+//! A list strategy that tries removing items again at the end of shrinking.
 //!
-//! proptest first removes items, and then simplifies those that are left. But a simpler item often needs fewer before it.
+//! proptest first removes items, and then simplifies those that are left. But a simpler item often
+//! needs fewer before it.
 
 use std::fmt::Debug;
 
@@ -42,7 +43,7 @@ pub(super) struct ListTree<T> {
     min_len: usize,
     /// How many items the second round has tried to remove; 0 until proptest is done.
     tried: usize,
-    /// The places of those that stay removed, in ascending order.
+    /// The indices of the removed items, in ascending order.
     removed: Vec<usize>,
 }
 

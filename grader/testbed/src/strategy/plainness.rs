@@ -1,6 +1,7 @@
-//! Drawing without unusual values, to tell a failure that was found with them in plainer terms.
+//! Turns off unusual values, so that a failure can be shown with ordinary ones where possible.
 //!
-//! Level 0 is the plainest. Choosing by level uses no random number, so a search at [`FULL`] draws what it would without levels.
+//! Level 0 is the plainest. Choosing by level uses no random number, so a search at [`FULL`] draws
+//! what it would without levels.
 
 use std::cell::Cell;
 
@@ -25,12 +26,13 @@ pub(crate) fn at_level<T>(level: usize, search: &dyn Fn() -> T) -> T {
     result
 }
 
-/// How many plainer levels there are for the value that was made since the last call; 0 if nothing in it is unusual.
+/// How many plainer levels there are for the value that was made since the last call; 0 if nothing
+/// in it is unusual.
 pub(crate) fn levels_below_last_value() -> usize {
     LEVELS_BELOW.take()
 }
 
-/// The same `values`, for which there are so many plainer `levels`.
+/// Marks `values` as unusual, and as having this many plainer `levels`.
 pub(super) fn unusual(values: Untyped, levels: usize) -> Untyped {
     values.map(Box::new(move |value| {
         LEVELS_BELOW.set(LEVELS_BELOW.get().max(levels));
@@ -38,7 +40,7 @@ pub(super) fn unusual(values: Untyped, levels: usize) -> Untyped {
     }))
 }
 
-/// Draws from the strategy of the present level, or from the last one.
+/// Draws from the strategy of the current level, or from the last one.
 pub(super) fn by_level(levels: Vec<Untyped>) -> Untyped {
     Untyped::of_untyped(ByLevel(levels))
 }

@@ -1,5 +1,6 @@
-//! Swarm testing (Groce et al., 2012): a run that leaves out some kinds of calls goes deep with the rest. When every kind is
-//! drawn in every run, three deletes in a row are rare, because a write usually comes between them.
+//! Swarm testing (Groce et al., 2012): a run that leaves out some kinds of calls goes deep with the
+//! rest. When every kind is drawn in every run, three deletes in a row are rare, because a write
+//! usually comes between them.
 //!
 //! A swarm run only shifts probabilities. It draws nothing that an ordinary run cannot draw.
 
@@ -34,7 +35,8 @@ impl<S: Strategy> Strategy for Swarm<S> {
     }
 }
 
-/// Draws the rest of this run in the ordinary way: a filter may refuse all that the run has kept.
+/// Draws the rest of this run normally, because a filter might reject every choice that the swarm
+/// has kept.
 pub(crate) fn stop() {
     IS_DRAWING.set(false);
 }

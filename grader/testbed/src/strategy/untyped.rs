@@ -1,4 +1,4 @@
-//! proptest for values of any type. Nothing here is generic over what a test draws, so it is compiled with this crate.
+//! Type-erased proptest combinators, which are compiled with this crate instead of with each test.
 
 use std::any::Any;
 
@@ -84,7 +84,7 @@ impl Untyped {
         )
     }
 
-    /// One value of each of the `parts`.
+    /// Draws a value from each of the `parts`, and combines them with `join`.
     pub(super) fn all(parts: Vec<Self>, join: fn(Values<'_>) -> Value) -> Self {
         // Nested pairs draw and shrink as one tuple does: from left to right.
         let none = Just(()).prop_map(|()| Vec::new()).boxed();
@@ -117,7 +117,7 @@ impl Untyped {
         Self(Varied::new(all, Box::new(subset)).boxed())
     }
 
-    /// A range whose first and last value are half of what it draws in every other swarm run.
+    /// Biases a range: in half of the swarm runs, half of its values are `first` or `last`.
     pub(super) fn with_ends(self, first: Self, last: Self) -> Self {
         let ordinary = self.0.clone();
         let vary = move |random: &mut Random| match random.below(2) {
@@ -127,7 +127,7 @@ impl Untyped {
         Self(Varied::new(ordinary, Box::new(vary)).boxed())
     }
 
-    /// Ascending lists of so many numbers below `length`, as `Vec<usize>`.
+    /// Generates a sorted `Vec<usize>` of `size` distinct indices below `length`.
     pub(super) fn indices(length: usize, size: SizeRange) -> Self {
         let all: Vec<usize> = (0..length).collect();
         Self::of(proptest::sample::subsequence(all, size))

@@ -1,15 +1,15 @@
-//! Checks whose failure says what was done, what came of it, and what was expected.
+//! Assertions whose messages give the action, the actual value and the expected value.
 
 use std::fmt::{Debug, Display};
 
 use spacetime::failure::{Kind, Record};
 
-/// Fails unless `actual` equals `expected`. `action` is what was done or measured; `rule` is what the
-/// handout says of it.
+/// Asserts that `actual` equals `expected`. `action` says what was done or measured, and `rule`
+/// quotes the handout.
 ///
 /// # Panics
 ///
-/// At the caller's line.
+/// If the values differ.
 #[track_caller]
 pub fn check_eq<T: Debug + PartialEq>(action: &str, actual: T, expected: T, rule: &str) {
     if actual != expected {
@@ -17,11 +17,11 @@ pub fn check_eq<T: Debug + PartialEq>(action: &str, actual: T, expected: T, rule
     }
 }
 
-/// As [`check_eq`], for values of any two types that must be displayed alike.
+/// Like [`check_eq`], but compares the `Display` output of two values of any types.
 ///
 /// # Panics
 ///
-/// At the caller's line.
+/// If the texts differ.
 #[track_caller]
 pub fn check_text(action: &str, actual: impl Display, expected: impl Display, rule: &str) {
     let texts = [actual.to_string(), expected.to_string()];
@@ -40,11 +40,11 @@ pub fn check_text(action: &str, actual: impl Display, expected: impl Display, ru
     fail(action, actual, expected, rule);
 }
 
-/// Fails unless `holds`, for results that need not equal one value: `expected` says which do, and why.
+/// Asserts a condition on a result that has several valid values. `expected` describes them.
 ///
 /// # Panics
 ///
-/// At the caller's line.
+/// If `holds` is false.
 #[track_caller]
 pub fn check(holds: bool, action: &str, actual: &(impl Debug + ?Sized), expected: &str) {
     if !holds {
@@ -57,14 +57,16 @@ pub(crate) fn fail(action: &str, actual: String, expected: String, rule: &str) -
     panic!("{}", Record::mismatch(action, actual, expected, rule))
 }
 
-/// Marks a failure's message as a stall: something had to happen, and did not. `text` says what should
-/// have happened by when, and what happened instead. A report does not call the test's rule broken then.
+/// Marks a failure's message as a stall: something had to happen, and did not. `text` says what
+/// should have happened by when, and what happened instead. The report then does not claim that the
+/// test's rule was broken.
 #[must_use]
 pub fn no_progress(text: impl Display) -> String {
     Kind::Stall.mark(text)
 }
 
-/// As [`no_progress`], if the submission only does too little, which is always safe. Otherwise `text` stays as it is.
+/// Applies [`no_progress`] if the submission merely does too little, which cannot violate safety.
+/// Otherwise it returns `text` unchanged.
 #[must_use]
 pub fn no_progress_if(does_too_little: bool, text: impl Display) -> String {
     if does_too_little {
@@ -74,21 +76,22 @@ pub fn no_progress_if(does_too_little: bool, text: impl Display) -> String {
     }
 }
 
-/// Marks a failure's message as a hang: a call has not returned. A report does not call the test's rule broken then.
+/// Marks a failure's message as a hang: a call has not returned. The report then does not claim
+/// that the test's rule was broken.
 #[must_use]
 pub fn not_returned(text: impl Display) -> String {
     Kind::Hang.mark(text)
 }
 
-/// Marks a failure's message as that of a step which only prepares the test, such as the election before
-/// a test of commitment. A report does not call the test's rule broken then.
+/// Marks a failure's message as that of a step which only prepares the test, such as the election
+/// before a test of commitment. The report then does not claim that the test's rule was broken.
 #[must_use]
 pub fn in_setup(text: impl Display) -> String {
     Kind::Setup.mark(text)
 }
 
-/// Marks the message of a check that some run of a search has reached the situation which the test is about. Such a
-/// failure mostly follows from another one, so a report tells it only if no other test has failed.
+/// Marks a failure in which no run reached the situation under test. That is usually caused by
+/// another mistake, so a report shows it only if no other test has failed.
 #[must_use]
 pub fn never_reached(text: impl Display) -> String {
     Kind::Unreached.mark(text)

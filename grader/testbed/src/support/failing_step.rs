@@ -1,4 +1,4 @@
-//! Error paths: a scenario is run once for each of its steps, and that step fails.
+//! Tests error paths by running a scenario repeatedly, with a different step failing each time.
 
 use std::fmt;
 use std::future::poll_fn;
@@ -7,16 +7,18 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
 use std::task::Poll;
 
-/// Counts the steps of one run, of which exactly one fails. Clones share the count. It is displayed as `step 3`.
+/// Counts the steps of one run, of which exactly one fails. Clones share the count. It is displayed
+/// as `step 3`.
 #[derive(Debug, Clone)]
 pub struct FailingStep {
-    /// Counted from 1.
+    /// The number of the step that fails, counted from 1.
     number: usize,
     taken: Arc<AtomicUsize>,
 }
 
-/// One run in which the first step fails, one in which the second fails, and so on. The last run is the first that ends before
-/// its failing step, so a test need not know how many steps a solution takes. There are at most `max_runs` runs.
+/// Yields a run in which the first step fails, then one in which the second fails, and so on, up to
+/// `max_runs`. It stops after a run that never reaches its failing step, so a test need not know
+/// how many steps a solution takes.
 ///
 /// ```
 /// let written = |step: testbed::FailingStep| (0..3).take_while(|_| !step.fails()).count();
@@ -35,7 +37,8 @@ pub fn failing_steps(max_runs: usize) -> impl Iterator<Item = FailingStep> {
 }
 
 impl FailingStep {
-    /// Counts a step, and returns whether it is the one to fail. A test's disk, transport or handler calls this.
+    /// Counts a step, and returns whether it is the one to fail. A test's disk, transport or
+    /// handler calls this.
     #[must_use]
     pub fn fails(&self) -> bool {
         self.taken.fetch_add(1, SeqCst) + 1 == self.number
@@ -47,8 +50,8 @@ impl FailingStep {
         self.taken.load(SeqCst) >= self.number
     }
 
-    /// Awaits `future`, and counts a step each time that it has to wait. At the failing step the future is dropped, as a
-    /// timeout would drop it, and the result is `None`.
+    /// Awaits `future`, and counts a step each time that it has to wait. At the failing step the
+    /// future is dropped, as a timeout would drop it, and the result is `None`.
     pub async fn cancel<T>(&self, future: impl Future<Output = T>) -> Option<T> {
         let mut future = pin!(future);
         poll_fn(|context| match future.as_mut().poll(context) {

@@ -1,9 +1,10 @@
-//! What a dishonest or broken peer sends: a valid message with one thing changed. Each forgery comes with words for the change.
+//! Imitates a dishonest or broken peer by changing one thing in a valid message. Each forgery comes
+//! with a description of the change.
 
-/// What is changed, and the function that changes it.
+/// The description of a change, and the function that makes it.
 pub type Change<'a, T> = (&'a str, &'a dyn Fn(&mut T));
 
-/// A copy of `valid` for each of the `changes`.
+/// Applies each of the `changes` to its own copy of `valid`.
 pub fn fields<T: Clone>(valid: &T, changes: &[Change<'_, T>]) -> Vec<(String, T)> {
     let mut forged = Vec::new();
     for (description, change) in changes {
@@ -14,7 +15,8 @@ pub fn fields<T: Clone>(valid: &T, changes: &[Change<'_, T>]) -> Vec<(String, T)
     forged
 }
 
-/// A proof with one of its `valid` items left out, replaced by a copy of another, or altered by one of the `changes`.
+/// Returns every variant of the list `valid` in which one item is omitted, replaced by another, or
+/// altered by one of the `changes`.
 pub fn items<T: Clone>(valid: &[T], changes: &[Change<'_, T>]) -> Vec<(String, Vec<T>)> {
     let mut forged = Vec::new();
     for (index, item) in valid.iter().enumerate() {
@@ -31,7 +33,7 @@ pub fn items<T: Clone>(valid: &[T], changes: &[Change<'_, T>]) -> Vec<(String, V
     forged
 }
 
-/// The `valid` bytes cut to each shorter length, and with one bit flipped in each byte.
+/// Returns every truncation of `valid`, and for each byte a copy with one of its bits flipped.
 #[must_use]
 pub fn bytes(valid: &[u8]) -> Vec<(String, Vec<u8>)> {
     let mut forged = Vec::new();

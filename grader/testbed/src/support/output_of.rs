@@ -1,12 +1,13 @@
-//! One compiled copy of a runtime's `block_on` for all futures of a suite.
+//! Erases the type of a future, so that a test suite compiles its runtime's `block_on` only once.
 
 use std::pin::Pin;
 
-/// The output of `work`, which `run` must poll to its end: `output_of(work, |work| runtime.block_on(work))`.
+/// Lets `run` drive `work` to completion, and returns its output:
+/// `output_of(work, |work| runtime.block_on(work))`.
 ///
 /// # Panics
 ///
-/// If `run` returns earlier.
+/// If `run` returns before the future has completed.
 pub fn output_of<T>(
     work: impl Future<Output = T>,
     run: impl FnOnce(Pin<Box<dyn Future<Output = ()> + '_>>),

@@ -1,4 +1,4 @@
-//! Two real threads on one object, for what a handout promises about concurrent callers.
+//! Tests concurrent calls on two real threads.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
@@ -14,19 +14,21 @@ use crate::rerun;
 
 /// How long the threads may go without finishing a round.
 const STALLED_AFTER: Duration = Duration::from_secs(4);
-/// How long they go on with extra rounds because they have not met often enough.
+/// The time limit for extra rounds, which are made if too few rounds have overlapped.
 const EXTRA_TIME: Duration = Duration::from_millis(500);
 /// The extra rounds are bounded in number too, since the object may grow with each.
 const MAX_ROUNDS_FACTOR: usize = 50;
 
-/// Calls `work(thread, round)` on the threads 0 and 1, at least `rounds` times each, and returns how many rounds each has made.
+/// Calls `work(thread, round)` on the threads 0 and 1, at least `rounds` times each, and returns
+/// how many rounds each has made.
 ///
-/// On a busy machine one thread may be done before the other begins. So both make extra rounds until `rounds` of them have
-/// overlapped, for at most half a second. `action` says what the threads do, and `rule` what the handout promises.
+/// On a busy machine one thread may be done before the other begins. So both make extra rounds
+/// until `rounds` of them have overlapped, for at most half a second. `action` says what the
+/// threads do, and `rule` what the handout promises.
 ///
 /// # Panics
 ///
-/// At the caller's line, if `work` panics or the threads are deadlocked.
+/// If `work` panics or the threads are deadlocked.
 #[track_caller]
 pub fn race(
     action: &str,

@@ -1,8 +1,9 @@
 //! Waiting in tests.
 //!
-//! What needs tokio is a macro, for two reasons. It uses the exercise's own tokio, so exercises without it do not
-//! compile it. And it panics at the test's line, which an async function cannot do: the grader tells a failed
-//! assertion from a panic of the submission by its place.
+//! The helpers that need tokio are macros, for two reasons. They use the exercise's own tokio, so
+//! other exercises need not compile it. They also panic at the test's line, which an async function
+//! cannot do, and the grader uses that location to tell a failed assertion from a panic of the
+//! submission.
 
 use std::fmt::Display;
 use std::pin::pin;
@@ -11,8 +12,8 @@ use std::time::Duration;
 
 use crate::support::check::no_progress;
 
-/// A tokio runtime on the caller's thread, whose time passes only while all tasks wait. It has no I/O, and needs
-/// tokio's feature `test-util`.
+/// A tokio runtime on the caller's thread, whose time passes only while all tasks wait. It has no
+/// I/O, and needs tokio's feature `test-util`.
 #[macro_export]
 macro_rules! paused_runtime {
     () => {
@@ -38,8 +39,8 @@ macro_rules! within {
     }};
 }
 
-/// Evaluates `condition` every `pause` until it holds, and fails the test if it still does not after `limit` on
-/// tokio's clock: `until!(limit, pause, "a leader", cluster.has_leader())`.
+/// Evaluates `condition` every `pause` until it holds, and fails the test if it still does not
+/// after `limit` on tokio's clock: `until!(limit, pause, "a leader", cluster.has_leader())`.
 #[macro_export]
 macro_rules! until {
     ($limit:expr, $pause:expr, $expected:expr, $condition:expr $(,)?) => {{
@@ -62,7 +63,7 @@ pub fn timeout_message(limit: Duration, expected: &dyn Display) -> String {
     ))
 }
 
-/// The output of a future that needs no runtime, because it waits for no timer and no I/O.
+/// Runs a future to completion without a runtime. It must not wait for timers or I/O.
 pub fn block_on<T>(future: impl Future<Output = T>) -> T {
     let mut future = pin!(future);
     let mut context = Context::from_waker(Waker::noop());

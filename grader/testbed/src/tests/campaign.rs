@@ -145,7 +145,8 @@ fn a_long_campaign_goes_beyond_the_short_one() {
     assert!(report.unwrap_err().contains("found late"));
 }
 
-/// Node 1 sends `a`, `b` and `c` to node 2 under the listed faults. Returns the report, if `check` ever fails afterwards.
+/// Node 1 sends `a`, `b` and `c` to node 2 under the listed faults. Returns the report, if `check`
+/// ever fails afterwards.
 fn search_cluster(
     names: &str,
     network: Network,

@@ -1,4 +1,4 @@
-//! An election as in Raft, right and with planted bugs.
+//! A Raft-style election, with optional planted bugs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +14,7 @@ pub(super) enum Bug {
     CountsOldVotes,
     /// Counts a vote as often as it arrives: needs one duplicate.
     CountsCopies,
-    /// Forgets over a crash whom it voted for: needs one crash between two requests.
+    /// Forgets its vote in a crash, which shows if it crashes between two requests.
     ForgetsItsVote,
 }
 
@@ -179,7 +179,7 @@ fn cluster(nodes: u64, bug: Bug, timers: bool) -> Cluster<Voter> {
     })
 }
 
-/// At most one leader a term, also over time.
+/// Checks that no term ever has two leaders, even at different times.
 pub(super) fn one_leader_a_term() -> impl FnMut(&World<Voter>) -> Result<(), String> {
     let mut leaders = BTreeMap::new();
     move |world| {

@@ -1,4 +1,4 @@
-//! Every order within bounds.
+//! Tests of exhaustive exploration.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -9,7 +9,7 @@ use crate::{Bounds, Check, Coverage, World, ms};
 
 type Scenario = fn(&mut World<Diary>) -> Check;
 
-/// All end states and all states on the way, as texts.
+/// A set of cluster states, each with one string per node.
 type States = BTreeSet<Vec<String>>;
 
 fn state(w: &World<Diary>) -> Vec<String> {
@@ -21,7 +21,7 @@ fn state(w: &World<Diary>) -> Vec<String> {
         .collect()
 }
 
-/// Explores diaries: the coverage, the states on the way, the states at the end.
+/// Explores a cluster of diaries. Returns the coverage, all visited states and the final states.
 fn states(bounds: Bounds, nodes: u64, prepare: Scenario) -> (Coverage, States, States) {
     let visited = Rc::new(RefCell::new(States::new()));
     let end = Rc::new(RefCell::new(States::new()));
@@ -156,7 +156,8 @@ fn drops_copies_and_crashes_are_tried_as_often_as_allowed() {
             .map(|state| state[1].clone())
             .collect()
     };
-    let (start, got) = (r#"["start"]"#, r#"["start", "1: a"]"#);
+    let start = r#"["start"]"#;
+    let got = r#"["start", "1: a"]"#;
     let twice = r#"["start", "1: a", "1: a"]"#;
     assert_eq!(seconds(Bounds::new()), [got]);
     assert_eq!(seconds(Bounds::new().drops(1)), [got, start]);

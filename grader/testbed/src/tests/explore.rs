@@ -8,7 +8,7 @@ use crate::{
     World, ms,
 };
 
-fn lossy(w: &mut World<Voter>) -> Check {
+fn run_with_chaos(w: &mut World<Voter>) -> Check {
     w.network(
         Network::new()
             .delay(ms(1), ms(30))
@@ -28,7 +28,7 @@ fn lossy(w: &mut World<Voter>) -> Check {
 #[test]
 fn a_correct_election_survives_random_faults() {
     let explored = voters(3, Bug::None).explore("planted", 60, |w| {
-        lossy(w)?;
+        run_with_chaos(w)?;
         w.calm()?;
         w.run_until("a leader at last", ms(20_000), |w| {
             w.nodes().any(|(_, node)| node.role == Role::Leader)
@@ -85,19 +85,23 @@ fn found(nodes: u64, bug: Bug) -> Box<Failure> {
     failure
 }
 
-/// How many of the faults that a failure takes are such, and how many are delays.
-fn count(failure: &Failure, is_such: fn(&Fault) -> bool) -> (usize, usize) {
-    let such = failure.faults.iter().filter(|fault| is_such(fault)).count();
+/// Counts the faults of a failure that match a condition, and those that are delays.
+fn count(failure: &Failure, is_expected: fn(&Fault) -> bool) -> (usize, usize) {
+    let expected = failure
+        .faults
+        .iter()
+        .filter(|fault| is_expected(fault))
+        .count();
     let delays = failure
         .faults
         .iter()
         .filter(|fault| matches!(fault, Fault::Delayed { .. }));
     assert_eq!(
-        such + delays.clone().count(),
+        expected + delays.clone().count(),
         failure.faults.len(),
         "nothing else: {failure}"
     );
-    (such, delays.count())
+    (expected, delays.count())
 }
 
 #[test]
@@ -153,7 +157,7 @@ fn a_bug_that_needs_one_crash_is_shrunk_to_it() {
     );
 }
 
-/// Adds what it is told to add, and tells it to node 2 until that says that it has it.
+/// Sends each number to node 2, which adds it up, and retries until it is acknowledged.
 struct Adder {
     sum: u64,
     acked: bool,

@@ -1,4 +1,4 @@
-//! The verbs that break things, and mend them.
+//! Tests of the faults that a scenario starts and ends itself.
 
 use super::toys::{Diary, Do, fixed_delay, script};
 use crate::{Check, Network, World, ms};

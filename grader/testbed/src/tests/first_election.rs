@@ -1,4 +1,4 @@
-//! Every order of the first election, of right voters and of wrong ones.
+//! Explores every order of the first election, with correct and with faulty voters.
 
 use std::cell::RefCell;
 use std::rc::Rc;

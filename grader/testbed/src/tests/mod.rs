@@ -1,4 +1,4 @@
-//! The simulation as a whole: its verbs, and planted bugs that it has to find and shrink.
+//! Tests of the whole simulator, including planted bugs that it must find and shrink.
 
 mod campaign;
 mod chaos;

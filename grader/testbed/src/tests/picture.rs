@@ -1,11 +1,12 @@
-//! What a reader sees first of a failed run.
+//! Tests of the diagram in a failure's report.
 
 use std::collections::BTreeMap;
 
 use super::election::{Ballot, Bug, Role, voters};
 use crate::{Bounds, Failure, ms};
 
-/// The first exploration that finds a member that votes twice. The rule marks the election of both leaders.
+/// The first exploration that finds a member that votes twice. The rule marks the election of both
+/// leaders.
 fn two_leaders() -> Box<Failure> {
     let explored = voters(3, Bug::VotesTwice).try_exhaust(&Bounds::new(), |world| {
         world.partition(&[1], &[2]);

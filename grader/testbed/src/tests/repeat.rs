@@ -1,4 +1,4 @@
-//! A run is its seed.
+//! Tests that a run depends only on its seed.
 
 use std::cell::{Cell, RefCell};
 
@@ -33,7 +33,7 @@ fn lossy(w: &mut World<Diary>) -> Check {
     Ok(())
 }
 
-/// Every event of a run, at once recorded.
+/// Records a run, and returns all its events.
 fn events(seed: u64, scenario: impl Fn(&mut World<Diary>) -> Check) -> Vec<Event> {
     let settings = Settings::drawn(seed, true);
     let factory = |boot: Boot<Vec<String>>| Diary {

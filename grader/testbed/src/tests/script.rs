@@ -1,4 +1,4 @@
-//! The verbs that run time, hand in and expect.
+//! Tests of advancing time, submitting inputs and checking expectations.
 
 use std::cell::Cell;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! The same expression, with the names of proptest and with ours, draws the same values, and shrinks them at least as far.
+//! Tests that our strategies draw the same values as proptest's, and shrink them at least as far.
 
 use std::panic::catch_unwind;
 
@@ -9,7 +9,7 @@ use crate::panics::panic_message;
 use crate::strategy::{self, BoxedStrategy, edge};
 use crate::{Difference, compare};
 
-/// Every combinator, by the names that are in scope.
+/// Uses every combinator, from whichever library is in scope.
 macro_rules! of_everything {
     () => {
         vec(
@@ -49,7 +49,7 @@ fn ours() -> impl proptest::strategy::Strategy<Value = Vec<String>> {
     of_everything!()
 }
 
-/// The value of `seed`, and each value on the way of a shrinking in which a failure needs 25 characters.
+/// Returns the value for `seed` and every value tried while shrinking it, if 25 characters fail.
 fn tried(
     strategy: &impl proptest::strategy::Strategy<Value = Vec<String>>,
     seed: u8,

@@ -1,4 +1,4 @@
-//! Processes that do little.
+//! Simple processes and helpers that the tests share.
 
 use std::time::Duration;
 
@@ -6,7 +6,7 @@ use crate::{
     Boot, Cause, Check, Cluster, Effects, Failure, Network, NodeId, Process, What, World, ms,
 };
 
-/// Keeps a diary of what reached it, with its own clock; says on demand what it is told to say.
+/// Logs every event with its local time, and performs the actions that it gets as inputs.
 #[derive(Debug, Default)]
 pub(super) struct Diary {
     pub(super) lines: Vec<(Duration, String)>,

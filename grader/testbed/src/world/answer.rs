@@ -1,12 +1,12 @@
-//! What a condition may answer.
+//! The types that a scenario's condition can return.
 
-/// The answer of a condition that [`World::run_until`](crate::World::run_until) waits for:
-/// `bool`, or an `Option` whose content is handed back.
+/// The result of a condition for [`World::run_until`](crate::World::run_until): either a `bool`, or
+/// an `Option` whose value is passed on to the caller.
 pub trait Answer {
-    /// What is handed back once it is reached.
+    /// What the caller gets once the condition is met.
     type Value;
 
-    /// The value, if it is reached.
+    /// Returns the value if the condition is met.
     fn reached(self) -> Option<Self::Value>;
 }
 

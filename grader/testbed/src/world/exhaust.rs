@@ -1,4 +1,4 @@
-//! What an exhaustive exploration needs of a world.
+//! The methods with which an exhaustive exploration controls a world.
 
 use super::World;
 use super::host::Pending;
@@ -14,7 +14,6 @@ impl<P: Process> World<P> {
         self.slab.get(ticket.slot, ticket.tag).is_some()
     }
 
-    /// Whether `ticket` is that of a timer.
     pub(crate) fn is_timer(&self, ticket: &Ticket) -> bool {
         matches!(
             self.slab.get(ticket.slot, ticket.tag),
@@ -22,7 +21,7 @@ impl<P: Process> World<P> {
         )
     }
 
-    /// A second ticket for the message of `ticket`.
+    /// Duplicates the message of `ticket`, and returns the copy's ticket without queueing it.
     pub(crate) fn copy_of(&mut self, ticket: &Ticket) -> Option<Ticket> {
         let Pending::Message {
             message,
@@ -54,7 +53,7 @@ impl<P: Process> World<P> {
         })
     }
 
-    /// The message of `ticket` is lost, as a step.
+    /// Makes a step that loses the message of `ticket`.
     pub(crate) fn drop_message(&mut self, ticket: Ticket) -> Check {
         let Some(Pending::Message {
             message, sent_at, ..
@@ -70,7 +69,7 @@ impl<P: Process> World<P> {
         self.check_rules()
     }
 
-    /// The node crashes at its time `at`, as a step.
+    /// Makes a step that crashes the node at the time `at`.
     pub(crate) fn crash_step(&mut self, id: NodeId, at: Time) -> Check {
         self.begin_step(Some(id), at)?;
         self.crash(id);

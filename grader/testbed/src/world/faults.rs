@@ -1,4 +1,4 @@
-//! The verbs of a scenario that break things, and mend them.
+//! The methods with which a scenario starts and ends faults.
 
 use super::World;
 use super::host::Pending;
@@ -20,24 +20,24 @@ impl<P: Process> World<P> {
         self.engine.network = network;
     }
 
-    /// Sets the conditions on the link from `from` to `to`, this direction alone.
+    /// Sets the conditions on the link from `from` to `to`, in that direction only.
     pub fn link(&mut self, from: NodeId, to: NodeId, network: Network) {
         self.assert_known(&[from, to]);
         self.engine.set_link(from, to, network);
     }
 
-    /// Cuts every link between a node of `one` and a node of `other`, in both directions, until
-    /// [`World::heal`]. What is underway between them is lost too.
+    /// Cuts all links between the groups `one` and `other` until [`World::heal`]. Messages in
+    /// flight are lost too, if they arrive during the partition.
     ///
     /// # Panics
     ///
-    /// As every verb that names a node: if there is no such node.
+    /// If one of the nodes does not exist, as do the other methods that take a node.
     pub fn partition(&mut self, one: &[NodeId], other: &[NodeId]) {
         self.assert_known(&[one, other].concat());
         self.engine.cut(one, other, true, None);
     }
 
-    /// Cuts every link from a node of `from` to a node of `to`; the ways back stay open.
+    /// Cuts all links from the group `from` to the group `to`, in that direction only.
     pub fn partition_one_way(&mut self, from: &[NodeId], to: &[NodeId]) {
         self.assert_known(&[from, to].concat());
         self.engine.cut(from, to, false, None);
@@ -49,46 +49,46 @@ impl<P: Process> World<P> {
         self.partition(&[id], &others);
     }
 
-    /// Cuts the link from `from` to `to`, this direction alone.
+    /// Cuts the link from `from` to `to`, in that direction only.
     pub fn cut(&mut self, from: NodeId, to: NodeId) {
         self.partition_one_way(&[from], &[to]);
     }
 
-    /// Takes back every [`World::cut`] from `from` to `to`; partitions stay.
+    /// Undoes every [`World::cut`] from `from` to `to`, but leaves partitions in place.
     pub fn mend(&mut self, from: NodeId, to: NodeId) {
         self.engine.links.mend(from, to);
         self.engine.record(from, What::Mended { to });
     }
 
-    /// Takes back all cuts and partitions, also those of a [`Chaos`] that are in force.
+    /// Removes all current cuts and partitions, including those of a [`Chaos`].
     pub fn heal(&mut self) {
         self.engine.links.mend_all();
         self.engine.record(0, What::Healed);
     }
 
-    /// From now on messages from `from` to `to` wait: they are late, not lost.
+    /// Holds back the messages from `from` to `to` until [`World::release`].
     pub fn hold(&mut self, from: NodeId, to: NodeId) {
         self.assert_known(&[from, to]);
         self.engine.links.hold(from, to);
         self.engine.record(from, What::Held { to });
     }
 
-    /// What waits between `from` and `to` arrives now, at once.
+    /// Ends a [`World::hold`]. The held messages become due immediately.
     pub fn release(&mut self, from: NodeId, to: NodeId) {
         self.engine.links.release(from, to);
         self.engine.record(from, What::Released { to });
         self.engine.release_parked();
     }
 
-    /// The node stands still, as in a long garbage collection: its clock goes on, its messages
-    /// and timers wait.
+    /// Freezes the node, as a long garbage collection would. Its clock keeps running, but its
+    /// messages and timers wait.
     pub fn pause(&mut self, id: NodeId) {
         self.assert_known(&[id]);
         self.engine.set_paused(id, true);
         self.engine.record(id, What::Paused);
     }
 
-    /// The node goes on; what waited for it happens now.
+    /// Resumes a paused node. Its waiting messages and timers become due immediately.
     pub fn resume(&mut self, id: NodeId) {
         self.assert_known(&[id]);
         self.engine.set_paused(id, false);
@@ -96,8 +96,8 @@ impl<P: Process> World<P> {
         self.engine.release_parked();
     }
 
-    /// The node crashes. Its process and timers are gone, its disk stays; messages to it are lost
-    /// until it is up again. Nothing happens if it is down.
+    /// Crashes the node, unless it is already down. It loses its process and timers but keeps its
+    /// disk, and messages to it are lost until it restarts.
     pub fn crash(&mut self, id: NodeId) {
         if self.is_up(id) {
             self.kill(id);
@@ -107,7 +107,7 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// The node boots from its disk, as a step. Nothing happens if it is up.
+    /// Restarts the node from its disk, unless it is already up. This counts as a step.
     pub fn restart(&mut self, id: NodeId) -> Check {
         self.begin()?;
         if self.is_up(id) {
@@ -117,7 +117,7 @@ impl<P: Process> World<P> {
         self.start(id)
     }
 
-    /// The disk of a crashed node is lost: it will restart empty.
+    /// Erases the disk of a crashed node.
     ///
     /// # Panics
     ///
@@ -132,20 +132,21 @@ impl<P: Process> World<P> {
         self.engine.record(id, What::Wiped);
     }
 
-    /// Sets the node's clock by `by_ms` milliseconds: ahead where positive. Pending timers stay.
+    /// Moves the node's clock forward by `by_ms` milliseconds, or back if that is negative. Pending
+    /// timers are not affected.
     pub fn skew(&mut self, id: NodeId, by_ms: i64) {
         self.assert_known(&[id]);
         self.engine.skew(id, by_ms);
     }
 
-    /// The node's clock runs `ppm` millionths too fast from now on (too slow where negative).
-    /// Timers that it sets run out by that clock; those that are pending stay.
+    /// Makes the node's clock run fast by `ppm` parts per million, or slow if that is negative.
+    /// This affects new timers, but not pending ones.
     pub fn drift(&mut self, id: NodeId, ppm: i64) {
         self.assert_known(&[id]);
         self.engine.drift(id, ppm);
     }
 
-    /// Random faults over a window that begins now. They strike while time runs.
+    /// Plans the faults of `chaos` in a window that begins now.
     pub fn chaos(&mut self, chaos: &Chaos) {
         let engine = &self.engine;
         self.plan_faults(chaos.plan(
@@ -156,14 +157,16 @@ impl<P: Process> World<P> {
         ));
     }
 
-    /// Plans a few long, overlapping faults in a window that begins now. They strike while time runs.
+    /// Plans a few long, overlapping faults in a window that begins now. They strike while time
+    /// runs.
     pub fn random_faults(&mut self, mix: &FaultMix) {
         self.plan_faults(self.draw_faults(mix));
     }
 
-    /// Lets the shrinker remove a choice of the scenario, such as a client's request. Make the choice only if this returns
-    /// `true`. The first run keeps every choice, and a report lists the descriptions of those that the failure needs.
-    /// Choices are known by their order, so whether the scenario asks must not depend on earlier answers.
+    /// Lets the shrinker remove a choice of the scenario, such as a client's request. Make the
+    /// choice only if this returns `true`. The first run keeps every choice, and a report lists the
+    /// descriptions of those that the failure needs. Choices are known by their order, so whether
+    /// the scenario asks must not depend on earlier answers.
     pub fn keeps(&mut self, describe: impl FnOnce() -> String) -> bool {
         self.engine.keeps(describe)
     }
@@ -206,9 +209,8 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// No faults from now on: every cut is mended, every held or paused thing moves on, every
-    /// node is up, the network is reliable, filters and planned faults are gone. Clocks that the
-    /// script set stay as they are.
+    /// Ends all faults. This repairs the network, resumes or restarts every node, and removes
+    /// filters and planned faults. Clocks that the scenario changed itself are left as they are.
     pub fn calm(&mut self) -> Check {
         self.begin()?;
         self.stop_injecting();
@@ -301,7 +303,7 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// Boots within a step that has begun.
+    /// Restarts a node as part of the current step.
     pub(crate) fn reboot(&mut self, id: NodeId) {
         self.revive(id);
         self.boot_up(id);

@@ -1,4 +1,4 @@
-//! A node: its process or its disk, and its timers.
+//! The state that the world keeps for each node, and for each pending event.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -9,7 +9,7 @@ use crate::process::{Boot, NodeId, Process};
 use crate::random::draws::{Draws, Purpose};
 use crate::time::{Time, micros};
 
-/// What a pending event carries.
+/// The payload of a pending event.
 pub(super) enum Pending<P: Process> {
     Message {
         message: P::Message,
@@ -18,7 +18,7 @@ pub(super) enum Pending<P: Process> {
     },
     Timer {
         timer: P::Timer,
-        /// In which step.
+        /// The step that set the timer.
         set_in: u64,
         set_at: Time,
         due: Time,
@@ -30,16 +30,16 @@ pub(super) enum Pending<P: Process> {
     Ends(u32),
 }
 
-/// One node.
+/// The simulated machine on which a process runs.
 pub(super) struct Host<P: Process> {
     /// `None` while the node is down.
     pub(super) process: Option<P>,
-    /// What the last crash left; taken by the restart.
+    /// The data that survived the last crash, until a restart hands it to the new process.
     pub(super) disk: P::Durable,
     pub(super) restarts: u64,
-    /// How many numbers it has drawn.
+    /// The node's position in its random stream.
     pub(super) drawn: u64,
-    /// Where each pending timer's event lies.
+    /// The tag and slab slot of each pending timer.
     pub(super) timers: BTreeMap<P::Timer, (Tag, u32)>,
 }
 
@@ -123,7 +123,7 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// The process dies: its disk stays, its timers do not.
+    /// Drops the node's process and timers, and keeps what it has persisted.
     pub(crate) fn kill(&mut self, id: NodeId) {
         let host = self.host_mut(id);
         let Some(process) = host.process.take() else {

@@ -1,4 +1,4 @@
-//! A world in a campaign: every message and every step of a node is an occasion for a fault.
+//! Connects a world to a campaign, which can inject a fault at every message and after every step.
 
 use std::time::Duration;
 
@@ -37,7 +37,8 @@ pub struct FaultLimits<P: Process> {
 }
 
 impl<P: Process> FaultLimits<P> {
-    /// A fault or a delay lasts between 1 ms and `longest`, or else until [`World::calm`]. A clock jumps by as much at most.
+    /// Lets a fault or delay last between 1 ms and `longest`, or else until [`World::calm`]. Clock
+    /// jumps are limited to `longest` too.
     #[must_use]
     pub fn lasting_up_to(longest: Duration) -> Self {
         Self {
@@ -48,21 +49,23 @@ impl<P: Process> FaultLimits<P> {
         }
     }
 
-    /// For a synchronous network: no message and no copy is later than this.
+    /// Limits the extra delay of messages and their copies, to model a synchronous network.
     #[must_use]
     pub fn delays_up_to(mut self, longest: Duration) -> Self {
         self.longest_delay = Some(longest);
         self
     }
 
-    /// How many millionths a clock drifts at most. The default is a tenth.
+    /// Limits clock drift to `ppm` parts per million in either direction. The default is 100,000
+    /// (10%).
     #[must_use]
     pub fn drift_up_to(mut self, ppm: u32) -> Self {
         self.drift_ppm = ppm;
         self
     }
 
-    /// A fault is possible only while `condition` allows it for the node, or for the sender of the message.
+    /// A fault is possible only while `condition` allows it for the node, or for the sender of the
+    /// message.
     #[must_use]
     pub fn only_if(
         mut self,
@@ -85,10 +88,11 @@ impl<P: Process> FaultLimits<P> {
 }
 
 impl<P: Process> World<P> {
-    /// From now on, and until [`World::calm`], `injector` decides over each message, and over the nodes after each step.
+    /// Lets `injector` add faults to each message and after each step, until [`World::calm`].
     ///
-    /// The world injects loss, delay, duplication, partition, crash, disk loss, pause, clock jump and clock drift, as far as the
-    /// handout lists them. A late message arrives even if its sender has crashed or lost its disk since.
+    /// The world injects loss, delay, duplication, partition, crash, disk loss, pause, clock jump
+    /// and clock drift, as far as the handout lists them. A late message arrives even if its sender
+    /// has crashed or lost its disk since.
     pub fn inject(&mut self, injector: &Injector, limits: FaultLimits<P>) {
         // Some runs take their faults from a mix, which cannot respect a bound on delays.
         let mut kinds = FaultMix::DEFAULT_KINDS.to_vec();
@@ -128,7 +132,8 @@ impl<P: Process> World<P> {
         nodes.iter().copied().all(allows)
     }
 
-    /// Applies the planned faults that strike messages, as far as the limits of a campaign allow them for the sender.
+    /// Applies the planned faults that strike messages, as far as the limits of a campaign allow
+    /// them for the sender.
     pub(super) fn apply_message_faults(
         &mut self,
         link: (NodeId, NodeId),
@@ -150,7 +155,7 @@ impl<P: Process> World<P> {
         )
     }
 
-    /// The messages that are still late arrive as if they were sent now.
+    /// Stops the injector, and lets delayed messages arrive as if they had been sent now.
     pub(super) fn stop_injecting(&mut self) {
         if let Some((injector, _)) = self.injecting.take() {
             injector.stop();
@@ -203,7 +208,8 @@ impl<P: Process> World<P> {
         Sent::Underway { tag, at, copy_at }
     }
 
-    /// The node that has just made a step may be hit. So may the others, in turns, since an idle node makes no steps.
+    /// Offers a fault to the node that has just made a step, and to one other node in rotation, so
+    /// that idle nodes can fail too.
     pub(super) fn inject_into_nodes(&mut self, stepped: NodeId) {
         if self
             .injecting
@@ -257,7 +263,8 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// Most often the node is cut off alone. A link fails in one direction only where any message may be lost.
+    /// Most often the node is cut off alone. A link fails in one direction only where any message
+    /// may be lost.
     fn draw_partition(
         &self,
         node: NodeId,

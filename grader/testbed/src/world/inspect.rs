@@ -1,4 +1,4 @@
-//! What a scenario and its rules may look at.
+//! The methods with which a scenario and its rules inspect the world.
 
 use std::ops::RangeInclusive;
 use std::time::Duration;
@@ -34,7 +34,8 @@ impl<P: Process> World<P> {
             .unwrap_or_else(|| panic!("{}", node_down_message(id)))
     }
 
-    /// The process of the node `id`, to be changed without effects; see [`World::call`].
+    /// Gives mutable access to the process of the node `id`. Use [`World::call`] if it needs to
+    /// send messages or set timers.
     ///
     /// # Panics
     ///
@@ -67,13 +68,13 @@ impl<P: Process> World<P> {
         self.get(id).is_some()
     }
 
-    /// True time since the start.
+    /// Returns the true time since the start of the run.
     #[must_use]
     pub fn now(&self) -> Duration {
         self.engine.elapsed()
     }
 
-    /// How many steps there were.
+    /// Returns the number of steps so far.
     #[must_use]
     pub fn steps(&self) -> u64 {
         self.engine.steps
@@ -85,30 +86,31 @@ impl<P: Process> World<P> {
         self.engine.draws.seed()
     }
 
-    /// Where the last step was; `None` before the first, and for a planned fault.
+    /// Returns the node that made the last step. There is none at the start, or after a planned
+    /// fault.
     #[must_use]
     pub fn last_stepped(&self) -> Option<NodeId> {
         self.engine.last
     }
 
-    /// A random number in `0..bound` for the script, from a stream of its own; 0 for the bound 0.
+    /// Draws a number in `0..bound` from the scenario's own stream. Returns 0 if `bound` is 0.
     pub fn random_below(&mut self, bound: u64) -> u64 {
         self.engine.script_number(bound)
     }
 
-    /// The counts of the node `id` since the start.
+    /// Returns the traffic of the node `id` since the start.
     #[must_use]
     pub fn traffic(&self, id: NodeId) -> Traffic {
         self.engine.ledger.read(id)
     }
 
-    /// The counts of all nodes together.
+    /// Returns the traffic of all nodes together.
     #[must_use]
     pub fn total_traffic(&self) -> Traffic {
         self.engine.ledger.total()
     }
 
-    /// Counts by rounds of this length from now on: round 0 begins now.
+    /// Starts counting traffic in rounds of this `length`. Round 0 begins now.
     pub fn rounds_of(&mut self, length: Duration) {
         let now = self.engine.now;
         self.engine.ledger.count_rounds(now, length);
@@ -120,7 +122,7 @@ impl<P: Process> World<P> {
         self.engine.ledger.rounds_ended()
     }
 
-    /// The counts of the node `id` in one round, so far if it is the present one.
+    /// Returns the traffic of the node `id` in a round, which may still be in progress.
     #[must_use]
     pub fn round_traffic(&self, round: usize, id: NodeId) -> Traffic {
         self.engine.ledger.round(round, id)

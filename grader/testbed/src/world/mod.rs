@@ -1,4 +1,5 @@
-//! A run: the processes, and the machinery that steps them.
+//! The event loop of one run. Start with [`World::step`]; the submodules add the methods that
+//! scenarios and searches use.
 
 mod answer;
 mod exhaust;
@@ -34,16 +35,16 @@ use rules::{Filter, Rules};
 use sampler::Sampler;
 pub use steer::Envelope;
 
-/// What makes a process, at the first boot and after each crash.
+/// Creates a process, at the first boot and after each crash.
 pub(crate) type Factory<P> = Rc<dyn Fn(Boot<<P as Process>::Durable>) -> P>;
 
-/// With fewer tickets in line it is not worth looking for dead ones.
+/// The queue is not worth cleaning until it holds at least this many stale tickets.
 const MIN_STALE_TICKETS: usize = 4_096;
 
 /// One run of a cluster, as a scenario sees it: nodes, network, clocks, rules.
 ///
-/// Nodes boot at the first verb that runs time; what a scenario says before that (network,
-/// invariants, crashes) holds from the start.
+/// The nodes boot when the scenario first advances the run. Anything that it sets up before then,
+/// such as the network, invariants or crashes, applies from the start.
 pub struct World<P: Process> {
     pub(crate) engine: Engine,
     factory: Factory<P>,
@@ -90,7 +91,7 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// The next thing happens, whatever it is. `false` if nothing is pending.
+    /// Executes the next event. Returns `false` if none is pending.
     pub fn step(&mut self) -> Check<bool> {
         self.begin()?;
         let Some(ticket) = self.next_ticket(None) else {
@@ -99,7 +100,7 @@ impl<P: Process> World<P> {
         self.execute(ticket).map(|()| true)
     }
 
-    /// Boots every node that is up, once.
+    /// Boots the nodes on the first call, and fails if a rule has already been broken.
     pub(crate) fn begin(&mut self) -> Check {
         self.check_not_broken()?;
         if std::mem::replace(&mut self.begun, true) {
@@ -114,7 +115,7 @@ impl<P: Process> World<P> {
         Ok(())
     }
 
-    /// `Err` for good once a rule is broken, even if the scenario overlooks it.
+    /// Keeps failing once a rule is broken, even if the scenario ignored the first error.
     pub(crate) fn check_not_broken(&self) -> Check {
         self.broken.clone().map_or(Ok(()), Err)
     }
@@ -134,7 +135,7 @@ impl<P: Process> World<P> {
         Err(broken)
     }
 
-    /// Takes out the next event that is due by `deadline` and can happen.
+    /// Pops the next event that is due by `deadline`, and is neither cancelled nor held back.
     pub(crate) fn next_ticket(&mut self, deadline: Option<Time>) -> Option<Ticket> {
         loop {
             let at = self.engine.queue.next_at()?;
@@ -153,9 +154,9 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// One step: the event of `ticket` happens, and every rule is checked.
+    /// Executes the event of `ticket` as one step, and checks the invariants.
     pub(crate) fn execute(&mut self, ticket: Ticket) -> Check {
-        // Before the event is taken out, so that it stays pending.
+        // Check this first, so that an interruption leaves the event pending.
         self.check_interruption()?;
         self.advance_sampler()?;
         let Some(pending) = self.slab.take(ticket.slot, ticket.tag) else {
@@ -273,7 +274,7 @@ impl<P: Process> World<P> {
         self.act(id, Process::on_start);
     }
 
-    /// Lets the process of `id` act, then has its effects happen.
+    /// Calls the process of `id`, and then applies its effects.
     fn act<T>(&mut self, id: NodeId, act: impl FnOnce(&mut P, &mut Effects<P>) -> T) -> T {
         let context = NodeContext {
             id,

@@ -1,4 +1,4 @@
-//! For a scenario that keeps its faults as data: it decides over each message, and acts between any two steps.
+//! Lets a scenario apply its own fault model, by routing each message and acting between steps.
 
 use std::time::Duration;
 
@@ -12,11 +12,11 @@ use crate::report::failure::Check;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Delivery {
-    /// It arrives once.
+    /// The message arrives once, after this delay.
     After(Duration),
-    /// It arrives after the first time, and again after the second.
+    /// The message arrives after the first delay, and a copy after the second.
     Twice(Duration, Duration),
-    /// It never arrives.
+    /// The message never arrives.
     Lost,
 }
 
@@ -24,8 +24,9 @@ pub(super) type Router<P> =
     Box<dyn FnMut(Duration, (NodeId, NodeId), &<P as Process>::Message) -> Delivery>;
 
 impl<P: Process> World<P> {
-    /// Until [`World::lose_nothing`], `router` decides over every message that the network has not lost. It gets the time,
-    /// the sender and the receiver. Messages of a node to itself are no longer reliable, in a campaign either.
+    /// Lets `router` decide the fate of every message that the network has not lost, until
+    /// [`World::lose_nothing`]. It gets the time, the link and the message. A node's messages to
+    /// itself then become subject to faults too, including those of a campaign.
     pub fn route(
         &mut self,
         router: impl FnMut(Duration, (NodeId, NodeId), &P::Message) -> Delivery + 'static,
@@ -33,8 +34,8 @@ impl<P: Process> World<P> {
         self.router = Some(Box::new(router));
     }
 
-    /// Makes the next step if it is due by `deadline`, a time since the start. Otherwise the clock moves there, and the
-    /// result is `false`.
+    /// Makes the next step if it is due by `deadline`, a time since the start. Otherwise the clock
+    /// moves there, and the result is `false`.
     pub fn step_until(&mut self, deadline: Duration) -> Check<bool> {
         self.begin()?;
         let left = deadline.saturating_sub(self.now());

@@ -18,7 +18,7 @@ struct Rule<P: Process> {
     holds: Holds<P>,
 }
 
-/// What has to hold: always, and at the end.
+/// The rules that are checked after every step, and those that are checked at the end.
 pub(super) struct Rules<P: Process> {
     always: Vec<Rule<P>>,
     finally: Vec<Rule<P>>,
@@ -38,14 +38,14 @@ impl<P: Process> Default for Rules<P> {
     }
 }
 
-/// Takes messages that its condition names.
+/// Returns `true` for the messages to drop.
 pub(super) type Filter<P> = Box<dyn FnMut(NodeId, NodeId, &<P as Process>::Message) -> bool>;
 
 impl<P: Process> World<P> {
-    /// Has `holds` checked now, and after every step. `Err` says how it is broken.
+    /// Adds a rule that is checked after every step. The error of `holds` explains a violation.
     ///
-    /// The closure may keep history (it is `FnMut`, and made anew for every run). With many
-    /// nodes, look at [`World::last_stepped`] alone.
+    /// The closure may keep history, since every run creates its own. In a large cluster, save time
+    /// by checking only [`World::last_stepped`].
     pub fn invariant(
         &mut self,
         name: &str,
@@ -66,8 +66,8 @@ impl<P: Process> World<P> {
         self.rules.always.iter().map(|rule| rule.name.as_str())
     }
 
-    /// Has `holds` checked when the scenario is over; in an exhaustive exploration, at the end of
-    /// every schedule that ran until nothing was left to happen.
+    /// Adds a rule that is checked when the scenario ends. An exhaustive exploration checks it
+    /// whenever a schedule has no events left.
     pub fn finally(
         &mut self,
         name: &str,
@@ -79,13 +79,13 @@ impl<P: Process> World<P> {
         });
     }
 
-    /// Marks a step that a broken rule is about, for the picture of the failure. A rule that marks none is about the
-    /// last step.
+    /// Marks a step that a broken rule is about, for the picture of the failure. A rule that marks
+    /// none is about the last step.
     pub fn mark(&self, step: u64) {
         self.marks.borrow_mut().push(step);
     }
 
-    /// The last step broke a rule.
+    /// Fails the run, and marks the last step unless the rule has marked others.
     pub(crate) fn fail_by_step(&mut self, broken: Broken) -> Check {
         let marks = self.marks.get_mut();
         if marks.is_empty() && self.engine.last.is_some() {
@@ -94,7 +94,8 @@ impl<P: Process> World<P> {
         self.fail(broken)
     }
 
-    /// A panic of a process fails its step, so that the run is shrunk and drawn as any other. Another panic goes on.
+    /// Turns a panic of a process into a broken rule, so that it is shrunk and drawn like any
+    /// other. Panics from elsewhere are resumed.
     pub(crate) fn fail_by_panic(&mut self, panic: Box<dyn Any + Send>) -> Check {
         if !std::mem::take(&mut self.is_acting) {
             resume_unwind(panic);
@@ -116,7 +117,7 @@ impl<P: Process> World<P> {
         outcome.or_else(|broken| self.fail_by_step(broken))
     }
 
-    /// The scenario is over: what it overlooked, and what holds at the end.
+    /// Checks all rules at the end of a scenario, and returns any failure that it ignored.
     pub(crate) fn end(&mut self) -> Check {
         self.check_not_broken()?;
         self.check_rules()?;
@@ -126,12 +127,12 @@ impl<P: Process> World<P> {
         outcome.or_else(|broken| self.fail(broken))
     }
 
-    /// Loses every message for which `filter` says so, until [`World::lose_nothing`].
+    /// Drops every message for which `filter` returns `true`, until [`World::lose_nothing`].
     pub fn lose_if(&mut self, filter: impl FnMut(NodeId, NodeId, &P::Message) -> bool + 'static) {
         self.filters.push(Box::new(filter));
     }
 
-    /// Takes back every [`World::lose_if`], and [`World::route`].
+    /// Undoes [`World::lose_if`] and [`World::route`].
     pub fn lose_nothing(&mut self) {
         self.router = None;
         self.filters.clear();

@@ -52,7 +52,8 @@ impl<P: Process> World<P> {
         self.sampler.max_steps = Some(steps);
     }
 
-    /// Finishes the current sample and starts the next one, if it is time to. Call it before each step.
+    /// Finishes the current sample and starts the next one, if it is time to. Call it before each
+    /// step.
     pub(super) fn advance_sampler(&mut self) -> Check {
         let steps = self.engine.steps;
         if !IS_ENABLED || steps < self.sampler.next_step {
@@ -130,7 +131,8 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// Returns the exchange that was seen last, provided that one of its messages is still in flight.
+    /// Returns the exchange that was seen last, provided that one of its messages is still in
+    /// flight.
     fn ongoing_exchange(&self) -> Option<Exchange> {
         let latest = self.sampler.sample.as_ref().and_then(Sample::exchange);
         let exchange = latest.or_else(|| self.sampler.exchange.clone())?;

@@ -1,4 +1,4 @@
-//! The verbs of a scenario that run time, hand in and expect.
+//! The methods with which a scenario advances time, submits inputs and checks expectations.
 
 use std::time::Duration;
 
@@ -10,17 +10,17 @@ use crate::report::failure::{Broken, Check};
 use crate::time::{Millis, Time, micros};
 
 impl<P: Process> World<P> {
-    /// Runs for `time`.
+    /// Executes events until `time` has passed.
     pub fn run_for(&mut self, time: Duration) -> Check {
         self.run_to(self.after(time), &mut |_| false).map(|_| ())
     }
 
-    /// Runs until `condition` holds, which is asked before the first and after every step. What
-    /// it found is handed back.
+    /// Runs until `condition` is met, and returns its value. The condition is checked at the start
+    /// and after every step.
     ///
     /// # Errors
     ///
-    /// The rule is broken if it does not hold `within` that time.
+    /// Reports a stall of `rule` if the condition is not met `within` that time.
     pub fn run_until<A: Answer>(
         &mut self,
         rule: &str,
@@ -48,7 +48,7 @@ impl<P: Process> World<P> {
     ///
     /// # Errors
     ///
-    /// The rule is broken if it does not.
+    /// Reports `rule` as broken if the condition is false.
     pub fn expect(&mut self, rule: &str, condition: impl FnOnce(&World<P>) -> bool) -> Check {
         self.begin()?;
         if condition(self) {
@@ -63,7 +63,7 @@ impl<P: Process> World<P> {
     ///
     /// # Errors
     ///
-    /// The rule is broken as soon as it does not.
+    /// Reports `rule` as broken as soon as the condition is false.
     pub fn expect_throughout(
         &mut self,
         time: Duration,
@@ -93,14 +93,15 @@ impl<P: Process> World<P> {
         Ok(())
     }
 
-    /// Hands `input` to the node `id` after that time; in an exhaustive exploration, at any time.
+    /// Schedules `input` for the node `id` after `time`. An exhaustive exploration tries it at
+    /// every point instead.
     pub fn input_after(&mut self, time: Duration, id: NodeId, input: P::Input) {
         self.assert_known(&[id]);
         let tag = self.engine.local_tag(id);
         self.schedule(tag, self.after(time), Pending::Input(input));
     }
 
-    /// Calls the process of `id` itself, as a step; what it leaves in `fx` happens.
+    /// Calls the process of `id` directly, and applies its effects. This counts as a step.
     ///
     /// # Errors
     ///
@@ -123,8 +124,8 @@ impl<P: Process> World<P> {
         self.check_rules().map(|()| value)
     }
 
-    /// Runs to `deadline`, or until `stop` says so, which is asked at the start, after each step
-    /// and at the end. Whether it was `stop`.
+    /// Runs until `deadline`, or until `stop` holds, and returns whether it did. `stop` is checked
+    /// at the start, after each step and at the end.
     fn run_to(&mut self, deadline: Time, stop: &mut dyn FnMut(&World<P>) -> bool) -> Check<bool> {
         self.begin()?;
         if stop(self) {

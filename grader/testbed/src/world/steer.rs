@@ -11,7 +11,8 @@ use crate::process::{NodeId, Process};
 use crate::report::failure::Check;
 use crate::time::{Time, micros};
 
-/// A message that the caller has taken out of the network. It is lost unless the caller delivers it.
+/// A message that the caller has taken out of the network. It is lost unless the caller delivers
+/// it.
 #[derive(Debug, Clone)]
 pub struct Envelope<M> {
     /// What the sender passed to [`Effects::send`](crate::Effects::send).
@@ -35,8 +36,8 @@ impl<P: Process> World<P> {
         self.begin()
     }
 
-    /// Takes all messages in flight, the oldest first. The messages of one step are ordered by receiver, because the
-    /// order of a broadcast is the solution's choice.
+    /// Takes all messages in flight, the oldest first. The messages of one step are ordered by
+    /// receiver, because the order of a broadcast is the solution's choice.
     pub fn take_messages(&mut self) -> Vec<Envelope<P::Message>> {
         let messages = self
             .slab
@@ -86,7 +87,8 @@ impl<P: Process> World<P> {
         timers
     }
 
-    /// The pending timers of the node `id`, in no particular order. Each runs from when it was set until it is due.
+    /// The pending timers of the node `id`, in no particular order. Each runs from when it was set
+    /// until it is due.
     pub fn timer_spans(&self, id: NodeId) -> impl Iterator<Item = (&P::Timer, Range<Duration>)> {
         let timers = self.host(id).timers.iter();
         timers.filter_map(|(timer, &(tag, slot))| match self.slab.get(slot, tag)? {
@@ -97,7 +99,8 @@ impl<P: Process> World<P> {
         })
     }
 
-    /// Moves all pending timers of the node `id` into the future, as if they had stood still for this time.
+    /// Moves all pending timers of the node `id` into the future, as if they had stood still for
+    /// this time.
     pub fn postpone_timers(&mut self, id: NodeId, time: Duration) {
         let later = |moment: Duration| Time::from_micros(micros(moment + time));
         let spans = self.timer_spans(id);
@@ -109,7 +112,8 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// Fires a timer if it is pending. The clock moves to its deadline, and earlier timers are late.
+    /// Fires a timer if it is pending. The clock moves to its deadline, and earlier timers are
+    /// late.
     pub fn fire_timer(&mut self, id: NodeId, timer: &P::Timer) -> Check {
         self.begin()?;
         let Some(ticket) = self.ticket_of_timer(id, timer) else {
@@ -124,7 +128,8 @@ impl<P: Process> World<P> {
         self.engine.now = self.after(time);
     }
 
-    /// Forgets all rules, and that one was broken, so that the run can go on and show the consequences.
+    /// Forgets all rules, and that one was broken, so that the run can go on and show the
+    /// consequences.
     pub fn continue_unchecked(&mut self) {
         self.broken = None;
         self.rules = Rules::default();

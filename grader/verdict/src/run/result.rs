@@ -108,7 +108,7 @@ impl TestResult {
             assertion_with_calls(observation, &panic_mark).filter(|_| status == Status::Failed);
         let message = message.unwrap_or_else(|| explain::explain(status, deadline, observation));
         let (mut message, picture) = Run::of_message(&message);
-        let (stderr, told) = Record::split_told(&observation.stderr.text, secret);
+        let (stderr, told) = Record::extract_grader_message(&observation.stderr.text, secret);
         let mut timeout_kind = Kind::Hang;
         if let Some(told) = told
             && status == Status::TimedOut

@@ -1,4 +1,4 @@
-//! How a run of a campaign learns which faults strike it.
+//! Chooses the faults in one run of a campaign.
 
 mod plan;
 
@@ -15,7 +15,8 @@ use crate::faults::list::hash;
 use crate::panics::lock;
 use crate::random::{Random, log_uniform};
 
-/// Decides over the faults of one run. The run asks it at every step at which something could go wrong. Clones share the run.
+/// Chooses the faults of one run. A scenario consults it at every step at which something could go
+/// wrong. Clones share their state.
 #[derive(Clone)]
 pub struct Injector {
     seed: u64,
@@ -31,7 +32,7 @@ struct State {
     history: History,
 }
 
-/// What a run has asked, and what it was told.
+/// The steps of a run, and the faults that were injected at them.
 #[derive(Default)]
 pub(crate) struct History {
     /// Each step, with the faults that were possible there.
@@ -64,22 +65,24 @@ impl Injector {
         }
     }
 
-    /// The seed for all that is not a fault: the size of the cluster, its settings, the clients' calls.
+    /// Returns the seed for the scenario's other choices, such as the cluster's size and the calls.
     #[must_use]
     pub fn seed(&self) -> u64 {
         self.seed
     }
 
-    /// Which of the `possible` faults strikes this step, if any. Only faults that the handout lists ever do.
+    /// Decides whether one of the `possible` faults happens at this step. It chooses only faults
+    /// that the handout lists.
     ///
-    /// `step` says what is about to happen, such as `node 2 sends Vote to node 1`. It should contain no time and no random id,
-    /// so that the campaign recognises the step in a run with fewer faults.
+    /// `step` says what is about to happen, such as `node 2 sends Vote to node 1`. It should
+    /// contain no time and no random id, so that the campaign recognises the step in a run with
+    /// fewer faults.
     pub fn at(&self, step: impl Display, possible: &[Fault]) -> Option<Injection> {
         let step = step.to_string();
         self.at_key(hash(&step), &step, possible)
     }
 
-    /// The same, but `step` is formatted only for a report.
+    /// Like [`Injector::at`], but identifies the step by `key`, and formats it only for a report.
     pub(crate) fn at_key(
         &self,
         key: u64,
@@ -115,13 +118,14 @@ impl Injector {
         })
     }
 
-    /// Whether this run has the faults of a [`FaultMix`](crate::FaultMix), instead of independent faults at each step.
+    /// Whether this run has the faults of a [`FaultMix`](crate::FaultMix), instead of independent
+    /// faults at each step.
     pub(crate) fn is_mixed(&self) -> bool {
         matches!(&lock(&self.state).plan, Plan::Random(faults) if faults.is_mixed)
     }
 
-    /// Decides whether to inject the `nth` fault that a [`FaultMix`](crate::FaultMix) has drawn for this run. A replay
-    /// injects only the faults that it lists.
+    /// Decides whether to inject the `nth` fault that a [`FaultMix`](crate::FaultMix) has drawn for
+    /// this run. A replay injects only the faults that it lists.
     pub(crate) fn keeps(&self, nth: u64, planned: &PlannedFault) -> bool {
         let strike = Strike {
             step: StepName { key: u64::MAX, nth },
@@ -151,12 +155,14 @@ impl Injector {
         self.model.contains(&fault)
     }
 
-    /// No further fault strikes. The run now ends those that still last, and checks that the system makes progress.
+    /// Stops injecting faults. The scenario should now end any that are still active, and check
+    /// that the system makes progress.
     pub fn stop(&self) {
         lock(&self.state).is_stopped = true;
     }
 
-    /// Adds a line to the report of a failed run, such as a client's call and its result. Other runs do not format it.
+    /// Adds a line to the report of a failed run, such as a client's call and its result. Other
+    /// runs do not format it.
     pub fn note(&self, line: impl Display) {
         if self.is_reported {
             let note = Line::Note(line.to_string());
@@ -179,10 +185,11 @@ impl fmt::Debug for Injector {
     }
 }
 
-/// A fault that strikes now. Its parameters are drawn from it, so that they stay the same when other faults are removed.
+/// A fault that strikes now. Its parameters are drawn from it, so that they stay the same when
+/// other faults are removed.
 #[derive(Debug, Clone)]
 pub struct Injection {
-    /// One of the faults that the step called possible.
+    /// The kind of fault, which is one of those passed to [`Injector::at`].
     pub fault: Fault,
     is_until_the_end: bool,
     random: Random,
@@ -194,7 +201,8 @@ impl Injection {
         (!self.is_until_the_end).then(|| self.duration(shortest, longest))
     }
 
-    /// A time between the bounds, for a fault that the handout limits. Each order of magnitude is equally likely.
+    /// Draws a duration between the bounds, for a fault that the handout limits. Each order of
+    /// magnitude is equally likely.
     pub fn duration(&mut self, shortest: Duration, longest: Duration) -> Duration {
         if self.is_until_the_end {
             return longest;
@@ -204,7 +212,7 @@ impl Injection {
         Duration::from_micros(drawn as u64).clamp(shortest, longest)
     }
 
-    /// A number in `0..bound`, such as the node that is hit.
+    /// Draws a number in `0..bound`, for example to choose the affected node.
     pub fn below(&mut self, bound: usize) -> usize {
         self.random.below(bound)
     }

@@ -6,8 +6,9 @@ use std::ops::Range;
 use crate::faults::category::Fault;
 use crate::random::{Random, fraction, log_uniform};
 
-/// The name of a step: a hash of its description, and its number among the steps with that description. Unlike its position
-/// in the run, the name usually stays the same when an earlier fault is removed.
+/// The name of a step: a hash of its description, and its number among the steps with that
+/// description. Unlike its position in the run, the name usually stays the same when an earlier
+/// fault is removed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct StepName {
     pub(crate) key: u64,
@@ -19,7 +20,8 @@ pub(crate) struct StepName {
 pub(crate) struct Strike {
     pub(crate) step: StepName,
     pub(crate) fault: Fault,
-    /// The seed of the fault's parameters. With [`UNTIL_THE_END`], the fault lasts as long as faults are injected.
+    /// The seed of the fault's parameters. With [`UNTIL_THE_END`], the fault lasts as long as
+    /// faults are injected.
     pub(crate) seed: u64,
 }
 
@@ -48,8 +50,9 @@ impl Plan {
     }
 }
 
-/// Each run draws its own weather. Some kinds of fault are left out, the others are rare or frequent, and in half of the runs
-/// they all fall into one short stretch. A few faults that meet find more than a steady drizzle of all kinds.
+/// The fault rates of one random run. Some kinds are left out, and in half of the runs all faults
+/// fall into one short stretch, because a few overlapping faults find more bugs than a steady rate
+/// of every kind.
 pub(crate) struct RandomFaults {
     random: Random,
     chances: BTreeMap<Fault, f64>,
@@ -58,7 +61,7 @@ pub(crate) struct RandomFaults {
     pub(super) is_mixed: bool,
 }
 
-/// The range of how often a kind of fault strikes in a run, on average.
+/// The bounds on the expected number of faults of one kind in a run.
 const FAULTS_PER_RUN: (f64, f64) = (0.7, 40.0);
 
 impl RandomFaults {

@@ -1,4 +1,4 @@
-//! How far an exhaustive exploration goes, and how far it went.
+//! The limits of an exhaustive exploration, and the coverage that it achieved.
 
 /// The bounds of an exhaustive exploration. Within them every order is run.
 ///
@@ -28,8 +28,8 @@ impl Default for Bounds {
 }
 
 impl Bounds {
-    /// 64 steps a schedule, one timer a node, no faults, links without order, a million
-    /// schedules, reduced.
+    /// Allows a million schedules of up to 64 steps, with one timer per node and no faults. Links
+    /// are unordered, and [reduction](Self::reduce) is on.
     #[must_use]
     pub fn new() -> Self {
         Self {
@@ -45,37 +45,37 @@ impl Bounds {
         }
     }
 
-    /// At most so many steps a schedule. One that is cut short makes the coverage incomplete.
+    /// Limits the steps in a schedule. Cutting a schedule short makes the coverage incomplete.
     #[must_use]
     pub fn depth(mut self, steps: usize) -> Self {
         self.depth = steps;
         self
     }
 
-    /// At most so many timers of each node run out in a schedule.
+    /// Limits how many timers fire on each node in a schedule.
     #[must_use]
     pub fn timers_per_node(mut self, count: u32) -> Self {
         self.timers_per_node = count;
         self
     }
 
-    /// At most so many messages are lost in a schedule. Only rules that wait for the end need
-    /// it: a message that has not arrived yet is as good as lost.
+    /// Limits the lost messages in a schedule. Only rules that are checked at the end need this,
+    /// because an invariant cannot tell a lost message from a late one.
     #[must_use]
     pub fn drops(mut self, count: u32) -> Self {
         self.drops = count;
         self
     }
 
-    /// At most so many messages arrive twice in a schedule, the copy at any later time.
+    /// Limits the duplicated messages in a schedule. A copy may arrive at any later time.
     #[must_use]
     pub fn duplicates(mut self, count: u32) -> Self {
         self.duplicates = count;
         self
     }
 
-    /// At most so many crashes in a schedule; the node may restart at any later
-    /// step. One that the preparation crashed stays down.
+    /// Limits the crashes in a schedule. A node may restart at any later step, unless it crashed
+    /// during the preparation.
     #[must_use]
     pub fn crashes(mut self, count: u32) -> Self {
         self.crashes = count;
@@ -90,15 +90,15 @@ impl Bounds {
         self
     }
 
-    /// Ends after so many schedules; the coverage is incomplete then.
+    /// Stops the search after `count` schedules, which leaves the coverage incomplete.
     #[must_use]
     pub fn schedules(mut self, count: u64) -> Self {
         self.schedules = count;
         self
     }
 
-    /// Ends with the schedule in which so many steps have been made in all; the coverage is incomplete then. This bounds
-    /// the time, which [`Self::schedules`] does not: it leaves out the schedules that are pruned.
+    /// Stops the search once it has made `count` steps and finished the current schedule. This
+    /// bounds the running time, unlike [`Self::schedules`], which does not count pruned schedules.
     #[must_use]
     pub fn steps(mut self, count: u64) -> Self {
         self.steps = count;
@@ -119,17 +119,15 @@ impl Bounds {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 #[non_exhaustive]
 pub struct Coverage {
-    /// Schedules that ran until nothing was left to happen, or to the depth. With reduction each
-    /// stands for all that differ from it only in the order of steps of different nodes.
+    /// The number of schedules that ran to their end or to the depth limit. With reduction, each
+    /// represents all those that differ only in the order of steps on different nodes.
     pub schedules: u64,
-    /// Schedules that were given up because all that was left to happen had been run in another
-    /// order.
+    /// The number of schedules that were abandoned because an equivalent one had been tried.
     pub pruned: u64,
-    /// Steps in all, those repeated on the way to a branch included.
+    /// The total number of steps, including those that were repeated to return to a branch.
     pub steps: u64,
-    /// The steps of the longest schedule.
+    /// The length of the longest schedule.
     pub deepest: usize,
-    /// Whether that is all there is within the bounds on timers and faults: no schedule was cut
-    /// short, none is left out.
+    /// Whether the search finished every schedule that the bounds on timers and faults allow.
     pub complete: bool,
 }

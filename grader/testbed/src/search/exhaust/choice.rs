@@ -1,23 +1,23 @@
-//! What may happen next.
+//! The choices at which an exhaustive exploration branches.
 
 use crate::engine::queue::Tag;
 use crate::process::NodeId;
 
-/// One thing that may happen next. Its name is the same in every schedule in which it is open.
+/// A possible next step. It has the same value in every schedule in which it is enabled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Choice {
-    /// A message arrives, a timer runs out, an input is handed in.
+    /// Delivers a message or an input, or fires a timer.
     Take(Tag),
-    /// A message arrives, and will arrive once more.
+    /// Delivers a message, and leaves a copy pending.
     Duplicate(Tag),
-    /// A message is lost.
+    /// Loses a message.
     Drop(Tag),
     Crash(NodeId),
     Restart(NodeId),
 }
 
 impl Choice {
-    /// A word that [`Choice::from_word`] reads.
+    /// Encodes the choice for `replay`, which reads it with [`Choice::from_word`].
     pub(crate) fn to_word(self) -> String {
         match self {
             Choice::Take(Tag(tag)) => format!("t{tag} "),
@@ -48,7 +48,7 @@ impl Choice {
         }
     }
 
-    /// Whether it uses up a bound that all nodes share.
+    /// Whether this choice counts against a limit that all nodes share.
     fn uses_fault_budget(self) -> bool {
         matches!(
             self,
@@ -56,8 +56,8 @@ impl Choice {
         )
     }
 
-    /// Whether the two lead to the same state in either order, and neither opens or closes the
-    /// other: they change different nodes, and do not compete for the same bound.
+    /// Whether both orders of the choices are possible and lead to the same state. That is so if
+    /// they affect different nodes and do not compete for a limit.
     pub(crate) fn commutes_with(self, other: Choice) -> bool {
         self.node() != other.node() && !(self.uses_fault_budget() && other.uses_fault_budget())
     }

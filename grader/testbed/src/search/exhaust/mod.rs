@@ -1,4 +1,4 @@
-//! Every order of events within bounds.
+//! Tries every order of events within given bounds.
 
 mod bounds;
 mod choice;
@@ -16,7 +16,7 @@ use choice::Choice;
 use search::{Search, System};
 use subject::Subject;
 
-/// Explores; see [`Cluster::exhaust`](crate::Cluster::exhaust).
+/// Implements [`Cluster::exhaust`](crate::Cluster::exhaust).
 pub(crate) fn run<P: Process>(
     bounds: &Bounds,
     make: &dyn Fn(bool) -> World<P>,
@@ -64,8 +64,8 @@ fn search_and_shrink<P: Process>(
     }))
 }
 
-/// The shortest part of `schedule` that still breaks `rule`: steps that are left out just have
-/// not happened yet.
+/// Removes the steps of `schedule` that are not needed to break `rule`; their events simply stay
+/// pending. Also returns the number of runs that this took.
 fn shrink(schedule: Vec<Choice>, rule: &str, system: &mut dyn System) -> (Vec<Choice>, usize) {
     let mut runs = 0;
     let mut steps = 0;
@@ -81,7 +81,7 @@ fn shrink(schedule: Vec<Choice>, rule: &str, system: &mut dyn System) -> (Vec<Ch
     (shrunk, runs)
 }
 
-/// Takes `choices` from the start, as far as they are open: the rule that was broken.
+/// Replays `choices` from the start, skipping any that are not enabled. Returns the broken rule.
 fn follow(system: &mut dyn System, choices: &[Choice]) -> Option<Broken> {
     if let Err(broken) = system.reset() {
         return Some(broken);

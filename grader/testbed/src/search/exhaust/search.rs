@@ -10,29 +10,28 @@ use super::bounds::{Bounds, Coverage};
 use super::choice::Choice;
 use crate::report::failure::Check;
 
-/// What is searched.
+/// The system under test, behind a trait so that the search is compiled only once.
 pub(crate) trait System {
-    /// Back to the starting point.
+    /// Returns to the initial state.
     fn reset(&mut self) -> Check;
-    /// Everything that may happen next, in ascending order.
+    /// Replaces `choices` with the possible next steps, in ascending order.
     fn enabled(&self, choices: &mut Vec<Choice>);
-    /// `choice` happens.
+    /// Makes a step, and checks the invariants.
     fn take(&mut self, choice: Choice) -> Check;
-    /// Nothing is left to happen: what has to hold at the end.
+    /// Checks the rules that must hold when no step remains.
     fn end(&mut self) -> Check;
 }
 
-/// A point of the present schedule.
+/// A branching point in the current schedule.
 struct Fork {
-    /// What is still to be tried here; the next one last.
+    /// A stack of the choices that remain to be tried here.
     todo: Vec<Choice>,
-    /// What was taken here.
+    /// The choice that the current schedule makes here.
     taken: Option<Choice>,
-    /// What need not be tried here, nor below until something that does not commute happens.
+    /// The choices to skip, here and later, until a step is taken that does not commute with them.
     asleep: Vec<Choice>,
 }
 
-/// A search under way.
 pub(crate) struct Search {
     bounds: Bounds,
     path: Vec<Fork>,
@@ -56,12 +55,12 @@ impl Search {
         self.coverage
     }
 
-    /// The present schedule.
+    /// Returns the choices of the current schedule.
     pub(crate) fn schedule(&self) -> Vec<Choice> {
         self.path.iter().filter_map(|fork| fork.taken).collect()
     }
 
-    /// Runs every schedule, to the first that breaks a rule.
+    /// Runs every schedule, and stops at the first that breaks a rule.
     pub(crate) fn run(&mut self, system: &mut dyn System) -> Check {
         system.reset()?;
         loop {
@@ -79,7 +78,7 @@ impl Search {
         }
     }
 
-    /// Goes on from here to the end of a schedule.
+    /// Extends the current schedule until it ends or is pruned.
     fn descend(&mut self, system: &mut dyn System) -> Check {
         let mut enabled = Vec::new();
         loop {
@@ -124,7 +123,7 @@ impl Search {
         fork.taken.map_or(Ok(()), |choice| system.take(choice))
     }
 
-    /// What sleeps after the last taken choice: all that slept or was tried before and commutes.
+    /// Returns the sleeping choices of the last fork that commute with the choice taken there.
     fn next_sleep_set(&self) -> Vec<Choice> {
         let Some(Fork {
             taken: Some(taken),
@@ -139,7 +138,7 @@ impl Search {
         asleep
     }
 
-    /// Back to the last fork at which something is still to be tried; `false` if there is none.
+    /// Pops forks until one has an untried choice. Returns `false` if none does.
     fn backtrack(&mut self) -> bool {
         while let Some(fork) = self.path.last_mut() {
             if self.bounds.reduce {
@@ -154,7 +153,7 @@ impl Search {
         false
     }
 
-    /// Runs the way to the last fork again, and takes its next choice.
+    /// Replays the schedule up to the last fork, and takes its next choice.
     fn return_to_fork(&mut self, system: &mut dyn System) -> Check {
         system.reset()?;
         for choice in self.path.iter().filter_map(|fork| fork.taken) {

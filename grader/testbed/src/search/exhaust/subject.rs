@@ -1,4 +1,4 @@
-//! A world whose next step is chosen, not timed.
+//! Adapts a world so that the search chooses the next step, instead of the clock.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -14,11 +14,10 @@ use crate::rerun;
 use crate::time::Time;
 use crate::world::World;
 
-/// The world at a point of a schedule.
+/// A world, with its pending events and the faults that the current schedule has used.
 ///
-/// Each node has its own time, the earliest at which it can have got here: a message arrives
-/// after it was sent, a timer runs out after its delay. So what a node reads from its clock does
-/// not depend on steps of others that it has not heard of.
+/// Each node has its own time, which advances only as far as its messages and timers require. Its
+/// clock therefore reveals nothing about the order of steps on other nodes.
 pub(super) struct Subject<'a, P: Process> {
     bounds: Bounds,
     make: &'a dyn Fn(bool) -> World<P>,
@@ -59,14 +58,14 @@ impl<'a, P: Process> Subject<'a, P> {
         }
     }
 
-    /// Takes `choices` once more, recorded.
+    /// Replays `choices` with recording turned on.
     pub(super) fn record(&mut self, choices: &[Choice]) -> (Option<Broken>, Trace) {
         self.recorded = true;
         let broken = follow(self, choices);
         (broken, self.world.engine.trace.take().unwrap_or_default())
     }
 
-    /// What was scheduled by the last step joins the pool.
+    /// Moves newly scheduled events into the pool, and drops cancelled ones.
     fn collect(&mut self) {
         self.pool.extend(self.world.engine.queue.drain());
         let world = &self.world;
@@ -74,7 +73,7 @@ impl<'a, P: Process> Subject<'a, P> {
         self.pool.sort_unstable_by_key(|ticket| ticket.tag);
     }
 
-    /// The first timer of `node` to run out by its own clock; timers of one node keep order.
+    /// Returns the only timer of `node` that may fire next, since a node's timers keep their order.
     fn earliest_timer(&self, node: NodeId) -> Option<Tag> {
         let timers = self
             .pool
@@ -163,7 +162,7 @@ impl<'a, P: Process> Subject<'a, P> {
         self.world.drop_message(Ticket { at, ..ticket })
     }
 
-    /// The time of `node` at a step that cannot be before `at`.
+    /// Advances the time of `node` to at least `at`, and returns it.
     fn advance_time(&mut self, node: NodeId, at: Time) -> Time {
         let time = &mut self.times[node as usize];
         *time = at.max(*time);

@@ -1,8 +1,8 @@
-//! Every state that a system can reach, the nearest first.
+//! A breadth-first search over the states that a system can reach.
 //!
-//! [`Cluster::exhaust`](crate::Cluster::exhaust) runs processes that cannot be copied, so it runs every *order* of
-//! events from the start. Where a state is plain data it need not be reached twice: then the *states* are what is
-//! counted, which are far fewer than the ways that lead to them.
+//! [`Cluster::exhaust`](crate::Cluster::exhaust) cannot copy its processes, so it must run every
+//! *order* of events from the start. If the state is plain data, it is enough to visit each *state*
+//! once, which is far less work.
 
 mod report;
 mod seen;
@@ -18,7 +18,7 @@ use crate::rerun::{self, Search, Task};
 pub use report::{Counterexample, Covered};
 use seen::Seen;
 
-/// Takes what may happen next in a state.
+/// Collects the successors of a state.
 pub struct Steps<S, L = String> {
     reached: Vec<S>,
     /// The step whose label is wanted.
@@ -35,7 +35,7 @@ impl<S, L> Steps<S, L> {
         }
     }
 
-    /// `state` may come next. `what` says in a few words what happens then; it is called only for a report.
+    /// Adds `state` as a successor. `what` describes the step, and is called only for a report.
     pub fn add(&mut self, state: S, what: impl FnOnce() -> L) {
         if self.wanted == Some(self.reached.len()) {
             self.label = Some(what());
@@ -44,18 +44,18 @@ impl<S, L> Steps<S, L> {
     }
 }
 
-/// Visits every state that can be reached from `start`, each once and the nearest first. `visit` adds all that may
-/// happen in a state, and returns an error if the state breaks a rule. The search ends after `max_states` states, and says
-/// so in what it returns.
+/// Visits each state that is reachable from `start` once, breadth first. `visit` adds the
+/// successors of a state, or returns an error if it breaks a rule. The search stops after
+/// `max_states` states, and the result says whether it was complete.
 ///
-/// A state has to hold all that the future depends on, and nothing else: what is not hashed is taken for equal. Keep
-/// it small, for instance with an [`Interner`](crate::Interner): the states of one distance from the start, and of the
-/// next, are in memory. Of all others 8 bytes of their hash are, and 8 that lead back. (In one of 37 million searches
-/// two of a million states have the same hash; then the second is not visited.)
+/// States with the same hash count as equal, so the hash must cover everything that affects later
+/// steps. Keep states small, for instance with an [`Interner`](crate::Interner), because two levels
+/// of the search are held in memory. Each older state takes about 16 bytes. With a million states,
+/// a hash collision hides one of them in one search out of 37 million.
 ///
 /// # Panics
 ///
-/// At the caller's line, with the [`Counterexample`], if a rule is broken.
+/// If a rule is broken. The message shows the [`Counterexample`].
 ///
 /// ```
 /// // Jugs of 5 and 3 litres, and a well.
@@ -85,18 +85,18 @@ pub fn every_state<S: Clone + Hash>(
     max_states: usize,
     visit: impl FnMut(&S, &mut Steps<S>) -> Result<(), String>,
 ) -> Covered {
-    // Not inside a closure: its panic would be located here, not at the caller.
+    // A panic inside a closure would not be attributed to the caller.
     match try_every_state(start, max_states, visit) {
         Ok(covered) => covered,
         Err(path) => panic!("{path}"),
     }
 }
 
-/// The same, for a caller that wants the counterexample.
+/// Like [`every_state`], but returns a counterexample instead of panicking.
 ///
 /// # Errors
 ///
-/// A shortest way to a state that breaks a rule.
+/// Returns a shortest path to a state that breaks a rule.
 pub fn try_every_state<S: Clone + Hash>(
     start: S,
     max_states: usize,
@@ -111,11 +111,12 @@ pub fn try_every_state<S: Clone + Hash>(
     })
 }
 
-/// The same, with any data in place of the text of a step: what a [`Recording`](crate::Recording) needs of it.
+/// Like [`try_every_state`], but steps can have labels of any type, such as the data for a
+/// [`Recording`](crate::Recording).
 ///
 /// # Errors
 ///
-/// A shortest way to a state that breaks a rule.
+/// Returns a shortest path to a state that breaks a rule.
 pub fn try_every_state_with_labels<S: Clone + Hash, L>(
     start: S,
     max_states: usize,
@@ -190,14 +191,14 @@ fn breadth_first<S: Clone + Hash, L>(
     Ok(covered)
 }
 
-/// The same in every run: what a report says must come again.
+/// Hashes with fixed keys, so that searches are reproducible.
 fn hash(state: &impl Hash) -> u64 {
     let mut hasher = DefaultHasher::new();
     state.hash(&mut hasher);
     hasher.finish()
 }
 
-/// The labels of the steps with these numbers, each taken from where the one before it leads, and the state after them.
+/// Follows a `path` of successor indices from `start`. Returns the labels and the final state.
 fn follow<S, L>(
     start: S,
     path: &[usize],

@@ -1,20 +1,20 @@
-//! What a search says in the end.
+//! The results of a search over states.
 
 use std::fmt;
 
 use spacetime::failure::{Kind, Record, details_follow};
 
-/// How far a search went.
+/// What a search over states has covered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 #[non_exhaustive]
 pub struct Covered {
-    /// Different states.
+    /// The number of distinct states.
     pub states: usize,
-    /// Steps between them, those to a state that was known already included.
+    /// The number of transitions, including those to states that were already known.
     pub steps: u64,
-    /// Steps from the start to the farthest state.
+    /// The distance from the start to the farthest state.
     pub farthest: usize,
-    /// Whether these are all states that there are.
+    /// Whether every reachable state was visited.
     pub complete: bool,
 }
 
@@ -35,17 +35,17 @@ impl fmt::Display for Covered {
     }
 }
 
-/// A shortest way to a state that breaks the rule.
+/// A shortest path to a state that breaks a rule.
 #[derive(Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Counterexample<L = String> {
-    /// What happens, from the start on.
+    /// The labels of the steps, in order.
     pub steps: Vec<L>,
-    /// Whether the system went the same way when the steps were repeated. If not, `steps` ends early.
+    /// Whether the steps could be repeated. If not, `steps` ends early.
     pub is_repeatable: bool,
-    /// How the rule is broken then.
+    /// Explains how the final state breaks the rule.
     pub message: String,
-    /// What was searched until then.
+    /// What the search had covered when it found this state.
     pub covered: Covered,
 }
 

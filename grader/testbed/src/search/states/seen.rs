@@ -1,9 +1,9 @@
-//! Which states are known, and from where: 17 bytes for each, whatever its size.
+//! The set of visited states, which takes 17 bytes per state regardless of its size.
 
 use std::collections::HashSet;
 use std::hash::{BuildHasherDefault, Hasher};
 
-/// Hashes of states, each with the number of the state, and of the step from there, that led to it first.
+/// The hash of each known state, and the predecessor and step through which it was first reached.
 pub(super) struct Seen {
     hashes: HashSet<u64, BuildHasherDefault<IdentityHasher>>,
     origins: Vec<(u32, u32)>,
@@ -16,14 +16,14 @@ impl Seen {
         Self {
             hashes: HashSet::default(),
             origins: Vec::new(),
-            // Their numbers have 32 bits.
+            // State numbers are stored in 32 bits.
             max_states: max_states.min(u32::MAX as usize),
             has_overflowed: false,
         }
     }
 
-    /// Adds a state, the start first. Returns whether it is new, and not one too many. States have numbers from 0 on, in
-    /// the order in which they are added.
+    /// Adds a state unless it is known or the set is full, and returns whether it did. States are
+    /// numbered in this order, and state 0 must be the start.
     pub(super) fn add(&mut self, hash: u64, (from, step): (usize, usize)) -> bool {
         if self.origins.len() == self.max_states {
             self.has_overflowed |= !self.hashes.contains(&hash);
@@ -40,7 +40,7 @@ impl Seen {
         self.has_overflowed
     }
 
-    /// The steps from the start to a state.
+    /// Returns the successor indices that lead from the start to `state`.
     pub(super) fn path_to(&self, mut state: usize) -> Vec<usize> {
         let mut path = Vec::new();
         while state > 0 {
@@ -53,7 +53,7 @@ impl Seen {
     }
 }
 
-/// A hash needs no hashing.
+/// Passes keys through unchanged, because they are hashes already.
 #[derive(Default)]
 struct IdentityHasher(u64);
 
