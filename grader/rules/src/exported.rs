@@ -130,6 +130,16 @@ pub struct Package {
     pub files: Files,
 }
 
+/// Whether `path`, relative to an exercise's folder, is something that comes with the exercise and
+/// is not part of a solution.
+#[doc(hidden)]
+#[must_use]
+pub fn is_supplied(path: &str) -> bool {
+    let files = ["Cargo.toml", "Cargo.lock", "README.md", "LESSON.md"];
+    let folders = ["examples/", "proto/", "public/", "simulation/", "stories/"];
+    files.contains(&path) || folders.iter().any(|folder| path.starts_with(folder))
+}
+
 /// Hashes a file with FNV-1a, to detect whether it was edited. A byte order mark and the style of
 /// line endings are ignored.
 #[must_use]

@@ -40,7 +40,7 @@ pub fn record_grade(
     )?;
     program.envs((!verbose).then_some((BRIEF_VARIABLE, "1")));
     let (package, folder) = (&exercise.spec.package, workspace.folder(exercise));
-    // For the whole folder, the report would list given files, such as `proto/`, as unused.
+    // With the whole folder, the report would list the learner's notes and backups as unused.
     let submission = match exercise.spec.student_tests_percent {
         Some(_) => folder,
         None => folder.join("src"),

@@ -4,6 +4,7 @@ use std::io::{Cursor, Write};
 use std::path::Path;
 
 use rules::catalogue::Exercise;
+use rules::exported::is_supplied;
 use rules::source::Files;
 use zip::result::ZipResult;
 use zip::write::SimpleFileOptions;
@@ -14,18 +15,6 @@ use crate::exit::{FINDINGS, Failure, SUCCESS};
 use crate::terminal::{self, wrap};
 use crate::workspace::Workspace;
 use crate::{sources, state};
-
-/// What the course has put into an exercise's folder.
-const GIVEN: [&str; 8] = [
-    "Cargo.toml",
-    "README.md",
-    "LESSON.md",
-    "stories",
-    "public",
-    "examples",
-    "proto",
-    "simulation",
-];
 
 pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure> {
     let (package, folder) = (&exercise.spec.package, workspace.folder(exercise));
@@ -84,9 +73,8 @@ fn left_out(folder: &Path, packed: &Files) -> Vec<String> {
     let all = sources::all_files(folder);
     let inner = all.iter().filter_map(|path| path.strip_prefix(folder).ok());
     inner
-        .filter(|path| !GIVEN.iter().any(|given| path.starts_with(given)))
         .map(|path| path.to_string_lossy().replace('\\', "/"))
-        .filter(|path| !packed.contains_key(path))
+        .filter(|path| !is_supplied(path) && !packed.contains_key(path))
         .collect()
 }
 

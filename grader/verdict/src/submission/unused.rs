@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use super::candidate::Candidate;
 use super::listing::Listing;
+use rules::exported::is_supplied;
 use rules::source::Files;
 
 /// Returns the unused files in the crate's folder. A folder with no used files is listed as one
@@ -23,7 +24,7 @@ pub(super) fn unused_files(listing: &Listing, candidate: &Candidate, files: &Fil
         .chain(listing.unreadable_paths.iter().map(|(path, _)| path))
         .filter(|path| !used.contains(*path))
         .filter_map(|path| path.strip_prefix(&*candidate.folder))
-        .filter(|path| !is_handed_out(path))
+        .filter(|path| !is_supplied(path))
         .map(|path| shortened(path, candidate, &used))
         .collect();
     named.sort_by_key(|path| (rank(path), path.clone()));
@@ -48,12 +49,4 @@ fn rank(path: &str) -> u8 {
         () if name.ends_with(".rs") => 0,
         () => 1,
     }
-}
-
-/// Returns whether `path` is one of the files that came with the exercise. There is no need to
-/// report those as unused.
-fn is_handed_out(path: &str) -> bool {
-    let files = ["Cargo.toml", "Cargo.lock", "README.md", "LESSON.md"];
-    let folders = ["public/", "examples/", "simulation/", "stories/"];
-    files.contains(&path) || folders.iter().any(|folder| path.starts_with(folder))
 }

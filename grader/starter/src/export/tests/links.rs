@@ -1,4 +1,4 @@
-//! The links in exports of the real course.
+//! Checks the links and the supplied files in exports of the real course.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -8,6 +8,7 @@ use crate::fixtures::real_course;
 use crate::handout::{Handout, anchors};
 use crate::markdown::plain;
 use course::Course;
+use rules::exported::is_supplied;
 use rules::source::Files;
 
 fn dead_links(files: &Files) -> Vec<String> {
@@ -41,10 +42,24 @@ fn dead_links(files: &Files) -> Vec<String> {
     dead
 }
 
+/// Checks that neither `submit` nor the grader would report an exported file as the student's own.
+fn assert_supplied(exercises: &[String], files: &Files) {
+    for name in exercises {
+        let folder = format!("crates/{name}/");
+        for path in files.keys().filter_map(|path| path.strip_prefix(&folder)) {
+            assert!(
+                path.starts_with("src/") || is_supplied(path),
+                "`is_supplied` should cover {folder}{path}"
+            );
+        }
+    }
+}
+
 #[track_caller]
 fn check(course: &Course, names: &[impl ToString]) -> Files {
     let names = Vec::from_iter(names.iter().map(ToString::to_string));
-    let (_, files) = assemble(course, &names, false).unwrap();
+    let (exercises, files) = assemble(course, &names, false).unwrap();
+    assert_supplied(&exercises, &files);
     assert_eq!(dead_links(&files), [""; 0], "in an export of {names:?}");
     let chapters = course.outline().chapters.iter().map(|it| it.path());
     for path in chapters.chain(["docs/book/glossary.md".to_owned()]) {
