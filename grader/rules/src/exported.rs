@@ -33,8 +33,8 @@ pub struct Record {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub course: Option<CourseLink>,
     /// The exercises that a learner has removed, or that the workspace lacked when it became a
-    /// learner's. `start` adds all other exercises of the course.
-    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    /// learner's. `start` adds all other exercises of the course. The list is written even if it is
+    /// empty, because an update has to infer a missing one.
     pub left_out: BTreeSet<String>,
     /// The [`checksum`] of `Cargo.lock` after cargo removed the packages that the workspace does
     /// not need.

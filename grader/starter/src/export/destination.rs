@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::error::ExportError;
-use rules::exported::Record;
+use rules::exported::{LARGEST_FILE, Record, read_at_most};
 use rules::source::Files;
 
 /// What a folder may hold and still count as empty.
@@ -97,4 +97,9 @@ pub(super) fn replace(path: &Path, text: &str) -> std::io::Result<()> {
     let temporary = path.with_extension("export.tmp");
     let written = std::fs::write(&temporary, text).and_then(|()| std::fs::rename(&temporary, path));
     written.inspect_err(|_| drop(std::fs::remove_file(&temporary)))
+}
+
+/// Reads a file of the workspace. Returns `None` if it is missing, too large or not text.
+pub(super) fn read_text(path: &Path) -> Option<String> {
+    rules::text::decode(&read_at_most(path, LARGEST_FILE).ok()?).ok()
 }

@@ -1,29 +1,22 @@
 //! What a workspace tells about the export that wrote it.
 
 use std::collections::BTreeMap;
-use std::convert::Infallible;
 use std::io::ErrorKind;
 use std::path::{Component, Path};
 
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
+use super::compat;
+use super::destination::read_text;
 use super::error::ExportError;
 use course::Course;
 use rules::catalogue;
 use rules::exported::{Given, LARGEST_FILE, Record, read_at_most};
-use rules::source::{Files, ROOT_FILE, read_modules};
-
-/// How the first line of the README ends. Workspaces of version 0.1.0 have no catalogue to know them by.
-const TITLE_END: &str = ": your workspace";
 
 /// Whether an export has written the folder, or has begun to.
 pub(super) fn is_workspace(folder: &Path) -> bool {
-    let readme = read(&folder.join("README.md")).unwrap_or_default();
-    let title = readme.lines().next().unwrap_or_default();
-    let has_catalogue = folder.join(catalogue::PATH).is_file();
-    folder.join(Record::PATH).is_file()
-        || folder.join("crates").is_dir() && (title.ends_with(TITLE_END) || has_catalogue)
+    folder.join(Record::PATH).is_file() || compat::is_unrecorded_workspace(folder)
 }
 
 pub(super) struct Earlier {
@@ -35,7 +28,7 @@ pub(super) struct Earlier {
 }
 
 impl Earlier {
-    pub(super) fn read(workspace: &Path) -> Result<Self, ExportError> {
+    pub(super) fn read(course: &Course, workspace: &Path) -> Result<Self, ExportError> {
         // Without the record an update goes on, so one that is too large must not pass for a missing one.
         let path = workspace.join(Record::PATH);
         if let Err(error) = read_at_most(&path, LARGEST_FILE)
@@ -43,18 +36,28 @@ impl Earlier {
         {
             return Err(ExportError::Update { path, error });
         }
-        let starters = starters(&read(&workspace.join(catalogue::PATH)).unwrap_or_default());
-        let mut record = read_json(&workspace.join(Record::PATH))
-            .unwrap_or_else(|| reconstruct(workspace, &starters));
+
+        let starters = starters(&read_text(&workspace.join(catalogue::PATH)).unwrap_or_default());
+        let mut record =
+            read_json(&path).unwrap_or_else(|| compat::reconstruct_record(workspace, &starters));
         // An update removes files that the record names.
         let is_name = |part: Component<'_>| matches!(part, Component::Normal(_));
         let files = &mut record.files;
         files.retain(|path, _| Path::new(path).components().all(is_name));
-        Ok(Self {
+        let mut earlier = Self {
             record,
             given: read_json(&workspace.join(Given::PATH)).unwrap_or_default(),
             starters,
-        })
+        };
+
+        // Infer a missing list now, because the update overwrites the evidence.
+        let stored: serde_json::Value = read_json(&path).unwrap_or_default();
+        if earlier.record.course.is_some() && stored.get("left_out").is_none() {
+            let missing = earlier.unknown_exercises(course, workspace);
+            let left_out = compat::infer_left_out(missing, &earlier.given);
+            earlier.record.left_out.extend(left_out);
+        }
+        Ok(earlier)
     }
 
     /// The exercises of the course that the workspace has. Removing the folder of one withdraws it.
@@ -111,51 +114,6 @@ pub(super) fn starters(catalogue: &str) -> BTreeMap<String, String> {
         .collect()
 }
 
-/// The record of a workspace that has none: only its catalogue can show that a starter is untouched.
-fn reconstruct(workspace: &Path, starters: &BTreeMap<String, String>) -> Record {
-    let (mut untouched, mut record) = (Files::new(), Record::default());
-    for (name, starter) in starters {
-        let folder = format!("crates/{name}");
-        let Ok(library) = read_modules(ROOT_FILE, |path| {
-            Ok::<_, Infallible>(read(&workspace.join(&folder).join(path)))
-        });
-        if catalogue::checksum(&library) == *starter {
-            let files = library.into_iter();
-            untouched.extend(files.map(|(path, text)| (format!("{folder}/{path}"), text)));
-        }
-        let mut tests = files_below(workspace, &format!("{folder}/public"));
-        tests.extend(files_below(workspace, &catalogue::contract_path(name)));
-        record.set_files(&tests);
-        let tests = record.tests_of(name);
-        record.earlier_tests.insert(name.clone(), tests);
-    }
-    record.set_files(&untouched);
-    // Sources of the tools were exported, but with an unknown text.
-    for package in super::tools::PACKAGES.as_flattened() {
-        let sources = files_below(workspace, &format!("tools/{package}/src")).into_keys();
-        record
-            .files
-            .extend(sources.map(|path| (path, String::new())));
-    }
-    record
-}
-
-/// The texts at or below a path, by their path in the workspace.
-fn files_below(workspace: &Path, path: &str) -> Files {
-    let entries = walkdir::WalkDir::new(workspace.join(path)).into_iter();
-    entries
-        .flatten()
-        .filter_map(|entry| {
-            let inner = entry.path().strip_prefix(workspace).ok()?.to_str()?;
-            Some((inner.replace('\\', "/"), read(entry.path())?))
-        })
-        .collect()
-}
-
 fn read_json<T: DeserializeOwned>(path: &Path) -> Option<T> {
-    serde_json::from_str(&read(path)?).ok()
-}
-
-pub(super) fn read(path: &Path) -> Option<String> {
-    rules::text::decode(&read_at_most(path, LARGEST_FILE).ok()?).ok()
+    serde_json::from_str(&read_text(path)?).ok()
 }

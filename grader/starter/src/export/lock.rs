@@ -49,6 +49,15 @@ pub(super) fn with_own_versions(own: &str, base: &str, new: &str) -> Option<Stri
     Some(new.to_string())
 }
 
+/// Returns the names of the packages that are not downloaded, or `None` if `lock` is not TOML.
+pub(super) fn local_packages(lock: &str) -> Option<Vec<String>> {
+    let lock: DocumentMut = lock.parse().ok()?;
+    let names = packages(&lock)
+        .filter(|package| !package.contains_key("source"))
+        .filter_map(|package| field(package, "name"));
+    Some(names.map(str::to_owned).collect())
+}
+
 /// Returns the libraries that the student's own packages use, directly or through other libraries.
 fn libraries_of_projects<'a>(own: &'a DocumentMut, base: &DocumentMut) -> Vec<&'a Table> {
     let (mut unused, mut waiting): (Vec<_>, Vec<_>) =

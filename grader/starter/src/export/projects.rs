@@ -4,7 +4,8 @@ use std::path::{Component, Path};
 
 use toml_edit::{Array, DocumentMut, Item, Value};
 
-use super::earlier::{self, Earlier};
+use super::destination::read_text;
+use super::earlier::Earlier;
 use rules::exported::{PROJECTS, package_name, with_optimised_tests, with_project};
 use rules::source::Files;
 
@@ -32,7 +33,7 @@ impl Project {
     }
 
     fn read(folder: &Path) -> Option<Self> {
-        let manifest = earlier::read(&folder.join(MANIFEST))?;
+        let manifest = read_text(&folder.join(MANIFEST))?;
         if manifest
             .parse::<DocumentMut>()
             .is_ok_and(|it| it.contains_key("workspace"))

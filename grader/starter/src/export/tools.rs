@@ -25,8 +25,6 @@ const SIMULATOR: [&str; 2] = ["testbed", "spacetime"];
 const STORIES: &str = "stories";
 /// Its folders with the files of `play --web`, and with the code that a new project begins with.
 const ASSETS: [&str; 2] = ["page", "examples"];
-/// The packages that `tools/` may have in a workspace without a record.
-pub(super) const PACKAGES: [[&str; 2]; 2] = [COMMANDS, SIMULATOR];
 
 /// What goes into `tools/`.
 #[derive(Default)]

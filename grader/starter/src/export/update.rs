@@ -5,7 +5,7 @@
 
 use std::path::{Path, PathBuf};
 
-use super::destination::replace;
+use super::destination::{read_text, replace};
 use super::earlier::{self, Earlier};
 use super::error::ExportError;
 use super::lock::{self, LOCK};
@@ -96,7 +96,7 @@ pub(super) fn apply(
 }
 
 fn merged_lock(workspace: &Path, earlier: &Earlier, files: &Files) -> Option<String> {
-    let own = earlier::read(&workspace.join(LOCK))?;
+    let own = read_text(&workspace.join(LOCK))?;
     lock::with_own_versions(&own, earlier.given.root.get(LOCK)?, &files[LOCK])
 }
 
@@ -111,7 +111,7 @@ fn describe(
     let mut renewal = Renewal::default();
     for name in present {
         let path = catalogue::contract_path(name);
-        if let (Some(old), Some(new)) = (earlier::read(&workspace.join(&path)), files.get(&path))
+        if let (Some(old), Some(new)) = (read_text(&workspace.join(&path)), files.get(&path))
             && !is_equivalent(&path, &old, new)
         {
             renewal.changed_contracts.push(name.clone());
@@ -155,7 +155,7 @@ fn carry_over_results(
     let mut equivalent = Files::new();
     for (path, new) in files {
         if Record::is_test_of(name, path) {
-            let old = earlier::read(&workspace.join(path));
+            let old = read_text(&workspace.join(path));
             let old = old.filter(|old| is_equivalent(path, old, new));
             equivalent.extend(old.map(|old| (path.clone(), old)));
         }
@@ -225,7 +225,7 @@ pub(super) fn record_text(record: &Record) -> String {
 
 pub(super) fn write_record(workspace: &Path, record: &Record) -> Result<(), ExportError> {
     let (path, text) = (workspace.join(Record::PATH), record_text(record));
-    if earlier::read(&path).is_some_and(|old| old == text) {
+    if read_text(&path).is_some_and(|old| old == text) {
         return Ok(());
     }
     replace(&path, &text).map_err(fault(workspace, Record::PATH))

@@ -82,6 +82,21 @@ impl Term {
         self.author("crates/later/hidden/votes.rs", "#[test]\nfn half() {}\n");
     }
 
+    /// Adds the exercise to the course's lock file, as the author's next build would.
+    fn lock_added_exercise(&self) {
+        self.author(
+            "Cargo.lock",
+            "version = 4\n[[package]]\nname = 'later'\nversion = '0.1.0'\n",
+        );
+    }
+
+    /// Imitates a release that did not record which exercises were left out.
+    fn forget_left_out(&self) {
+        let mut record: serde_json::Value = serde_json::from_str(&self.read(Record::PATH)).unwrap();
+        record.as_object_mut().unwrap().remove("left_out").unwrap();
+        self.edit(Record::PATH, &record.to_string());
+    }
+
     fn edit(&self, path: &str, text: &str) {
         write(&self.path(""), path, text);
     }
@@ -275,6 +290,33 @@ fn start_keeps_the_choice_of_exercises_of_an_export() {
     term.add_exercise();
     for _ in 0..2 {
         assert_eq!(term.start(), NONE);
+    }
+}
+
+#[test]
+fn an_older_workspace_does_not_get_an_exercise_that_it_had_left_out() {
+    let term = Term::new();
+    term.add_exercise();
+    term.lock_added_exercise();
+    term.start();
+    term.forget_left_out();
+    for _ in 0..2 {
+        assert_eq!(term.start(), NONE);
+    }
+}
+
+#[test]
+fn an_older_workspace_gets_a_new_exercise_even_after_an_export() {
+    for is_exported_first in [false, true] {
+        let term = Term::new();
+        term.start();
+        term.forget_left_out();
+        term.add_exercise();
+        term.lock_added_exercise();
+        if is_exported_first {
+            assert_eq!(term.update().added, NONE);
+        }
+        assert_eq!(term.start(), ["later"]);
     }
 }
 
