@@ -1,19 +1,19 @@
-//! The chapters: pages of theory that belong to no exercise. `spec/course.json` lists them, and their texts lie in
-//! [`Chapter::FOLDER`], with their questions and the glossary.
+//! Reads the chapters, which are pages of theory that belong to no exercise. They are listed in
+//! `spec/course.json`, and stored in [`Chapter::FOLDER`] with their quizzes and the glossary.
 
 use std::io::{self, ErrorKind};
 
 use course::Course;
 use rules::outline::{Chapter, Quizzes};
 
-/// The glossary. A course need not have one.
+/// The path of the glossary, which is optional.
 pub const GLOSSARY: &str = "docs/book/glossary.md";
-/// The questions of the chapters. A course need not have any.
+/// The path of the chapters' quizzes, which are optional.
 pub const QUIZZES: &str = "docs/book/quizzes.json";
 /// The folder of the drawings that lessons, chapters and slides share.
 pub const DRAWINGS: &str = "docs/book/drawings";
 
-/// The text of a chapter.
+/// Reads a chapter's Markdown.
 pub fn read(course: &Course, chapter: &Chapter) -> io::Result<String> {
     let is_allowed = |it: char| matches!(it, 'a'..='z' | '0'..='9' | '-');
     if !chapter.name.chars().all(is_allowed) {
@@ -24,12 +24,12 @@ pub fn read(course: &Course, chapter: &Chapter) -> io::Result<String> {
     rules::text::read(&course.root().join(chapter.path()))
 }
 
-/// The main heading of a page.
+/// Returns the text of a page's first top-level heading.
 pub fn title(text: &str) -> Option<&str> {
     text.lines().find_map(|line| line.strip_prefix("# "))
 }
 
-/// The questions in [`QUIZZES`], or none if that file is missing.
+/// Reads the chapters' quizzes. The result is empty if [`QUIZZES`] does not exist.
 pub fn quizzes(course: &Course) -> io::Result<Quizzes> {
     match rules::text::read(&course.root().join(QUIZZES)) {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(Quizzes::new()),
@@ -37,7 +37,8 @@ pub fn quizzes(course: &Course) -> io::Result<Quizzes> {
     }
 }
 
-/// The glossary, with the exercise behind each term as a link. `pages` has the name and the link's target of each exercise.
+/// Turns the exercise name that follows each term of the glossary into a link. `pages` pairs each
+/// exercise's name with the target of its link.
 pub fn linked_glossary<'a>(text: String, pages: impl Iterator<Item = (&'a str, String)>) -> String {
     pages.fold(text, |text, (name, page)| {
         text.replace(&format!("({name})"), &format!("([{name}]({page}))"))

@@ -1,16 +1,16 @@
-//! What students start from, derived from the reference.
+//! Derives an exercise's starter code from its reference solution.
 //!
-//! The [`starter`] keeps the contract and what the author marked, and nothing of the solution; the
-//! [`default_stub`] is the same crate with bodies that return the emptiest value, so that a test
-//! which is content with nothing is found out. Both are made by edits of the reference's text: what
-//! stays looks as its author wrote it.
+//! The [`starter`] has the public API and any code that the author marked as given, with `todo!()`
+//! in place of the solution. The [`default_stub`] returns values such as `0` and `None` instead,
+//! which exposes tests that pass without a solution. Both are made by editing the reference's text,
+//! so the remaining code keeps its comments and layout.
 //!
-//! Markers in the reference:
+//! Authors control the result with these comments:
 //!
-//! - `// given` above an item: it stays, its body too.
-//! - `// solution` to `// end solution`: the lines between go.
-//! - `// starter: text`: the line becomes `text`. In a function's body such a line replaces the
-//!   `todo!()`, and the body stays as the regions leave it.
+//! - `// given` above an item keeps it unchanged, including its body.
+//! - `// solution` and `// end solution` enclose lines that are removed.
+//! - `// starter: text` becomes `text`. If this puts code into a function, its body is kept apart
+//!   from the solution regions, and gets no `todo!()`.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +18,6 @@ use crate::lexed::Lexed;
 use rules::source::{Files, SourceTree, apply};
 
 mod bodies;
-mod book;
 mod comments;
 mod cut;
 mod dangling;
@@ -34,6 +33,7 @@ mod reach;
 mod regions;
 mod retention;
 mod tidy;
+mod type_index;
 mod unread;
 
 pub use error::DeriveError;
@@ -45,16 +45,17 @@ use bodies::Filling;
 #[doc(hidden)]
 pub use DeriveError as DeriveFault;
 
-/// The lints that a starter cannot keep: a function that is still to be written does not use its
-/// parameters. Of all others it must be free, or the student's first build begins with warnings.
+/// The lints that a starter may trigger, because unwritten functions do not use their parameters.
+/// It must be free of all other warnings.
 pub const UNKEPT_LINTS: [&str; 1] = ["unused_variables"];
 
-/// The starter: every body is `todo!()`, private items outside the contract are gone.
+/// Derives the starter code. Function bodies become `todo!()`, and private items are removed unless
+/// the contract names them.
 ///
 /// # Errors
 ///
-/// Every [`DeriveError`] found: markers that do not pair, a body that cannot be `todo!()`, kept
-/// code that mentions what goes.
+/// Returns every problem found, such as unbalanced markers, a function that cannot compile with
+/// `todo!()`, or remaining code that refers to a removed item.
 pub fn starter(
     reference: &SourceTree,
     kept: &Kept,
@@ -63,8 +64,8 @@ pub fn starter(
     derive(reference, kept, public, Filling::Todo)
 }
 
-/// The default-value stub: as the [`starter`], but bodies return the emptiest value of their type,
-/// and are `todo!()` only where there is none to be written down.
+/// Like [`starter`], but each function returns an empty value such as `0` or `None`. It falls back
+/// to `todo!()` if no such value can be written for the return type.
 ///
 /// # Errors
 ///
@@ -77,10 +78,9 @@ pub fn default_stub(
     derive(reference, kept, public, Filling::Empty)
 }
 
-/// The [`starter`] and the [`default_stub`] in one crate: it is the starter while `selector`, an
-/// expression of type `u32`, is 0, and else the default-value stub. The bodies that cannot choose
-/// at run time (of a `const fn`, or of a function that returns an `impl Trait`) are the
-/// default-value stub's.
+/// Combines the [`starter`] and the [`default_stub`] in one crate, to save a compilation. It
+/// behaves as the starter if the `u32` expression `selector` is 0, and as the stub otherwise. A
+/// `const fn`, or a function that returns `impl Trait`, always gets the stub's body.
 ///
 /// # Errors
 ///
@@ -100,33 +100,37 @@ fn derive(
     public: PublicTests,
     filling: Filling<'_>,
 ) -> Result<Files, Vec<DeriveError>> {
-    let opened = regions::open(reference)?;
-    let lexed: BTreeMap<&str, Lexed<'_>> = opened
+    // Apply the author's markers, and then decide which of the remaining items to keep.
+    let stripped = regions::strip(reference)?;
+    let lexed: BTreeMap<&str, Lexed<'_>> = stripped
         .tree
         .files()
         .map(|file| (file.path.as_str(), Lexed::new(&file.text)))
         .collect();
-    let plan = retention::decide(&opened.tree, &lexed, kept, public);
-    let book = book::Book::of(&opened.tree);
-    let mut faults = Vec::new();
+    let plan = retention::decide(&stripped.tree, &lexed, kept, public);
+    let type_index = type_index::TypeIndex::of(&stripped.tree);
+
+    // Edit each file that is kept, and clean up the imports and whitespace that this leaves behind.
+    let mut errors = Vec::new();
     let mut files = Files::new();
-    for file in opened
+    for file in stripped
         .tree
         .files()
-        .filter(|file| plan.file_stays(&file.path))
+        .filter(|file| plan.keeps_file(&file.path))
     {
         let lexed = &lexed[file.path.as_str()];
-        let written = opened.written(&file.path);
-        let cut = cut::cut(file, lexed, &written, &plan, &book, filling);
+        let written = stripped.written(&file.path);
+        let cut = cut::cut(file, lexed, &written, &plan, &type_index, filling);
         let dangling = dangling::check(file, lexed, &cut.edits, &plan);
-        for (at, message, remedy) in cut.faults.into_iter().chain(dangling) {
-            faults.push(DeriveError {
+        for problem in cut.problems.into_iter().chain(dangling) {
+            errors.push(DeriveError {
                 path: file.path.clone(),
-                line: opened.line_in_reference(reference, &file.path, at),
-                message,
-                remedy,
+                line: stripped.line_in_reference(reference, &file.path, problem.offset),
+                message: problem.message,
+                remedy: problem.remedy.to_owned(),
             });
         }
+
         let before = reference
             .file(&file.path)
             .map_or("", |file| file.text.as_str());
@@ -134,12 +138,13 @@ fn derive(
         let text = imports::prune(&text, before, cut.keeps_bodies, &plan);
         files.insert(file.path.clone(), tidy::tidy(&text));
     }
-    if faults.is_empty() {
-        return Ok(unread::excuse(files));
+
+    if errors.is_empty() {
+        return Ok(unread::allow_unread_fields(files));
     }
-    faults.sort_by(|a, b| (&a.path, a.line).cmp(&(&b.path, b.line)));
-    faults.dedup();
-    Err(faults)
+    errors.sort_by(|a, b| (&a.path, a.line).cmp(&(&b.path, b.line)));
+    errors.dedup();
+    Err(errors)
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! What the tests of this package and of `authoring` share.
+//! Helpers for the tests of this package and of `authoring`.
 
 #![allow(dead_code, reason = "each of the two packages uses only some")]
 
@@ -57,10 +57,10 @@ pub(crate) fn run(command: &mut Command) -> String {
     log
 }
 
-/// There is one message for each of `parts`, and each message contains its part.
+/// Asserts that there is one message for each of `parts`, and that it contains that part.
 #[track_caller]
 pub(crate) fn assert_messages(messages: &[impl ToString], parts: &[&str]) {
-    let messages = Vec::from_iter(messages.iter().map(ToString::to_string));
+    let messages: Vec<_> = messages.iter().map(ToString::to_string).collect();
     let mut pairs = messages.iter().zip(parts);
     assert!(
         messages.len() == parts.len() && pairs.all(|(message, part)| message.contains(part)),

@@ -1,4 +1,4 @@
-//! A handout or a lesson, taken apart into passages. The package `authoring` checks them.
+//! Parses a handout or a lesson into passages, which the package `authoring` checks.
 
 mod breach;
 mod contents;

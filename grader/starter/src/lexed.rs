@@ -1,4 +1,4 @@
-//! A text as tokens and comments: what `syn` parses, and what it drops, each with its place.
+//! Locates the tokens of Rust source code, and the comments that `syn` discards.
 //!
 //! Comments are found in the gaps between tokens, so text inside a string is never taken for one.
 
@@ -7,7 +7,7 @@ use std::str::FromStr;
 
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
-/// A text with the places of its tokens and comments.
+/// Rust source code, with the byte ranges of its tokens and comments.
 #[derive(Debug, Clone)]
 pub struct Lexed<'a> {
     text: &'a str,
@@ -16,16 +16,16 @@ pub struct Lexed<'a> {
     line_starts: Vec<usize>,
 }
 
-/// One token. A doc comment counts as one token, whatever `syn` makes of it.
+/// A token. Unlike in `syn`, a doc comment is a single token.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Token {
-    /// Its bytes in the text.
+    /// The token's byte range in the source.
     pub range: Range<usize>,
     /// What sort of token it is.
     pub kind: TokenKind,
 }
 
-/// The sorts of tokens that the grader tells apart.
+/// A coarse classification of tokens.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TokenKind {
     /// An identifier or keyword.
@@ -39,11 +39,11 @@ pub enum TokenKind {
 }
 
 impl<'a> Lexed<'a> {
-    /// Takes `text` apart.
+    /// Splits `text` into tokens and comments.
     ///
     /// # Panics
     ///
-    /// If `text` is no sequence of Rust tokens: callers parsed it before.
+    /// Panics if `text` does not consist of valid Rust tokens. Parse it first to rule that out.
     #[must_use]
     pub fn new(text: &'a str) -> Self {
         let stream = TokenStream::from_str(text).expect("the text was parsed before");
@@ -61,7 +61,7 @@ impl<'a> Lexed<'a> {
         }
     }
 
-    /// The text itself.
+    /// Returns the source code.
     #[must_use]
     pub fn text(&self) -> &'a str {
         self.text
@@ -105,13 +105,13 @@ impl<'a> Lexed<'a> {
         self.line_starts.partition_point(|start| *start <= offset)
     }
 
-    /// Where the line of the byte at `offset` starts.
+    /// Returns the start of the line that contains `offset`.
     #[must_use]
     pub fn line_start(&self, offset: usize) -> usize {
         self.line_starts[self.line(offset) - 1]
     }
 
-    /// Where the line of the byte at `offset` ends, its line break excluded.
+    /// Returns the end of the line that contains `offset`, before the line break.
     #[must_use]
     pub fn line_end(&self, offset: usize) -> usize {
         self.text[offset..]
@@ -119,7 +119,7 @@ impl<'a> Lexed<'a> {
             .map_or(self.text.len(), |length| offset + length)
     }
 
-    /// Where the first token starts that lies at or after `offset`.
+    /// Returns the start of the first token at or after `offset`.
     #[must_use]
     pub fn next_token(&self, offset: usize) -> Option<usize> {
         self.tokens_from(offset)
@@ -127,7 +127,7 @@ impl<'a> Lexed<'a> {
             .map(|token| token.range.start)
     }
 
-    /// The last token of code (no doc comment) that ends at or before `offset`.
+    /// Returns the last token that ends at or before `offset`, skipping doc comments.
     #[must_use]
     pub fn code_before(&self, offset: usize) -> Option<&Token> {
         let end = self
@@ -167,8 +167,8 @@ fn flatten(stream: TokenStream, text: &str, tokens: &mut Vec<Token>) {
     }
 }
 
-/// Adds one token. All tokens that stand for a doc comment lie on it: the first is taken as the
-/// comment, the others are dropped.
+/// Adds a token. The lexer expands a doc comment into several overlapping tokens, of which we keep
+/// only the first.
 fn push(range: Range<usize>, kind: TokenKind, text: &str, tokens: &mut Vec<Token>) {
     let inside_doc = tokens
         .last()
@@ -195,7 +195,7 @@ fn comments_between(text: &str, tokens: &[Token]) -> Vec<Range<usize>> {
     comments
 }
 
-/// The comments of a gap, which holds nothing but white space and comments.
+/// Collects the comments in the gap between two tokens.
 fn comments_in(text: &str, gap: Range<usize>, comments: &mut Vec<Range<usize>>) {
     let mut at = gap.start;
     while let Some(offset) = text.get(at..gap.end).and_then(|rest| rest.find('/')) {
@@ -211,7 +211,7 @@ fn comments_in(text: &str, gap: Range<usize>, comments: &mut Vec<Range<usize>>) 
     }
 }
 
-/// Block comments nest.
+/// Returns the length of the block comment that `text` begins with, including nested ones.
 fn block_comment_length(text: &str) -> usize {
     let mut depth = 0_usize;
     let mut at = 0;
@@ -239,9 +239,9 @@ mod tests {
     fn check(text: &str, tokens: &[&str], comments: &[&str]) {
         let lexed = Lexed::new(text);
         let found = lexed.tokens().iter().map(|it| &text[it.range.clone()]);
-        assert_eq!(Vec::from_iter(found), tokens);
+        assert_eq!(found.collect::<Vec<_>>(), tokens);
         let found = lexed.comments().iter().map(|range| &text[range.clone()]);
-        assert_eq!(Vec::from_iter(found), comments);
+        assert_eq!(found.collect::<Vec<_>>(), comments);
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Rewriting the links of a Markdown text, for the book and for the students' workspace.
+//! Finds and rewrites links in Markdown, for the book and for workspaces.
 
 use std::ops::Range;
 use std::path::{Component, Path, PathBuf};
@@ -28,8 +28,9 @@ pub fn images(text: &str) -> Vec<Image> {
                 .take_while(|it| it.0 != Event::End(TagEnd::Image));
             images.push(Image {
                 target: dest_url.to_string(),
-                is_described: inside.any(|(event, _)| {
-                    matches!(event, Event::Text(words) | Event::Code(words) if !words.trim().is_empty())
+                is_described: inside.any(|(event, _)| match event {
+                    Event::Text(words) | Event::Code(words) => !words.trim().is_empty(),
+                    _ => false,
                 }),
                 line: text[..place.start].matches('\n').count() + 1,
             });
@@ -38,7 +39,7 @@ pub fn images(text: &str) -> Vec<Image> {
     images
 }
 
-/// `text` with each place replaced. The places are in order and do not overlap.
+/// Returns `text` with each range replaced. The ranges must be in order, and must not overlap.
 pub fn replaced(text: &str, edits: Vec<(Range<usize>, String)>) -> String {
     let mut text = text.to_owned();
     for (place, new) in edits.into_iter().rev() {
@@ -47,13 +48,16 @@ pub fn replaced(text: &str, edits: Vec<(Range<usize>, String)>) -> String {
     text
 }
 
-/// The text that a reader sees of the link with this `source`, as Markdown.
+/// Extracts the label from a link's Markdown, such as `label` from `[label](target)`.
 pub fn label(source: &str) -> Option<&str> {
-    let end = (source.rfind("](").or(source.rfind("]["))).or(source.rfind(']'))?;
+    let end = source
+        .rfind("](")
+        .or(source.rfind("]["))
+        .or(source.rfind(']'))?;
     source.get(1..end)
 }
 
-/// The path without `.` and `..`.
+/// Resolves `.` and `..` in a path, without consulting the file system.
 pub fn plain(path: &Path) -> PathBuf {
     let mut plain = PathBuf::new();
     for part in path.components() {

@@ -1,4 +1,5 @@
-//! What the students' `check` needs of public tests: the handout's section of each, and a message at each assertion.
+//! Lists an exercise's public tests. It also checks that each one names a section of the handout
+//! and has a message for every assertion, which `check` shows to students.
 
 use syn::punctuated::Punctuated;
 use syn::spanned::Spanned;
@@ -8,26 +9,29 @@ use crate::handout::Handout;
 use rules::catalogue::{PublicTest, section_number};
 use rules::source::{Files, names_of_tests};
 
-/// How the doc comment of a public test begins: `/// Section 1.4.`
+/// The first word of a public test's doc comment, as in `/// Section 1.4.`
 const SECTION: &str = "Section ";
 
-/// A test or an assertion that tells a student too little.
+/// A public test without a valid section, or an assertion without a message.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Fault {
-    /// As `public/file.rs:line`.
+pub struct Problem {
+    /// The location, as `public/file.rs:line`.
     pub place: String,
     /// What is missing, and what to write.
     pub message: String,
 }
 
+#[doc(hidden)]
+pub use Problem as Fault;
+
 struct Declared {
     name: String,
     place: String,
-    /// The number behind [`SECTION`].
+    /// The section number in the test's doc comment.
     section: Option<String>,
 }
 
-/// The tests of the suite `files`, in the order of the handout's sections; those without one come last.
+/// Lists the tests in `files`, in the order of the handout. Tests without a section come last.
 #[must_use]
 pub fn list(files: &Files, handout: &Handout) -> Vec<PublicTest> {
     let tests = declared(files).into_iter().map(|test| {
@@ -60,33 +64,36 @@ pub(crate) fn sort_by_lesson(tests: &mut [PublicTest], lesson: &str) {
     });
 }
 
-/// The faults of a suite. One in which no test names a section has none: version 0.1.0 asked for neither.
+/// Checks the tests' sections and assertion messages. Suites in which no test names a section are
+/// exempt, because version 0.1.0 required neither.
 #[must_use]
-pub fn faults(files: &Files, handout: &Handout) -> Vec<Fault> {
+pub fn faults(files: &Files, handout: &Handout) -> Vec<Problem> {
     let tests = declared(files);
     if tests.iter().all(|test| test.section.is_none()) {
         return Vec::new();
     }
-    let mut faults = Vec::new();
+    let mut problems = Vec::new();
     for Declared { place, section, .. } in tests {
         let message = match section {
-            None => "the test names no section of the handout; begin its doc comment like `/// Section 1.4.`".to_owned(),
+            None => "the test names no section of the handout; begin its doc comment like `/// \
+                     Section 1.4.`"
+                .to_owned(),
             Some(number) if heading(handout, &number).is_none() => {
                 format!("the test names section {number}, which the handout does not have")
             }
             Some(_) => continue,
         };
-        faults.push(Fault { place, message });
+        problems.push(Problem { place, message });
     }
     for (path, file) in parsed(files) {
         let mut silent = SilentAssertions(Vec::new());
         silent.visit_file(&file);
-        faults.extend(silent.0.into_iter().map(|line| Fault {
+        problems.extend(silent.0.into_iter().map(|line| Problem {
             place: format!("public/{path}:{line}"),
             message: "the assertion has no message; add one that says what was expected".to_owned(),
         }));
     }
-    faults
+    problems
 }
 
 /// The line and the text of the heading with this number.
@@ -197,7 +204,8 @@ mod tests {
             &suite("#[test] fn asks() {} #[test] fn counts() {} #[test] fn wins() {}"),
             &handout(),
         );
-        let lesson = "$ cargo test -p votes\n$ cargo test -p votes -- wins # asks\n$ cargo test -p votes counts";
+        let lesson = "$ cargo test -p votes\n$ cargo test -p votes -- wins # asks\n$ cargo test \
+                      -p votes counts";
         super::sort_by_lesson(&mut tests, lesson);
         let names: Vec<&str> = tests.iter().map(|it| it.name.as_str()).collect();
         assert_eq!(names, ["votes::wins", "votes::counts", "votes::asks"]);

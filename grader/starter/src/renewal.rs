@@ -1,4 +1,4 @@
-//! What `export` and `start` say about an update.
+//! Formats the summary that `export` and `start` print after an update.
 
 use std::path::Path;
 
@@ -6,7 +6,7 @@ use crate::export;
 
 const MAX_TOOLS_LISTED: usize = 10;
 
-/// The lines that tell the user what `renewal` did to the workspace at `to`.
+/// Describes what an update did to the workspace at `to`.
 pub fn describe(renewal: &export::Renewal, to: &Path) -> String {
     let renewed = match renewal.renewed.len() {
         0 => "no file needed to change".to_owned(),
@@ -52,23 +52,25 @@ pub fn describe(renewal: &export::Renewal, to: &Path) -> String {
     text
 }
 
-/// One line, since a release can change the tests of most exercises.
+/// Lists the exercises with changed tests on one line, since a release can affect most of them.
 fn changed_tests(renewal: &export::Renewal) -> String {
     let mut names = renewal.changed_tests.clone();
     names.retain(|name| !renewal.changed_contracts.contains(name));
     match names.as_slice() {
         [] => String::new(),
         [name] => format!(
-            "the public tests of {name} have changed: run `cargo xtask check {name}` in the workspace again\n"
+            "the public tests of {name} have changed: run `cargo xtask check {name}` in the \
+             workspace again\n"
         ),
         _ => format!(
-            "the public tests of {} have changed: `cargo xtask progress` in the workspace shows which to check again\n",
+            "the public tests of {} have changed: `cargo xtask progress` in the workspace shows \
+             which to check again\n",
             names.join(", ")
         ),
     }
 }
 
-/// The paths of the copies. A workspace without a record has dozens in `tools/`, which get one line.
+/// Lists the backups. A workspace without a record has dozens in `tools/`, so those are summarised.
 fn copies(renewal: &export::Renewal) -> Vec<String> {
     let (tools, others): (Vec<_>, Vec<_>) = renewal
         .copies
@@ -85,12 +87,13 @@ fn copies(renewal: &export::Renewal) -> Vec<String> {
     lines
 }
 
-/// The paths below their heading; nothing if there are none.
+/// Formats `paths` below a heading, or returns an empty string if there are none.
 fn list(heading: &str, paths: &[String]) -> String {
     let lines: String = paths.iter().flat_map(|it| ["  ", it, "\n"]).collect();
-    match lines.is_empty() {
-        true => lines,
-        false => format!("{heading}:\n{lines}"),
+    if lines.is_empty() {
+        lines
+    } else {
+        format!("{heading}:\n{lines}")
     }
 }
 
@@ -107,7 +110,8 @@ mod tests {
         };
         assert_eq!(
             changed_tests(&renewal),
-            "the public tests of ring, lease have changed: `cargo xtask progress` in the workspace shows which to check again\n"
+            "the public tests of ring, lease have changed: `cargo xtask progress` in the \
+             workspace shows which to check again\n"
         );
     }
 }

@@ -1,4 +1,4 @@
-//! `cargo xtask start`: a learner's workspace.
+//! Implements `cargo xtask start`, which sets up a learner's workspace.
 
 use std::path::{Path, PathBuf};
 
@@ -8,8 +8,9 @@ use course::files::{repository_around, run_git};
 use crate::export::{self, ExportError};
 use crate::renewal::describe;
 
-/// Writes or updates the workspace at `to`, and returns the text that tells the learner what to do next. `path` is the
-/// program that the workspace calls for a grade; without one, it calls `cargo xtask` in the course.
+/// Writes or updates the workspace at `to`, and returns the text that tells the learner what to do
+/// next. `path` is the program that the workspace calls for a grade; without one, it calls `cargo
+/// xtask` in the course.
 ///
 /// # Errors
 ///
@@ -21,6 +22,7 @@ pub fn run(course: &Course, to: &Path, path: Option<PathBuf>) -> Result<String, 
     if let Err(note) = make_repository(to) {
         eprintln!("note: {note}");
     }
+
     let enter = format!("    cd {}", quoted(to));
     let (None, Some(first)) = (&renewal, exported.exercises.first()) else {
         let news = renewal.map(|it| describe(&it, to)).unwrap_or_default();
@@ -39,8 +41,8 @@ pub fn run(course: &Course, to: &Path, path: Option<PathBuf>) -> Result<String, 
     ))
 }
 
-/// Puts the workspace under version control, or returns a note that says why it has not. If an earlier `start` was
-/// interrupted, this finishes its repository.
+/// Puts the workspace under version control, or returns a note that says why it has not. If an
+/// earlier `start` was interrupted, this finishes its repository.
 fn make_repository(folder: &Path) -> Result<(), String> {
     let repository = folder.join(".git");
     let is_new = !repository.exists();
@@ -48,7 +50,8 @@ fn make_repository(folder: &Path) -> Result<(), String> {
         if !is_unfinished(folder) {
             return Ok(());
         }
-        // A git that was killed has left its locks behind. If one cannot be removed, git's error names it.
+        // A git that was killed has left its locks behind. If one cannot be removed, git's error
+        // names it.
         let is_lock = |path: &PathBuf| path.extension().is_some_and(|end| end == "lock");
         for lock in files_below(&repository).filter(is_lock) {
             let _ = std::fs::remove_file(lock);
@@ -63,7 +66,9 @@ fn make_repository(folder: &Path) -> Result<(), String> {
             outer.display()
         ));
     }
-    // The course is the author of the first commit, so git needs no name of the learner yet, and runs none of their hooks.
+
+    // The course makes the first commit, so it must not need the learner's identity or run their
+    // hooks.
     let settings = [
         "user.name=Splitbrain",
         "user.email=",
@@ -88,9 +93,11 @@ fn make_repository(folder: &Path) -> Result<(), String> {
     })
 }
 
-/// Returns whether the repository in `folder` has neither a commit nor a remote, so that it holds nothing of the learner's.
+/// Returns whether the repository in `folder` has neither a commit nor a remote, so that it holds
+/// nothing of the learner's.
 fn is_unfinished(folder: &Path) -> bool {
-    // Without `--git-dir`, git would skip an invalid `.git`, and answer for a repository around the workspace.
+    // Without `--git-dir`, git would skip an invalid `.git`, and answer for a repository around the
+    // workspace.
     let ask = |question: &[&str]| run_git(folder, &[&["--git-dir=.git"], question].concat());
     let answers = (ask(&["rev-list", "--all", "-1"]), ask(&["remote"]));
     folder.join(".git").is_dir()
@@ -106,7 +113,7 @@ fn files_below(folder: &Path) -> impl Iterator<Item = PathBuf> {
     files.map(walkdir::DirEntry::into_path)
 }
 
-/// The path as it is typed in a shell.
+/// Quotes a path for the user's shell, if necessary.
 fn quoted(path: &Path) -> String {
     let text = path.display().to_string();
     let is_plain =

@@ -1,4 +1,4 @@
-//! Questions about Rust syntax that starters, mutants and the map of modules share.
+//! Helpers for inspecting Rust syntax, shared by starters, mutants and the module map.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +22,7 @@ pub fn name_of(item: &syn::Item) -> Option<(String, &syn::Visibility)> {
     Some((name.to_string(), vis))
 }
 
-/// Whether `impl Trait` stands anywhere in the type.
+/// Whether the type contains `impl Trait` anywhere.
 pub fn mentions_impl(of: &syn::Type) -> bool {
     struct Finder(bool);
     impl Visit<'_> for Finder {
@@ -39,7 +39,7 @@ pub fn mentions_impl(of: &syn::Type) -> bool {
 pub fn derives_any(attributes: &[syn::Attribute], traits: &[&str]) -> bool {
     let mut found = false;
     for attribute in attributes.iter().filter(|a| a.path().is_ident("derive")) {
-        // A derive that cannot be read is the compiler's to report.
+        // Leave it to the compiler to report a malformed derive.
         let _ = attribute.parse_nested_meta(|meta| {
             let last = meta.path.segments.last();
             found |= last.is_some_and(|last| traits.iter().any(|name| last.ident == name));
@@ -49,7 +49,7 @@ pub fn derives_any(attributes: &[syn::Attribute], traits: &[&str]) -> bool {
     found
 }
 
-/// Whether it is a plain `pub`.
+/// Whether the visibility is `pub` without a restriction.
 pub fn is_public(visibility: &syn::Visibility) -> bool {
     matches!(visibility, syn::Visibility::Public(_))
 }
@@ -64,7 +64,7 @@ pub fn child(module: &[String], name: &syn::Ident) -> Vec<String> {
     [module, &[name.to_string()]].concat()
 }
 
-/// The path from the crate's root that `segments` mean in `module`. Imports are not followed.
+/// Resolves a path in `module` to a path from the crate root, without following imports.
 pub fn resolve(module: &[String], segments: Vec<String>) -> Vec<String> {
     let mut path = module.to_vec();
     for segment in segments {
@@ -99,7 +99,7 @@ pub fn items_of(file: &SourceFile) -> Vec<(Vec<String>, &syn::Item)> {
     all
 }
 
-/// The items of each module that has some, by the module's path.
+/// The items of each non-empty module, keyed by the module's path.
 pub type Modules<'a> = BTreeMap<Vec<String>, Vec<&'a syn::Item>>;
 
 /// The items of a crate, by module.
@@ -111,7 +111,7 @@ pub fn modules_of(tree: &SourceTree) -> Modules<'_> {
     modules
 }
 
-/// The free functions and the methods in impls, but none that stands inside another.
+/// Returns a file's free functions and methods, except those nested inside another function.
 pub fn functions_of(file: &syn::File) -> Vec<(&syn::Signature, &syn::Block)> {
     struct Finder<'a>(Vec<(&'a syn::Signature, &'a syn::Block)>);
     impl<'a> Visit<'a> for Finder<'a> {

@@ -33,8 +33,8 @@ impl Failure {
 }
 
 impl From<ExportError> for Failure {
-    fn from(fault: ExportError) -> Self {
-        Self::new(if fault.is_usage() { USAGE } else { SETUP_FAULT }, fault)
+    fn from(error: ExportError) -> Self {
+        Self::new(if error.is_usage() { USAGE } else { SETUP_FAULT }, error)
     }
 }
 
@@ -73,9 +73,9 @@ fn find_course() -> Result<Course, Failure> {
         let message = format!("the current folder cannot be read: {error}");
         Failure::new(SETUP_FAULT, message)
     })?;
-    Course::find(&here).map_err(|fault| match fault {
-        CourseError::NoCourse { .. } => Failure::new(USAGE, fault),
-        _ => Failure::new(SETUP_FAULT, fault),
+    Course::find(&here).map_err(|error| match error {
+        CourseError::NoCourse { .. } => Failure::new(USAGE, error),
+        _ => Failure::new(SETUP_FAULT, error),
     })
 }
 

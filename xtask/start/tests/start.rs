@@ -1,4 +1,4 @@
-//! The program on the tiny course of the grader's tests.
+//! Runs the program on the tiny course of the grader's tests.
 
 use std::path::Path;
 use std::process::{Command, Output};
@@ -32,8 +32,8 @@ fn a_new_workspace_and_an_update_both_end_with_what_to_do_next() {
     check(&start(), 0, "\n    cargo xtask next\n");
 }
 
-/// Creates a workspace whose `.git` is an empty folder, lets `prepare` change it, and runs `start` again. Returns the subjects
-/// of the commits.
+/// Creates a workspace whose `.git` is an empty folder, lets `prepare` change it, and runs `start`
+/// again. Returns the subjects of the commits.
 fn commits_after_a_second_start(prepare: impl FnOnce(&Path)) -> String {
     let home = tempfile::tempdir().unwrap();
     let workspace = home.path().join("course");
@@ -49,7 +49,7 @@ fn commits_after_a_second_start(prepare: impl FnOnce(&Path)) -> String {
 #[track_caller]
 fn git(folder: &Path, line: &str) -> String {
     let line = format!("-c user.name=Ada -c user.email= -c commit.gpgsign=false {line}");
-    run_git(folder, &Vec::from_iter(line.split(' '))).unwrap()
+    run_git(folder, &line.split(' ').collect::<Vec<_>>()).unwrap()
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! What cargo is asked: facts of the workspace, and binaries of tests.
+//! Runs cargo to inspect the workspace and to build the student's code.
 
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
@@ -12,17 +12,17 @@ use crate::exit::Failure;
 use crate::freshness::SourceHashes;
 use crate::terminal;
 
-/// After this time the student is told why nothing is printed.
-const SLOW: Duration = Duration::from_secs(3);
-/// The arguments with which cargo reports a build as JSON, and prints nothing else but its own errors.
-const REPORTING: [&str; 2] = ["--quiet", "--message-format=json-diagnostic-rendered-ansi"];
+/// How long a build may run before we show a progress line.
+const PROGRESS_DELAY: Duration = Duration::from_secs(3);
+/// Makes cargo report a build as JSON, and print nothing else except its own errors.
+const JSON_FLAGS: [&str; 2] = ["--quiet", "--message-format=json-diagnostic-rendered-ansi"];
 
-/// The cargo that has started this program, in the workspace.
+/// Returns a command that runs in `root`, using the same cargo that started this program.
 pub fn command(root: &Path) -> Command {
     let mut cargo = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     cargo.current_dir(root).stdin(Stdio::null());
-    // `cargo run` has set these for this program. Build scripts watch some, and would run again at every change
-    // between `cargo test` and `cargo xtask`.
+    // Remove the variables that `cargo run` set for us. Build scripts watch some of them, and would
+    // rerun whenever the student switches between `cargo test` and `cargo xtask`.
     for (name, _) in std::env::vars_os() {
         let text = name.to_string_lossy();
         if text.starts_with("CARGO_PKG_") || text.starts_with("CARGO_MANIFEST_") {
@@ -38,14 +38,15 @@ pub fn not_started(error: std::io::Error) -> Failure {
     ))
 }
 
-/// What the student's own manifests and settings say.
+/// Facts from the student's own manifests and cargo settings.
 pub struct Metadata {
     pub target: PathBuf,
-    /// All crates that the package's manifest lists, also those that the student has added.
+    /// The package's dependencies, including any that the student has added.
     pub dependencies: Vec<String>,
 }
 
-/// A manifest that cargo cannot read gives the defaults: the grader does not read it either.
+/// Asks cargo about `package`. A broken manifest gives default values instead of an error, because
+/// the grader ignores the student's manifests anyway.
 pub fn metadata(root: &Path, package: &str) -> Result<Metadata, Failure> {
     let metadata = read_metadata(root)?;
     let packages = metadata["packages"].as_array().into_iter().flatten();
@@ -75,62 +76,64 @@ fn read_metadata(root: &Path) -> Result<Value, Failure> {
     Ok(serde_json::from_slice(&output.stdout).unwrap_or_default())
 }
 
-/// What the compiler made of an exercise.
+/// The result of a build.
 pub enum Build {
     Binary(Binary),
-    /// At least one.
-    Errors(Vec<CompileError>),
+    /// The compiler's errors. The list is never empty.
+    Errors(Vec<Diagnostic>),
 }
 
-/// The unit tests of an exercise, or its simulation.
+/// A compiled test program or simulation.
 pub struct Binary {
     pub path: PathBuf,
     /// The folder of the crates that it was compiled from.
     pub crates: PathBuf,
-    pub warnings: Vec<CompileError>,
+    pub warnings: Vec<Diagnostic>,
     /// All test programs of the build. A project may have several.
     pub tests: Vec<PathBuf>,
 }
 
 /// An error or a warning.
-pub struct CompileError {
-    /// Seen from the workspace, with `/`.
+pub struct Diagnostic {
+    /// The path relative to the workspace, with `/` as its separator.
     pub file: String,
     pub line: usize,
     pub message: String,
-    /// Such as `dead_code` or `E0308`.
+    /// The lint's name or the error code, such as `dead_code` or `E0308`.
     pub lint: String,
-    /// As the compiler prints it.
+    /// The full diagnostic, as the compiler would print it.
     pub rendered: String,
 }
 
-/// Builds the tests of a package in the stage `root`, which keeps track of its own sources. `cargo` is a [`command`] with
-/// `test` and further arguments.
+/// Builds a package's tests in the staging workspace at `root`, which detects changed sources by
+/// itself. `cargo` must be a [`command`] that already has the argument `test`.
 pub fn build_staged_tests(
     mut cargo: Command,
     package: &str,
     root: &Path,
 ) -> Result<Build, Failure> {
     cargo.args(["--lib", "--no-run", "--package", package]);
-    run(cargo.args(REPORTING))?.into_build(root, "lib")
+    run(cargo.args(JSON_FLAGS))?.into_build(root, "lib")
 }
 
 /// Builds the tests of a package in the students' workspace, as `cargo test` does.
 pub fn build_tests(root: &Path, package: &str, has_tests_folder: bool) -> Result<Build, Failure> {
     let mut cargo = command(root);
     cargo.args(["test", "--lib", "--no-run", "--package", package]);
-    cargo.args(has_tests_folder.then_some("--tests"));
+    if has_tests_folder {
+        cargo.arg("--tests");
+    }
     build_current(cargo, root, "lib")
 }
 
-/// Builds the program of a package in the students' workspace. The student's generic functions are compiled as a part of
-/// it, so they have debug information only if it has.
+/// Builds a package's program in the student's workspace. Debugging needs debug information in this
+/// package too, because the student's generic functions are instantiated in it.
 pub fn build_program(root: &Path, package: &str, is_for_debugging: bool) -> Result<Build, Failure> {
     let mut cargo = command(root);
     cargo.args(["build", "--package", package]);
-    cargo.args(
-        is_for_debugging.then(|| format!("--config=profile.dev.package.{package}.debug=true")),
-    );
+    if is_for_debugging {
+        cargo.arg(format!("--config=profile.dev.package.{package}.debug=true"));
+    }
     build_current(cargo, root, "bin")
 }
 
@@ -143,7 +146,8 @@ pub enum Profile {
     Test,
 }
 
-/// Returns a cargo command for the project in `folder`, which need not be a member of the workspace.
+/// Returns a cargo command for the project in `folder`, which need not be a member of the
+/// workspace.
 pub fn for_project(root: &Path, verb: &str, folder: &Path) -> Command {
     let mut cargo = command(root);
     cargo
@@ -174,11 +178,13 @@ pub fn build_project_tests(root: &Path, folder: &Path) -> Result<Build, Failure>
     build_current(cargo, root, "bin")
 }
 
-/// Builds in the students' workspace from the sources as they are now, whatever their modification times.
+/// Builds in the students' workspace from the sources as they are now, whatever their modification
+/// times.
 fn build_current(mut cargo: Command, root: &Path, kind: &str) -> Result<Build, Failure> {
     let hashes = SourceHashes::of(root);
-    let mut output = run(cargo.args(REPORTING))?;
-    // After a failure, cargo has not reported the packages that it did not get to, so a third run may be needed.
+    let mut output = run(cargo.args(JSON_FLAGS))?;
+    // A failed build does not report the packages that it never reached, so we may need two
+    // retries.
     for _ in 0..2 {
         if !hashes.remove_stale_results(&output.events) {
             break;
@@ -190,13 +196,13 @@ fn build_current(mut cargo: Command, root: &Path, kind: &str) -> Result<Build, F
 
 /// What one run of cargo has printed.
 struct Output {
-    /// Its JSON messages, one on each line.
+    /// Cargo's JSON messages, one on each line.
     events: String,
     stderr: String,
 }
 
 impl Output {
-    /// `kind` is that of the target whose executable is wanted.
+    /// Interprets the output, taking the executable from the target of this `kind`.
     fn into_build(self, root: &Path, kind: &str) -> Result<Build, Failure> {
         read_build(&self.events, root, kind).ok_or_else(|| {
             Failure::setup(format!(
@@ -228,7 +234,7 @@ fn run(cargo: &mut Command) -> Result<Output, Failure> {
     Ok(Output { events, stderr })
 }
 
-/// The compiler's errors, such as that of the linker. Cargo's own output only counts them.
+/// Returns all compiler and linker errors, which cargo's own output only counts.
 fn rendered_errors(json_lines: &str) -> String {
     let mut text = String::new();
     for line in json_lines.lines() {
@@ -246,7 +252,9 @@ fn rendered_errors(json_lines: &str) -> String {
 }
 
 fn collect_with_progress(lines: mpsc::Receiver<String>) -> String {
-    let (started, mut events, mut built) = (Instant::now(), String::new(), 0);
+    let started = Instant::now();
+    let mut events = String::new();
+    let mut built = 0;
     let mut status = terminal::StatusLine::default();
     loop {
         match lines.recv_timeout(Duration::from_secs(1)) {
@@ -257,16 +265,19 @@ fn collect_with_progress(lines: mpsc::Receiver<String>) -> String {
             Err(RecvTimeoutError::Timeout) => {}
             Err(RecvTimeoutError::Disconnected) => return events,
         }
-        if started.elapsed() > SLOW {
+        if started.elapsed() > PROGRESS_DELAY {
             let count = format!("{built} built, {} s", started.elapsed().as_secs());
             status.show("cargo is building, or waiting for another cargo", &count);
         }
     }
 }
 
-/// `None` if cargo has failed for another reason than the code.
+/// Parses cargo's messages. Returns `None` if there is neither an executable nor an error in the
+/// code.
 fn read_build(json_lines: &str, root: &Path, kind: &str) -> Option<Build> {
-    let (mut path, mut errors, mut warnings) = (None, Vec::new(), Vec::new());
+    let mut path = None;
+    let mut errors = Vec::new();
+    let mut warnings = Vec::new();
     let mut tests = Vec::new();
     for line in json_lines.lines() {
         let event: Value = serde_json::from_str(line).unwrap_or_default();
@@ -290,17 +301,21 @@ fn read_build(json_lines: &str, root: &Path, kind: &str) -> Option<Build> {
     }))
 }
 
-/// A message without a place is the linker's, or a summary.
-fn read_message(message: &Value, level: &str) -> Option<CompileError> {
-    let spans = message["spans"]
-        .as_array()
-        .filter(|_| message["level"] == level)?;
+/// Parses a diagnostic of this `level`. Linker errors and summaries have no location, and are
+/// skipped.
+fn read_message(message: &Value, level: &str) -> Option<Diagnostic> {
+    if message["level"] != level {
+        return None;
+    }
+    let spans = message["spans"].as_array()?;
     let mut span = spans.iter().find(|it| it["is_primary"] == true)?;
+
+    // For code from a macro, report the place where the macro was called.
     while span["expansion"]["span"].is_object() {
         span = &span["expansion"]["span"];
     }
     let file = span["file_name"].as_str()?.replace('\\', "/");
-    Some(CompileError {
+    Some(Diagnostic {
         file: file.replace("/src/../", "/"),
         line: usize::try_from(span["line_start"].as_u64()?).ok()?,
         message: message["message"].as_str()?.to_owned(),

@@ -1,4 +1,5 @@
-//! `check`: the rules, the prototype, the compiler, the public tests and stories. The first stage with a fault ends the run.
+//! Implements `check`, which applies the grader's rules, compares the code with the prototype,
+//! compiles it, and runs the public tests and stories. It stops at the first stage that fails.
 
 mod cause;
 mod outcome;
@@ -38,14 +39,14 @@ pub fn command(workspace: &Workspace, exercise: &Exercise, all: bool) -> Result<
     })
 }
 
-/// Stores how many public tests pass. Code that did not get as far passes none.
+/// Records how many public tests pass, which is none if the check stopped before running them.
 pub fn record(
     workspace: &Workspace,
     exercise: &Exercise,
     outcome: &Outcome,
 ) -> Result<(), Failure> {
     let result = state::Change::Check {
-        public: Some(outcome.share(exercise)),
+        public: Some(outcome.score(exercise)),
         tests: workspace.tests_checksum(exercise),
         story_fails: outcome.story_fails(),
     };
@@ -78,6 +79,8 @@ pub fn run_on(
         Err(rejected) => return Ok(rejected),
     };
     let mut failed = run_tests(&compiled.tests, exercise, is_obsolete)?;
+
+    // Problems in the student's own tests only produce notes.
     let mut notes = Vec::new();
     if !is_obsolete() {
         let own = own_tests::OwnTests {
@@ -90,6 +93,8 @@ pub fn run_on(
         notes = own.check(&mut failed, is_obsolete)?;
     }
     notes.extend(solution.note_on(&failed));
+
+    // The stories take time to build, so skip them for an untouched starter.
     let is_started = catalogue::checksum(library) != exercise.starter;
     let mut story_fails = false;
     if is_started && !is_obsolete() {
@@ -97,6 +102,7 @@ pub fn run_on(
         story_fails = stories.one_fails;
         notes.splice(..0, stories.notes);
     }
+
     let outcome = Outcome::Tested {
         failed,
         is_started,
@@ -110,7 +116,8 @@ pub fn run_on(
     })
 }
 
-/// One public test as `check` runs it. If the code is refused or does not compile, it prints why and returns `None`.
+/// Builds the program that runs one public test. If the code is refused or does not compile, this
+/// prints the reason and returns `None`.
 pub fn public_test(
     workspace: &Workspace,
     exercise: &Exercise,
@@ -123,7 +130,7 @@ pub fn public_test(
     Ok(compiled.ok().map(|it| it.tests.program_of(test)))
 }
 
-/// The tests that fail, in the order of the handout.
+/// Runs the public tests in parallel, and returns the failures in the catalogue's order.
 fn run_tests(
     binary: &TestBinary,
     exercise: &Exercise,

@@ -1,4 +1,4 @@
-//! The command line.
+//! Parses the command line.
 
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -167,7 +167,8 @@ impl Command {
 }
 
 impl Request {
-    /// The number of an exercise, such as `5.2.11-a`, may look like a section or a seed, and its name like a story.
+    /// Treats a lone argument as the exercise if it names one. The parser cannot tell, because an
+    /// id such as `5.2.11-a` looks like a section or a seed, and a name looks like a story.
     pub fn prefer_exercise(&mut self, is_exercise: impl Fn(&str) -> bool) {
         if let Command::Hint { section: word }
         | Command::Replay(replay::Request { wanted: word, .. })
@@ -180,7 +181,7 @@ impl Request {
     }
 }
 
-/// `None` if the arguments ask for help.
+/// Parses the arguments, and returns `None` if they ask for help.
 pub fn parse(arguments: impl IntoIterator<Item = OsString>) -> Result<Option<Request>, Failure> {
     read(Parser::from_args(arguments))
         .map_err(|error| Failure::usage(format!("{error}; see `cargo xtask --help`")))
@@ -195,14 +196,23 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
     if COURSE_COMMANDS.contains(&name.as_str()) {
         return Err(belongs_to_the_course(&name));
     }
-    let (mut words, mut all, mut reports) = (Vec::new(), false, Vec::new());
-    let (mut seed, mut web, mut open, mut debugger) = (None, false, false, None);
+
+    // Collect the options and the positional words.
+    let mut words = Vec::new();
+    let mut all = false;
+    let mut reports = Vec::new();
+    let mut seed = None;
+    let mut web = false;
+    let mut open = false;
+    let mut debugger = None;
     let mut port = None;
     let mut json = false;
+    let mut verbose = false;
     while let Some(argument) = parser.next()? {
         match (name.as_str(), argument) {
             (_, Arg::Short('h') | Arg::Long("help")) => return Ok(None),
-            ("check" | "replay", Arg::Long("all")) | ("grade", Arg::Long("verbose")) => all = true,
+            ("check" | "replay", Arg::Long("all")) => all = true,
+            ("grade", Arg::Long("verbose")) => verbose = true,
             ("progress", Arg::Long("add")) => reports.extend(parser.values()?.map(PathBuf::from)),
             ("progress", Arg::Long("json")) => json = true,
             ("play", Arg::Long("seed")) => seed = Some(parser.value()?.string()?),
@@ -217,6 +227,8 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
             (_, other) => return Err(other.unexpected()),
         }
     }
+
+    // Some commands take a detail after the exercise, such as a section.
     if name == "hint" && words.len() > 2 {
         // The name of a criterion may have several words.
         let section = words.split_off(1).join(" ");
@@ -225,7 +237,7 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
     // Sections and seeds begin with a digit.
     let is_number = |word: &String| word.starts_with(|first: char| first.is_ascii_digit());
     let has_detail = words.len() == 2 || words.last().is_some_and(is_number);
-    let mut detail = || words.pop_if(|_| has_detail);
+    let mut detail = || if has_detail { words.pop() } else { None };
     let command = match name.as_str() {
         "help" => return Ok(None),
         "check" => Command::Check { all },
@@ -246,7 +258,7 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
         "play" => Command::Play { seed, web, port },
         "why" => Command::Why { story: words.pop() },
         "hunt" => Command::Hunt { number: detail() },
-        "grade" => Command::Grade { verbose: all },
+        "grade" => Command::Grade { verbose },
         "solution" => Command::Solution,
         "book" => Command::Book { open },
         "project" => Command::Project {
@@ -260,6 +272,8 @@ fn read(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
             return Err(format!("unknown command `{name}`{}", advice.unwrap_or_default()).into());
         }
     };
+
+    // At most the exercise's name may be left over.
     let takes_a_name = !["book", "list", "progress"].contains(&name.as_str());
     if let Some(word) = words.get(usize::from(takes_a_name)) {
         return Err(format!("unexpected argument `{word}`").into());

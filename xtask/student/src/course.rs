@@ -1,5 +1,6 @@
-//! `grade`, `solution`, `hunt`, `book` and the hidden tests of `replay` in a learner's workspace. The course's own program does the work, in its own folders, so
-//! that nothing hidden gets into the workspace.
+//! Implements the commands that need the hidden tests or the reference: `grade`, `solution`,
+//! `hunt`, `book`, and `replay` of a hidden test. They call the course's program, which works in
+//! its own folders so that nothing hidden ends up in the workspace.
 
 mod link;
 
@@ -14,7 +15,7 @@ use serde_json::Value;
 use crate::exit::{FINDINGS, Failure, SUCCESS};
 use crate::terminal::{self, wrap};
 use crate::workspace::Workspace;
-use crate::{check, input, progress, simulation, state};
+use crate::{check, input, progress, report_text, simulation, state};
 use link::program;
 
 pub fn grade(workspace: &Workspace, exercise: &Exercise, verbose: bool) -> Result<u8, Failure> {
@@ -38,15 +39,19 @@ pub fn record_grade(
         workspace,
         "your instructor grades this workspace, but you can run the public tests with `check`",
     )?;
-    program.envs((!verbose).then_some((BRIEF_VARIABLE, "1")));
-    let (package, folder) = (&exercise.spec.package, workspace.folder(exercise));
+    if !verbose {
+        program.env(BRIEF_VARIABLE, "1");
+    }
+
+    let package = &exercise.spec.package;
+    let folder = workspace.folder(exercise);
     // With the whole folder, the report would list the learner's notes and backups as unused.
     let submission = match exercise.spec.student_tests_percent {
         Some(_) => folder,
         None => folder.join("src"),
     };
     let report = report_path(workspace, exercise);
-    // An earlier report must not pass for this one.
+    // Empty the file, so that an old report cannot be mistaken for this run's.
     state::replace(&report, b"")?;
     let code = run(program
         .args(["grade-own", package])
@@ -56,6 +61,7 @@ pub fn record_grade(
         terminal::note("no grade was recorded");
         return Ok(code);
     }
+
     let grade = progress::grade_in(&report).ok_or_else(|| {
         Failure::setup("the grader stopped without a report, so no grade was recorded")
     })?;
@@ -73,17 +79,18 @@ fn report_path(workspace: &Workspace, exercise: &Exercise) -> PathBuf {
 
 /// Returns the verdict in a JSON report, or `null` if the file is missing or damaged.
 fn read_verdict(report: &Path) -> Value {
-    let text = input::text_if_any(report).unwrap_or_default();
+    let text = input::read_optional(report).unwrap_or_default();
     let report: Value = serde_json::from_str(&text).unwrap_or_default();
     report["verdicts"][0].clone()
 }
 
 /// Returns the hidden test that the last grade on this computer suggests replaying.
 pub fn failed_test(workspace: &Workspace, exercise: &Exercise) -> Option<String> {
-    let command = format!("cargo xtask replay {} ", exercise.spec.package);
+    let package = &exercise.spec.package;
     let verdict = read_verdict(&report_path(workspace, exercise));
     let mut findings = verdict["findings"].as_array()?.iter();
-    let test = findings.find_map(|finding| finding["remedy"].as_str()?.strip_prefix(&command))?;
+    let test = findings
+        .find_map(|finding| report_text::test_to_replay(finding["remedy"].as_str()?, package))?;
     Some(test.to_owned())
 }
 
@@ -99,7 +106,7 @@ pub fn failed_criterion<'a>(
     criteria.find(|criterion| failed["name"] == criterion.name)
 }
 
-/// What else bears on the failures in the JSON `report`: a story that fails too, a run to take over, and the hints.
+/// Suggests ways to investigate the failures in the JSON `report`: a story, a game or a hint.
 fn advice(workspace: &Workspace, exercise: &Exercise, report: &Path) -> String {
     let verdict = read_verdict(report);
     let package = &exercise.spec.package;
@@ -107,22 +114,24 @@ fn advice(workspace: &Workspace, exercise: &Exercise, report: &Path) -> String {
     let has = |kind: &str| findings().any(|finding| finding["kind"] == kind);
     let mut text = String::new();
     if (verdict["broken_rules"].is_array() || has("known_mistake"))
-        && let Some(command) = check::failing_story(workspace, exercise)
+        && let Some(story) = check::failing_story(workspace, exercise)
     {
-        text += &format!("A story fails on your code too: {command}\n");
+        text += &format!("A story fails on your code too: {}\n", story.command);
     }
+
     let rows = verdict["criteria"].as_array().into_iter().flatten();
     let tests = rows.filter_map(|row| row["tests"].as_array()).flatten();
-    let seeds = tests.filter_map(|test| simulation::seed_in(test["message"].as_str()?));
+    let mut seeds = tests.filter_map(|test| report_text::seed(test["message"].as_str()?));
     // Only some simulations of the hidden tests are in the workspace too.
-    if let Some(seed) = seeds
-        .take(1)
-        .find(|seed| simulation::fails(workspace, exercise, seed))
+    if let Some(seed) = seeds.next()
+        && simulation::fails(workspace, exercise, seed)
     {
         text += &format!(
-            "To take over a failed run just before its last step:\n    cargo xtask play {package} --seed {seed}\n"
+            "To take over a failed run just before its last step:\n    cargo xtask play \
+             {package} --seed {seed}\n"
         );
     }
+
     if has("wrong_value") || has("broken_guarantee") || has("stall") {
         text +=
             "For a hint, name a section or a criterion of the report: cargo xtask hint SECTION\n";
@@ -130,7 +139,8 @@ fn advice(workspace: &Workspace, exercise: &Exercise, report: &Path) -> String {
     text
 }
 
-/// The program that runs a hidden test on the learner's code. If that does not compile, it prints why and returns `None`.
+/// Asks the course to build a hidden test with the learner's code. If the code does not compile,
+/// this prints the reason and returns `None`.
 pub fn hidden_test(
     workspace: &Workspace,
     exercise: &Exercise,
@@ -138,7 +148,8 @@ pub fn hidden_test(
 ) -> Result<Option<Program>, Failure> {
     let package = &exercise.spec.package;
     let refusal = format!(
-        "{package} has no public test or story `{test}`, and a workspace from an instructor has no hidden tests"
+        "{package} has no public test or story `{test}`, and a workspace from an instructor has \
+         no hidden tests"
     );
     let mut program = program(workspace, &refusal)?;
     let call = workspace
@@ -158,10 +169,12 @@ pub fn hidden_test(
             });
         }
     }
+
     let bytes = input::read(&call, input::LARGEST_FILE)?.map_err(Failure::setup)?;
     serde_json::from_slice(&bytes).map(Some).map_err(|error| {
         Failure::setup(format!(
-            "cannot read the test's command line that the course has written ({error}); update this workspace with `cargo xtask start` in the course"
+            "cannot read the test's command line that the course has written ({error}); update \
+             this workspace with `cargo xtask start` in the course"
         ))
     })
 }
@@ -172,7 +185,7 @@ pub fn solution(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failur
         "a workspace from an instructor has no solutions, but `hint` can help if you are stuck",
     )?;
     let package = &exercise.spec.package;
-    // With the dot, the grader finds no second solution in the exercise's folder.
+    // The leading dot stops the grader from mistaking this folder for a second solution.
     let folder = workspace.folder(exercise).join(".solution");
     if folder.exists() {
         terminal::print(&format!(
@@ -234,14 +247,16 @@ pub fn book(workspace: &Workspace, open: bool) -> Result<u8, Failure> {
 }
 
 fn run(program: &mut Command) -> Result<u8, Failure> {
-    let fault = |cause: String| {
+    let failure = |cause: String| {
         Failure::setup(format!(
             "the course's program failed ({cause}); this is not caused by your code"
         ))
     };
-    let status = program.status().map_err(|error| fault(error.to_string()))?;
-    // 101 is cargo's own failure.
+    let status = program
+        .status()
+        .map_err(|error| failure(error.to_string()))?;
+    // Cargo exits with 101 if it cannot build the program.
     let code = status.code().and_then(|code| u8::try_from(code).ok());
     code.filter(|code| *code != 101)
-        .ok_or_else(|| fault(status.to_string()))
+        .ok_or_else(|| failure(status.to_string()))
 }

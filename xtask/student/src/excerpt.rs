@@ -2,17 +2,19 @@
 
 /// The maximum number of characters that are shown of one line.
 const MAX_LINE_CHARS: usize = 500;
-/// Long lines use up a limit sooner: an excerpt of `n` lines has at most `n` times this many characters.
+/// Long lines use up a limit sooner: an excerpt of `n` lines has at most `n` times this many
+/// characters.
 const MAX_AVERAGE_CHARS: usize = 150;
 
 /// Returns the line, with a note in place of its middle if it is too long.
 pub fn line(text: &str) -> String {
-    let characters = Vec::from_iter(text.chars());
+    let characters: Vec<_> = text.chars().collect();
     if characters.len() <= MAX_LINE_CHARS {
         return text.to_owned();
     }
     // The note needs room too, so that a line which was shortened is not shortened again.
-    let (start, end) = (MAX_LINE_CHARS / 2, characters.len() - MAX_LINE_CHARS / 4);
+    let start = MAX_LINE_CHARS / 2;
+    let end = characters.len() - MAX_LINE_CHARS / 4;
     format!(
         "{} … (cut: {} characters) … {}",
         String::from_iter(&characters[..start]),
@@ -21,17 +23,18 @@ pub fn line(text: &str) -> String {
     )
 }
 
-/// Returns at most `max_lines` of the last lines, each with its line break, and the number of lines that are left out.
+/// Returns at most `max_lines` of the last lines, each with its line break, and the number of lines
+/// that are left out.
 pub fn last_lines(lines: &[String], max_lines: usize) -> (String, usize) {
     let shown = take(lines.iter().rev().map(String::as_str), max_lines);
     let text = shown.iter().rev().flat_map(|line| [line, "\n"]).collect();
     (text, lines.len() - shown.len())
 }
 
-/// Returns at most `max_lines` lines of a message. Its middle is left out, because the beginning says what has happened, and
-/// the end often has the expected value or the next step.
+/// Returns at most `max_lines` lines of a message. Its middle is left out, because the beginning
+/// says what has happened, and the end often has the expected value or the next step.
 pub fn message(text: &str, max_lines: usize) -> String {
-    let lines = Vec::from_iter(text.lines());
+    let lines: Vec<_> = text.lines().collect();
     let mut shown = take(lines.iter().copied(), max_lines);
     if shown.len() < lines.len() {
         shown = take(lines.iter().copied(), max_lines - max_lines / 3);
@@ -44,7 +47,7 @@ pub fn message(text: &str, max_lines: usize) -> String {
     shown.join("\n")
 }
 
-/// Shortens the first of the `lines`, as many as the limits allow.
+/// Takes as many lines as the limits allow, and shortens the long ones.
 fn take<'a>(lines: impl Iterator<Item = &'a str>, max_lines: usize) -> Vec<String> {
     let mut room = max_lines.saturating_mul(MAX_AVERAGE_CHARS);
     let fitting = lines.take(max_lines).map(line).map_while(|line| {
@@ -60,7 +63,8 @@ mod tests {
 
     #[test]
     fn a_long_line_keeps_both_ends() {
-        let (start, end) = ("é".repeat(250), "ü".repeat(125));
+        let start = "é".repeat(250);
+        let end = "ü".repeat(125);
         let shown = line(&format!("{start}{}{end}", "x".repeat(1_000)));
         assert_eq!(shown, format!("{start} … (cut: 1000 characters) … {end}"));
         assert_eq!(line(&shown), shown);

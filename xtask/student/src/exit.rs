@@ -17,7 +17,7 @@ pub struct Failure {
 }
 
 impl Failure {
-    /// The student's files keep the command from its work.
+    /// The student's files prevent the command from running.
     pub fn findings(message: impl ToString) -> Self {
         Self::new(FINDINGS, message)
     }

@@ -1,7 +1,8 @@
-//! Finds the build results that cargo takes for fresh, although their sources have changed.
+//! Finds build results that cargo considers fresh although their sources have changed.
 //!
-//! Cargo compares only modification times, so it misses a file that was replaced by an older one, for example from a zip
-//! archive or a backup. We therefore keep a *stamp* beside each build result, which says from which sources it was built.
+//! Cargo compares only modification times, so it misses a file that was replaced by an older one,
+//! for example from a zip archive or a backup. We therefore keep a *stamp* beside each build
+//! result, which says from which sources it was built.
 
 use std::collections::HashMap;
 use std::fs::{self, File};
@@ -38,19 +39,20 @@ impl SourceHashes {
         }
     }
 
-    /// Stamps what cargo has just built, and removes what it has reused without a matching stamp. Returns whether anything
-    /// was removed, in which case cargo must run again. `events` are cargo's JSON messages.
+    /// Stamps what cargo has just built, and removes what it has reused without a matching stamp.
+    /// Returns whether anything was removed, in which case cargo must run again. `events` are
+    /// cargo's JSON messages.
     pub fn remove_stale_results(&self, events: &str) -> bool {
         let mut has_removed = false;
         for line in events.lines() {
             let event: Value = serde_json::from_str(line).unwrap_or_default();
             let files = event["filenames"].as_array().into_iter().flatten();
-            let files = Vec::from_iter(files.filter_map(Value::as_str));
+            let files: Vec<_> = files.filter_map(Value::as_str).collect();
             let Some((path, stamp)) = files.first().and_then(|it| self.stamp(&event, it)) else {
                 continue;
             };
             if event["fresh"] == false {
-                // Without its stamp, the result is only built once more.
+                // A missing stamp only costs one extra build.
                 let _ = fs::write(path, stamp);
             } else if !fs::read_to_string(path).is_ok_and(|old| old == stamp) {
                 has_removed |= invalidate(&event, &files);
@@ -59,8 +61,9 @@ impl SourceHashes {
         has_removed
     }
 
-    /// Returns the path and the text of the stamp for a `file` that was built from the current sources. The text includes the
-    /// time of the file, because a plain `cargo test` may build it again from other sources.
+    /// Returns the path and the text of the stamp for a `file` that was built from the current
+    /// sources. The text includes the time of the file, because a plain `cargo test` may build it
+    /// again from other sources.
     fn stamp(&self, event: &Value, file: &str) -> Option<(String, String)> {
         let manifest = Path::new(event["manifest_path"].as_str()?);
         // The program of an exercise's simulation is rebuilt along with the exercise.

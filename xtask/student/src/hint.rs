@@ -1,4 +1,4 @@
-//! `hint`: one more hint at each call.
+//! Implements `hint`, which reveals one more hint each time.
 
 mod selection;
 
@@ -12,7 +12,8 @@ use crate::terminal::{self, BOLD, FAINT, wrap};
 use crate::workspace::Workspace;
 use crate::{course, state};
 
-/// The exercise and the section that the arguments mean. Without an exercise, they may be the words of a criterion.
+/// Resolves the arguments to an exercise and an optional section. If the first one is not an
+/// exercise, they may together name a criterion of the current exercise.
 pub fn subject<'a>(
     workspace: &'a Workspace,
     first: Option<&str>,
@@ -21,7 +22,8 @@ pub fn subject<'a>(
     let state = state::load(workspace.root())?;
     if first.is_some_and(|name| workspace.named(name).is_none()) {
         let words: Vec<&str> = first.into_iter().chain(rest).collect();
-        let (usual, criterion) = (workspace.choose(None, &state)?, words.join(" "));
+        let usual = workspace.choose(None, &state)?;
+        let criterion = words.join(" ");
         if heading_of(usual, &criterion).is_ok() {
             return Ok((usual, Some(criterion)));
         }
@@ -44,6 +46,8 @@ pub fn command(
         )?);
         return Ok(SUCCESS);
     }
+
+    // Without a section, run the tests to find out where the student is stuck.
     let checked = check::run(workspace, exercise, &|| false)?;
     let outcome = &checked.outcome;
     check::record(workspace, exercise, outcome)?;
@@ -51,6 +55,7 @@ pub fn command(
         terminal::print(&check::report(workspace, exercise, &checked, false));
         return Ok(FINDINGS);
     }
+
     let explains_itself = match outcome.first_failure() {
         Some(failure) => failure.cause.kind == Kind::PanicOrHang,
         None => outcome.story_fails(),
@@ -148,7 +153,7 @@ fn what_to_read(package: &str, test: &PublicTest, step: Option<&Step>) -> String
     text
 }
 
-/// The heading that a section number, a heading or the name of a criterion stands for.
+/// Finds the handout's heading for a section number, a heading or a criterion's name.
 fn heading_of<'a>(exercise: &'a Exercise, wanted: &str) -> Result<&'a str, Failure> {
     let is_wanted = |row: &&Criterion| {
         section_number(&row.passage) == section_number(wanted)

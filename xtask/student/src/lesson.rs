@@ -25,7 +25,7 @@ pub struct Step {
 impl Lesson {
     /// Reads the exercise's lesson. If there is none, the result has no steps.
     pub fn read(workspace: &Workspace, exercise: &Exercise) -> Self {
-        let text = input::text_if_any(&workspace.folder(exercise).join("LESSON.md"));
+        let text = input::read_optional(&workspace.folder(exercise).join("LESSON.md"));
         Self::parse(&exercise.spec.package, &text.unwrap_or_default())
     }
 

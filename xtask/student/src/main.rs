@@ -1,4 +1,8 @@
-//! `cargo xtask` in the students' workspace. It knows the handouts, contracts and public tests, and nothing hidden.
+//! Implements `cargo xtask` in a student's workspace. Students receive this source, so it uses only
+//! the handouts, contracts and public tests.
+//!
+//! [`cli`] parses the arguments, and [`run`] hands each command to its module. Start reading at
+//! [`check`], which most other commands build on. [`state`] stores the student's progress.
 
 mod cargo;
 mod check;
@@ -17,6 +21,7 @@ mod progress;
 mod project;
 mod quiz;
 mod replay;
+mod report_text;
 mod reset;
 mod simulation;
 mod sources;
@@ -35,7 +40,7 @@ use workspace::Workspace;
 
 fn main() -> ExitCode {
     // The parser of Rust code needs the deep stack.
-    let result = on_a_deep_stack(run).unwrap_or_else(|fault| Err(Failure::bug(fault)));
+    let result = on_a_deep_stack(run).unwrap_or_else(|error| Err(Failure::bug(error)));
     ExitCode::from(result.unwrap_or_else(|failure| {
         terminal::error(&failure.message);
         failure.code
@@ -49,12 +54,15 @@ fn run() -> Result<u8, Failure> {
         ));
         return Ok(exit::SUCCESS);
     };
+
+    // Work out whether the command is about an exercise or one of the student's own projects.
     let workspace = Workspace::find()?;
     let find_project = |name: Option<&str>| project::find(&workspace, name);
     request.prefer_exercise(|name| {
         workspace.named(name).is_some() || find_project(Some(name)).is_some()
     });
     let project = find_project(request.exercise.as_deref());
+
     if request.command.builds() {
         moved::remove_stale_builds(&workspace)?;
     }
@@ -63,6 +71,7 @@ fn run() -> Result<u8, Failure> {
     {
         project::setup::complete(&workspace, name)?;
     }
+
     let exercise = || {
         if let Some(name) = &project {
             return Err(project::refusal(name));

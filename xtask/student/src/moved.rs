@@ -1,5 +1,5 @@
-//! A workspace that was renamed or moved with its build results. Cargo takes these for fresh, but they have the old path built
-//! in: in their debug information, and as the place of the stories.
+//! Discards build results after a workspace was moved or renamed. Cargo would reuse them, but they
+//! contain the old path, both in their debug information and as the location of the stories.
 
 use std::process::Stdio;
 
@@ -10,13 +10,14 @@ use crate::{cargo, input, state};
 /// Holds the path at which the exercises were built.
 const BUILT_AT: &str = "target/built-at";
 
-/// Removes the builds of the exercises, unless they are known to be from this place. Libraries and tools stay.
+/// Cleans the exercises unless they were built at the current path. Libraries and tools are kept.
 pub fn remove_stale_builds(workspace: &Workspace) -> Result<(), Failure> {
     let root = workspace.root();
     let here = root.to_string_lossy();
-    if input::text_if_any(&root.join(BUILT_AT)).is_some_and(|path| path == here) {
+    if input::read_optional(&root.join(BUILT_AT)).is_some_and(|path| path == here) {
         return Ok(());
     }
+
     let mut clean = cargo::command(root);
     clean.arg("clean");
     let mut packages = Vec::new();

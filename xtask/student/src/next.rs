@@ -1,4 +1,4 @@
-//! `next`: names the exercise to work on, which the other commands take from then on.
+//! Implements `next`, which selects the exercise that other commands use by default.
 
 use rules::catalogue::Exercise;
 
@@ -19,9 +19,10 @@ pub fn command(workspace: &Workspace, chosen: Option<&Exercise>) -> Result<u8, F
         exercise.spec.title,
         describe(workspace, exercise, &state)
     );
-    let verb = match workspace.is_learners() && workspace.is_ready(exercise, &state) {
-        true => "grade",
-        false => "check",
+    let verb = if workspace.is_learners() && workspace.is_ready(exercise, &state) {
+        "grade"
+    } else {
+        "check"
     };
     terminal::print(&format!("{text}\n    cargo xtask {verb} {package}\n"));
     state::record(workspace.root(), package, None)?;
@@ -55,6 +56,7 @@ pub fn describe(workspace: &Workspace, exercise: &Exercise, state: &State) -> St
     for chapter in workspace.outline().chapters_after(package) {
         text += &format!("  Then     {}\n", chapter.path());
     }
+
     let mut open = place.map(|it| it.prerequisites.clone()).unwrap_or_default();
     open.retain(|name| {
         workspace

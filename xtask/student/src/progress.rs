@@ -1,4 +1,4 @@
-//! `progress`: the results so far, and what comes next.
+//! Implements `progress`, which shows the results so far and imports grades from reports.
 
 mod overview;
 
@@ -13,7 +13,7 @@ use crate::{input, terminal};
 use overview::Overview;
 pub use overview::count_done;
 
-/// What is read of the grader's JSON report.
+/// The fields that we need from the grader's JSON report.
 #[derive(Deserialize)]
 struct Report {
     schema_version: u32,
@@ -36,7 +36,8 @@ pub fn command(workspace: &Workspace, reports: &[PathBuf], json: bool) -> Result
             let exercise = verdict.exercise;
             if workspace.named(&exercise).is_none() {
                 terminal::note(&format!(
-                    "the grade of `{exercise}` is not recorded: this workspace does not have that exercise"
+                    "the grade of `{exercise}` is not recorded: this workspace does not have \
+                     that exercise"
                 ));
             } else if verdict.outcome == "grader_fault" {
                 terminal::note(&format!(
@@ -44,12 +45,13 @@ pub fn command(workspace: &Workspace, reports: &[PathBuf], json: bool) -> Result
                      instructor"
                 ));
             } else {
-                // Of several grades for one exercise, the last counts.
+                // If an exercise has several grades, the last one counts.
                 grades.retain(|(other, _)| *other != exercise);
                 grades.push((exercise, Change::Graded(Some(Grade { points, passed }))));
             }
         }
     }
+
     let state = state::add(workspace.root(), grades)?;
     let overview = Overview::new(workspace, &state);
     if json {
@@ -60,28 +62,28 @@ pub fn command(workspace: &Workspace, reports: &[PathBuf], json: bool) -> Result
     Ok(SUCCESS)
 }
 
-/// The grade in a report on one exercise.
+/// Reads the grade from a report on a single exercise.
 pub fn grade_in(report: &Path) -> Option<Grade> {
     let Verdict { points, passed, .. } = read_report(report).ok()?.pop()?;
     Some(Grade { points, passed })
 }
 
 fn read_report(path: &Path) -> Result<Vec<Verdict>, Failure> {
-    let fault = |cause: String| {
+    let failure = |cause: String| {
         Failure::usage(format!(
             "{} was not read: {cause}; `--add` takes a report in the grader's JSON format",
             path.display()
         ))
     };
     let bytes = rules::exported::read_at_most(path, input::LARGEST_FILE)
-        .map_err(|error| fault(error.to_string()))?;
+        .map_err(|error| failure(error.to_string()))?;
     let text =
-        rules::text::decode(&bytes).map_err(|_| fault("it is not saved as UTF-8".to_owned()))?;
+        rules::text::decode(&bytes).map_err(|_| failure("it is not saved as UTF-8".to_owned()))?;
     input::check_nesting(path.display(), &text)?;
-    let report: Report = serde_json::from_str(&text).map_err(|error| fault(error.to_string()))?;
+    let report: Report = serde_json::from_str(&text).map_err(|error| failure(error.to_string()))?;
     match report.schema_version {
         1 => Ok(report.verdicts),
-        other => Err(fault(format!(
+        other => Err(failure(format!(
             "its schema_version is {other}, but only 1 is supported"
         ))),
     }

@@ -19,23 +19,25 @@ use crate::{input, sources, state, terminal};
 
 const TEMPLATE: &str = "tools/stories/examples/project.rs";
 const MAX_NAME_LEN: usize = 40;
-/// Names that cargo, the compiler or Windows does not allow for a program. Windows also reserves `com1`, `lpt1` and so on.
+/// Names that cargo, the compiler or Windows does not allow for a program. Windows also reserves
+/// `com1`, `lpt1` and so on.
 const RESERVED: &str =
     "alloc build core deps examples incremental proc-macro std test aux con nul prn";
 
 pub fn command(workspace: &Workspace, name: &str) -> Result<u8, Failure> {
     let root = workspace.root();
-    if let Some(reason) = objection(workspace, name) {
+    if let Some(reason) = name_problem(workspace, name) {
         return Err(Failure::usage(format!(
             "cannot create the project `{name}`: {reason}"
         )));
     }
+
     let damaged = |what: &str| {
         Failure::setup(format!(
             "{what}; restore the file with `git restore`, or update the workspace"
         ))
     };
-    let source = input::text_if_any(&root.join(TEMPLATE))
+    let source = input::read_optional(&root.join(TEMPLATE))
         .ok_or_else(|| damaged(&format!("cannot read {TEMPLATE}")))?;
     let root_manifest = setup::read_manifest(root)
         .filter(|manifest| with_project(manifest, name).is_some())
@@ -58,7 +60,8 @@ To watch the cluster in your browser:
     Ok(SUCCESS)
 }
 
-/// Uses no settings of the workspace, which an update may change.
+/// Returns a new project's manifest. It inherits nothing from the workspace, which an update may
+/// change.
 fn manifest(name: &str) -> String {
     format!(
         r#"[package]
@@ -73,7 +76,7 @@ testbed = {{ path = "../../tools/testbed" }}
 }
 
 /// Returns the reason why a new project cannot have this name, if there is one.
-fn objection(workspace: &Workspace, name: &str) -> Option<String> {
+fn name_problem(workspace: &Workspace, name: &str) -> Option<String> {
     let is_word = |word: &str| {
         !word.is_empty()
             && word
@@ -84,17 +87,18 @@ fn objection(workspace: &Workspace, name: &str) -> Option<String> {
         name.as_bytes(),
         [b'c', b'o', b'm', b'0'..=b'9'] | [b'l', b'p', b't', b'0'..=b'9']
     );
-    let lock = input::text_if_any(&workspace.root().join("Cargo.lock")).unwrap_or_default();
+    let lock = input::read_optional(&workspace.root().join("Cargo.lock")).unwrap_or_default();
     let is_package = lock
         .replace('_', "-")
         .contains(&format!("\nname = \"{name}\""));
+
     if !name.starts_with(|first: char| first.is_ascii_lowercase())
         || !name.split('-').all(is_word)
         || name.len() > MAX_NAME_LEN
     {
         Some(format!(
-            "a name begins with a letter, and has at most {MAX_NAME_LEN} lower-case letters, digits and single hyphens \
-             between them, as in `chain-replication`"
+            "a name begins with a letter, and has at most {MAX_NAME_LEN} lower-case letters, \
+             digits and single hyphens between them, as in `chain-replication`"
         ))
     } else if fs::symlink_metadata(workspace.root().join(PROJECTS).join(name)).is_ok() {
         Some(format!(
@@ -160,7 +164,7 @@ pub fn folder(workspace: &Workspace, name: &str) -> PathBuf {
 
 /// Returns the name of the project's package, which the student may have changed.
 pub fn package(workspace: &Workspace, name: &str) -> String {
-    let manifest = input::text_if_any(&folder(workspace, name).join("Cargo.toml"));
+    let manifest = input::read_optional(&folder(workspace, name).join("Cargo.toml"));
     manifest
         .as_deref()
         .and_then(package_name)

@@ -1,4 +1,4 @@
-//! `quiz`: the questions of a handout or a chapter, one answer a line.
+//! Implements `quiz`, which asks the questions of a handout or a chapter.
 
 use std::io::IsTerminal;
 
@@ -7,19 +7,19 @@ use rules::outline::Chapter;
 use rules::spec::Question;
 
 use crate::exit::{Failure, SUCCESS};
-use crate::state::{self, Change, Share};
+use crate::state::{self, Change, Score};
 use crate::terminal::{self, BAD, BOLD, GOOD, wrap};
 use crate::workspace::Workspace;
 
 pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure> {
     let package = &exercise.spec.package;
-    if let Some(share) = ask_all(package, &exercise.spec.quiz)? {
-        state::record(workspace.root(), package, Some(Change::Quiz(Some(share))))?;
+    if let Some(score) = ask_all(package, &exercise.spec.quiz)? {
+        state::record(workspace.root(), package, Some(Change::Quiz(Some(score))))?;
     }
     Ok(SUCCESS)
 }
 
-/// The result is not recorded, since progress is kept by exercise.
+/// Runs a chapter's quiz. The result is not recorded, since progress is kept only for exercises.
 pub fn of_chapter(workspace: &Workspace, chapter: &Chapter) -> Result<u8, Failure> {
     let name = &chapter.name;
     let quiz = workspace.quizzes()?.remove(name).ok_or_else(|| {
@@ -32,8 +32,8 @@ pub fn of_chapter(workspace: &Workspace, chapter: &Chapter) -> Result<u8, Failur
     Ok(SUCCESS)
 }
 
-/// The share of right answers; `None` if the quiz has ended early.
-fn ask_all(name: &str, quiz: &[Question]) -> Result<Option<Share>, Failure> {
+/// Asks all questions, and returns the score. Returns `None` if the quiz ends early.
+fn ask_all(name: &str, quiz: &[Question]) -> Result<Option<Score>, Failure> {
     let total = quiz.len();
     terminal::print(&format!(
         "{BOLD}{name}{BOLD:#}: type a letter and press Enter to answer, or type q to quit\n"
@@ -60,10 +60,10 @@ fn ask_all(name: &str, quiz: &[Question]) -> Result<Option<Share>, Failure> {
         terminal::print(&format!("{verdict}\n{}", wrap(&question.explanation, "  ")));
     }
     terminal::print(&format!("\n{passed} of {total} answers were right.\n"));
-    Ok(Some(Share { passed, total }))
+    Ok(Some(Score { passed, total }))
 }
 
-/// The chosen answer; `None` if the student quits or the input ends.
+/// Returns the index of the student's answer, or `None` if they quit or the input ends.
 fn ask(question: &Question) -> Result<Option<usize>, Failure> {
     for (place, choice) in question.choices.iter().enumerate() {
         terminal::print(&format!(

@@ -1,4 +1,4 @@
-//! `replay`: one failed test, story or simulation once more, in a debug build, with the student's prints.
+//! Implements `replay`, which reruns a test, story or simulation and shows what the code prints.
 
 mod debugger;
 mod render;
@@ -16,11 +16,11 @@ pub use debugger::Debugger;
 use crate::cargo::Profile;
 use crate::exit::{FINDINGS, Failure, SUCCESS};
 use crate::workspace::Workspace;
-use crate::{check, course, excerpt, project, simulation, state, terminal};
+use crate::{check, course, excerpt, project, report_text, simulation, state, terminal};
 
-/// For all scenarios and seeds of a simulation together.
+/// The time limit for all scenarios and seeds of a simulation together.
 const SIMULATION_LIMIT: Duration = Duration::from_secs(120);
-/// For one story, whose moves take milliseconds.
+/// The time limit for one story, whose moves normally take milliseconds.
 const STORY_LIMIT: Duration = Duration::from_secs(10);
 /// The default limit for one step of a project. Its search as a whole may take any time.
 const STEP_LIMIT: Duration = Duration::from_secs(10);
@@ -59,7 +59,8 @@ pub fn command(
     show(
         workspace,
         &exercise.spec.package,
-        (kind, program),
+        kind,
+        program,
         request,
         can_play,
     )
@@ -74,7 +75,7 @@ pub fn of_project(workspace: &Workspace, name: &str, request: &Request) -> Resul
         let mut program = project::build(workspace, name, Profile::Dev)?;
         program.arguments = vec!["test".to_owned(), game.clone()];
         program.limit = STORY_LIMIT;
-        return show(workspace, name, (Kind::Story, program), request, true);
+        return show(workspace, name, Kind::Story, program, request, true);
     }
     if let Some(wanted) = wanted
         && !looks_like_a_seed(wanted)
@@ -98,7 +99,7 @@ pub fn of_project(workspace: &Workspace, name: &str, request: &Request) -> Resul
         Some(0) => Duration::MAX,
         Some(seconds) => Duration::from_secs(seconds),
     };
-    show(workspace, name, (Kind::Project, program), request, true)
+    show(workspace, name, Kind::Project, program, request, true)
 }
 
 fn looks_like_a_seed(word: &str) -> bool {
@@ -121,11 +122,12 @@ fn search_with_progress(program: &Program, journal: &Path) -> io::Result<Rerun> 
 fn show(
     workspace: &Workspace,
     package: &str,
-    (kind, program): (Kind, Program),
+    kind: Kind,
+    program: Program,
     request: &Request,
     can_play: bool,
 ) -> Result<u8, Failure> {
-    let whole = format!("target/replay/{package}.txt");
+    let transcript_path = format!("target/replay/{package}.txt");
     let journal = workspace
         .root()
         .join(format!("target/replay/{package}.run"));
@@ -137,39 +139,46 @@ fn show(
         Kind::Project => search_with_progress(&program, &journal),
     };
     let rerun = rerun.map_err(|error| check::not_run(&program, &error))?;
+
+    // A simulation exits with 2 if the story or the seed is invalid.
     let has_own_result = matches!(kind, Kind::Story | Kind::Simulation | Kind::Project);
     if has_own_result && rerun.finished.status.code() == Some(2) {
-        // The error is the last thing that the program prints, after anything that the student's code has printed.
         let output = rerun.finished.output.replace(END_MARK, "");
-        let error = output.rsplit("\nerror: ").next().unwrap_or_default();
-        let error = error.trim().trim_start_matches("error: ");
+        let error = report_text::final_error(&output);
         return Err(Failure::usage(excerpt::message(error, MAX_ERROR_LINES)));
     }
     if let Some(debugger) = request.debugger {
         return debugger.start(workspace, &rerun.program);
     }
+
+    // Save the full transcript, since only its end is printed.
     let lines = render::lines(&rerun.transcript);
     state::replace(
-        &workspace.root().join(&whole),
+        &workspace.root().join(&transcript_path),
         (lines.join("\n") + "\n").as_bytes(),
     )?;
     let result = render::result(&rerun, request.all);
     if rerun.finished.has_passed() {
-        let said = if has_own_result {
+        let summary = if has_own_result {
             &result
         } else {
             "The test passes."
         };
-        // A search that passes has printed in thousands of runs.
+        // A successful search has output from thousands of runs, which is not worth showing.
         let shown = if matches!(kind, Kind::PublicTest | Kind::Story) {
             &lines[..]
         } else {
             &[]
         };
-        terminal::print(&format!("{}{said}\n", render::end_of(shown, &whole)));
+        terminal::print(&format!(
+            "{}{summary}\n",
+            render::end_of(shown, &transcript_path)
+        ));
         return Ok(SUCCESS);
     }
-    let mut text = render::end_of(&lines, &whole);
+
+    // Report the failure, and suggest ways to investigate it.
+    let mut text = render::end_of(&lines, &transcript_path);
     text += &render::failure(workspace, package, &rerun, &result, has_own_result);
     let wanted = request
         .wanted
@@ -180,17 +189,19 @@ fn show(
     text += &debugger::advice(&again, std::env::consts::OS);
     if matches!(kind, Kind::Simulation | Kind::Project)
         && can_play
-        && let Some(seed) = simulation::seed_in(&rerun.result)
+        && let Some(seed) = report_text::seed(&rerun.result)
     {
         text += &format!(
-            "To take over just before the last step:\n    cargo xtask play {package} --seed {seed}\n"
+            "To take over just before the last step:\n    cargo xtask play {package} --seed \
+             {seed}\n"
         );
     }
     terminal::print(&text);
     Ok(FINDINGS)
 }
 
-/// If the student's code is refused or does not compile, it prints why and returns `None`.
+/// Builds the program for the requested test, story or seed. If the student's code is refused or
+/// does not compile, this prints the reason and returns `None`.
 fn build(
     workspace: &Workspace,
     exercise: &Exercise,
@@ -204,9 +215,15 @@ fn build(
     };
     let all = request.all.then_some("--all");
     let Some(wanted) = request.wanted.as_deref() else {
-        return simulation(Kind::Simulation, Vec::from_iter(all), SIMULATION_LIMIT);
+        return simulation(
+            Kind::Simulation,
+            all.into_iter().collect(),
+            SIMULATION_LIMIT,
+        );
     };
-    // As `cargo test` names a public test, or as `check` does. A hidden one is named with its file.
+
+    // Accept a public test's name as `cargo test` or `check` prints it. For a learner, the form
+    // `file::test` means a hidden test.
     let public = exercise.public_tests.iter().find(|test| {
         wanted.strip_prefix("public::") == Some(&test.name)
             || test.name.rsplit("::").next() == Some(wanted)

@@ -1,4 +1,4 @@
-//! `reset`: brings the starter back, and keeps the student's version.
+//! Implements `reset`, which restores the starter code after backing up the student's version.
 
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -11,7 +11,8 @@ use crate::workspace::Workspace;
 use crate::{sources, state};
 
 pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure> {
-    let (package, folder) = (&exercise.spec.package, workspace.folder(exercise));
+    let package = &exercise.spec.package;
+    let folder = workspace.folder(exercise);
     let mut given = workspace.given(exercise)?.packages[package].files.clone();
     given.retain(|path, _| {
         path == "Cargo.toml" || path.starts_with("src/") || path.starts_with("public/")
@@ -26,7 +27,8 @@ pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure
         ));
         return Ok(SUCCESS);
     }
-    // All of `src/` is kept, so that the copy is a whole solution.
+
+    // Back up all of `src/`, including unchanged files, so that the copy is a complete solution.
     let others = edited.iter().filter(|path| !path.starts_with("src/"));
     let others = others
         .map(|path| folder.join(path))
@@ -34,13 +36,15 @@ pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure
     let kept: Vec<PathBuf> = in_sources.iter().cloned().chain(others).collect();
     let mut text = format!("crates/{package} was reset to the starter code.");
     if !kept.is_empty() {
-        let copy = keep(&folder, &kept).map_err(|error| {
+        let copy = back_up(&folder, &kept).map_err(|error| {
             Failure::setup(format!(
                 "cannot copy your version of crates/{package}: {error}; it is unchanged"
             ))
         })?;
         text += &format!(" Your version is kept in crates/{package}/{copy}.");
     }
+
+    // Restore the starter, and forget the result of the last check.
     for path in edited {
         state::replace(&folder.join(path), given[path].as_bytes())?;
     }
@@ -59,9 +63,9 @@ pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure
     Ok(SUCCESS)
 }
 
-/// Copies the files into a new folder, and returns its name. That begins with a dot, so that the grader finds no second
-/// solution if the exercise's folder is handed in.
-fn keep(folder: &Path, files: &[PathBuf]) -> std::io::Result<String> {
+/// Backs up the files in a new folder, and returns its name. The name begins with a dot, so that
+/// the grader does not mistake the folder for a second solution.
+fn back_up(folder: &Path, files: &[PathBuf]) -> std::io::Result<String> {
     let mut number = 1;
     let name = loop {
         let name = format!(".before-reset-{number}");
@@ -75,7 +79,7 @@ fn keep(folder: &Path, files: &[PathBuf]) -> std::io::Result<String> {
             .strip_prefix(folder)
             .expect("it was found below the folder");
         let copy = folder.join(&name).join(inner);
-        std::fs::create_dir_all(copy.parent().expect("it lies in the folder"))?;
+        std::fs::create_dir_all(copy.parent().expect("it is in the folder"))?;
         std::fs::copy(path, copy)?;
     }
     Ok(name)

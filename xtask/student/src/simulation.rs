@@ -1,4 +1,4 @@
-//! `play` and `why`: the program in an exercise's folder `simulation`, built with the student's code.
+//! Implements `play` and `why`, which run an exercise's simulation on the student's code.
 
 use std::path::PathBuf;
 use std::process::Command;
@@ -13,10 +13,11 @@ use crate::exit::{FINDINGS, Failure};
 use crate::workspace::Workspace;
 use crate::{check, terminal};
 
-/// The environment variable that tells the server of `play --web` the path of this program, with which it rebuilds the code.
+/// The environment variable that tells the server of `play --web` the path of this program, with
+/// which it rebuilds the code.
 const COMMANDS_VARIABLE: &str = "SPLITBRAIN_WORKSPACE_COMMANDS";
 
-/// The program without arguments, with debug information.
+/// Builds the exercise's simulation with debug information. The caller adds the arguments.
 pub fn for_replay(workspace: &Workspace, exercise: &Exercise) -> Result<Program, Failure> {
     let package = require(
         workspace,
@@ -37,16 +38,7 @@ pub fn sources_folder(program: &Program) -> &str {
     }
 }
 
-/// The seed that the failure of a simulated cluster names.
-pub fn seed_in(failure: &str) -> Option<&str> {
-    let mut lines = failure.lines();
-    lines.find_map(|line| {
-        line.strip_prefix("seed ")?
-            .strip_suffix(" brings this run back")
-    })
-}
-
-/// Whether `play` has a failing run of this seed to open.
+/// Whether the workspace's simulation fails with this seed, so that `play` can open that run.
 pub fn fails(workspace: &Workspace, exercise: &Exercise, seed: &str) -> bool {
     let built = workspace
         .story_package(exercise)
@@ -96,7 +88,8 @@ pub fn why(workspace: &Workspace, exercise: &Exercise, story: Option<&str>) -> R
     run_simulation(workspace, package, &why_arguments(story))
 }
 
-/// The exercise's package for `what`. The error names the exercises that have one.
+/// Returns the exercise's simulation package. If there is none, the error says that the exercise
+/// has no `what`, and lists the exercises that do.
 fn require<'a>(
     workspace: &'a Workspace,
     exercise: &'a Exercise,
@@ -120,7 +113,8 @@ fn require<'a>(
 fn build(workspace: &Workspace, package: &str, is_for_debugging: bool) -> Result<Binary, Failure> {
     binary(
         cargo::build_program(workspace.root(), package, is_for_debugging)?,
-        "the simulation runs on your code, which does not compile; run `cargo xtask check` for details",
+        "the simulation runs on your code, which does not compile; run `cargo xtask check` for \
+         details",
     )
 }
 
@@ -170,7 +164,7 @@ pub fn run(
              or run `cargo xtask check` for details"
         ));
     }
-    // 101 is a panic.
+    // A panic exits with 101, and counts as a problem in the student's code.
     let code = status.code().and_then(|code| u8::try_from(code).ok());
     Ok(code.filter(|code| *code != 101).unwrap_or(FINDINGS))
 }

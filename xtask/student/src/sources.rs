@@ -1,4 +1,4 @@
-//! The files of an exercise: those that the grader reads, and all that lie in a folder.
+//! Lists and reads the files in an exercise's folder.
 
 use std::hash::{DefaultHasher, Hasher};
 use std::io::ErrorKind;
@@ -11,19 +11,20 @@ use rules::text::{Undecodable, decode};
 use crate::exit::Failure;
 use crate::input;
 
-/// The grader's bounds for a solution; sizes are in bytes.
-const LARGEST_FILE: usize = 1 << 20;
-const LARGEST_LIBRARY: usize = 4 << 20;
+// These are the grader's limits for a solution.
+const MAX_SOURCE_BYTES: usize = 1 << 20;
+const MAX_LIBRARY_BYTES: usize = 4 << 20;
 const MAX_FILES: usize = 500;
 
-/// Why a source is not read.
-enum Unread {
-    /// The grader would not take it either. The message is for the student.
+/// The reason why a source file could not be read.
+enum ReadError {
+    /// The grader would reject the file too. This holds the message for the student.
     Finding(String),
     Refused(Failure),
 }
 
-/// `src/lib.rs` and the files that its `mod` declarations lead to. The inner error is a message for the student.
+/// Reads `src/lib.rs` and the modules that it declares. The inner error is a message for the
+/// student.
 pub fn library(folder: &Path) -> Result<Result<Files, String>, Failure> {
     let mut count = 0;
     let mut size = 0;
@@ -33,12 +34,12 @@ pub fn library(folder: &Path) -> Result<Result<Files, String>, Failure> {
         };
         count += 1;
         size += text.len();
-        if text.len() > LARGEST_FILE || size > LARGEST_LIBRARY || count > MAX_FILES {
-            return Err(Unread::Finding(format!(
+        if text.len() > MAX_SOURCE_BYTES || size > MAX_LIBRARY_BYTES || count > MAX_FILES {
+            return Err(ReadError::Finding(format!(
                 "{path} exceeds a limit: the grader accepts at most {MAX_FILES} source files, {} \
                  MiB per file and {} MiB in total; make src/ smaller",
-                LARGEST_FILE >> 20,
-                LARGEST_LIBRARY >> 20
+                MAX_SOURCE_BYTES >> 20,
+                MAX_LIBRARY_BYTES >> 20
             )));
         }
         Ok(Some(text))
@@ -50,21 +51,22 @@ pub fn library(folder: &Path) -> Result<Result<Files, String>, Failure> {
             folder.join(ROOT_FILE).display()
         ))),
         Ok(files) => Ok(Ok(files)),
-        Err(Unread::Finding(message)) => Ok(Err(message)),
-        Err(Unread::Refused(failure)) => Err(failure),
+        Err(ReadError::Finding(message)) => Ok(Err(message)),
+        Err(ReadError::Refused(failure)) => Err(failure),
     }
 }
 
-/// The Rust files in `src/` and `tests/`, in which the student's own tests may stand, and why others cannot be read.
+/// Reads all Rust files in `src/` and `tests/`, where the student's own tests may be. Also returns
+/// a message for each file that cannot be read.
 pub fn test_files(folder: &Path) -> Result<(Files, Vec<String>), Failure> {
     let mut files = Files::new();
-    let mut faults = Vec::new();
+    let mut unreadable = Vec::new();
     let mut size = 0;
-    for whole in ["src", "tests"]
+    for full_path in ["src", "tests"]
         .iter()
         .flat_map(|inner| all_files(&folder.join(inner)))
     {
-        let path = whole.strip_prefix(folder).unwrap_or(&whole);
+        let path = full_path.strip_prefix(folder).unwrap_or(&full_path);
         let path = path.to_string_lossy().replace('\\', "/");
         if !path.ends_with(".rs") {
             continue;
@@ -75,16 +77,16 @@ pub fn test_files(folder: &Path) -> Result<(Files, Vec<String>), Failure> {
                 files.insert(path, text);
             }
             Ok(None) => {}
-            Err(Unread::Finding(fault)) => faults.push(fault),
-            Err(Unread::Refused(failure)) => return Err(failure),
+            Err(ReadError::Finding(message)) => unreadable.push(message),
+            Err(ReadError::Refused(failure)) => return Err(failure),
         }
         if size > input::LARGEST_FILE {
             let limit = input::LARGEST_FILE >> 20;
             let cause = format!("it would take src/ and tests/ over the limit of {limit} MiB");
-            return Err(input::refuse(whole.display(), &cause));
+            return Err(input::refuse(full_path.display(), &cause));
         }
     }
-    Ok((files, faults))
+    Ok((files, unreadable))
 }
 
 /// The paths of the `given` files that are changed or missing in the folder.
@@ -110,9 +112,9 @@ pub fn remove(path: &Path) -> std::io::Result<()> {
     Ok(())
 }
 
-fn read(folder: &Path, path: &str) -> Result<Option<String>, Unread> {
-    let bytes = input::read(&folder.join(path), input::LARGEST_FILE).map_err(Unread::Refused)?;
-    let fault = match bytes.map(|bytes| decode(&bytes)) {
+fn read(folder: &Path, path: &str) -> Result<Option<String>, ReadError> {
+    let bytes = input::read(&folder.join(path), input::LARGEST_FILE).map_err(ReadError::Refused)?;
+    let message = match bytes.map(|bytes| decode(&bytes)) {
         Ok(Ok(text)) => return Ok(Some(text)),
         Ok(Err(Undecodable::Utf16)) => format!("{path} is saved as UTF-16; save it as UTF-8"),
         Ok(Err(Undecodable::NotUtf8 { line, .. })) => {
@@ -123,15 +125,17 @@ fn read(folder: &Path, path: &str) -> Result<Option<String>, Unread> {
         }
         Err(error) => format!("cannot read {path}: {error}"),
     };
-    Err(Unread::Finding(fault))
+    Err(ReadError::Finding(message))
 }
 
-/// Returns the path and a hash of each file below `folder` that has one of these extensions. A file that is too large or
-/// cannot be read is left out, since `check` reports it.
+/// Returns the path and a hash of each file below `folder` that has one of these extensions. A file
+/// that is too large or cannot be read is left out, since `check` reports it.
 pub fn hashes(folder: &Path, extensions: &[&str]) -> Vec<(PathBuf, u64)> {
     let hash = |path: PathBuf| {
         let extension = path.extension()?.to_str()?;
-        extensions.contains(&extension).then_some(())?;
+        if !extensions.contains(&extension) {
+            return None;
+        }
         let mut hasher = DefaultHasher::new();
         hasher.write(&read_at_most(&path, input::LARGEST_FILE).ok()?);
         Some((path, hasher.finish()))
@@ -139,9 +143,10 @@ pub fn hashes(folder: &Path, extensions: &[&str]) -> Vec<(PathBuf, u64)> {
     all_files(folder).into_iter().filter_map(hash).collect()
 }
 
-/// All files below `folder`, sorted, without build results and names that begin with a dot.
+/// Lists the files below `folder` in sorted order, skipping build results and hidden files.
 pub fn all_files(folder: &Path) -> Vec<PathBuf> {
-    let (mut files, mut waiting) = (Vec::new(), vec![folder.to_owned()]);
+    let mut files = Vec::new();
+    let mut waiting = vec![folder.to_owned()];
     while let Some(folder) = waiting.pop() {
         for entry in std::fs::read_dir(&folder).into_iter().flatten().flatten() {
             let name = entry.file_name();
@@ -166,8 +171,8 @@ mod tests {
 
     #[test]
     fn the_bounds_are_the_graders() {
-        assert_eq!(super::LARGEST_FILE as u64, grader::LARGEST_FILE);
-        assert_eq!(super::LARGEST_LIBRARY as u64, grader::LARGEST_SUBMISSION);
+        assert_eq!(super::MAX_SOURCE_BYTES as u64, grader::LARGEST_FILE);
+        assert_eq!(super::MAX_LIBRARY_BYTES as u64, grader::LARGEST_SUBMISSION);
         assert_eq!(super::MAX_FILES, grader::MOST_FILES);
     }
 }

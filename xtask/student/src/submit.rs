@@ -1,4 +1,4 @@
-//! `submit`: packs the files that the grader reads. It uploads nothing.
+//! Implements `submit`, which writes a zip file for the student to upload.
 
 use std::io::{Cursor, Write};
 use std::path::Path;
@@ -17,14 +17,16 @@ use crate::workspace::Workspace;
 use crate::{sources, state};
 
 pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure> {
-    let (package, folder) = (&exercise.spec.package, workspace.folder(exercise));
+    let package = &exercise.spec.package;
+    let folder = workspace.folder(exercise);
     let library = sources::library(&folder)?.map_err(Failure::findings)?;
     let (mut files, unreadable) = sources::test_files(&folder)?;
     files.extend(library.clone());
     let archive = pack(package, &files).map_err(Failure::bug)?;
     let name = format!("{package}.zip");
-    // Before the check: a deadline does not wait for a compiler.
+    // Write the archive before checking it, in case the student is close to a deadline.
     state::replace(&workspace.root().join(&name), &archive)?;
+
     let count = match files.len() {
         1 => "1 file".to_owned(),
         count => format!("{count} files"),
@@ -40,9 +42,10 @@ pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure
             "",
         ));
     }
-    for fault in unreadable {
-        terminal::print(&wrap(&format!("{fault}."), ""));
+    for message in unreadable {
+        terminal::print(&wrap(&format!("{message}."), ""));
     }
+
     let checked = check::run_on(workspace, exercise, &library, &|| false)?;
     check::record(workspace, exercise, &checked.outcome)?;
     terminal::print(&check::findings(exercise, &checked, false));
@@ -54,7 +57,8 @@ pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure
     Ok(SUCCESS)
 }
 
-/// Returns a zip archive that has the `files` inside `folder`. The same files always give the same bytes.
+/// Returns a zip archive that has the `files` inside `folder`. The same files always give the same
+/// bytes.
 fn pack(folder: &str, files: &Files) -> ZipResult<Vec<u8>> {
     let options = SimpleFileOptions::DEFAULT
         .compression_method(CompressionMethod::Stored)

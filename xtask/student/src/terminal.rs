@@ -1,4 +1,4 @@
-//! Output and input. Colours are dropped where the output is no terminal.
+//! Prints messages and reads input. Colours are used only if the output is a terminal.
 
 use std::io::{BufRead, IsTerminal, Read, Write};
 
@@ -11,13 +11,13 @@ pub const GOOD: Style = AnsiColor::Green.on_default().bold();
 pub const BOLD: Style = Style::new().bold();
 pub const FAINT: Style = Style::new().dimmed();
 
-/// The width of a file or pipe, and the widest that a text gets.
+/// The maximum width of wrapped text, which is also used for files and pipes.
 const WIDTH: usize = 100;
 
-/// The most bytes in a line that is typed.
+/// The maximum length of one line of input.
 const MAX_INPUT_BYTES: u64 = 64 << 10;
 
-/// A closed output is no error: its reader has seen enough.
+/// Prints to standard output, ignoring errors such as a pipe that `head` has closed.
 pub fn print(text: &str) {
     let mut stdout = anstream::stdout().lock();
     let _ = stdout
@@ -33,7 +33,8 @@ pub fn error(text: &str) {
     let _ = writeln!(anstream::stderr(), "{BAD}error:{BAD:#} {text}");
 }
 
-/// Progress that overwrites itself on a terminal, and goes when it is dropped. Elsewhere it is one note.
+/// A progress line that overwrites itself, and is erased when dropped. Without a terminal, it
+/// prints a single note instead.
 #[derive(Default)]
 pub struct StatusLine {
     width: usize,
@@ -102,7 +103,8 @@ fn send_escape_code(code: &str) {
     let _ = write!(stdout, "{code}").and_then(|()| stdout.flush());
 }
 
-/// Fills each line of `text` into the width, behind `indent`. Lines that fit keep their spaces.
+/// Indents each line of `text`, and wraps it to the terminal's width. Short lines keep their
+/// spacing.
 pub fn wrap(text: &str, indent: &str) -> String {
     let columns = terminal_size::terminal_size_of(std::io::stdout());
     let width = columns.map_or(WIDTH, |(width, _)| WIDTH.min(width.0.into()));
@@ -117,14 +119,15 @@ pub fn wrap(text: &str, indent: &str) -> String {
     lines.map(|line| format!("{indent}{line}\n")).collect()
 }
 
-/// The next line of the input, trimmed and in lower case; `None` at its end.
+/// Reads a line, trimmed and in lower case. Returns `None` at the end of the input.
 pub fn read_line() -> Result<Option<String>, Failure> {
     let mut line = Vec::new();
     let mut input = std::io::stdin().lock().take(MAX_INPUT_BYTES + 1);
     match input.read_until(b'\n', &mut line) {
         Ok(0) | Err(_) => Ok(None),
         Ok(_) if input.limit() == 0 => Err(Failure::usage(format!(
-            "a line of the input is longer than the limit of {} KiB; type one letter, and then Enter",
+            "a line of the input is longer than the limit of {} KiB; type one letter, and then \
+             Enter",
             MAX_INPUT_BYTES >> 10
         ))),
         Ok(_) => Ok(Some(String::from_utf8_lossy(&line).trim().to_lowercase())),

@@ -1,4 +1,4 @@
-//! The students' workspace, and which of its exercises a command means.
+//! Loads the student's workspace, and decides which exercise a command applies to.
 
 use std::path::{Path, PathBuf};
 
@@ -15,22 +15,22 @@ use crate::exit::Failure;
 use crate::input;
 use crate::state::State;
 
-/// In bytes, as for a source of the student.
-const LARGEST_CONTRACT: u64 = 1 << 20;
+/// A contract has the same size limit as a student's source file.
+const MAX_CONTRACT_BYTES: u64 = 1 << 20;
 
 pub struct Workspace {
     root: PathBuf,
     /// The folder in which the command was typed.
     current: PathBuf,
     catalogue: Catalogue,
-    /// Without it, results of earlier checks count as they are.
+    /// The export's record. If it is missing, we assume that the tests have never changed.
     record: Option<Record>,
-    /// Empty for a course without parts and chapters.
+    /// The course's parts and chapters, which may be empty.
     outline: Outline,
 }
 
 impl Workspace {
-    /// The workspace that the current folder lies in.
+    /// Loads the workspace that contains the current folder.
     pub fn find() -> Result<Self, Failure> {
         let current = std::env::current_dir()
             .map_err(|error| Failure::setup(format!("cannot read the current folder: {error}")))?;
@@ -67,7 +67,7 @@ impl Workspace {
         self.record.as_ref()?.course.as_ref()
     }
 
-    /// Whether `start` has made it, and not an instructor's `export`.
+    /// Whether this is a learner's workspace from `start`, rather than a class's from `export`.
     pub fn is_learners(&self) -> bool {
         self.course_link().is_some()
     }
@@ -85,16 +85,17 @@ impl Workspace {
         &self.outline
     }
 
-    /// By name or by file, as the shell completes it: `docs/book/broadcast.md`.
+    /// Finds a chapter by its name or its path, such as `docs/book/broadcast.md`.
     pub fn chapter(&self, name: Option<&str>) -> Option<&Chapter> {
         let name = Path::new(name?).file_name()?.to_str()?.to_lowercase();
         self.outline.chapter(name.trim_end_matches(".md"))
     }
 
     pub fn quizzes(&self) -> Result<Quizzes, Failure> {
-        match self.root.join(Chapter::QUIZZES_PATH).exists() {
-            true => read_json(&self.root, Chapter::QUIZZES_PATH)?.map_err(damaged),
-            false => Ok(Quizzes::new()),
+        if self.root.join(Chapter::QUIZZES_PATH).exists() {
+            read_json(&self.root, Chapter::QUIZZES_PATH)?.map_err(damaged)
+        } else {
+            Ok(Quizzes::new())
         }
     }
 
@@ -119,7 +120,7 @@ impl Workspace {
         rules::stories::sections(&self.folder(exercise)).and(exercise.simulation.as_deref())
     }
 
-    /// In course order.
+    /// Returns the exercises in course order.
     pub fn exercises(&self) -> &[Exercise] {
         &self.catalogue.exercises
     }
@@ -132,7 +133,7 @@ impl Workspace {
         self.root.join("crates").join(package)
     }
 
-    /// The given packages, among them the exercise and all that it uses.
+    /// Loads the original packages, and checks that they include the exercise and its dependencies.
     pub fn given(&self, exercise: &Exercise) -> Result<Given, Failure> {
         let given: Given = read_json(&self.root, Given::PATH)?.map_err(damaged)?;
         let name = &exercise.spec.package;
@@ -150,14 +151,15 @@ impl Workspace {
 
     /// Whether an update has changed the public tests or the prototype since the last check.
     pub fn have_tests_changed(&self, exercise: &Exercise, state: &State) -> bool {
-        let (name, progress) = (&exercise.spec.package, state.of(&exercise.spec.package));
+        let name = &exercise.spec.package;
+        let progress = state.of(&exercise.spec.package);
         self.record.as_ref().is_some_and(|record| {
             let checked = progress.tests.as_ref().or(record.earlier_tests.get(name));
             progress.public.is_some() && !checked.is_some_and(|tests| record.has_tests(name, tests))
         })
     }
 
-    /// Whether the last check has succeeded, on the tests of today.
+    /// Whether the last check succeeded, and the tests have not changed since.
     pub fn is_ready(&self, exercise: &Exercise, state: &State) -> bool {
         let progress = state.of(&exercise.spec.package);
         progress.public.is_some_and(|it| it.passed == it.total)
@@ -165,7 +167,8 @@ impl Workspace {
             && !self.have_tests_changed(exercise, state)
     }
 
-    /// A grade decides. In a class, where that takes days, the last check does until there is one.
+    /// Whether the exercise has a passing grade. In a class, where grading takes days, a successful
+    /// check counts until the grade arrives.
     pub fn is_done(&self, exercise: &Exercise, state: &State) -> bool {
         match state.of(&exercise.spec.package).graded {
             Some(grade) => grade.passed,
@@ -175,7 +178,7 @@ impl Workspace {
 
     pub fn contract(&self, exercise: &Exercise) -> Result<Contract, Failure> {
         let path = catalogue::contract_path(&exercise.spec.package);
-        let text = read_text(&self.root, &path, LARGEST_CONTRACT)?.map_err(damaged)?;
+        let text = read_text(&self.root, &path, MAX_CONTRACT_BYTES)?.map_err(damaged)?;
         let parsed = SourceTree::parse(&Files::from([(path.clone(), text.clone())]));
         if parsed.is_err_and(|errors| errors.iter().any(|error| error.too_deep)) {
             let cause = format!("it is nested deeper than the limit of {DEEPEST} levels");
@@ -184,7 +187,8 @@ impl Workspace {
         Contract::parse(&text, &self.root.join(path)).map_err(damaged)
     }
 
-    /// The exercise that is named; else that of the current folder, the one used last, or the first that is not done.
+    /// Returns the named exercise. Without a name, it tries the exercise in the current folder,
+    /// then the one used last, and then the first unfinished one.
     pub fn choose(&self, name: Option<&str>, state: &State) -> Result<&Exercise, Failure> {
         if let Some(name) = name {
             return self.named(name).ok_or_else(|| self.unknown(name));
@@ -199,7 +203,7 @@ impl Workspace {
             .ok_or_else(|| damaged("it lists no exercises"))
     }
 
-    /// The exercise used last, until it is done.
+    /// Returns the exercise used last or, if that is done, the first unfinished one.
     pub fn next(&self, state: &State) -> Option<&Exercise> {
         let last = state.last.as_deref().and_then(|name| self.named(name));
         last.filter(|it| !self.is_done(it, state))
@@ -215,7 +219,7 @@ impl Workspace {
         open.min_by_key(|it| self.is_elective(it))
     }
 
-    /// By package, number or folder, as the shell completes it: `crates/raft-core/`.
+    /// Finds an exercise by its name, its number or its path, such as `crates/raft-core/`.
     pub fn named(&self, name: &str) -> Option<&Exercise> {
         let name = Path::new(name).file_name()?.to_str()?.replace('_', "-");
         let all = || self.exercises().iter();
@@ -240,7 +244,7 @@ impl Workspace {
     }
 }
 
-/// The inner error says how the file is damaged.
+/// Reads a file in `tools/`. The inner error describes how the file is damaged.
 fn read_text(root: &Path, path: &str, limit: u64) -> Result<Result<String, String>, Failure> {
     Ok(match input::read(&root.join(path), limit)? {
         Ok(bytes) => decode(&bytes).map_err(|_| format!("{path} is not saved as UTF-8")),
@@ -259,6 +263,7 @@ fn read_json<T: DeserializeOwned>(root: &Path, path: &str) -> Result<Result<T, S
 
 fn damaged(cause: impl std::fmt::Display) -> Failure {
     Failure::setup(format!(
-        "the folder tools/ is damaged ({cause}); restore it with `git restore tools`, or from the workspace that your instructor has given you"
+        "the folder tools/ is damaged ({cause}); restore it with `git restore tools`, or from \
+         the workspace that your instructor has given you"
     ))
 }

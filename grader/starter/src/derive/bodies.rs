@@ -1,37 +1,37 @@
-//! What stands in the body of an emptied function.
+//! Generates the placeholder bodies that replace the solution.
 
-use super::book::Book;
-use super::empty::{Emptiness, argument};
+use super::empty::{EmptyValues, associated_type};
 use super::owner::Owner;
+use super::type_index::TypeIndex;
 use crate::syntax::mentions_impl;
 
 /// How the bodies of functions are filled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Filling<'a> {
-    /// With `todo!()`.
+    /// Every body is `todo!()`.
     Todo,
-    /// With the emptiest value.
+    /// Every body returns an empty value, such as `0` or `None`.
     Empty,
-    /// With `todo!()` while this expression of type `u32` is 0, else with the emptiest value.
+    /// Behaves as `Todo` if this `u32` expression is 0 at run time, and as `Empty` otherwise.
     Either(&'a str),
 }
 
-/// What stands between the braces of a function with this signature: one expression, or nothing.
-/// `None` if there is no body that compiles.
+/// Returns the code to put between a function's braces, which may be empty. Returns `None` if no
+/// placeholder would compile.
 pub(super) fn fill(
     signature: &syn::Signature,
     owner: &Owner,
-    book: &Book,
+    type_index: &TypeIndex,
     filling: Filling<'_>,
 ) -> Option<String> {
     let Filling::Either(selector) = filling else {
-        return alone(signature, owner, book, filling);
+        return single_body(signature, owner, type_index, filling);
     };
-    let empty = alone(signature, owner, book, Filling::Empty)?;
-    if !can_choose(signature) {
+    let empty = single_body(signature, owner, type_index, Filling::Empty)?;
+    if !can_switch_at_run_time(signature) {
         return Some(empty);
     }
-    let todo = alone(signature, owner, book, Filling::Todo)?;
+    let todo = single_body(signature, owner, type_index, Filling::Todo)?;
     if todo == empty {
         return Some(empty);
     }
@@ -40,57 +40,60 @@ pub(super) fn fill(
     ))
 }
 
-/// Whether a body can choose at run time: a constant's cannot, and an opaque type is one type.
-fn can_choose(signature: &syn::Signature) -> bool {
+/// Whether a function can switch between two bodies at run time. A `const fn` cannot call the
+/// selector, and the two bodies for an `impl Trait` would have different types.
+fn can_switch_at_run_time(signature: &syn::Signature) -> bool {
     let opaque = match &signature.output {
-        syn::ReturnType::Type(_, of) => mentions_impl(of),
+        syn::ReturnType::Type(_, ty) => mentions_impl(ty),
         syn::ReturnType::Default => false,
     };
     signature.constness.is_none() && !opaque
 }
 
-/// The body for one of the two fillings.
-fn alone(
+/// Like [`fill`], but only for [`Filling::Todo`] and [`Filling::Empty`].
+fn single_body(
     signature: &syn::Signature,
     owner: &Owner,
-    book: &Book,
+    type_index: &TypeIndex,
     filling: Filling<'_>,
 ) -> Option<String> {
     let todo = || Some("todo!()".to_owned());
-    // Called for every value that goes out of scope: it must not panic.
+    // `drop` runs implicitly, even while unwinding, so it must not panic.
     if owner.of_trait.as_deref() == Some("Drop") && signature.ident == "drop" {
         return Some(String::new());
     }
-    let syn::ReturnType::Type(_, of) = &signature.output else {
+    let syn::ReturnType::Type(_, ty) = &signature.output else {
         return if filling == Filling::Empty {
             Some(String::new())
         } else {
             todo()
         };
     };
-    let empty = Emptiness::new(book, owner, signature);
-    if let syn::Type::ImplTrait(of) = &**of {
-        let inner = |of: &syn::Type| match filling {
-            Filling::Empty => empty.value(of),
+
+    let empty = EmptyValues::new(type_index, owner, signature);
+    if let syn::Type::ImplTrait(ty) = &**ty {
+        let inner = |ty: &syn::Type| match filling {
+            Filling::Empty => empty.value(ty),
             _ => None,
         };
-        return opaque(of, filling, inner);
+        return impl_trait_value(ty, filling, inner);
     }
     if filling == Filling::Empty
-        && let Some(value) = empty.returned(of)
+        && let Some(value) = empty.returned(ty)
     {
         return Some(if value == "()" { String::new() } else { value });
     }
-    if mentions_impl(of) { None } else { todo() }
+    if mentions_impl(ty) { None } else { todo() }
 }
 
-/// A value of an `impl Trait` type: `todo!()` has none of the traits, so there must be a type.
-fn opaque(
-    of: &syn::TypeImplTrait,
+/// Returns a placeholder for an `impl Trait` type. A bare `todo!()` would not compile, because the
+/// compiler needs a concrete type that implements the trait.
+fn impl_trait_value(
+    ty: &syn::TypeImplTrait,
     filling: Filling<'_>,
     inner: impl Fn(&syn::Type) -> Option<String>,
 ) -> Option<String> {
-    let traits: Vec<&syn::PathSegment> = of
+    let traits: Vec<&syn::PathSegment> = ty
         .bounds
         .iter()
         .filter_map(|bound| match bound {
@@ -103,7 +106,8 @@ fn opaque(
         .map(|segment| segment.ident.to_string())
         .collect();
     let value =
-        |of: Option<&syn::Type>| of.and_then(&inner).unwrap_or_else(|| "todo!()".to_owned());
+        |ty: Option<&syn::Type>| ty.and_then(&inner).unwrap_or_else(|| "todo!()".to_owned());
+
     for (segment, name) in traits.iter().zip(&names) {
         match name.as_str() {
             "Iterator" if filling == Filling::Todo => {
@@ -122,7 +126,7 @@ fn opaque(
             "Future" => {
                 return Some(format!(
                     "async {{ {} }}",
-                    value(argument(segment, "Output"))
+                    value(associated_type(segment, "Output"))
                 ));
             }
             "Fn" | "FnMut" | "FnOnce" => {
@@ -132,7 +136,7 @@ fn opaque(
                 let parameters = vec!["_"; call.inputs.len()].join(", ");
                 let output = match &call.output {
                     syn::ReturnType::Default => None,
-                    syn::ReturnType::Type(_, of) => Some(&**of),
+                    syn::ReturnType::Type(_, ty) => Some(&**ty),
                 };
                 return Some(format!("|{parameters}| {}", value(output)));
             }

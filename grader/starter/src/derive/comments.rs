@@ -1,13 +1,13 @@
-//! Which comments go with the code that goes.
+//! Finds the comments that must be removed along with an item.
 
 use std::ops::Range;
 
 use crate::lexed::Lexed;
 use rules::source::Edit;
 
-/// An item's range with its whole lines, what follows it on the last, and the comments that stand
-/// directly above. Comments in `written` were put there for the starter, and stay.
-pub(super) fn with_its_lines(
+/// Extends an item's range to whole lines, including a trailing comment and the comments directly
+/// above it. Comments in `written` come from `// starter:` lines, and are not included.
+pub(super) fn extend_to_lines(
     lexed: &Lexed<'_>,
     range: Range<usize>,
     written: &[Range<usize>],
@@ -24,12 +24,13 @@ pub(super) fn with_its_lines(
     } else {
         range.end
     };
+
     let comments = lexed.comments();
     let above = comments.partition_point(|comment| comment.end <= start);
     for comment in comments[..above].iter().rev() {
         let space = &text[comment.end..start];
         let adjoins = space.trim().is_empty() && space.matches('\n').count() == 1;
-        if !adjoins || !stands_alone(lexed, comment) || lies_in(comment, written) {
+        if !adjoins || !is_on_own_line(lexed, comment) || is_within(comment, written) {
             break;
         }
         start = lexed.line_start(comment.start);
@@ -37,14 +38,13 @@ pub(super) fn with_its_lines(
     start..end
 }
 
-/// Edits that remove the headings (comments with nothing but a blank line below) of sections of
-/// which nothing is left after `edits`.
+/// Returns edits that remove the heading comment of each section that `edits` leave empty.
 pub(super) fn empty_sections(
     lexed: &Lexed<'_>,
     edits: &[Edit],
     written: &[Range<usize>],
 ) -> Vec<Edit> {
-    let gone: Vec<Range<usize>> = edits
+    let deleted: Vec<Range<usize>> = edits
         .iter()
         .filter(|edit| edit.text.is_empty())
         .map(|edit| edit.range.clone())
@@ -52,15 +52,17 @@ pub(super) fn empty_sections(
     let changed: Vec<Range<usize>> = edits.iter().map(|edit| edit.range.clone()).collect();
     let headings: Vec<Range<usize>> = blocks(lexed)
         .into_iter()
-        .filter(|block| !lies_in(block, &changed))
+        .filter(|block| !is_within(block, &changed))
         .collect();
+
+    // A section ends at the next heading, at a closing bracket, or at the end of the file.
     let mut removed = Vec::new();
     for (index, heading) in headings.iter().enumerate() {
         let first = lexed.tokens_from(heading.end).next();
-        let below_goes = first.is_some_and(|token| lies_in(&token.range, &gone));
+        let is_next_deleted = first.is_some_and(|token| is_within(&token.range, &deleted));
         let next = lexed
             .tokens_from(heading.end)
-            .find(|token| !lies_in(&token.range, &gone));
+            .find(|token| !is_within(&token.range, &deleted));
         let section_ends = match next {
             None => true,
             Some(token) => {
@@ -69,7 +71,7 @@ pub(super) fn empty_sections(
                 closes || another.is_some_and(|other| other.end <= token.range.start)
             }
         };
-        if below_goes && section_ends && !lies_in(heading, written) {
+        if is_next_deleted && section_ends && !is_within(heading, written) {
             let start = lexed.line_start(heading.start);
             let end = (lexed.line_end(heading.end) + 1).min(lexed.text().len());
             removed.push(Edit::replace(start..end, ""));
@@ -78,11 +80,11 @@ pub(super) fn empty_sections(
     removed
 }
 
-/// Runs of comments on lines of their own, without a blank line between them.
+/// Groups consecutive full-line comments into blocks.
 fn blocks(lexed: &Lexed<'_>) -> Vec<Range<usize>> {
     let mut blocks: Vec<Range<usize>> = Vec::new();
     let alone = lexed.comments().iter();
-    for comment in alone.filter(|comment| stands_alone(lexed, comment)) {
+    for comment in alone.filter(|comment| is_on_own_line(lexed, comment)) {
         match blocks.last_mut() {
             Some(last)
                 if lexed.text()[last.end..comment.start].trim().is_empty()
@@ -96,12 +98,12 @@ fn blocks(lexed: &Lexed<'_>) -> Vec<Range<usize>> {
     blocks
 }
 
-fn stands_alone(lexed: &Lexed<'_>, comment: &Range<usize>) -> bool {
+fn is_on_own_line(lexed: &Lexed<'_>, comment: &Range<usize>) -> bool {
     let start = lexed.line_start(comment.start);
     lexed.text()[start..comment.start].trim().is_empty()
 }
 
-fn lies_in(range: &Range<usize>, others: &[Range<usize>]) -> bool {
+fn is_within(range: &Range<usize>, others: &[Range<usize>]) -> bool {
     others
         .iter()
         .any(|other| other.start <= range.start && range.end <= other.end)

@@ -1,4 +1,4 @@
-//! The edits that make a file of the reference into a file of the starter.
+//! Computes the edits that turn a file of the reference into a file of the starter.
 
 use std::ops::Range;
 
@@ -10,21 +10,21 @@ use crate::syntax::child;
 use rules::source::{Edit, SourceFile, attributes_of};
 
 use super::bodies::{Filling, fill};
-use super::book::Book;
-use super::comments::{empty_sections, with_its_lines};
+use super::comments::{empty_sections, extend_to_lines};
+use super::error::Problem;
 use super::marks::given_comment;
 use super::owner::Owner;
 use super::parameters;
 use super::retention::{Retention, RetentionPlan};
+use super::type_index::TypeIndex;
 
-/// What a file becomes.
+/// The edits for one file, and the problems that were found in it.
 #[derive(Default)]
 pub(super) struct Cut {
     pub(super) edits: Vec<Edit>,
-    /// Whether code of the author's stays in bodies.
+    /// Whether any of the author's own function bodies remain.
     pub(super) keeps_bodies: bool,
-    /// What is wrong, by the byte in the file: message and remedy.
-    pub(super) faults: Vec<(usize, String, String)>,
+    pub(super) problems: Vec<Problem>,
 }
 
 pub(super) fn cut(
@@ -32,7 +32,7 @@ pub(super) fn cut(
     lexed: &Lexed<'_>,
     written: &[Range<usize>],
     plan: &RetentionPlan,
-    book: &Book,
+    type_index: &TypeIndex,
     filling: Filling<'_>,
 ) -> Cut {
     let mut cutter = Cutter {
@@ -40,11 +40,11 @@ pub(super) fn cut(
         lexed,
         written,
         plan,
-        book,
+        type_index,
         filling,
         cut: Cut::default(),
     };
-    cutter.items(&file.ast.items, &file.module);
+    cutter.cut_items(&file.ast.items, &file.module);
     let mut cut = cutter.cut;
     cut.edits.extend(empty_sections(lexed, &cut.edits, written));
     cut
@@ -55,15 +55,15 @@ struct Cutter<'a> {
     lexed: &'a Lexed<'a>,
     written: &'a [Range<usize>],
     plan: &'a RetentionPlan,
-    book: &'a Book,
+    type_index: &'a TypeIndex,
     filling: Filling<'a>,
     cut: Cut,
 }
 
 impl Cutter<'_> {
-    fn items(&mut self, items: &[syn::Item], module: &[String]) {
+    fn cut_items(&mut self, items: &[syn::Item], module: &[String]) {
         for item in items {
-            if self.goes_or_is_given(item, attributes_of(item)) {
+            if self.handle_removed_or_given(item, attributes_of(item)) {
                 continue;
             }
             let free = Owner {
@@ -71,71 +71,76 @@ impl Cutter<'_> {
                 ..Owner::default()
             };
             match item {
-                syn::Item::Fn(item) => self.body(item, &item.sig, &item.block, &free),
-                syn::Item::Impl(item) => self.members(item, module),
-                syn::Item::Trait(item) => self.defaults(item, &free),
+                syn::Item::Fn(item) => self.replace_body(item, &item.sig, &item.block, &free),
+                syn::Item::Impl(item) => self.cut_impl(item, module),
+                syn::Item::Trait(item) => self.deproblems(item, &free),
                 syn::Item::Mod(item) => {
                     if let Some((_, items)) = &item.content {
-                        self.items(items, &child(module, &item.ident));
+                        self.cut_items(items, &child(module, &item.ident));
                     }
                 }
-                syn::Item::Const(item) => self.value(&item.expr),
-                syn::Item::Static(item) => self.value(&item.expr),
+                syn::Item::Const(item) => self.check_constant(&item.expr),
+                syn::Item::Static(item) => self.check_constant(&item.expr),
                 _ => {}
             }
         }
     }
 
-    fn members(&mut self, block: &syn::ItemImpl, module: &[String]) {
+    fn cut_impl(&mut self, block: &syn::ItemImpl, module: &[String]) {
         let owner = Owner::of_impl(block, module);
         for member in &block.items {
             match member {
-                syn::ImplItem::Fn(f) if !self.goes_or_is_given(f, &f.attrs) => {
-                    self.body(f, &f.sig, &f.block, &owner);
+                syn::ImplItem::Fn(f) if !self.handle_removed_or_given(f, &f.attrs) => {
+                    self.replace_body(f, &f.sig, &f.block, &owner);
                 }
-                syn::ImplItem::Const(c) if !self.goes_or_is_given(c, &c.attrs) => {
-                    self.value(&c.expr);
+                syn::ImplItem::Const(c) if !self.handle_removed_or_given(c, &c.attrs) => {
+                    self.check_constant(&c.expr);
                 }
-                syn::ImplItem::Type(t) => drop(self.goes_or_is_given(t, &t.attrs)),
+                syn::ImplItem::Type(t) => drop(self.handle_removed_or_given(t, &t.attrs)),
                 _ => {}
             }
         }
     }
 
-    fn defaults(&mut self, item: &syn::ItemTrait, owner: &Owner) {
+    fn deproblems(&mut self, item: &syn::ItemTrait, owner: &Owner) {
         for member in &item.items {
             if let syn::TraitItem::Fn(f) = member
                 && let Some(body) = &f.default
-                && !self.goes_or_is_given(f, &f.attrs)
+                && !self.handle_removed_or_given(f, &f.attrs)
             {
-                self.body(f, &f.sig, body, owner);
+                self.replace_body(f, &f.sig, body, owner);
             }
         }
     }
 
-    /// Removes an item that goes, and the marker of one that is given. Neither is looked into.
-    fn goes_or_is_given(&mut self, item: &impl ToTokens, attributes: &[syn::Attribute]) -> bool {
+    /// Deletes an item that is not kept, or the marker of one that is given. Returns `true` in both
+    /// cases, since the item then needs no further edits.
+    fn handle_removed_or_given(
+        &mut self,
+        item: &impl ToTokens,
+        attributes: &[syn::Attribute],
+    ) -> bool {
         match self.plan.of(&self.file.path, item) {
-            Retention::Goes => {
+            Retention::Removed => {
                 let range = item.span().byte_range();
-                let range = with_its_lines(self.lexed, range, self.written);
+                let range = extend_to_lines(self.lexed, range, self.written);
                 self.cut.edits.push(Edit::replace(range, ""));
                 true
             }
-            given => {
+            retention => {
                 let comment = given_comment(item, attributes, self.lexed);
                 if let Some(comment) = &comment {
                     let range = self.lexed.line_start(comment.start)..comment.end + 1;
                     self.cut.edits.push(Edit::replace(range, ""));
                 }
-                let given = given == Retention::Given || comment.is_some();
+                let given = retention == Retention::Given || comment.is_some();
                 self.cut.keeps_bodies |= given;
                 given
             }
         }
     }
 
-    fn body(
+    fn replace_body(
         &mut self,
         item: &impl ToTokens,
         signature: &syn::Signature,
@@ -143,6 +148,8 @@ impl Cutter<'_> {
         owner: &Owner,
     ) {
         let range = block.brace_token.span.join().byte_range();
+
+        // `// starter:` lines with code are the new body. Those with comments go above ours.
         let mut lines: Vec<String> = Vec::new();
         for written in self
             .written
@@ -159,6 +166,7 @@ impl Cutter<'_> {
                     .filter(|line| !line.is_empty()),
             );
         }
+
         let indent = {
             let start = signature.span().byte_range().start;
             let line = &self.file.text[self.lexed.line_start(start)..];
@@ -166,7 +174,8 @@ impl Cutter<'_> {
         };
         let parameters = parameters::without_mut(&self.file.text, signature);
         self.cut.edits.extend(parameters);
-        match fill(signature, owner, self.book, self.filling) {
+
+        match fill(signature, owner, self.type_index, self.filling) {
             Some(body) if body.is_empty() && lines.is_empty() => {
                 self.cut.edits.push(Edit::replace(range, "{}"));
             }
@@ -190,19 +199,25 @@ impl Cutter<'_> {
                 let name = &signature.ident;
                 let message =
                     format!("`{name}` returns `{output}`, for which no body can be derived");
-                let remedy = "put its body into a `// solution` region with a `// starter:` line that compiles";
-                let at = item.span().byte_range().start;
-                self.cut.faults.push((at, message, remedy.to_owned()));
+                let remedy = "put its body into a `// solution` region with a `// starter:` line \
+                              that compiles";
+                let offset = item.span().byte_range().start;
+                self.cut.problems.push(Problem {
+                    offset,
+                    message,
+                    remedy,
+                });
             }
         }
     }
 
-    /// A constant is computed while compiling: a function of this crate that is `todo!()` by then
-    /// is an error.
-    fn value(&mut self, value: &syn::Expr) {
+    /// Reports a constant whose value calls a function that will become `todo!()`, since evaluating
+    /// it would fail at compile time.
+    fn check_constant(&mut self, value: &syn::Expr) {
         if self.filling == Filling::Empty {
             return;
         }
+
         struct Calls(Vec<(usize, String)>);
         impl syn::visit::Visit<'_> for Calls {
             fn visit_expr_call(&mut self, call: &syn::ExprCall) {
@@ -215,15 +230,18 @@ impl Cutter<'_> {
                 syn::visit::visit_expr_call(self, call);
             }
         }
+
         let mut calls = Calls(Vec::new());
         syn::visit::Visit::visit_expr(&mut calls, value);
-        for (at, name) in calls.0 {
-            if self.book.has_const_function(&name) && !self.plan.given_functions.contains(&name) {
-                self.cut.faults.push((
-                    at,
-                    format!("a constant is computed by `{name}`, which will be `todo!()`"),
-                    "mark the function `// given`, or write the constant's value".to_owned(),
-                ));
+        for (offset, name) in calls.0 {
+            if self.type_index.has_const_function(&name)
+                && !self.plan.given_functions.contains(&name)
+            {
+                self.cut.problems.push(Problem {
+                    offset,
+                    message: format!("a constant is computed by `{name}`, which will be `todo!()`"),
+                    remedy: "mark the function `// given`, or write the constant's value",
+                });
             }
         }
     }

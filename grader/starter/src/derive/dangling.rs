@@ -1,4 +1,4 @@
-//! Kept code that mentions what goes.
+//! Finds code in the starter that refers to a removed item.
 
 use std::collections::BTreeSet;
 
@@ -7,16 +7,18 @@ use rules::source::{self, Edit, SourceFile};
 
 use syn::spanned::Spanned;
 
+use super::error::Problem;
 use super::imports::imports;
 use super::retention::RetentionPlan;
 
-/// What is wrong in a file by the byte: message and remedy.
+/// Reports each reference to a removed item that would remain after the `edits`.
 pub(super) fn check(
     file: &SourceFile,
     lexed: &Lexed<'_>,
     edits: &[Edit],
     plan: &RetentionPlan,
-) -> Vec<(usize, String, String)> {
+) -> Vec<Problem> {
+    // Skip the imports too, because unused ones are pruned later.
     let mut cut: Vec<_> = edits.iter().map(|edit| edit.range.clone()).collect();
     cut.extend(
         imports(&file.ast)
@@ -33,8 +35,9 @@ pub(super) fn check(
         kept.get(index)
             .map_or("", |token| &file.text[token.range.clone()])
     };
+
     let scope = Scope::of(file, plan);
-    let mut faults = Vec::new();
+    let mut problems = Vec::new();
     for (index, token) in kept.iter().enumerate() {
         let word = text(index);
         let before = |n: usize| index.checked_sub(n).map_or("", text);
@@ -42,40 +45,39 @@ pub(super) fn check(
             TokenKind::Word if before(1) == "fn" || before(1) == "." => false,
             TokenKind::Word => {
                 let called = text(index + 1) == "(";
-                let heads = text(index + 1) == ":" && text(index + 2) == ":";
+                let starts_path = text(index + 1) == ":" && text(index + 2) == ":";
                 if before(1) == ":" && before(3) == "Self" {
-                    called && plan.gone_methods.contains(word)
+                    called && plan.removed_methods.contains(word)
                 } else {
-                    let goes = plan.gone.contains(word)
-                        || (called && plan.gone_functions.contains(word))
-                        || (heads && plan.gone_modules.contains(word));
-                    // Of `a::b::word`, `a`.
+                    let is_removed = plan.removed_items.contains(word)
+                        || (called && plan.removed_functions.contains(word))
+                        || (starts_path && plan.removed_modules.contains(word));
+                    // Walk back to the path's first segment. Each `name::` is three tokens.
                     let steps = (0..).step_by(3);
                     let head = steps.take_while(|n| before(n + 1) == ":" && before(n + 2) == ":");
-                    goes && scope.is_ours(before(head.last().map_or(0, |n| n + 3)), word)
+                    is_removed && scope.is_ours(before(head.last().map_or(0, |n| n + 3)), word)
                 }
             }
-            // `#[serde(with = "wire")]`: a path in an attribute's string.
-            TokenKind::Literal => before(1) == "=" && names_what_goes(word, plan),
+            // Attributes can hold paths in strings, as in `#[serde(with = "wire")]`.
+            TokenKind::Literal => before(1) == "=" && names_removed_item(word, plan),
             _ => false,
         };
         if found {
-            faults.push((
-                token.range.start,
-                format!(
+            problems.push(Problem {
+                offset: token.range.start,
+                message: format!(
                     "the starter still mentions `{}` here, although that item is removed from it",
                     word.trim_matches('"')
                 ),
-                "put the field or item that mentions it into a `// solution` region, or mark the \
-                 mentioned item `// given`"
-                    .to_owned(),
-            ));
+                remedy: "put the field or item that mentions it into a `// solution` region, or \
+                         mark the mentioned item `// given`",
+            });
         }
     }
-    faults
+    problems
 }
 
-/// Which names of a file mean this crate's items.
+/// The names in a file that refer to this crate's own items.
 struct Scope<'a> {
     lost: Option<&'a BTreeSet<String>>,
     imported: BTreeSet<String>,
@@ -95,11 +97,12 @@ impl<'a> Scope<'a> {
                 }
             }
         }
-        let lost = plan.lost_by.get(&file.path);
+        let lost = plan.removed_by_file.get(&file.path);
         Self { lost, imported }
     }
 
-    /// Whether `word`, in a path that starts with `head` (itself, if it stands alone), is ours.
+    /// Whether `word` refers to an item of this crate. `head` is the first segment of its path, or
+    /// `word` itself if it is unqualified.
     fn is_ours(&self, head: &str, word: &str) -> bool {
         let known = |name: &str| {
             self.lost.is_some_and(|lost| lost.contains(name)) || self.imported.contains(name)
@@ -112,7 +115,7 @@ fn is_root(name: &str) -> bool {
     ["crate", "self", "super"].contains(&name)
 }
 
-fn names_what_goes(literal: &str, plan: &RetentionPlan) -> bool {
+fn names_removed_item(literal: &str, plan: &RetentionPlan) -> bool {
     let Some(path) = literal
         .strip_prefix('"')
         .and_then(|path| path.strip_suffix('"'))
@@ -123,7 +126,7 @@ fn names_what_goes(literal: &str, plan: &RetentionPlan) -> bool {
     let last = parts.pop().unwrap_or_default();
     parts
         .iter()
-        .any(|module| plan.gone_modules.contains(*module))
-        || plan.gone_functions.contains(last)
-        || plan.gone_modules.contains(last)
+        .any(|module| plan.removed_modules.contains(*module))
+        || plan.removed_functions.contains(last)
+        || plan.removed_modules.contains(last)
 }

@@ -1,69 +1,73 @@
-//! The emptiest value of a type, as far as its syntax tells.
+//! Writes an empty value of a type, such as `0`, `None` or `Ok(())`, using only its syntax.
 
 use std::collections::BTreeSet;
 
-use super::book::{Book, Shape};
 use super::owner::Owner;
+use super::type_index::{Shape, TypeIndex};
 
-/// Values of the types that one function's signature names.
-pub(super) struct Emptiness<'a> {
-    book: &'a Book,
+/// Writes empty values for the types in one function's signature.
+pub(super) struct EmptyValues<'a> {
+    type_index: &'a TypeIndex,
     owner: &'a Owner,
     signature: &'a syn::Signature,
-    /// Type parameters: names that mean no type of the crate.
+    /// The function's type parameters, which shadow the crate's types.
     parameters: BTreeSet<String>,
 }
 
-/// How deep a struct is written out field by field.
-const DEPTH_MAX: usize = 4;
+/// The maximum nesting of struct literals and type aliases.
+const MAX_DEPTH: usize = 4;
 
-impl<'a> Emptiness<'a> {
-    pub(super) fn new(book: &'a Book, owner: &'a Owner, signature: &'a syn::Signature) -> Self {
+impl<'a> EmptyValues<'a> {
+    pub(super) fn new(
+        type_index: &'a TypeIndex,
+        owner: &'a Owner,
+        signature: &'a syn::Signature,
+    ) -> Self {
         let parameters = signature.generics.type_params();
         let parameters = parameters
             .map(|parameter| parameter.ident.to_string())
             .collect();
         Self {
-            book,
+            type_index,
             owner,
             signature,
             parameters,
         }
     }
 
-    /// The value that the function returns, where `self` may be one.
-    pub(super) fn returned(&self, of: &syn::Type) -> Option<String> {
+    /// Returns an expression for the function's result. For a builder method, this may be `self`.
+    pub(super) fn returned(&self, ty: &syn::Type) -> Option<String> {
         let receiver = self.signature.receiver().map(|receiver| &receiver.kind);
-        match (of, receiver) {
-            (syn::Type::Reference(of), Some(syn::ReceiverKind::Reference(_, _, mutable)))
-                if self.is_self(&of.elem) =>
+        match (ty, receiver) {
+            (syn::Type::Reference(ty), Some(syn::ReceiverKind::Reference(_, _, mutable)))
+                if self.is_self(&ty.elem) =>
             {
-                (of.mutability.is_none() || mutable.is_some()).then(|| "self".to_owned())
+                (ty.mutability.is_none() || mutable.is_some()).then(|| "self".to_owned())
             }
-            (of, Some(syn::ReceiverKind::Value)) if self.is_self(of) => {
-                self.value(of).or_else(|| Some("self".to_owned()))
+            (ty, Some(syn::ReceiverKind::Value)) if self.is_self(ty) => {
+                self.value(ty).or_else(|| Some("self".to_owned()))
             }
-            _ => self.value(of),
+            _ => self.value(ty),
         }
     }
 
-    /// The emptiest value of `of`; `()` for the unit.
-    pub(super) fn value(&self, of: &syn::Type) -> Option<String> {
-        self.at_depth(of, 0)
+    /// Returns an expression for an empty value of the type, if one can be written.
+    pub(super) fn value(&self, ty: &syn::Type) -> Option<String> {
+        self.at_depth(ty, 0)
     }
 
-    fn at_depth(&self, of: &syn::Type, depth: usize) -> Option<String> {
-        if depth > DEPTH_MAX {
+    fn at_depth(&self, ty: &syn::Type, depth: usize) -> Option<String> {
+        if depth > MAX_DEPTH {
             return None;
         }
-        match of {
+        match ty {
             syn::Type::Paren(inner) => self.at_depth(&inner.elem, depth),
             syn::Type::Group(inner) => self.at_depth(&inner.elem, depth),
             syn::Type::Tuple(tuple) => {
                 let values: Option<Vec<String>> = tuple
                     .elems
                     .iter()
-                    .map(|of| self.at_depth(of, depth))
+                    .map(|ty| self.at_depth(ty, depth))
                     .collect();
                 let values = values?;
                 Some(match &values[..] {
@@ -82,16 +86,16 @@ impl<'a> Emptiness<'a> {
                     _ => None,
                 }
             }
-            syn::Type::Path(path) if path.qself.is_none() => self.path(&path.path, depth),
+            syn::Type::Path(path) if path.qself.is_none() => self.path_value(&path.path, depth),
             _ => None,
         }
     }
 
-    fn path(&self, path: &syn::Path, depth: usize) -> Option<String> {
+    fn path_value(&self, path: &syn::Path, depth: usize) -> Option<String> {
         let last = path.segments.last()?;
         let name = last.ident.to_string();
         if path.is_ident("Self") {
-            return self.own(depth);
+            return self.self_value(depth);
         }
         if path.segments.len() == 2 && path.segments[0].ident == "Self" {
             return self.at_depth(self.owner.types.get(&name)?, depth + 1);
@@ -99,20 +103,22 @@ impl<'a> Emptiness<'a> {
         if self.parameters.contains(&name) && path.segments.len() == 1 {
             return None;
         }
-        // A type of the crate hides a type of the same name elsewhere.
-        if self.book.types.contains_key(&name) && !is_foreign(path) {
-            return self.named(path, depth);
+        // The crate's own types shadow standard types of the same name.
+        if self.type_index.types.contains_key(&name) && !is_foreign(path) {
+            return self.local_type_value(path, depth);
         }
+
+        // What remains are the standard library's types.
         if let Some(value) = primitive(&name) {
             return Some(value.to_owned());
         }
         if self.is_const() {
-            return constant(&name).map(str::to_owned);
+            return const_value(&name).map(str::to_owned);
         }
         let first = || {
-            types_of(last)
+            type_arguments(last)
                 .first()
-                .and_then(|of| self.at_depth(of, depth))
+                .and_then(|ty| self.at_depth(ty, depth))
         };
         let value = match name.as_str() {
             "String" | "Vec" | "HashMap" | "HashSet" | "BTreeMap" | "BTreeSet" | "VecDeque"
@@ -120,25 +126,25 @@ impl<'a> Emptiness<'a> {
                 "Default::default()".to_owned()
             }
             "Option" => "None".to_owned(),
-            "Ordering" if types_of(last).is_empty() => "std::cmp::Ordering::Equal".to_owned(),
-            // `fmt::Result`.
-            "Result" if types_of(last).is_empty() => "Ok(())".to_owned(),
+            "Ordering" if type_arguments(last).is_empty() => "std::cmp::Ordering::Equal".to_owned(),
+            // Without arguments, this is `fmt::Result`.
+            "Result" if type_arguments(last).is_empty() => "Ok(())".to_owned(),
             "Result" => format!("Ok({})", first()?),
-            "Box" | "Pin" if self.future(last).is_some() => {
-                format!("Box::pin(async {{ {} }})", self.future(last)?)
+            "Box" | "Pin" if self.future_output(last).is_some() => {
+                format!("Box::pin(async {{ {} }})", self.future_output(last)?)
             }
             "Box" | "Arc" | "Rc" | "Mutex" | "RwLock" | "Cell" | "RefCell" if depth == 0 => {
-                format!("{}::new({})", written(path), first()?)
+                format!("{}::new({})", without_generics(path), first()?)
             }
             _ => return None,
         };
         Some(value)
     }
 
-    /// The value of the future in a `Box<dyn Future<Output = T>>` or a `Pin` of one.
-    fn future(&self, segment: &syn::PathSegment) -> Option<String> {
-        match types_of(segment).first()? {
-            syn::Type::Path(path) => self.future(path.path.segments.last()?),
+    /// Returns an empty `T` for a `Box<dyn Future<Output = T>>`, which may be pinned.
+    fn future_output(&self, segment: &syn::PathSegment) -> Option<String> {
+        match type_arguments(segment).first()? {
+            syn::Type::Path(path) => self.future_output(path.path.segments.last()?),
             syn::Type::TraitObject(object) => object.bounds.iter().find_map(|bound| {
                 let syn::TypeParamBound::Trait(bound) = bound else {
                     return None;
@@ -148,48 +154,48 @@ impl<'a> Emptiness<'a> {
                     .segments
                     .last()
                     .filter(|last| last.ident == "Future")?;
-                let output = self.value(argument(last, "Output")?);
+                let output = self.value(associated_type(last, "Output")?);
                 Some(output.unwrap_or_else(|| "todo!()".to_owned()))
             }),
             _ => None,
         }
     }
 
-    /// A value of `Self`.
-    fn own(&self, depth: usize) -> Option<String> {
+    fn self_value(&self, depth: usize) -> Option<String> {
         let syn::Type::Path(path) = self.owner.self_type.as_ref()? else {
             return None;
         };
         let name = path.path.segments.last()?.ident.to_string();
-        let entry = self.book.types.get(&name)?;
+        let entry = self.type_index.types.get(&name)?;
         if entry.default && !self.is_const() && !self.is_default() {
             return Some("Default::default()".to_owned());
         }
         self.literal("Self", &entry.shape, &entry.module, depth)
     }
 
-    /// A value of a type of this crate.
-    fn named(&self, path: &syn::Path, depth: usize) -> Option<String> {
+    /// Returns an empty value of a type that this crate defines.
+    fn local_type_value(&self, path: &syn::Path, depth: usize) -> Option<String> {
         let last = path.segments.last()?;
-        let entry = self.book.types.get(&last.ident.to_string())?;
+        let entry = self.type_index.types.get(&last.ident.to_string())?;
         if let Shape::Alias(alias) = &entry.shape {
-            let (generics, of) = &**alias;
-            // `Result<T>` for `Result<T, Error>`: the parameter stands for the argument.
-            let arguments = types_of(last);
-            if let (Some(parameter), [argument], syn::Type::Path(of)) =
-                (generics.type_params().next(), &arguments[..], of)
-                && of.path.segments.last().is_some_and(|of| {
-                    of.ident == "Result"
-                        && types_of(of)
+            let (generics, ty) = &**alias;
+            // Handle the common alias `type Result<T> = std::result::Result<T, Error>`.
+            let arguments = type_arguments(last);
+            if let (Some(parameter), [argument], syn::Type::Path(ty)) =
+                (generics.type_params().next(), &arguments[..], ty)
+                && ty.path.segments.last().is_some_and(|ty| {
+                    ty.ident == "Result"
+                        && type_arguments(ty)
                             .first()
-                            .is_some_and(|of| is_named(of, &parameter.ident))
+                            .is_some_and(|ty| is_named(ty, &parameter.ident))
                 })
             {
                 return Some(format!("Ok({})", self.at_depth(argument, depth + 1)?));
             }
             let plain = generics.params.is_empty();
-            return plain.then(|| self.at_depth(of, depth + 1)).flatten();
+            return plain.then(|| self.at_depth(ty, depth + 1)).flatten();
         }
+
         let is_own = self
             .owner
             .self_type
@@ -198,9 +204,9 @@ impl<'a> Emptiness<'a> {
         if entry.default && !self.is_const() && !(is_own && self.is_default()) {
             return Some("Default::default()".to_owned());
         }
-        // What the signature names is in scope; what a field's type names need not be.
+        // A type in the signature is in scope, but the type of a field may need its full path.
         let name = if depth == 0 {
-            written(path)
+            without_generics(path)
         } else {
             let modules: String = entry
                 .module
@@ -212,7 +218,8 @@ impl<'a> Emptiness<'a> {
         self.literal(&name, &entry.shape, &entry.module, depth)
     }
 
-    /// A struct field by field, if all are visible, or an enum's first variant without fields.
+    /// Writes a struct literal if all fields are visible, or an enum's first variant without
+    /// fields.
     fn literal(
         &self,
         name: &str,
@@ -231,6 +238,7 @@ impl<'a> Emptiness<'a> {
         if !open && module != self.owner.module {
             return None;
         }
+
         let values: Option<Vec<String>> = fields
             .iter()
             .map(|field| {
@@ -258,10 +266,10 @@ impl<'a> Emptiness<'a> {
         self.owner.of_trait.as_deref() == Some("Default")
     }
 
-    fn is_self(&self, of: &syn::Type) -> bool {
-        match (of, &self.owner.self_type) {
+    fn is_self(&self, ty: &syn::Type) -> bool {
+        match (ty, &self.owner.self_type) {
             (syn::Type::Path(path), _) if path.path.is_ident("Self") => true,
-            (of, Some(own)) => of == own,
+            (ty, Some(own)) => ty == own,
             _ => false,
         }
     }
@@ -278,8 +286,8 @@ fn primitive(name: &str) -> Option<&'static str> {
     })
 }
 
-/// What a `const fn` may return.
-fn constant(name: &str) -> Option<&'static str> {
+/// Returns an empty value of a standard type for a `const fn`, which cannot call `Default`.
+fn const_value(name: &str) -> Option<&'static str> {
     Some(match name {
         "String" => "String::new()",
         "Vec" => "Vec::new()",
@@ -293,8 +301,8 @@ fn constant(name: &str) -> Option<&'static str> {
     })
 }
 
-/// A path as it is written before `::new` or a brace: without its generic arguments.
-fn written(path: &syn::Path) -> String {
+/// Formats a path without its generic arguments.
+fn without_generics(path: &syn::Path) -> String {
     let names: Vec<String> = path
         .segments
         .iter()
@@ -312,29 +320,32 @@ fn is_foreign(path: &syn::Path) -> bool {
         })
 }
 
-fn is_named(of: &syn::Type, name: &syn::Ident) -> bool {
-    matches!(of, syn::Type::Path(path)
+fn is_named(ty: &syn::Type, name: &syn::Ident) -> bool {
+    matches!(ty, syn::Type::Path(path)
         if path.path.segments.last().is_some_and(|last| last.ident == *name))
 }
 
-fn types_of(segment: &syn::PathSegment) -> Vec<&syn::Type> {
+fn type_arguments(segment: &syn::PathSegment) -> Vec<&syn::Type> {
     let syn::PathArguments::AngleBracketed(arguments) = &segment.arguments else {
         return Vec::new();
     };
     let types = arguments.args.iter().filter_map(|argument| match argument {
-        syn::GenericArgument::Type(of) => Some(of),
+        syn::GenericArgument::Type(ty) => Some(ty),
         _ => None,
     });
     types.collect()
 }
 
-/// The type given for `name` in `Trait<name = Type>`.
-pub(super) fn argument<'a>(segment: &'a syn::PathSegment, name: &str) -> Option<&'a syn::Type> {
+/// Returns the `Type` in `Trait<name = Type>`.
+pub(super) fn associated_type<'a>(
+    segment: &'a syn::PathSegment,
+    name: &str,
+) -> Option<&'a syn::Type> {
     let syn::PathArguments::AngleBracketed(arguments) = &segment.arguments else {
         return None;
     };
     arguments.args.iter().find_map(|argument| match argument {
-        syn::GenericArgument::AssocType(of) if of.ident == name => Some(&of.ty),
+        syn::GenericArgument::AssocType(ty) if ty.ident == name => Some(&ty.ty),
         _ => None,
     })
 }

@@ -1,4 +1,4 @@
-//! Removing the `use`s that nothing uses any more.
+//! Removes the imports that only the solution needed.
 
 use std::collections::BTreeSet;
 
@@ -8,19 +8,19 @@ use syn::visit::Visit;
 use crate::lexed::{Lexed, TokenKind};
 use rules::source::{Edit, apply};
 
-use super::comments::with_its_lines;
+use super::comments::extend_to_lines;
 use super::retention::RetentionPlan;
 
 /// The width at which rustfmt breaks a line.
 pub(super) const WIDTH: usize = 100;
 
-/// The text without the imports whose names no longer occur in it. `before` is the file as its
-/// author wrote it: a name that occurred nowhere even there is a trait used by its methods, and
-/// stays while bodies stay.
+/// Removes the imports whose names no longer occur in `text`. If a name did not occur in the
+/// original file `before` either, it is a trait that was imported for its methods, and we keep it
+/// as long as any original body remains.
 pub(super) fn prune(text: &str, before: &str, keeps_bodies: bool, plan: &RetentionPlan) -> String {
     let ast = syn::parse_str::<syn::File>(text).expect("items were cut whole");
     let lexed = Lexed::new(text);
-    // Without bodies nothing is used by its methods.
+    // If no original body remains, nothing can call a trait's methods.
     let before = if keeps_bodies { before } else { "" };
     let pruner = Pruner {
         used: words_outside_imports(&ast, &lexed),
@@ -37,7 +37,7 @@ pub(super) fn prune(text: &str, before: &str, keeps_bodies: bool, plan: &Retenti
     apply(text, edits.collect())
 }
 
-/// The `use` items of a file, those of inline modules and bodies too.
+/// Returns all `use` items of a file, including those in inline modules and function bodies.
 pub(super) fn imports(ast: &syn::File) -> Vec<&syn::ItemUse> {
     struct Finder<'a>(Vec<&'a syn::ItemUse>);
     impl<'a> Visit<'a> for Finder<'a> {
@@ -82,7 +82,7 @@ impl Pruner<'_> {
         }
         let range = import.span().byte_range();
         let Some(tree) = self.tree(&import.tree, &mut Vec::new()) else {
-            let range = with_its_lines(lexed, range, &[]);
+            let range = extend_to_lines(lexed, range, &[]);
             return Some(Edit::replace(range, ""));
         };
         if tree.leaves == rules::source::imports(&import.tree).len() {
@@ -94,7 +94,7 @@ impl Pruner<'_> {
         Some(Edit::replace(range, tree.declaration(head, indent)))
     }
 
-    /// What is left of a tree.
+    /// Returns the used part of `tree`, or `None` if all of it is unused.
     fn tree(&self, tree: &syn::UseTree, prefix: &mut Vec<String>) -> Option<Pruned> {
         match tree {
             syn::UseTree::Path(path) => {
@@ -139,7 +139,8 @@ impl Pruner<'_> {
                     .then(|| Pruned::leaf(name))
             }
             syn::UseTree::Rename(leaf) => {
-                let (name, rename) = (leaf.ident.to_string(), leaf.rename.to_string());
+                let name = leaf.ident.to_string();
+                let rename = leaf.rename.to_string();
                 let stays = self.stays(prefix, &name, &rename);
                 stays.then(|| Pruned::leaf(format!("{name} as {rename}")))
             }
@@ -150,22 +151,26 @@ impl Pruner<'_> {
         let ours = prefix
             .first()
             .is_some_and(|first| ["crate", "self", "super"].contains(&first.as_str()));
-        if ours && self.is_gone(original) {
+        if ours && self.is_removed(original) {
             return false;
         }
         self.used.contains(name)
             || (self.keeps_bodies && (name == "_" || !self.used_before.contains(name)))
     }
 
-    fn is_gone(&self, name: &str) -> bool {
+    fn is_removed(&self, name: &str) -> bool {
         let plan = self.plan;
-        [&plan.gone, &plan.gone_functions, &plan.gone_modules]
-            .iter()
-            .any(|s| s.contains(name))
+        [
+            &plan.removed_items,
+            &plan.removed_functions,
+            &plan.removed_modules,
+        ]
+        .iter()
+        .any(|s| s.contains(name))
     }
 }
 
-/// A tree after pruning: a path, then a group unless that is empty.
+/// A pruned `use` tree, such as `a::b` or `a::{B, C}`.
 struct Pruned {
     leaves: usize,
     path: Vec<String>,
@@ -190,7 +195,7 @@ impl Pruned {
         format!("{path}{separator}{{{}}}", self.group.join(", "))
     }
 
-    /// The whole declaration as rustfmt writes it.
+    /// Formats the `use` item as rustfmt would.
     fn declaration(&self, head: &str, indent: usize) -> String {
         let line = format!("{head}{};", self.one_line());
         if indent + line.len() <= WIDTH || self.group.is_empty() {
@@ -200,7 +205,7 @@ impl Pruned {
         let mut text = format!("{head}{}::{{\n{margin}   ", self.path.join("::"));
         let mut column = indent + 3;
         for (place, name) in (1..).zip(&self.group) {
-            // Only the comma behind the last name may stand in the last column.
+            // rustfmt uses the last column only for the comma after the final name.
             let width = WIDTH - usize::from(place < self.group.len());
             if column + name.len() + 2 > width {
                 text.push_str(&format!("\n{margin}   "));
@@ -226,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn unused_leaves_go_and_braces_with_them() {
+    fn unused_names_and_redundant_braces_are_removed() {
         for (import, fields, left) in [
             ("a::{B, C}", "B", "a::B"),
             ("a::{self, C}", "a::B", "a"),
@@ -254,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn a_doc_comment_is_no_use_and_a_derive_is() {
+    fn a_doc_comment_is_not_a_use_and_a_derive_is() {
         check(
             "use a::B;\n/// [`B`]\nstruct S;\n",
             false,
@@ -283,7 +288,8 @@ mod tests {
             names.join(", ")
         );
         let expect = format!(
-            "use a::{{\n    {},\n    LongName08, LongName09, LongName10, LongName11,\n}};\nstruct S({});\n",
+            "use a::{{\n    {},\n    LongName08, LongName09, LongName10, LongName11,\n}};\n\
+             struct S({});\n",
             names[..8].join(", "),
             names.join(", ")
         );

@@ -1,19 +1,19 @@
-//! What is to stay of the reference by demand.
+//! The caller's choices about what the starter keeps.
 
 use std::collections::BTreeSet;
 
 use rules::contract::Contract;
 
-/// The private items that stay because the contract names them: `Type`, `Type::method`, names of
-/// free functions, `impl Drop for Type`. Public items need no mention.
+/// The private items that the starter keeps because the contract names them. Public items are
+/// always kept.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Kept {
-    /// Their paths.
+    /// Paths such as `Type`, `Type::method`, `function` or `impl Drop for Type`.
     pub names: BTreeSet<String>,
 }
 
 impl Kept {
-    /// What `contract` names.
+    /// Collects the items that `contract` names.
     #[must_use]
     pub fn of(contract: &Contract) -> Self {
         Self {
@@ -21,24 +21,24 @@ impl Kept {
         }
     }
 
-    /// Whether the free item `name` stays, for its own sake or for a member's.
+    /// Whether the contract names this item or one of its members.
     pub(super) fn has(&self, name: &str) -> bool {
         self.names
             .iter()
             .any(|kept| kept.split("::").next() == Some(name))
     }
 
-    /// Whether `of::member` stays.
+    /// Whether the contract names `of::member`.
     pub(super) fn has_member(&self, of: &str, member: &str) -> bool {
         self.names.contains(&format!("{of}::{member}"))
     }
 }
 
-/// What becomes of the mount of the public tests. The mount of the hidden ones always goes.
+/// Whether the starter declares the module of the public tests. It never declares the hidden ones.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PublicTests {
-    /// It stays: the starter is for students.
+    /// Keep the declaration, for a starter that students will receive.
     Mounted,
-    /// It goes: the starter is to be graded.
+    /// Remove the declaration, for a starter that will be graded.
     Removed,
 }

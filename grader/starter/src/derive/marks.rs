@@ -1,4 +1,4 @@
-//! What an item says of itself: its attributes, its names, the markers above it.
+//! Reads the names in an item, and the `// given` marker above it.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -36,10 +36,12 @@ pub(super) fn given_comment(
     attributes: &[syn::Attribute],
     lexed: &Lexed<'_>,
 ) -> Option<Range<usize>> {
-    // The place of an item is costly to find: `syn` prints all its tokens for that.
+    // Return early if we can, since `syn` computes an item's span by printing all its tokens.
     if !lexed.text().contains("given") {
         return None;
     }
+
+    // The marker may be anywhere between the previous code and the end of the attributes.
     let start = item.span().byte_range().start;
     let from = lexed.code_before(start).map_or(0, |token| token.range.end);
     let outer = attributes

@@ -1,10 +1,10 @@
-//! What a function belongs to.
+//! The context in which a function is defined.
 
 use std::collections::BTreeMap;
 
 use super::marks::trait_name;
 
-/// What a function is a member of, as far as its return type may refer to it.
+/// The module and `impl` block around a function, which its return type may refer to.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Owner {
     pub(super) module: Vec<String>,

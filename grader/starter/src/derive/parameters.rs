@@ -1,4 +1,4 @@
-//! The parameters of an emptied function.
+//! Removes `mut` from the parameters of a function whose body was replaced.
 
 use syn::spanned::Spanned;
 use syn::visit::Visit;
@@ -6,7 +6,8 @@ use syn::visit::Visit;
 use super::imports::WIDTH;
 use rules::source::{Edit, apply};
 
-/// The edits that take the `mut` from parameters, which no derived body changes. The signature stays as rustfmt writes it.
+/// Returns edits that remove each parameter's `mut`, which would otherwise cause a warning. The
+/// signature stays formatted as rustfmt would write it.
 pub(super) fn without_mut(text: &str, signature: &syn::Signature) -> Vec<Edit> {
     let mut finder = Finder(Vec::new());
     for input in &signature.inputs {
@@ -21,7 +22,7 @@ pub(super) fn without_mut(text: &str, signature: &syn::Signature) -> Vec<Edit> {
     }
 }
 
-/// Joins a list that has a line for each parameter, if the signature fits into one line without its `mut`s.
+/// Joins a multi-line parameter list if it fits on one line without its `mut`s.
 fn on_one_line(text: &str, signature: &syn::Signature) -> Option<Edit> {
     let list = signature.paren_token.span.join().byte_range();
     if !text[list.clone()].contains('\n') || text[list.clone()].contains("//") {
@@ -43,7 +44,7 @@ fn on_one_line(text: &str, signature: &syn::Signature) -> Option<Edit> {
     fits.then(|| Edit::replace(list, joined))
 }
 
-/// The place of each `mut`, with the space behind it.
+/// Collects the byte range of each `mut`, including the space after it.
 struct Finder(Vec<std::ops::Range<usize>>);
 
 impl Finder {
@@ -54,7 +55,7 @@ impl Finder {
         }
     }
 
-    /// For the part of the text that begins at `offset`.
+    /// Returns edits that delete the `mut`s from a substring that begins at `offset`.
     fn edits(self, offset: usize) -> Vec<Edit> {
         let places = self.0.into_iter();
         places
@@ -69,7 +70,7 @@ impl Visit<'_> for Finder {
     }
 
     fn visit_pat_ident(&mut self, pattern: &syn::PatIdent) {
-        // `ref mut` is another thing.
+        // In `ref mut`, the keyword changes the binding's type, so it must stay.
         if pattern.by_ref.is_none() {
             self.note(pattern.mutability.as_ref(), pattern.ident.span());
         }

@@ -1,4 +1,4 @@
-//! The contract that a reference's public items make, for its author to confirm.
+//! Drafts a contract from the reference's public items, for the author to review.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -11,8 +11,8 @@ use super::tidy::tidy;
 use crate::syntax::{is_public, items_of, name_of};
 use rules::source::{Edit, SourceFile, SourceTree, apply, attributes_of, imports};
 
-/// What a contract shows of an item's attributes; the others are the solution's business.
-const SHOWN: [&str; 6] = [
+/// The attributes that belong in a contract. All others are implementation details.
+const CONTRACT_ATTRIBUTES: [&str; 6] = [
     "doc",
     "derive",
     "error",
@@ -21,33 +21,36 @@ const SHOWN: [&str; 6] = [
     "non_exhaustive",
 ];
 
-/// The text of a contract: every public item of `reference` with its docs, functions without their
-/// bodies, and what is private only said to be there.
+/// Drafts a contract with every public item of `reference` and its documentation. Function bodies
+/// are omitted, and private fields become `/* private */`.
 #[must_use]
 pub fn contract_text(reference: &SourceTree) -> String {
     let public = exported(reference);
     let types: BTreeSet<String> = public.iter().map(|(_, name)| name.clone()).collect();
     let modules = BTreeSet::from_iter(reference.files().flat_map(|file| file.module.clone()));
-    let (mut items, mut uses) = (Vec::new(), Vec::new());
-    // The crate's own file comes first.
+    let mut items = Vec::new();
+    let mut uses = Vec::new();
+    // Collect the public items, beginning with those in the crate root.
     let (root, others): (Vec<_>, Vec<_>) =
         reference.files().partition(|file| file.module.is_empty());
     for file in root.into_iter().chain(others) {
         for (module, item) in items_of(file) {
             match item {
-                syn::Item::Use(import) => uses.extend(foreign(import, &modules)),
+                syn::Item::Use(import) => uses.extend(external_imports(import, &modules)),
                 syn::Item::Impl(block) if types.contains(&self_name(&block.self_ty)) => {
                     items.extend(implementation(file, item, block));
                 }
                 item => {
                     if name_of(item).is_some_and(|(name, _)| public.contains(&(module, name))) {
-                        items.push(cut(file, item, definition(file, item)));
+                        items.push(edited_text(file, item, definition(file, item)));
                     }
                 }
             }
         }
     }
     let items = items.join("\n\n");
+
+    // Keep only the imports that those items use.
     let words = syn::parse_str::<proc_macro2::TokenStream>(&items).unwrap_or_default();
     let mut uses: Vec<String> = uses
         .into_iter()
@@ -62,7 +65,7 @@ pub fn contract_text(reference: &SourceTree) -> String {
     ))
 }
 
-/// The text less the lines that mark parts of a reference.
+/// Removes the `// solution` and `// given` markers.
 fn without_marks(items: &str) -> String {
     let marks = ["// solution", "// end solution", "// given"];
     let lines = items.lines().filter(|line| !marks.contains(&line.trim()));
@@ -70,8 +73,8 @@ fn without_marks(items: &str) -> String {
     text.replace("/* private */\n\n}", "/* private */\n}")
 }
 
-/// The names that a `use` brings from other crates.
-fn foreign(import: &syn::ItemUse, modules: &BTreeSet<String>) -> Vec<(String, String)> {
+/// Returns each name that `import` takes from another crate, with a `use` line for that name alone.
+fn external_imports(import: &syn::ItemUse, modules: &BTreeSet<String>) -> Vec<(String, String)> {
     let brought = imports(&import.tree).into_iter().filter(|import| {
         let first = import.path.first().map(ToString::to_string);
         let own = ["crate", "self", "super"];
@@ -90,8 +93,8 @@ fn foreign(import: &syn::ItemUse, modules: &BTreeSet<String>) -> Vec<(String, St
         .collect()
 }
 
-/// An item's text with `edits` made in it, which are told by the file's bytes.
-fn cut(file: &SourceFile, item: &syn::Item, mut edits: Vec<Edit>) -> String {
+/// Returns an item's text after applying `edits`, whose ranges are relative to the whole file.
+fn edited_text(file: &SourceFile, item: &syn::Item, mut edits: Vec<Edit>) -> String {
     let whole = item.span().byte_range();
     edits.extend(hidden_attributes(file, attributes_of(item)));
     for edit in &mut edits {
@@ -101,9 +104,11 @@ fn cut(file: &SourceFile, item: &syn::Item, mut edits: Vec<Edit>) -> String {
 }
 
 fn hidden_attributes(file: &SourceFile, attributes: &[syn::Attribute]) -> Vec<Edit> {
-    let hidden = attributes
-        .iter()
-        .filter(|attribute| !SHOWN.iter().any(|shown| attribute.path().is_ident(shown)));
+    let hidden = attributes.iter().filter(|attribute| {
+        !CONTRACT_ATTRIBUTES
+            .iter()
+            .any(|shown| attribute.path().is_ident(shown))
+    });
     hidden
         .map(|attribute| {
             let range = attribute.span().byte_range();
@@ -114,7 +119,7 @@ fn hidden_attributes(file: &SourceFile, attributes: &[syn::Attribute]) -> Vec<Ed
         .collect()
 }
 
-/// What a contract leaves out of a definition.
+/// Returns edits that remove the implementation details from an item.
 fn definition(file: &SourceFile, item: &syn::Item) -> Vec<Edit> {
     match item {
         syn::Item::Fn(function) => signature(file, &function.sig, &function.block),
@@ -129,7 +134,7 @@ fn definition(file: &SourceFile, item: &syn::Item) -> Vec<Edit> {
     }
 }
 
-/// A function as its callers see it.
+/// Returns edits that reduce a function to the signature that its callers see.
 fn signature(file: &SourceFile, signature: &syn::Signature, body: &syn::Block) -> Vec<Edit> {
     let mutable = signature.inputs.iter().filter_map(|input| match input {
         syn::FnArg::Receiver(own) => own.mutability,
@@ -145,7 +150,7 @@ fn signature(file: &SourceFile, signature: &syn::Signature, body: &syn::Block) -
     mutable.chain([without_body(file, body)]).collect()
 }
 
-/// `;` in place of a body and what separates it from the head.
+/// Returns an edit that replaces a function's body with `;`.
 fn without_body(file: &SourceFile, body: &syn::Block) -> Edit {
     let range = body.span().byte_range();
     let head = file.text[..range.start].trim_end();
@@ -187,7 +192,7 @@ fn with_comma(file: &SourceFile, field: &Range<usize>) -> Range<usize> {
     field.start..field.end + comma.map_or(0, |at| at + 1)
 }
 
-/// The public part of an `impl`; none if there is nothing in it that others can use.
+/// Returns the public part of an `impl` block, or `None` if it has no public members.
 fn implementation(file: &SourceFile, item: &syn::Item, block: &syn::ItemImpl) -> Option<String> {
     let is_shown = |member: &syn::ImplItem| match member {
         _ if block.trait_.is_some() => true,
@@ -207,7 +212,7 @@ fn implementation(file: &SourceFile, item: &syn::Item, block: &syn::ItemImpl) ->
             edits.extend(signature(file, &function.sig, &function.block));
         }
     }
-    Some(cut(file, item, edits))
+    Some(edited_text(file, item, edits))
 }
 
 #[cfg(test)]
@@ -220,21 +225,76 @@ mod tests {
 
     #[test]
     fn a_contract_shows_what_is_public_and_nothing_of_the_solution() {
-        let root = "//! Docs.\nuse std::collections::{BTreeMap, HashMap};\nmod clock;\npub use clock::Clock;\n\
-                    /// Half.\n#[must_use]\npub fn half(all: usize) -> usize {\n    all / 2\n}\n\
-                    pub fn counts() -> HashMap<u8, u8> {\n    HashMap::new()\n}\n\
-                    fn secret(_: BTreeMap<u8, u8>) {}\n";
-        let clock = "/// A clock.\n#[derive(Debug)]\npub struct Clock {\n    /// Shown.\n    pub now: u64,\n    \
-                     // solution\n    secret: u64,\n\n    other: u64,\n    // end solution\n}\npub struct Unseen;\nimpl Clock {\n    /// Ticks.\n    #[inline]\n    \
-                     pub fn tick(&mut self, mut by: u64) {\n        self.now += 1;\n    }\n\n    fn raise(&mut self) {}\n}\n\
-                     impl Default for Clock {\n    fn default() -> Self {\n        todo!()\n    }\n}\n";
+        let root = "\
+//! Docs.
+use std::collections::{BTreeMap, HashMap};
+mod clock;
+pub use clock::Clock;
+/// Half.
+#[must_use]
+pub fn half(all: usize) -> usize {
+    all / 2
+}
+pub fn counts() -> HashMap<u8, u8> {
+    HashMap::new()
+}
+fn secret(_: BTreeMap<u8, u8>) {}
+";
+        let clock = "\
+/// A clock.
+#[derive(Debug)]
+pub struct Clock {
+    /// Shown.
+    pub now: u64,
+    // solution
+    secret: u64,
+
+    other: u64,
+    // end solution
+}
+pub struct Unseen;
+impl Clock {
+    /// Ticks.
+    #[inline]
+    pub fn tick(&mut self, mut by: u64) {
+        self.now += 1;
+    }
+
+    fn raise(&mut self) {}
+}
+impl Default for Clock {
+    fn default() -> Self {
+        todo!()
+    }
+}
+";
         let files = [("src/lib.rs", root), ("src/clock.rs", clock)];
         let text = contract_text(&tree(&files));
-        let expected = "use std::collections::HashMap;\n\n/// Half.\npub fn half(all: usize) -> usize;\n\n\
-                        pub fn counts() -> HashMap<u8, u8>;\n\n/// A clock.\n#[derive(Debug)]\n\
-                        pub struct Clock {\n    /// Shown.\n    pub now: u64,\n    /* private */\n}\n\n\
-                        impl Clock {\n    /// Ticks.\n    pub fn tick(&mut self, by: u64);\n}\n\n\
-                        impl Default for Clock {\n    fn default() -> Self;\n}\n";
+        let expected = "\
+use std::collections::HashMap;
+
+/// Half.
+pub fn half(all: usize) -> usize;
+
+pub fn counts() -> HashMap<u8, u8>;
+
+/// A clock.
+#[derive(Debug)]
+pub struct Clock {
+    /// Shown.
+    pub now: u64,
+    /* private */
+}
+
+impl Clock {
+    /// Ticks.
+    pub fn tick(&mut self, by: u64);
+}
+
+impl Default for Clock {
+    fn default() -> Self;
+}
+";
         assert_eq!(text, expected);
         Contract::parse(&text, Path::new("a.contract.rs")).unwrap();
     }

@@ -1,4 +1,4 @@
-//! Which items can be named from outside the crate.
+//! Finds the items that can be named from outside the crate.
 
 use std::collections::BTreeSet;
 
@@ -27,7 +27,7 @@ struct Reach<'a> {
 }
 
 impl Reach<'_> {
-    /// Everything public in a module that can be named.
+    /// Adds all public items of a reachable module.
     fn module(&mut self, path: &[String]) {
         if !self.seen.insert((path.to_vec(), None)) {
             return;
@@ -50,7 +50,7 @@ impl Reach<'_> {
         }
     }
 
-    /// What a `use` in the module `from` names.
+    /// Adds the items that a `use` in the module `from` refers to.
     fn follow(&mut self, from: &[String], import: &Import) {
         let target = resolve(from, import.segments());
         if import.name.is_none() || self.modules.contains_key(&target) {
@@ -81,10 +81,21 @@ mod tests {
 
     #[test]
     fn what_is_public_or_re_exported_can_be_named() {
-        let root = "pub mod open;\nmod closed;\npub use closed::{Given, deep::Chain as Link};\n\
-                    use closed::Private;\npub fn here() {}\nfn hidden() {}\n";
-        let closed = "pub struct Given;\npub struct Private;\npub mod deep { pub use super::Far as Chain; }\n\
-                      pub struct Far;\npub use super::hidden as not_named;\n";
+        let root = "\
+pub mod open;
+mod closed;
+pub use closed::{Given, deep::Chain as Link};
+use closed::Private;
+pub fn here() {}
+fn hidden() {}
+";
+        let closed = "\
+pub struct Given;
+pub struct Private;
+pub mod deep { pub use super::Far as Chain; }
+pub struct Far;
+pub use super::hidden as not_named;
+";
         let open = "pub struct A;\npub(crate) struct B;\npub use crate::closed::glob::*;\n";
         let glob = "pub struct G;\nstruct H;\n";
         let files = [
@@ -94,8 +105,9 @@ mod tests {
             ("src/closed/glob.rs", glob),
         ];
         let exported = exported(&tree(&files)).into_iter();
-        let names =
-            Vec::from_iter(exported.map(|(path, name)| [path, vec![name]].concat().join("::")));
+        let names: Vec<_> = exported
+            .map(|(path, name)| [path, vec![name]].concat().join("::"))
+            .collect();
         assert_eq!(
             names,
             [

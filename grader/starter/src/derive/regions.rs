@@ -1,4 +1,4 @@
-//! The regions that the author marked: `// solution … // end solution` and `// starter: …`.
+//! Applies the markers `// solution`, `// end solution` and `// starter:`.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -9,14 +9,14 @@ use rules::source::{Edit, Files, SourceFile, SourceTree, apply};
 use super::error::DeriveError;
 
 /// The reference with its regions replaced.
-pub(super) struct Opened {
+pub(super) struct Stripped {
     pub(super) tree: SourceTree,
-    /// For each file the edits that were made in it, in order.
+    /// The edits that were made to each file, in order.
     edits: BTreeMap<String, Vec<Edit>>,
 }
 
-impl Opened {
-    /// The bytes of a file that came from `// starter:` lines.
+impl Stripped {
+    /// Returns the byte ranges of a file that came from `// starter:` lines.
     pub(super) fn written(&self, path: &str) -> Vec<Range<usize>> {
         self.edits
             .get(path)
@@ -24,7 +24,7 @@ impl Opened {
             .unwrap_or_default()
     }
 
-    /// The line in the reference of a byte of the opened file.
+    /// Maps a byte offset in the edited file back to a line of the reference.
     pub(super) fn line_in_reference(&self, reference: &SourceTree, path: &str, at: usize) -> usize {
         let Some(original) = reference.file(path) else {
             return 1;
@@ -33,7 +33,7 @@ impl Opened {
         let mut offset = at;
         for (edit, place) in edits.iter().zip(places(edits)) {
             if place.start <= at {
-                // Inside a replacement, its region's start is as near as it gets.
+                // An offset inside a replacement maps to the start of its region.
                 let behind = at.checked_sub(place.end);
                 offset = behind.map_or(edit.range.start, |behind| edit.range.end + behind);
             }
@@ -43,24 +43,25 @@ impl Opened {
     }
 }
 
-pub(super) fn open(reference: &SourceTree) -> Result<Opened, Vec<DeriveError>> {
+pub(super) fn strip(reference: &SourceTree) -> Result<Stripped, Vec<DeriveError>> {
     let mut files = Files::new();
     let mut made = BTreeMap::new();
-    let mut faults = Vec::new();
+    let mut errors = Vec::new();
     for file in reference.files() {
         match edits(file) {
             Ok(edits) => {
                 files.insert(file.path.clone(), apply(&file.text, edits.clone()));
                 made.insert(file.path.clone(), edits);
             }
-            Err(fault) => faults.push(fault),
+            Err(error) => errors.push(error),
         }
     }
-    if !faults.is_empty() {
-        return Err(faults);
+    if !errors.is_empty() {
+        return Err(errors);
     }
+
     let tree = reference.with_texts(&files).map_err(|errors| {
-        let fault = |error: rules::source::SyntaxError| DeriveError {
+        let convert = |error: rules::source::SyntaxError| DeriveError {
             line: first_region(reference, &error.path),
             message: format!(
                 "without its solution regions, the file is not valid Rust: {}",
@@ -72,9 +73,9 @@ pub(super) fn open(reference: &SourceTree) -> Result<Opened, Vec<DeriveError>> {
                     .to_owned(),
             path: error.path,
         };
-        errors.into_iter().map(fault).collect::<Vec<_>>()
+        errors.into_iter().map(convert).collect::<Vec<_>>()
     })?;
-    Ok(Opened { tree, edits: made })
+    Ok(Stripped { tree, edits: made })
 }
 
 enum Marker<'a> {
@@ -95,7 +96,7 @@ fn marker(text: &str) -> Option<Marker<'_>> {
     }
 }
 
-/// One edit for each region, and one for each `// starter:` line outside of them.
+/// Returns an edit for each solution region, and for each `// starter:` line outside a region.
 fn edits(file: &SourceFile) -> Result<Vec<Edit>, DeriveError> {
     if !file.text.contains("solution") && !file.text.contains("starter:") {
         return Ok(Vec::new());
@@ -103,20 +104,22 @@ fn edits(file: &SourceFile) -> Result<Vec<Edit>, DeriveError> {
     let lexed = Lexed::new(&file.text);
     let mut edits = Vec::new();
     let mut open: Option<(usize, String)> = None;
-    let fault = |line, message: &str, remedy: &str| DeriveError {
+    let error = |line, message: &str, remedy: &str| DeriveError {
         path: file.path.clone(),
         line,
         message: message.to_owned(),
         remedy: remedy.to_owned(),
     };
+
     for comment in lexed.comments() {
         let Some(marker) = marker(&file.text[comment.clone()]) else {
             continue;
         };
-        let (line, start) = (lexed.line(comment.start), lexed.line_start(comment.start));
+        let line = lexed.line(comment.start);
+        let start = lexed.line_start(comment.start);
         let indent = &file.text[start..comment.start];
         if !indent.trim().is_empty() {
-            return Err(fault(
+            return Err(error(
                 line,
                 "a marker follows code on the same line",
                 "give the marker a line of its own",
@@ -126,14 +129,14 @@ fn edits(file: &SourceFile) -> Result<Vec<Edit>, DeriveError> {
         match (marker, &mut open) {
             (Marker::Solution, None) => open = Some((start, String::new())),
             (Marker::Solution, Some(_)) => {
-                return Err(fault(
+                return Err(error(
                     line,
                     "a solution region starts inside another",
                     "close the first with `// end solution`",
                 ));
             }
             (Marker::End, None) => {
-                return Err(fault(
+                return Err(error(
                     line,
                     "no solution region is open here",
                     "remove the line",
@@ -151,9 +154,10 @@ fn edits(file: &SourceFile) -> Result<Vec<Edit>, DeriveError> {
             }
         }
     }
+
     match open {
         None => Ok(edits),
-        Some((from, _)) => Err(fault(
+        Some((from, _)) => Err(error(
             lexed.line(from),
             "a solution region is never closed",
             "close it with `// end solution`",
@@ -161,10 +165,11 @@ fn edits(file: &SourceFile) -> Result<Vec<Edit>, DeriveError> {
     }
 }
 
-/// Where the replacements stand in the edited text.
+/// Returns the range that each replacement occupies in the edited text.
 fn places(edits: &[Edit]) -> Vec<Range<usize>> {
     let mut places = Vec::new();
-    let (mut grown, mut shrunk) = (0, 0);
+    let mut grown = 0;
+    let mut shrunk = 0;
     for edit in edits {
         let start = edit.range.start + grown - shrunk;
         places.push(start..start + edit.text.len());
@@ -184,23 +189,32 @@ fn first_region(reference: &SourceTree, path: &str) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use super::open;
+    use super::strip;
     use crate::fixtures::library;
 
     fn check(text: &str, expect: &str) {
-        let opened = open(&library(text)).unwrap_or_else(|faults| panic!("{faults:?}"));
-        assert_eq!(opened.tree.file("src/lib.rs").unwrap().text, expect);
+        let stripped = strip(&library(text)).unwrap_or_else(|errors| panic!("{errors:?}"));
+        assert_eq!(stripped.tree.file("src/lib.rs").unwrap().text, expect);
     }
 
     fn check_refused(text: &str, expect: &str) {
-        let faults = open(&library(text)).err().expect("the markers are wrong");
-        assert!(faults[0].to_string().contains(expect), "{}", faults[0]);
+        let errors = strip(&library(text)).err().expect("the markers are wrong");
+        assert!(errors[0].to_string().contains(expect), "{}", errors[0]);
     }
 
     #[test]
     fn only_starter_lines_remain_of_a_region() {
         check(
-            "struct S {\n    a: u8,\n    // solution\n    b: u8,\n    // starter: // yours\n    // starter:     c: u8,\n    // end solution\n}\n",
+            "\
+struct S {
+    a: u8,
+    // solution
+    b: u8,
+    // starter: // yours
+    // starter:     c: u8,
+    // end solution
+}
+",
             "struct S {\n    a: u8,\n    // yours\n        c: u8,\n}\n",
         );
     }
@@ -212,13 +226,13 @@ mod tests {
     }
 
     #[test]
-    fn text_in_strings_is_no_marker() {
+    fn text_in_strings_is_not_a_marker() {
         let text = "const A: &str = \"\n// solution\n\";\n";
         check(text, text);
     }
 
     #[test]
-    fn markers_that_do_not_pair_are_told() {
+    fn markers_that_do_not_pair_are_reported() {
         check_refused(
             "struct A;\n// solution\nstruct S;\n",
             "src/lib.rs:2: a solution region is never closed",

@@ -1,4 +1,4 @@
-//! What stays of the reference, what goes, and what is given away whole.
+//! Decides which of the reference's items the starter keeps.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,47 +16,45 @@ use super::reach::{Named, exported};
 /// What becomes of an item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Retention {
-    /// It stays, its bodies are emptied.
-    Stays,
-    /// It stays as it is.
+    /// The item is kept, with placeholders for its function bodies.
+    Kept,
+    /// The item is kept unchanged.
     Given,
-    /// It goes.
-    Goes,
+    /// The item is removed.
+    Removed,
 }
 
 impl Retention {
-    fn stays_if(stays: bool) -> Self {
-        if stays { Self::Stays } else { Self::Goes }
+    fn kept_if(stays: bool) -> Self {
+        if stays { Self::Kept } else { Self::Removed }
     }
 }
 
-/// The retention of every item and member by its file and its first byte, and the names that go
-/// with the items that do.
+/// The decision for every item, and the names that disappear from the crate as a result. A name
+/// disappears only if all items with that name are removed.
 #[derive(Debug, Default)]
 pub(super) struct RetentionPlan {
-    of: BTreeMap<(String, usize), Retention>,
+    /// The decisions, keyed by each item's file and starting byte.
+    decisions: BTreeMap<(String, usize), Retention>,
     files: BTreeSet<String>,
-    /// Types, traits, constants, statics and macros of which no declaration stays.
-    pub(super) gone: BTreeSet<String>,
-    /// Free functions of which none stays.
-    pub(super) gone_functions: BTreeSet<String>,
-    /// Methods of which none stays.
-    pub(super) gone_methods: BTreeSet<String>,
-    /// Modules of which none stays.
-    pub(super) gone_modules: BTreeSet<String>,
-    /// By file, the names that it declares and loses: items, functions, modules.
-    pub(super) lost_by: BTreeMap<String, BTreeSet<String>>,
-    /// Functions that are given.
+    /// The names of removed types, traits, constants, statics and macros.
+    pub(super) removed_items: BTreeSet<String>,
+    pub(super) removed_functions: BTreeSet<String>,
+    pub(super) removed_methods: BTreeSet<String>,
+    pub(super) removed_modules: BTreeSet<String>,
+    /// For each file, the names of the items that are removed from it.
+    pub(super) removed_by_file: BTreeMap<String, BTreeSet<String>>,
+    /// The names of the functions that keep their bodies.
     pub(super) given_functions: BTreeSet<String>,
 }
 
 impl RetentionPlan {
     pub(super) fn of(&self, file: &str, item: &impl ToTokens) -> Retention {
         let key = (file.to_owned(), item.span().byte_range().start);
-        self.of.get(&key).copied().unwrap_or(Retention::Stays)
+        self.decisions.get(&key).copied().unwrap_or(Retention::Kept)
     }
 
-    pub(super) fn file_stays(&self, path: &str) -> bool {
+    pub(super) fn keeps_file(&self, path: &str) -> bool {
         self.files.contains(path)
     }
 }
@@ -79,22 +77,22 @@ pub(super) fn decide(
         re_exporting: BTreeSet::new(),
         plan: RetentionPlan::default(),
     };
-    // What an impl is for must be decided before the impl, what is in a module before the module.
+    // The order matters: an impl depends on its type, and a module depends on its contents.
     for stage in [
-        Decider::given,
-        Decider::named,
-        Decider::impls,
-        Decider::re_exports,
-        Decider::modules,
+        Decider::decide_given,
+        Decider::decide_named,
+        Decider::decide_impls,
+        Decider::decide_re_exports,
+        Decider::decide_modules,
     ] {
         for file in tree.files() {
             let place = Place {
                 file: &file.path,
                 lexed: &lexed[file.path.as_str()],
             };
-            decider.each(&file.ast.items, &file.module, place, stage);
+            decider.run_stage(&file.ast.items, &file.module, place, stage);
         }
-        decider.close_names();
+        decider.update_removed_names();
     }
     decider.finish(tree)
 }
@@ -105,13 +103,33 @@ struct Place<'a> {
     lexed: &'a Lexed<'a>,
 }
 
-/// Names that stay and names that go.
+/// The names seen so far, by kind of item.
 #[derive(Default)]
 struct Names {
-    items: [BTreeSet<String>; 2],
-    functions: [BTreeSet<String>; 2],
-    methods: [BTreeSet<String>; 2],
-    modules: [BTreeSet<String>; 2],
+    items: NameSet,
+    functions: NameSet,
+    methods: NameSet,
+    modules: NameSet,
+}
+
+#[derive(Default)]
+struct NameSet {
+    kept: BTreeSet<String>,
+    removed: BTreeSet<String>,
+}
+
+impl NameSet {
+    fn add(&mut self, name: String, retention: Retention) {
+        match retention {
+            Retention::Removed => self.removed.insert(name),
+            Retention::Kept | Retention::Given => self.kept.insert(name),
+        };
+    }
+
+    /// Returns the removed names that no kept item shares.
+    fn only_removed(&self) -> BTreeSet<String> {
+        self.removed.difference(&self.kept).cloned().collect()
+    }
 }
 
 struct Decider<'a> {
@@ -121,7 +139,7 @@ struct Decider<'a> {
     exported_names: BTreeSet<String>,
     given_modules: BTreeSet<Vec<String>>,
     names: Names,
-    /// The modules in which something stays.
+    /// The modules that contain a kept item.
     content: BTreeSet<Vec<String>>,
     /// The modules with a `pub use`.
     re_exporting: BTreeSet<Vec<String>>,
@@ -131,21 +149,27 @@ struct Decider<'a> {
 type Stage<'a> = fn(&mut Decider<'a>, &syn::Item, &[String], Place<'_>);
 
 impl<'a> Decider<'a> {
-    /// Runs a stage over items, those of inline modules before the modules themselves.
-    fn each(&mut self, items: &[syn::Item], module: &[String], place: Place<'_>, stage: Stage<'a>) {
+    /// Runs a stage on each item, visiting the contents of an inline module before the module.
+    fn run_stage(
+        &mut self,
+        items: &[syn::Item],
+        module: &[String],
+        place: Place<'_>,
+        stage: Stage<'a>,
+    ) {
         for item in items {
             if let syn::Item::Mod(inline) = item
                 && let Some((_, items)) = &inline.content
                 && !is_for_tests(&inline.attrs)
             {
-                self.each(items, &child(module, &inline.ident), place, stage);
+                self.run_stage(items, &child(module, &inline.ident), place, stage);
             }
             stage(self, item, module, place);
         }
     }
 
-    /// `// given` above an item.
-    fn given(&mut self, item: &syn::Item, module: &[String], place: Place<'_>) {
+    /// Records an item that is marked `// given`.
+    fn decide_given(&mut self, item: &syn::Item, module: &[String], place: Place<'_>) {
         if given_comment(item, attributes_of(item), place.lexed).is_some() {
             self.set(item, place, Retention::Given);
             if let syn::Item::Mod(item) = item {
@@ -154,8 +178,8 @@ impl<'a> Decider<'a> {
         }
     }
 
-    /// Items with a name, and macros.
-    fn named(&mut self, item: &syn::Item, module: &[String], place: Place<'_>) {
+    /// Decides on a named item or a macro definition.
+    fn decide_named(&mut self, item: &syn::Item, module: &[String], place: Place<'_>) {
         if let syn::Item::Use(import) = item
             && is_public(&import.vis)
         {
@@ -164,25 +188,25 @@ impl<'a> Decider<'a> {
         let retention = self.retention_of_named(item, module, place);
         let Some(retention) = retention else { return };
         self.set(item, place, retention);
-        if retention != Retention::Goes && !matches!(item, syn::Item::Macro(_)) {
+        if retention != Retention::Removed && !matches!(item, syn::Item::Macro(_)) {
             self.content.insert(module.to_vec());
         }
-        let index = usize::from(retention == Retention::Goes);
+
         let name = match item {
             syn::Item::Macro(item) => item.ident.as_ref().map(ToString::to_string),
             other => name_of(other).map(|(name, _)| name),
         };
         let Some(name) = name else { return };
-        if retention == Retention::Goes {
-            self.lose(place, name.clone());
+        if retention == Retention::Removed {
+            self.record_removal(place, name.clone());
         }
         if let syn::Item::Fn(_) = item {
             if retention == Retention::Given {
                 self.plan.given_functions.insert(name.clone());
             }
-            self.names.functions[index].insert(name);
+            self.names.functions.add(name, retention);
         } else {
-            self.names.items[index].insert(name);
+            self.names.items.add(name, retention);
         }
     }
 
@@ -194,7 +218,7 @@ impl<'a> Decider<'a> {
     ) -> Option<Retention> {
         let attributes = attributes_of(item);
         if is_for_tests(attributes) {
-            return Some(Retention::Goes);
+            return Some(Retention::Removed);
         }
         if self.is_given(item, module, place) {
             return Some(Retention::Given);
@@ -205,12 +229,12 @@ impl<'a> Decider<'a> {
                 .any(|attribute| attribute.path().is_ident("macro_export")),
             other => {
                 let (name, _) = name_of(other)?;
-                // A name of the contract means the item that the world sees, if there is one.
+                // If an exported item has this name, the contract means that one.
                 let by_contract = self.kept.has(&name) && !self.exported_names.contains(&name);
                 by_contract || self.exported.contains(&(module.to_vec(), name))
             }
         };
-        Some(Retention::stays_if(stays))
+        Some(Retention::kept_if(stays))
     }
 
     fn is_given(&self, item: &syn::Item, module: &[String], place: Place<'_>) -> bool {
@@ -218,21 +242,23 @@ impl<'a> Decider<'a> {
         above || self.plan.of(place.file, item) == Retention::Given
     }
 
-    fn impls(&mut self, item: &syn::Item, module: &[String], place: Place<'_>) {
+    fn decide_impls(&mut self, item: &syn::Item, module: &[String], place: Place<'_>) {
         match item {
             syn::Item::Impl(block) => {
                 let retention = self.retention_of_impl(item, block, module, place);
                 self.set(item, place, retention);
-                if retention != Retention::Goes {
+                if retention != Retention::Removed {
                     self.content.insert(module.to_vec());
                 }
             }
             syn::Item::Macro(call) if call.ident.is_none() => {
                 let name = last_name(&call.mac.path);
                 let given = self.is_given(item, module, place);
-                let state = name.as_deref() == Some("thread_local");
-                if name.is_some_and(|name| self.plan.gone.contains(&name)) || state && !given {
-                    self.set(item, place, Retention::Goes);
+                let is_thread_local = name.as_deref() == Some("thread_local");
+                if name.is_some_and(|name| self.plan.removed_items.contains(&name))
+                    || is_thread_local && !given
+                {
+                    self.set(item, place, Retention::Removed);
                 } else {
                     self.content.insert(module.to_vec());
                 }
@@ -249,30 +275,30 @@ impl<'a> Decider<'a> {
         place: Place<'_>,
     ) -> Retention {
         if is_for_tests(&block.attrs) {
-            return Retention::Goes;
+            return Retention::Removed;
         }
         if self.is_given(item, module, place) {
             return Retention::Given;
         }
         let of_trait = block.trait_.as_ref().map(|(path, _)| path);
-        if mentions(&block.self_ty, &self.plan.gone)
-            || of_trait.is_some_and(|path| mentions(path, &self.plan.gone))
+        if mentions(&block.self_ty, &self.plan.removed_items)
+            || of_trait.is_some_and(|path| mentions(path, &self.plan.removed_items))
         {
-            return Retention::Goes;
+            return Retention::Removed;
         }
         let of = self_name(&block.self_ty);
         match of_trait {
-            None => self.members(block, &of, place),
+            None => self.decide_members(block, &of, place),
             Some(path) if last_name(path).as_deref() == Some("Drop") => {
                 let named = self.kept.names.contains(&format!("impl Drop for {of}"));
-                Retention::stays_if(named || self.kept.has_member(&of, "drop"))
+                Retention::kept_if(named || self.kept.has_member(&of, "drop"))
             }
-            Some(_) => Retention::Stays,
+            Some(_) => Retention::Kept,
         }
     }
 
-    /// The members of an inherent impl, which goes with the last of them.
-    fn members(&mut self, block: &syn::ItemImpl, of: &str, place: Place<'_>) -> Retention {
+    /// Decides on the members of an inherent impl. The impl is removed if all of them are.
+    fn decide_members(&mut self, block: &syn::ItemImpl, of: &str, place: Place<'_>) -> Retention {
         let mut stays = block.items.is_empty();
         for member in &block.items {
             let (name, vis, attributes) = match member {
@@ -283,24 +309,24 @@ impl<'a> Decider<'a> {
             };
             let name = name.to_string();
             let retention = if is_for_tests(attributes) {
-                Retention::Goes
+                Retention::Removed
             } else if given_comment(member, attributes, place.lexed).is_some() {
                 Retention::Given
             } else {
-                Retention::stays_if(is_public(vis) || self.kept.has_member(of, &name))
+                Retention::kept_if(is_public(vis) || self.kept.has_member(of, &name))
             };
-            stays |= retention != Retention::Goes;
+            stays |= retention != Retention::Removed;
             if retention == Retention::Given {
                 self.plan.given_functions.insert(name.clone());
             }
-            self.names.methods[usize::from(retention == Retention::Goes)].insert(name);
+            self.names.methods.add(name, retention);
             self.set(member, place, retention);
         }
-        Retention::stays_if(stays)
+        Retention::kept_if(stays)
     }
 
-    /// Public modules that re-export: that is content too.
-    fn re_exports(&mut self, item: &syn::Item, module: &[String], _: Place<'_>) {
+    /// Keeps a public module even if it has nothing but re-exports.
+    fn decide_re_exports(&mut self, item: &syn::Item, module: &[String], _: Place<'_>) {
         if let syn::Item::Mod(item) = item
             && is_public(&item.vis)
         {
@@ -311,30 +337,33 @@ impl<'a> Decider<'a> {
         }
     }
 
-    /// Modules: one stays with what is in it.
-    fn modules(&mut self, item: &syn::Item, module: &[String], place: Place<'_>) {
+    /// Keeps a module if anything inside it is kept.
+    fn decide_modules(&mut self, item: &syn::Item, module: &[String], place: Place<'_>) {
         let syn::Item::Mod(item) = item else {
             if let syn::Item::Use(import) = item
                 && is_for_tests(&import.attrs)
             {
-                self.set(import, place, Retention::Goes);
+                self.set(import, place, Retention::Removed);
             }
             return;
         };
         if is_for_tests(&item.attrs) {
             let mounted = self.public == PublicTests::Mounted && item.ident == "public";
-            let retention = match mounted {
-                true => Retention::Given,
-                false => Retention::Goes,
+            let retention = if mounted {
+                Retention::Given
+            } else {
+                Retention::Removed
             };
             return self.set(item, place, retention);
         }
         let path = child(module, &item.ident);
         let stays = self.has_content(&path) || self.given_modules.contains(&path);
-        self.names.modules[usize::from(!stays)].insert(item.ident.to_string());
+        self.names
+            .modules
+            .add(item.ident.to_string(), Retention::kept_if(stays));
         if !stays {
-            self.lose(place, item.ident.to_string());
-            self.set(item, place, Retention::Goes);
+            self.record_removal(place, item.ident.to_string());
+            self.set(item, place, Retention::Removed);
         }
     }
 
@@ -342,25 +371,23 @@ impl<'a> Decider<'a> {
         self.content.iter().any(|module| module.starts_with(path))
     }
 
-    fn lose(&mut self, place: Place<'_>, name: String) {
-        let lost = self.plan.lost_by.entry(place.file.to_owned());
+    fn record_removal(&mut self, place: Place<'_>, name: String) {
+        let lost = self.plan.removed_by_file.entry(place.file.to_owned());
         lost.or_default().insert(name);
     }
 
     fn set(&mut self, item: &impl ToTokens, place: Place<'_>, retention: Retention) {
-        self.plan.of.insert(
+        self.plan.decisions.insert(
             (place.file.to_owned(), item.span().byte_range().start),
             retention,
         );
     }
 
-    fn close_names(&mut self) {
-        let gone =
-            |[stays, goes]: &[BTreeSet<String>; 2]| goes.difference(stays).cloned().collect();
-        self.plan.gone = gone(&self.names.items);
-        self.plan.gone_functions = gone(&self.names.functions);
-        self.plan.gone_methods = gone(&self.names.methods);
-        self.plan.gone_modules = gone(&self.names.modules);
+    fn update_removed_names(&mut self) {
+        self.plan.removed_items = self.names.items.only_removed();
+        self.plan.removed_functions = self.names.functions.only_removed();
+        self.plan.removed_methods = self.names.methods.only_removed();
+        self.plan.removed_modules = self.names.modules.only_removed();
     }
 
     fn finish(mut self, tree: &SourceTree) -> RetentionPlan {

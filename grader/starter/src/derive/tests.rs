@@ -1,4 +1,4 @@
-//! Whole references, and what is derived from them.
+//! Derives starters and stubs from small references.
 
 use std::process::Command;
 
@@ -18,7 +18,7 @@ fn kept(names: &[&str]) -> Kept {
 fn check(reference: &str, names: &[&str], expect: &str) {
     let tree = tree(&[("src/lib.rs", reference)]);
     let files = starter(&tree, &kept(names), PublicTests::Removed);
-    let files = files.unwrap_or_else(|faults| panic!("{faults:#?}"));
+    let files = files.unwrap_or_else(|errors| panic!("{errors:#?}"));
     assert_eq!(files["src/lib.rs"], expect);
 }
 
@@ -43,7 +43,7 @@ fn a_signature_that_fits_into_a_line_without_its_mut_is_joined() {
 fn check_stub(reference: &str, expect: &str) {
     let tree = tree(&[("src/lib.rs", reference)]);
     let files = default_stub(&tree, &Kept::default(), PublicTests::Removed);
-    let files = files.unwrap_or_else(|faults| panic!("{faults:#?}"));
+    let files = files.unwrap_or_else(|errors| panic!("{errors:#?}"));
     assert!(
         files["src/lib.rs"].contains(expect),
         "{}",
@@ -53,8 +53,8 @@ fn check_stub(reference: &str, expect: &str) {
 
 fn check_refused(reference: &str, expect: &[&str]) {
     let tree = tree(&[("src/lib.rs", reference)]);
-    let faults = starter(&tree, &Kept::default(), PublicTests::Removed).unwrap_err();
-    assert_messages(&faults, expect);
+    let errors = starter(&tree, &Kept::default(), PublicTests::Removed).unwrap_err();
+    assert_messages(&errors, expect);
 }
 
 fn check_compiles(files: &Files) {
@@ -71,18 +71,80 @@ fn check_compiles(files: &Files) {
 #[test]
 fn bodies_become_todo_and_what_is_private_goes_with_its_comments() {
     check(
-        "//! Docs.\n\nuse std::collections::{BTreeMap, HashMap};\nuse std::fmt;\n\n\
-         // How many there may be.\nconst MAX: u64 = 3; // three\n\n\
-         /// A clock.\npub struct Clock {\n    // Why a map.\n    map: BTreeMap<u64, u64>,\n}\n\n\
-         // --- inherent ---\n\nimpl Clock {\n    /// Ticks.\n    #[must_use]\n    pub fn tick(&mut self) -> u64 {\n        // Secret.\n        self.raise(MAX)\n    }\n\n    // Secret too.\n    fn raise(&mut self, by: u64) -> u64 {\n        by\n    }\n}\n\n\
-         impl fmt::Display for Clock {\n    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {\n        let m: HashMap<u64, u64> = HashMap::new();\n        write!(f, \"{m:?}\")\n    }\n}\n\n\
-         impl Drop for Clock {\n    fn drop(&mut self) {}\n}\n\n\
-         fn helper() {}\n",
+        "\
+//! Docs.
+
+use std::collections::{BTreeMap, HashMap};
+use std::fmt;
+
+// How many there may be.
+const MAX: u64 = 3; // three
+
+/// A clock.
+pub struct Clock {
+    // Why a map.
+    map: BTreeMap<u64, u64>,
+}
+
+// --- inherent ---
+
+impl Clock {
+    /// Ticks.
+    #[must_use]
+    pub fn tick(&mut self) -> u64 {
+        // Secret.
+        self.raise(MAX)
+    }
+
+    // Secret too.
+    fn raise(&mut self, by: u64) -> u64 {
+        by
+    }
+}
+
+impl fmt::Display for Clock {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let m: HashMap<u64, u64> = HashMap::new();
+        write!(f, \"{m:?}\")
+    }
+}
+
+impl Drop for Clock {
+    fn drop(&mut self) {}
+}
+
+fn helper() {}
+",
         &[],
-        "//! Docs.\n\nuse std::collections::BTreeMap;\nuse std::fmt;\n\n\
-         /// A clock.\n#[allow(dead_code)] // Until your code reads its fields.\npub struct Clock {\n    // Why a map.\n    map: BTreeMap<u64, u64>,\n}\n\n\
-         // --- inherent ---\n\nimpl Clock {\n    /// Ticks.\n    #[must_use]\n    pub fn tick(&mut self) -> u64 {\n        todo!()\n    }\n}\n\n\
-         impl fmt::Display for Clock {\n    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {\n        todo!()\n    }\n}\n",
+        "\
+//! Docs.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+/// A clock.
+#[allow(dead_code)] // Until your code reads its fields.
+pub struct Clock {
+    // Why a map.
+    map: BTreeMap<u64, u64>,
+}
+
+// --- inherent ---
+
+impl Clock {
+    /// Ticks.
+    #[must_use]
+    pub fn tick(&mut self) -> u64 {
+        todo!()
+    }
+}
+
+impl fmt::Display for Clock {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        todo!()
+    }
+}
+",
     );
 }
 
@@ -105,14 +167,53 @@ fn parameters_that_only_a_body_changes_are_not_mutable() {
 #[test]
 fn what_the_contract_names_stays_though_it_is_private() {
     check(
-        "struct Node(u64);\n\nimpl Node {\n    fn role(&self) -> u64 {\n        self.other()\n    }\n\n    fn other(&self) -> u64 {\n        1\n    }\n}\n\nimpl Drop for Node {\n    fn drop(&mut self) {\n        panic!()\n    }\n}\n\nfn quorum() -> u64 {\n    2\n}\n",
+        "\
+struct Node(u64);
+
+impl Node {
+    fn role(&self) -> u64 {
+        self.other()
+    }
+
+    fn other(&self) -> u64 {
+        1
+    }
+}
+
+impl Drop for Node {
+    fn drop(&mut self) {
+        panic!()
+    }
+}
+
+fn quorum() -> u64 {
+    2
+}
+",
         &["Node::role", "Node::drop", "quorum"],
-        "#[allow(dead_code)] // Until your code reads its fields.\nstruct Node(u64);\n\nimpl Node {\n    fn role(&self) -> u64 {\n        todo!()\n    }\n}\n\nimpl Drop for Node {\n    fn drop(&mut self) {}\n}\n\nfn quorum() -> u64 {\n    todo!()\n}\n",
+        "\
+#[allow(dead_code)] // Until your code reads its fields.
+struct Node(u64);
+
+impl Node {
+    fn role(&self) -> u64 {
+        todo!()
+    }
+}
+
+impl Drop for Node {
+    fn drop(&mut self) {}
+}
+
+fn quorum() -> u64 {
+    todo!()
+}
+",
     );
 }
 
 #[test]
-fn state_of_a_thread_is_of_the_solution_unless_it_is_given() {
+fn a_thread_local_is_removed_unless_it_is_given() {
     let state = "thread_local! {\n    static STATE: u8 = const { 1 };\n}\n";
     check(
         &format!("{state}\npub fn f() {{\n    STATE.with(drop);\n}}\n"),
@@ -129,33 +230,132 @@ fn state_of_a_thread_is_of_the_solution_unless_it_is_given() {
 #[test]
 fn a_heading_goes_with_the_last_item_below_it() {
     check(
-        "impl S {\n    // === Public ===\n    // (two lines)\n\n    pub fn f() {}\n\n    // === Empty ===\n\n    fn g() {}\n\n    // === Private ===\n\n    fn h() {}\n}\n\n// starter: // Yours below.\nfn i() {}\n\npub struct S;\n",
+        "\
+impl S {
+    // === Public ===
+    // (two lines)
+
+    pub fn f() {}
+
+    // === Empty ===
+
+    fn g() {}
+
+    // === Private ===
+
+    fn h() {}
+}
+
+// starter: // Yours below.
+fn i() {}
+
+pub struct S;
+",
         &[],
-        "impl S {\n    // === Public ===\n    // (two lines)\n\n    pub fn f() {\n        todo!()\n    }\n}\n\n// Yours below.\n\npub struct S;\n",
+        "\
+impl S {
+    // === Public ===
+    // (two lines)
+
+    pub fn f() {
+        todo!()
+    }
+}
+
+// Yours below.
+
+pub struct S;
+",
     );
 }
 
 #[test]
 fn given_items_stay_whole() {
     check(
-        "use std::fmt::Write;\n\n/// Doc.\n// given\n#[derive(Debug)]\nstruct Wire(String);\n\nimpl Wire {\n    // given\n    /// Doc.\n    fn put(&mut self) {\n        // Why.\n        self.0.write_char('a').unwrap();\n    }\n\n    fn gone(&self) {}\n}\n",
+        "\
+use std::fmt::Write;
+
+/// Doc.
+// given
+#[derive(Debug)]
+struct Wire(String);
+
+impl Wire {
+    // given
+    /// Doc.
+    fn put(&mut self) {
+        // Why.
+        self.0.write_char('a').unwrap();
+    }
+
+    fn gone(&self) {}
+}
+",
         &[],
-        "use std::fmt::Write;\n\n/// Doc.\n#[derive(Debug)]\nstruct Wire(String);\n\nimpl Wire {\n    /// Doc.\n    fn put(&mut self) {\n        // Why.\n        self.0.write_char('a').unwrap();\n    }\n}\n",
+        "\
+use std::fmt::Write;
+
+/// Doc.
+#[derive(Debug)]
+struct Wire(String);
+
+impl Wire {
+    /// Doc.
+    fn put(&mut self) {
+        // Why.
+        self.0.write_char('a').unwrap();
+    }
+}
+",
     );
 }
 
 #[test]
 fn a_region_in_a_body_replaces_the_todo_and_a_comment_stands_above_it() {
     check(
-        "pub fn a() -> impl Iterator<Item = u64> + Clone {\n    // solution\n    // starter: std::iter::empty()\n    (0..3).rev()\n    // end solution\n}\n\npub fn b() -> u64 {\n    let x = 1;\n    // starter: // Mind the zero.\n    x\n}\n",
+        "\
+pub fn a() -> impl Iterator<Item = u64> + Clone {
+    // solution
+    // starter: std::iter::empty()
+    (0..3).rev()
+    // end solution
+}
+
+pub fn b() -> u64 {
+    let x = 1;
+    // starter: // Mind the zero.
+    x
+}
+",
         &[],
-        "pub fn a() -> impl Iterator<Item = u64> + Clone {\n    std::iter::empty()\n}\n\npub fn b() -> u64 {\n    // Mind the zero.\n    todo!()\n}\n",
+        "\
+pub fn a() -> impl Iterator<Item = u64> + Clone {
+    std::iter::empty()
+}
+
+pub fn b() -> u64 {
+    // Mind the zero.
+    todo!()
+}
+",
     );
 }
 
 #[test]
 fn the_hidden_mount_always_goes_and_the_public_one_when_it_is_to_be_graded() {
-    let root = "#[cfg(test)]\n#[path = \"../hidden/mod.rs\"]\nmod hidden;\n#[cfg(test)]\n#[path = \"../public/mod.rs\"]\nmod public;\n\n#[cfg(test)]\nmod tests {}\n\npub struct S;\n";
+    let root = "\
+#[cfg(test)]
+#[path = \"../hidden/mod.rs\"]
+mod hidden;
+#[cfg(test)]
+#[path = \"../public/mod.rs\"]
+mod public;
+
+#[cfg(test)]
+mod tests {}
+
+pub struct S;
+";
     check(root, &[], "pub struct S;\n");
     let files = starter(
         &tree(&[("src/lib.rs", root)]),
@@ -176,7 +376,21 @@ fn a_private_file_goes_with_its_line_and_what_is_re_exported_stays() {
             ),
             (
                 "src/clock.rs",
-                "use crate::wire;\n\npub struct Clock;\n\npub(crate) fn read(wire: u64) {\n    wire::get();\n}\n\npub struct Unseen;\n\nimpl Unseen {\n    pub fn f() {}\n}\n",
+                "\
+use crate::wire;
+
+pub struct Clock;
+
+pub(crate) fn read(wire: u64) {
+    wire::get();
+}
+
+pub struct Unseen;
+
+impl Unseen {
+    pub fn f() {}
+}
+",
             ),
             ("src/wire.rs", "//! Wire.\n\npub(crate) fn get() {}\n"),
             ("src/prelude.rs", "pub use crate::Clock;\n"),
@@ -196,7 +410,7 @@ fn a_private_file_goes_with_its_line_and_what_is_re_exported_stays() {
 }
 
 #[test]
-fn kept_code_that_mentions_what_goes_is_told_where_it_stands() {
+fn kept_code_that_mentions_a_removed_item_is_reported_with_its_line() {
     check_refused(
         "// solution\n// end solution\npub struct Clock {\n    inner: Inner,\n}\n\nstruct Inner;\n",
         &["src/lib.rs:4: the starter still mentions `Inner` here, although that item is removed"],
@@ -206,7 +420,23 @@ fn kept_code_that_mentions_what_goes_is_told_where_it_stands() {
         &["src/lib.rs:1: the starter still mentions `wire::hex`"],
     );
     check_refused(
-        "impl S {\n    // given\n    pub fn f(&self) {\n        Self::g();\n        help();\n        self.len();\n    }\n\n    fn g() {}\n\n    fn len(&self) {}\n}\n\nfn help() {}\npub struct S;\n",
+        "\
+impl S {
+    // given
+    pub fn f(&self) {
+        Self::g();
+        help();
+        self.len();
+    }
+
+    fn g() {}
+
+    fn len(&self) {}
+}
+
+fn help() {}
+pub struct S;
+",
         &[
             "src/lib.rs:4: the starter still mentions `g`",
             "src/lib.rs:5:",
@@ -215,7 +445,7 @@ fn kept_code_that_mentions_what_goes_is_told_where_it_stands() {
 }
 
 #[test]
-fn a_name_that_means_something_else_is_no_mention() {
+fn a_name_that_means_something_else_is_not_a_mention() {
     let files = starter(
         &tree(&[
             (
@@ -224,7 +454,15 @@ fn a_name_that_means_something_else_is_no_mention() {
             ),
             (
                 "src/a.rs",
-                "type Result<T> = std::result::Result<T, u8>;\n\nmod fmt {\n    fn g() -> super::Result<u8> {\n        Ok(1)\n    }\n}\n",
+                "\
+type Result<T> = std::result::Result<T, u8>;
+
+mod fmt {
+    fn g() -> super::Result<u8> {
+        Ok(1)
+    }
+}
+",
             ),
         ]),
         &Kept::default(),
@@ -239,9 +477,19 @@ fn a_name_that_means_something_else_is_no_mention() {
 }
 
 #[test]
-fn a_body_that_cannot_be_derived_and_a_constant_that_calls_one_are_told() {
+fn a_body_that_cannot_be_derived_and_a_constant_that_calls_one_are_reported() {
     check_refused(
-        "pub fn f() -> Option<impl Clone> {\n    Some(1)\n}\n\npub const N: u64 = n();\n\npub const fn n() -> u64 {\n    1\n}\n",
+        "\
+pub fn f() -> Option<impl Clone> {
+    Some(1)
+}
+
+pub const N: u64 = n();
+
+pub const fn n() -> u64 {
+    1
+}
+",
         &[
             "src/lib.rs:1: `f` returns `Option<impl Clone>`",
             "src/lib.rs:5: a constant is computed by `n`",
@@ -255,7 +503,7 @@ fn a_body_that_cannot_be_derived_and_a_constant_that_calls_one_are_told() {
 }
 
 #[test]
-fn stub_bodies_return_the_emptiest_value() {
+fn stub_bodies_return_empty_values() {
     check_stub("pub fn f() {\n    g();\n}\n", "pub fn f() {}\n");
     check_stub(
         "pub fn f() -> Result<(u8, Vec<u8>), String> {\n    g()\n}\n",
@@ -266,7 +514,14 @@ fn stub_bodies_return_the_emptiest_value() {
         "    E::B\n",
     );
     check_stub(
-        "pub struct S(u8);\nimpl S {\n    pub fn f(&self) -> Option<Self> {\n        g()\n    }\n}\n",
+        "\
+pub struct S(u8);
+impl S {
+    pub fn f(&self) -> Option<Self> {
+        g()
+    }
+}
+",
         "    None\n",
     );
     check_stub(
@@ -277,20 +532,53 @@ fn stub_bodies_return_the_emptiest_value() {
 }
 
 #[test]
-fn starter_and_stub_in_one_choose_where_they_can() {
-    let reference = "pub fn f() -> u64 {\n    g()\n}\n\npub fn g() {\n    f();\n}\n\n\
-         pub const fn h() -> u64 {\n    7\n}\n\n\
-         pub fn i() -> impl Iterator<Item = u64> {\n    [1].into_iter()\n}\n\n\
-         pub fn j(a: &u8) -> &u8 {\n    a\n}\n";
+fn the_combined_crate_switches_at_run_time_where_possible() {
+    let reference = "\
+pub fn f() -> u64 {
+    g()
+}
+
+pub fn g() {
+    f();
+}
+
+pub const fn h() -> u64 {
+    7
+}
+
+pub fn i() -> impl Iterator<Item = u64> {
+    [1].into_iter()
+}
+
+pub fn j(a: &u8) -> &u8 {
+    a
+}
+";
     let tree = tree(&[("src/lib.rs", reference)]);
     let files = starter_and_stub(&tree, &Kept::default(), "s()");
     assert_eq!(
         files.unwrap()["src/lib.rs"],
-        "pub fn f() -> u64 {\n    if s() == 0 { todo!() } else { 0 }\n}\n\n\
-         pub fn g() {\n    if s() == 0 { todo!() } else {  }\n}\n\n\
-         pub const fn h() -> u64 {\n    0\n}\n\n\
-         pub fn i() -> impl Iterator<Item = u64> {\n    std::iter::empty()\n}\n\n\
-         pub fn j(a: &u8) -> &u8 {\n    todo!()\n}\n"
+        "\
+pub fn f() -> u64 {
+    if s() == 0 { todo!() } else { 0 }
+}
+
+pub fn g() {
+    if s() == 0 { todo!() } else {  }
+}
+
+pub const fn h() -> u64 {
+    0
+}
+
+pub fn i() -> impl Iterator<Item = u64> {
+    std::iter::empty()
+}
+
+pub fn j(a: &u8) -> &u8 {
+    todo!()
+}
+"
     );
 }
 
@@ -299,7 +587,7 @@ fn hard_signatures_compile_in_starter_and_stub() {
     let tree = tree(&[("src/lib.rs", HARD)]);
     for derive in [starter, default_stub] {
         let files = derive(&tree, &Kept::default(), PublicTests::Removed);
-        let files = files.unwrap_or_else(|faults| panic!("{faults:#?}"));
+        let files = files.unwrap_or_else(|errors| panic!("{errors:#?}"));
         assert!(
             !files["src/lib.rs"].contains("items.push"),
             "a body is left"
@@ -307,7 +595,7 @@ fn hard_signatures_compile_in_starter_and_stub() {
         check_compiles(&files);
     }
     let either = starter_and_stub(&tree, &Kept::default(), "crate::number()");
-    let mut either = either.unwrap_or_else(|faults| panic!("{faults:#?}"));
+    let mut either = either.unwrap_or_else(|errors| panic!("{errors:#?}"));
     let root = either.get_mut("src/lib.rs").unwrap();
     root.push_str("\nfn number() -> u32 { 0 }\n");
     check_compiles(&either);

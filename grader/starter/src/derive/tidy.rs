@@ -1,9 +1,9 @@
-//! White space after cuts.
+//! Cleans up the whitespace that removed code leaves behind.
 
 use crate::lexed::Lexed;
 
-/// The text with at most one blank line in a row, none behind an opening or before a closing
-/// bracket, none at either end. Tokens and comments are left alone.
+/// Collapses repeated blank lines, and removes those just inside brackets and at both ends of the
+/// text. Tokens and comments are unchanged.
 pub(super) fn tidy(text: &str) -> String {
     let lexed = Lexed::new(text);
     let tokens = lexed.tokens().iter().map(|token| &token.range);
@@ -23,7 +23,7 @@ pub(super) fn tidy(text: &str) -> String {
     out
 }
 
-/// The white space between two tokens or comments.
+/// Returns the tidied whitespace between two tokens or comments.
 fn gap(space: &str, before: &str, after: &str) -> String {
     let breaks = space.matches('\n').count();
     if breaks == 0 {

@@ -1,4 +1,4 @@
-//! Private fields that nothing reads any more, now that the bodies are gone.
+//! Silences the warnings about private fields that only the solution read.
 
 use std::collections::BTreeSet;
 
@@ -9,22 +9,21 @@ use crate::lexed::Lexed;
 use crate::syntax::derives_any;
 use rules::source::{Edit, Files, apply};
 
-/// What stands above a struct with such fields: else the student's first build warns of them.
-const EXCUSE: &str = "#[allow(dead_code)] // Until your code reads its fields.";
+const ALLOW_DEAD_CODE: &str = "#[allow(dead_code)] // Until your code reads its fields.";
 
-/// The derives whose code reads every field, as the compiler sees it.
+/// The derives that the `dead_code` lint counts as reading every field.
 const READERS: [&str; 5] = ["Hash", "Ord", "PartialEq", "PartialOrd", "Serialize"];
 
-/// The files with an excuse above every struct that has private fields which nothing reads.
-pub(super) fn excuse(mut files: Files) -> Files {
+/// Adds [`ALLOW_DEAD_CODE`] to every struct with a private field that nothing reads.
+pub(super) fn allow_unread_fields(mut files: Files) -> Files {
     let read: BTreeSet<String> = files.values().flat_map(|text| fields_read(text)).collect();
     for text in files.values_mut() {
-        *text = excused(text, &read);
+        *text = with_attributes(text, &read);
     }
     files
 }
 
-/// The names (or numbers) that stand behind a dot.
+/// Returns every name or tuple index that follows a dot.
 fn fields_read(text: &str) -> Vec<String> {
     let lexed = Lexed::new(text);
     let words = lexed
@@ -35,12 +34,12 @@ fn fields_read(text: &str) -> Vec<String> {
     words
         .windows(2)
         .filter(|pair| pair[0] == ".")
-        // `self.0.1` has the one number `0.1`.
+        // In `self.0.1`, the lexer reads `0.1` as one token.
         .flat_map(|pair| pair[1].split('.').map(str::to_owned))
         .collect()
 }
 
-fn excused(text: &str, read: &BTreeSet<String>) -> String {
+fn with_attributes(text: &str, read: &BTreeSet<String>) -> String {
     let ast = syn::parse_str::<syn::File>(text).expect("items were cut whole");
     let mut finder = Finder {
         read,
@@ -53,7 +52,7 @@ fn excused(text: &str, read: &BTreeSet<String>) -> String {
     let lexed = Lexed::new(text);
     let edit = |at: usize| {
         let indent = &text[lexed.line_start(at)..at];
-        Edit::insert(at, format!("{EXCUSE}\n{indent}"))
+        Edit::insert(at, format!("{ALLOW_DEAD_CODE}\n{indent}"))
     };
     let edits = finder.found.iter().map(|at| edit(*at)).collect();
     apply(text, edits)
@@ -61,7 +60,7 @@ fn excused(text: &str, read: &BTreeSet<String>) -> String {
 
 struct Finder<'a> {
     read: &'a BTreeSet<String>,
-    /// Where the structs start, behind their attributes.
+    /// The offset of each such struct, after its attributes.
     found: Vec<usize>,
 }
 
@@ -88,34 +87,36 @@ impl<'ast> Visit<'ast> for Finder<'_> {
 
 #[cfg(test)]
 mod tests {
-    use super::{EXCUSE, excuse};
+    use super::{ALLOW_DEAD_CODE, allow_unread_fields};
     use rules::source::Files;
 
     fn check(text: &str, expect: &str) {
         let files = Files::from([("src/lib.rs".to_owned(), text.to_owned())]);
-        assert_eq!(excuse(files)["src/lib.rs"], expect);
+        assert_eq!(allow_unread_fields(files)["src/lib.rs"], expect);
     }
 
     #[test]
-    fn a_struct_with_a_private_field_that_nothing_reads_is_excused() {
+    fn a_struct_with_a_private_field_that_nothing_reads_allows_dead_code() {
         check(
             "/// A clock.\n#[derive(Debug, Clone)]\npub struct Clock {\n    map: u8,\n}\n",
             &format!(
-                "/// A clock.\n#[derive(Debug, Clone)]\n{EXCUSE}\npub struct Clock {{\n    map: u8,\n}}\n"
+                "/// A clock.\n#[derive(Debug, Clone)]\n{ALLOW_DEAD_CODE}\n\
+                 pub struct Clock {{\n    map: u8,\n}}\n"
             ),
         );
         check(
             "mod m {\n    pub struct Flags(u8);\n}\n",
-            &format!("mod m {{\n    {EXCUSE}\n    pub struct Flags(u8);\n}}\n"),
+            &format!("mod m {{\n    {ALLOW_DEAD_CODE}\n    pub struct Flags(u8);\n}}\n"),
         );
     }
 
     #[test]
-    fn what_is_public_or_read_needs_no_excuse() {
+    fn what_is_public_or_read_needs_no_attribute() {
         for text in [
             "pub struct Clock {\n    pub map: u8,\n}\n",
             "#[derive(PartialEq)]\npub struct Flags(u8);\n",
-            "pub struct Flags(u8);\nimpl Flags {\n    pub fn bits(&self) -> u8 {\n        self.0\n    }\n}\n",
+            "pub struct Flags(u8);\nimpl Flags {\n    pub fn bits(&self) -> u8 {\n        \
+             self.0\n    }\n}\n",
             "pub struct Unit;\n",
             "pub struct Lent<'a> {\n    _of: &'a u8,\n}\n",
         ] {

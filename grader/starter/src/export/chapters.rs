@@ -1,5 +1,5 @@
-//! The chapters, their questions, the glossary and the guides. Every workspace gets all of them, since any
-//! lesson may link to any. Of the drawings, a workspace gets only those that its pages show.
+//! Exports the chapters, their quizzes, the glossary and the guides. Every workspace gets all of
+//! them, since any lesson may link to them. Drawings are included only if a page shows them.
 
 use std::path::Path;
 
@@ -23,7 +23,7 @@ const GUIDES: [&str; 8] = [
     "docs/reference/workspace.md",
 ];
 
-/// The files by their path in the workspace of these `exercises`.
+/// Returns these pages and their drawings, keyed by their paths in the workspace.
 pub(super) fn files(course: &Course, exercises: &[Exercise]) -> Result<Files, ExportError> {
     let unreadable = |path: &str| {
         let path = course.root().join(path);
@@ -39,6 +39,7 @@ pub(super) fn files(course: &Course, exercises: &[Exercise]) -> Result<Files, Ex
         let text = serde_json::to_string_pretty(&quizzes).expect("quizzes are JSON");
         files.insert(Chapter::QUIZZES_PATH.to_owned(), text + "\n");
     }
+
     for guide in GUIDES
         .into_iter()
         .filter(|it| course.root().join(it).is_file())
@@ -47,10 +48,14 @@ pub(super) fn files(course: &Course, exercises: &[Exercise]) -> Result<Files, Ex
     }
     let glossary = course.root().join(GLOSSARY);
     if glossary.is_file() {
-        let pages = (exercises.iter()).map(|it| (&*it.name, format!("../../{}", first_page(it))));
+        let pages = exercises
+            .iter()
+            .map(|it| (&*it.name, format!("../../{}", first_page(it))));
         let text = chapter::linked_glossary(read(&glossary)?, pages);
         files.insert(GLOSSARY.to_owned(), text);
     }
+
+    // Lessons and handouts can show drawings too.
     let mut pages = files.clone();
     pages.retain(|path, _| path.ends_with(".md"));
     for exercise in exercises {
@@ -65,7 +70,8 @@ pub(super) fn files(course: &Course, exercises: &[Exercise]) -> Result<Files, Ex
     Ok(files)
 }
 
-/// Reads the drawings that the `pages` show. A missing drawing does not stop an export, since `verify` reports it.
+/// Reads the drawings that the `pages` show. A missing drawing does not stop an export, since
+/// `verify` reports it.
 fn drawings(pages: &Files, root: &Path) -> Result<Files, ExportError> {
     let mut drawings = Files::new();
     for (page, text) in pages {

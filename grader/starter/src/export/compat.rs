@@ -1,109 +1,33 @@
-//! Works out what the workspaces of earlier releases did not record.
+//! The original interface for updates, which is kept for programs that still call it.
 
-use std::collections::BTreeMap;
-use std::convert::Infallible;
 use std::path::Path;
 
-use super::destination::read_text;
-use super::lock::{self, LOCK};
-use rules::catalogue;
-use rules::exported::{Given, Record};
-use rules::source::{Files, ROOT_FILE, read_modules};
+use super::{ExportError, Exported, renew};
+use course::Course;
 
-/// The end of the README's first line.
-const TITLE_END: &str = ": your workspace";
-/// The packages that `tools/` may contain in a workspace without a record.
-const UNRECORDED_TOOLS: [&str; 4] = ["student", "rules", "testbed", "spacetime"];
-/// This exercise joined the course before `start` could add new ones, so even a workspace with the
-/// whole course may have been updated without it.
-const MISSED_EXERCISE: &str = "sharded-store";
-
-/// Recognises a workspace without a record by its catalogue, or else by the title of its README.
-pub(super) fn is_unrecorded_workspace(folder: &Path) -> bool {
-    let readme = read_text(&folder.join("README.md")).unwrap_or_default();
-    let title = readme.lines().next().unwrap_or_default();
-    let has_catalogue = folder.join(catalogue::PATH).is_file();
-    folder.join("crates").is_dir() && (title.ends_with(TITLE_END) || has_catalogue)
+/// A short summary of an update. [`Renewal`](super::Renewal) has the details.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Update {
+    /// The exercises that the workspace already had. The student's work in them is unchanged.
+    pub kept: Vec<String>,
+    /// The existing exercises whose contract has changed.
+    pub changed_contracts: Vec<String>,
 }
 
-/// Returns those of the `missing` exercises that were left out on purpose, for a record that has no
-/// such list. The workspace keeps a copy of the course's whole lock file, so an exercise is new
-/// only if that copy does not name it.
-pub(super) fn infer_left_out(mut missing: Vec<String>, given: &Given) -> Vec<String> {
-    if let Some(known) = given
-        .root
-        .get(LOCK)
-        .and_then(|text| lock::local_packages(text))
-    {
-        missing.retain(|name| known.contains(name));
-    }
-    if missing == [MISSED_EXERCISE] {
-        missing.clear();
-    }
-    missing
-}
-
-/// Builds a record for a workspace that has none. `starters` has the checksums from its catalogue,
-/// which are the only evidence that a file is untouched.
-pub(super) fn reconstruct_record(workspace: &Path, starters: &BTreeMap<String, String>) -> Record {
-    let mut record = Record::default();
-    let mut untouched = Files::new();
-    for (name, starter) in starters {
-        let folder = format!("crates/{name}");
-        let Ok(library) = read_modules(ROOT_FILE, |path| {
-            Ok::<_, Infallible>(read_text(&workspace.join(&folder).join(path)))
-        });
-        if catalogue::checksum(&library) == *starter {
-            let files = library.into_iter();
-            untouched.extend(files.map(|(path, text)| (format!("{folder}/{path}"), text)));
-        }
-
-        // Assume that the student's results belong to the tests that are on disk now.
-        let mut tests = files_below(workspace, &format!("{folder}/public"));
-        tests.extend(files_below(workspace, &catalogue::contract_path(name)));
-        record.set_files(&tests);
-        let tests = record.tests_of(name);
-        record.earlier_tests.insert(name.clone(), tests);
-    }
-    record.set_files(&untouched);
-
-    // We know that the tools' sources were exported, but not what they contained.
-    for package in UNRECORDED_TOOLS {
-        for path in files_below(workspace, &format!("tools/{package}/src")).into_keys() {
-            record.files.insert(path, String::new());
-        }
-    }
-    record
-}
-
-/// Reads the text files at or below `path`, keyed by their paths in the workspace.
-fn files_below(workspace: &Path, path: &str) -> Files {
-    let entries = walkdir::WalkDir::new(workspace.join(path)).into_iter();
-    entries
-        .flatten()
-        .filter_map(|entry| {
-            let inner = entry.path().strip_prefix(workspace).ok()?.to_str()?;
-            Some((inner.replace('\\', "/"), read_text(entry.path())?))
-        })
-        .collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::{Given, LOCK, infer_left_out};
-
-    #[test]
-    fn only_a_workspace_with_the_whole_course_gets_the_exercise_that_updates_missed() {
-        let mut given = Given::default();
-        let lock = "[[package]]\nname = 'raft-core'\n[[package]]\nname = 'sharded-store'\n";
-        given.root.insert(LOCK.to_owned(), lock.to_owned());
-        let left_out = |missing: &str| {
-            infer_left_out(missing.split(' ').map(String::from).collect(), &given).join(" ")
-        };
-        assert_eq!(left_out("sharded-store new"), "");
-        assert_eq!(
-            left_out("raft-core sharded-store new"),
-            "raft-core sharded-store"
-        );
-    }
+/// Like [`renew`], but returns a shorter summary.
+///
+/// # Errors
+///
+/// As for [`renew`].
+pub fn update(
+    course: &Course,
+    names: &[String],
+    to: &Path,
+) -> Result<(Exported, Update), ExportError> {
+    let (exported, renewal) = renew(course, names, to)?;
+    let update = Update {
+        kept: renewal.updated,
+        changed_contracts: renewal.changed_contracts,
+    };
+    Ok((exported, update))
 }

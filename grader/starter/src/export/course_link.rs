@@ -2,19 +2,20 @@
 
 use std::path::Path;
 
-use super::destination::{replace, seen_from};
+use super::destination::{relative_path, replace};
 use super::error::ExportError;
 use course::Course;
 use rules::exported::CourseLink;
 
-/// The relative link holds when the workspace moves together with the course, and the absolute one when it moves alone.
+/// Stores the course's location twice. The relative path still works if the workspace and the
+/// course move together, and the absolute one if the workspace moves alone.
 pub(super) fn write(
     course: &Course,
     workspace: &Path,
     program: Option<&Path>,
 ) -> Result<(), ExportError> {
     let links = [
-        link(course, program, |path| seen_from(workspace, path)),
+        link(course, program, |path| relative_path(workspace, path)),
         link(course, program, absolute),
     ];
     let ignore = workspace.join(CourseLink::FOLDER).join(".gitignore");
@@ -27,7 +28,8 @@ pub(super) fn write(
     Ok(())
 }
 
-/// Lets new clones of this user's workspaces find the course. If the file cannot be written, a clone asks for `start`.
+/// Lets new clones of this user's workspaces find the course. If the file cannot be written, a
+/// clone asks for `start`.
 pub fn remember_course(course: &Course, program: Option<&Path>) {
     if let Some(path) = CourseLink::path_for_user(course.title()) {
         let _ = replace(&path, &text(&[link(course, program, absolute)]));
@@ -37,11 +39,13 @@ pub fn remember_course(course: &Course, program: Option<&Path>) {
 fn link(
     course: &Course,
     program: Option<&Path>,
-    spell: impl Fn(&Path) -> Option<String>,
+    format_path: impl Fn(&Path) -> Option<String>,
 ) -> CourseLink {
     let mut link = CourseLink::default();
-    link.checkout = spell(course.root()).filter(|_| course.is_checkout());
-    link.program = program.and_then(spell);
+    if course.is_checkout() {
+        link.checkout = format_path(course.root());
+    }
+    link.program = program.and_then(format_path);
     link
 }
 

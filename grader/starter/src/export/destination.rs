@@ -1,4 +1,4 @@
-//! The folder that the workspace is written to.
+//! Checks, reads and writes the folder that holds a workspace.
 
 use std::path::{Path, PathBuf};
 
@@ -9,7 +9,7 @@ use rules::source::Files;
 /// What a folder may hold and still count as empty.
 const IGNORED: [&str; 2] = [".git", ".DS_Store"];
 
-/// Whether a workspace may be written to `to`.
+/// Checks that `to` is new or empty, and outside the checkout at `root`.
 pub(super) fn check(root: &Path, to: &Path) -> Result<(), ExportError> {
     let refuse = |trouble: &str| {
         Err(ExportError::Destination {
@@ -37,7 +37,7 @@ fn contents(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
     Ok(paths)
 }
 
-/// Whether `to` lies in the checkout, its target folder aside.
+/// Whether `to` is inside the checkout, but not in its `target` folder.
 fn is_part_of_course(root: &Path, to: &Path) -> bool {
     let (Ok(root), Some(to)) = (root.canonicalize(), resolved(to)) else {
         return false;
@@ -45,7 +45,7 @@ fn is_part_of_course(root: &Path, to: &Path) -> bool {
     to.starts_with(&root) && !to.starts_with(root.join("target"))
 }
 
-/// The path without links, of which the last parts need not exist.
+/// Like [`Path::canonicalize`], but the last components need not exist.
 fn resolved(path: &Path) -> Option<PathBuf> {
     let path = std::path::absolute(path).ok()?;
     let existing = path.ancestors().find(|folder| folder.exists())?;
@@ -53,8 +53,9 @@ fn resolved(path: &Path) -> Option<PathBuf> {
     Some(existing.canonicalize().ok()?.join(rest))
 }
 
-/// The way from the workspace to `target`, with `/`; an absolute path only if that lies on another drive.
-pub(super) fn seen_from(workspace: &Path, target: &Path) -> Option<String> {
+/// Returns the path of `target` relative to the workspace, with `/` as its separator. The path is
+/// absolute if `target` is on another drive.
+pub(super) fn relative_path(workspace: &Path, target: &Path) -> Option<String> {
     let real = resolved(target)?;
     let mut path = PathBuf::new();
     for folder in resolved(workspace)?.ancestors() {
@@ -70,18 +71,18 @@ pub(super) fn seen_from(workspace: &Path, target: &Path) -> Option<String> {
     Some(std::path::absolute(target).ok()?.display().to_string())
 }
 
-/// Writes `files` into the empty folder `to`; if that fails, `to` is as before.
+/// Writes `files` into the empty folder `to`, and removes them again on failure.
 pub(super) fn write(to: &Path, files: &Files) -> Result<(), ExportError> {
     let was_there = to.exists();
     let mut files: Vec<_> = files.iter().collect();
-    // With the record, a second export can finish one that was interrupted.
+    // Write the record first, so that another export can resume after an interruption.
     files.sort_by_key(|(path, _)| *path != Record::PATH);
     let written = files.into_iter().try_for_each(|(path, text)| {
         let path = to.join(path);
         replace(&path, text).map_err(|error| ExportError::Write { path, error })
     });
     written.inspect_err(|_| {
-        // What cannot be removed either can stay: the fault that came first is reported.
+        // Ignore errors while cleaning up, so that the original error is the one reported.
         for path in contents(to).unwrap_or_default() {
             drop(std::fs::remove_dir_all(&path).or_else(|_| std::fs::remove_file(&path)));
         }
@@ -91,9 +92,9 @@ pub(super) fn write(to: &Path, files: &Files) -> Result<(), ExportError> {
     })
 }
 
-/// Writes a file in one step.
+/// Writes a file atomically, creating its folder if necessary.
 pub(super) fn replace(path: &Path, text: &str) -> std::io::Result<()> {
-    std::fs::create_dir_all(path.parent().expect("it lies in the workspace's folder"))?;
+    std::fs::create_dir_all(path.parent().expect("it is in the workspace's folder"))?;
     let temporary = path.with_extension("export.tmp");
     let written = std::fs::write(&temporary, text).and_then(|()| std::fs::rename(&temporary, path));
     written.inspect_err(|_| drop(std::fs::remove_file(&temporary)))

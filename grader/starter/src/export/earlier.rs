@@ -1,4 +1,4 @@
-//! What a workspace tells about the export that wrote it.
+//! Reads what the previous export recorded in a workspace.
 
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
@@ -7,20 +7,21 @@ use std::path::{Component, Path};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use super::compat;
 use super::destination::read_text;
 use super::error::ExportError;
+use super::legacy;
 use course::Course;
 use rules::catalogue;
 use rules::exported::{Given, LARGEST_FILE, Record, read_at_most};
 
 /// Whether an export has written the folder, or has begun to.
 pub(super) fn is_workspace(folder: &Path) -> bool {
-    folder.join(Record::PATH).is_file() || compat::is_unrecorded_workspace(folder)
+    folder.join(Record::PATH).is_file() || legacy::is_unrecorded_workspace(folder)
 }
 
+/// The state in which the previous export left a workspace.
 pub(super) struct Earlier {
-    /// For a workspace without a record, it has only the files that can be shown to be untouched.
+    /// The stored record, or a reconstruction if the workspace has none.
     pub(super) record: Record,
     pub(super) given: Given,
     /// The [`catalogue::checksum`] of each exercise's starter.
@@ -29,7 +30,7 @@ pub(super) struct Earlier {
 
 impl Earlier {
     pub(super) fn read(course: &Course, workspace: &Path) -> Result<Self, ExportError> {
-        // Without the record an update goes on, so one that is too large must not pass for a missing one.
+        // A missing record is tolerated below, but an oversized one must be reported.
         let path = workspace.join(Record::PATH);
         if let Err(error) = read_at_most(&path, LARGEST_FILE)
             && error.kind() == ErrorKind::FileTooLarge
@@ -39,8 +40,8 @@ impl Earlier {
 
         let starters = starters(&read_text(&workspace.join(catalogue::PATH)).unwrap_or_default());
         let mut record =
-            read_json(&path).unwrap_or_else(|| compat::reconstruct_record(workspace, &starters));
-        // An update removes files that the record names.
+            read_json(&path).unwrap_or_else(|| legacy::reconstruct_record(workspace, &starters));
+        // An update may delete the recorded files, so ignore paths that leave the workspace.
         let is_name = |part: Component<'_>| matches!(part, Component::Normal(_));
         let files = &mut record.files;
         files.retain(|path, _| Path::new(path).components().all(is_name));
@@ -54,13 +55,14 @@ impl Earlier {
         let stored: serde_json::Value = read_json(&path).unwrap_or_default();
         if earlier.record.course.is_some() && stored.get("left_out").is_none() {
             let missing = earlier.unknown_exercises(course, workspace);
-            let left_out = compat::infer_left_out(missing, &earlier.given);
+            let left_out = legacy::infer_left_out(missing, &earlier.given);
             earlier.record.left_out.extend(left_out);
         }
         Ok(earlier)
     }
 
-    /// The exercises of the course that the workspace has. Removing the folder of one withdraws it.
+    /// Returns the course's exercises that the workspace has, except those whose folder was
+    /// deleted.
     pub(super) fn exercises(&self, course: &Course, workspace: &Path) -> Vec<String> {
         let folder = |name: &str| workspace.join("crates").join(name);
         let is_recorded = |name: &str| {
@@ -80,7 +82,8 @@ impl Earlier {
         names.into_iter().map(str::to_owned).collect()
     }
 
-    /// Returns the exercises of the course that the workspace neither has, nor has left out on purpose.
+    /// Returns the exercises of the course that the workspace neither has, nor has left out on
+    /// purpose.
     pub(super) fn unknown_exercises(&self, course: &Course, workspace: &Path) -> Vec<String> {
         let present = self.exercises(course, workspace);
         let names = course.written().into_iter().map(str::to_owned);
@@ -91,7 +94,8 @@ impl Earlier {
     }
 }
 
-/// The checksums of the starters in the text of a catalogue. The rest of it may have the format of another version.
+/// Reads the starters' checksums from a catalogue. All other fields are ignored, since another
+/// release may have written them.
 pub(super) fn starters(catalogue: &str) -> BTreeMap<String, String> {
     #[derive(Default, Deserialize)]
     struct Catalogue {

@@ -1,4 +1,4 @@
-//! What keeps a workspace from being written.
+//! The errors of writing or updating a workspace.
 
 use std::path::PathBuf;
 
@@ -11,22 +11,22 @@ use rules::contract::ContractError;
 /// Why nothing was exported.
 #[derive(Debug, thiserror::Error)]
 pub enum ExportError {
-    /// There is something where the workspace should go.
+    /// The destination folder cannot be used.
     #[error("{} {trouble}, so nothing was changed; name a folder that is new or empty, or an \
              earlier export", to.display())]
     Destination {
-        /// The folder asked for.
+        /// The requested folder.
         to: PathBuf,
-        /// What is in the way.
+        /// What is wrong with the folder, such as "is not empty".
         trouble: String,
     },
-    /// The exercises, or the course, are not usable.
+    /// The course or one of its exercises cannot be loaded.
     #[error(transparent)]
     Course(#[from] CourseError),
-    /// A contract is at fault.
+    /// A contract is invalid.
     #[error(transparent)]
     Contract(#[from] ContractError),
-    /// A manifest is at fault.
+    /// A manifest is invalid, or cannot be given to students.
     #[error(transparent)]
     Manifest(#[from] ManifestError),
     /// No starter can be derived.
@@ -34,10 +34,10 @@ pub enum ExportError {
     Derive {
         /// The exercise.
         exercise: String,
-        /// Every reason.
+        /// All problems that were found in the reference.
         faults: Vec<DeriveError>,
     },
-    /// The workspace would tell what students must not see.
+    /// The workspace would reveal part of a solution, a hidden test or a mutant.
     #[error("nothing was written, because the export would reveal hidden material: {0}")]
     Leak(Leak),
     /// A file of the course cannot be read.
@@ -45,15 +45,18 @@ pub enum ExportError {
     Read {
         /// The file.
         path: PathBuf,
-        /// Why.
+        /// The underlying error.
         error: std::io::Error,
     },
     /// A file cannot be written.
-    #[error("{} cannot be written ({error}); the files written so far were removed", path.display())]
+    #[error(
+        "{} cannot be written ({error}); the files written so far were removed",
+        path.display()
+    )]
     Write {
         /// The file or folder.
         path: PathBuf,
-        /// Why.
+        /// The underlying error.
         error: std::io::Error,
     },
     /// A file of an earlier export cannot be replaced.
@@ -62,13 +65,14 @@ pub enum ExportError {
     Update {
         /// The file.
         path: PathBuf,
-        /// Why.
+        /// The underlying error.
         error: std::io::Error,
     },
 }
 
 impl ExportError {
-    /// Whether the caller asked for what cannot be, rather than the course being at fault.
+    /// Whether the user's arguments or input caused the error, rather than the course or the
+    /// machine.
     #[must_use]
     pub fn is_usage(&self) -> bool {
         if let Self::Update { error, .. } = self {
@@ -87,7 +91,7 @@ impl ExportError {
 fn lines(faults: &[DeriveError]) -> String {
     faults
         .iter()
-        .map(|fault| format!("  {fault}"))
+        .map(|error| format!("  {error}"))
         .collect::<Vec<_>>()
         .join("\n")
 }

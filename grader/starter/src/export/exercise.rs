@@ -1,4 +1,4 @@
-//! What students get of one exercise.
+//! Collects the files that students get for one exercise.
 
 use std::path::Path;
 
@@ -9,7 +9,8 @@ use rules::source::Files;
 
 pub(super) const LESSON: &str = "LESSON.md";
 
-/// The files of the exercise, by their path inside its folder, found free of leaks, as are the `tools`.
+/// Returns the exercise's files, keyed by their paths inside its folder. Fails if they or the
+/// shared `tools` would leak any of its hidden material.
 pub(super) fn files(
     exercise: &Exercise,
     starter: &Files,
@@ -51,11 +52,12 @@ pub(super) fn files(
     Ok(open)
 }
 
-/// The path in the workspace of its lesson, or else of its handout.
+/// Returns the path of the exercise's lesson in the workspace, or of its handout if it has none.
 pub(super) fn first_page(exercise: &Exercise) -> String {
-    let page = match exercise.folder.join(LESSON).is_file() {
-        true => LESSON,
-        false => "README.md",
+    let page = if exercise.folder.join(LESSON).is_file() {
+        LESSON
+    } else {
+        "README.md"
     };
     format!("crates/{}/{page}", exercise.name)
 }
@@ -68,7 +70,7 @@ pub(super) fn simulation_package(exercise: &Exercise) -> Option<String> {
         .then(|| format!("{}-{SIMULATION}", exercise.name))
 }
 
-/// The mutants, with the folder's name ahead: of a patch only the lines that it adds.
+/// Reads the exercise's mutants. For a patch, only the added lines are returned.
 fn mutants(exercise: &Exercise) -> Result<Files, ExportError> {
     let mut files = files_in(exercise, "mutants", "rs")?;
     for (path, text) in files_in(exercise, "mutants", "patch")? {
@@ -78,8 +80,7 @@ fn mutants(exercise: &Exercise) -> Result<Files, ExportError> {
     Ok(files)
 }
 
-/// The `.rs` files of one of the exercise's folders, with the folder's name ahead; none if there
-/// is no such folder.
+/// Reads the `.rs` files in the subfolder `inner`, if it exists. Their paths begin with `inner`.
 fn rust_files(exercise: &Exercise, inner: &str) -> Result<Files, ExportError> {
     files_in(exercise, inner, "rs")
 }
@@ -94,7 +95,8 @@ fn files_in(exercise: &Exercise, inner: &str, ending: &str) -> Result<Files, Exp
     })
 }
 
-/// The wanted files in the wanted folders below `folder`, by their paths from `base`.
+/// Reads the files below `folder`, skipping files and folders that `is_wanted` rejects. The
+/// returned paths are relative to `base`.
 pub(super) fn read_below(
     base: &Path,
     folder: &Path,
@@ -123,7 +125,7 @@ pub(super) fn read(path: &Path) -> Result<String, ExportError> {
     })
 }
 
-/// The same files, with their paths below `folder`.
+/// Prefixes each file's path with `folder`.
 pub(super) fn below(folder: &str, files: Files) -> impl Iterator<Item = (String, String)> {
     files
         .into_iter()

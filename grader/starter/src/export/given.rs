@@ -1,4 +1,4 @@
-//! `tools/given.json`: the originals of the packages in the students' workspace.
+//! Generates `tools/given.json`, which holds the original version of each package in a workspace.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +8,8 @@ use course::{Exercise, SIMULATION};
 use rules::exported::{Given, Package};
 use rules::source::Files;
 
-/// Its text. `files` are those of the workspace, and `root_manifest` is for a workspace without the tools.
+/// Returns the JSON for a workspace with these `files`. `root_manifest` is the one that `check`
+/// builds with, which leaves out the tools.
 pub(super) fn text(
     exercises: &[Exercise],
     files: &Files,
@@ -16,10 +17,10 @@ pub(super) fn text(
 ) -> Result<String, ExportError> {
     let mut given = Given::default();
     given.root.insert("Cargo.toml".to_owned(), root_manifest);
-    let lock = files.get_key_value("Cargo.lock");
-    given
-        .root
-        .extend(lock.map(|(path, text)| (path.clone(), text.clone())));
+    if let Some(lock) = files.get("Cargo.lock") {
+        given.root.insert("Cargo.lock".to_owned(), lock.clone());
+    }
+
     for exercise in exercises {
         let mut own = package(&exercise.name, files);
         own.linked =
@@ -35,7 +36,8 @@ pub(super) fn text(
 }
 
 fn package(name: &str, files: &Files) -> Package {
-    let (folder, simulation) = (format!("crates/{name}/"), format!("{SIMULATION}/"));
+    let folder = format!("crates/{name}/");
+    let simulation = format!("{SIMULATION}/");
     let mut package = Package::default();
     package.uses = uses(name, files);
     package.files = files
@@ -48,7 +50,7 @@ fn package(name: &str, files: &Files) -> Package {
     package
 }
 
-/// The packages of the workspace that cargo must find to build `name`.
+/// Returns the workspace's packages that `name` depends on, directly or indirectly.
 fn uses(name: &str, files: &Files) -> Vec<String> {
     let mut found = BTreeSet::new();
     let mut waiting = vec![name.to_owned()];

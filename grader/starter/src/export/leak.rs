@@ -1,4 +1,4 @@
-//! Whether what students get tells what they must not see: solution, hidden tests, mutants.
+//! Checks that an export reveals no part of a solution, a hidden test or a mutant.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -8,31 +8,31 @@ use rules::source::{Files, SourceTree};
 
 mod solution;
 
-/// Shorter lines, such as `Ok(())`, say nothing of where they come from.
+/// Lines up to this length, such as `Ok(())`, are too common to count as a leak.
 const MAX_HARMLESS_LEN: usize = 20;
 
-/// What students must not see of an exercise.
+/// The parts of an exercise that students must not see.
 pub(super) struct Withheld {
     pub(super) reference: SourceTree,
-    /// By their path inside the exercise's folder.
+    /// The hidden tests' files, keyed by their paths inside the exercise's folder.
     pub(super) hidden: Files,
     pub(super) mutants: Files,
     /// The names of the hidden tests, as `file::test`.
     pub(super) tests: Vec<String>,
 }
 
-/// Something withheld that stands in what students would get.
+/// A piece of hidden material that was found in a file for students.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Leak {
     /// The exercise.
     pub exercise: String,
-    /// The file that tells it, by its path inside the exercise's folder.
+    /// The path of the leaking file, inside the exercise's folder.
     pub path: String,
     /// The line, counted from 1.
     pub line: usize,
-    /// What stands there.
+    /// The leaked text.
     pub text: String,
-    /// Where it comes from.
+    /// A description of the text's source, such as "a hidden test".
     pub origin: String,
 }
 
@@ -46,9 +46,9 @@ impl fmt::Display for Leak {
     }
 }
 
-/// The first leak in the files of an exercise: `starter`, whose lines are looked at one by one, and
-/// `open`, which the author wrote for students (handout, public tests, examples), and which may
-/// not name a hidden test or a mutant.
+/// Returns the first leak in an exercise's files. The `starter` must not contain any secret line.
+/// Neither it nor the `open` files, which the author wrote for students, may name a hidden test or
+/// a mutant.
 pub(super) fn find(
     exercise: &str,
     starter: &Files,
@@ -59,6 +59,7 @@ pub(super) fn find(
     let mut shown: BTreeSet<&str> = open.values().flat_map(|text| lines(text)).collect();
     shown.extend(solution.open.iter().map(String::as_str));
 
+    // A hidden line is secret only if students do not see it elsewhere anyway.
     let mut secret: BTreeMap<&str, String> = BTreeMap::new();
     for (path, text) in withheld.hidden.iter().chain(&withheld.mutants) {
         let what = if path.starts_with("mutants/") {
@@ -90,27 +91,28 @@ pub(super) fn find(
             .map(|origin| leak(path, index, line, origin.clone()))
     });
     by_line
-        .or_else(|| find_name(exercise, starter, &names(withheld)))
-        .or_else(|| find_name(exercise, open, &names(withheld)))
+        .or_else(|| find_name(exercise, starter, &hidden_names(withheld)))
+        .or_else(|| find_name(exercise, open, &hidden_names(withheld)))
 }
 
-/// Files that are searched for the names of every exercise.
+/// The files outside the exercises, which are searched for every exercise's hidden names.
 pub(super) struct SharedFiles<'a> {
     files: &'a Files,
-    /// Their distinct words with a hyphen or a colon. Nearly all names are such words, and need no search of the whole text.
+    /// The distinct words in `files` that contain a hyphen or a colon. Nearly all hidden names do,
+    /// so this short list rules most of them out without a full search.
     compounds: String,
 }
 
 impl<'a> SharedFiles<'a> {
     pub(super) fn new(files: &'a Files) -> Self {
         let words: BTreeSet<&str> = files.values().flat_map(|text| compounds(text)).collect();
-        let compounds = Vec::from_iter(words).join(" ");
+        let compounds = words.into_iter().collect::<Vec<_>>().join(" ");
         Self { files, compounds }
     }
 
     /// The first line that names a hidden test or a mutant.
     pub(super) fn find_name(&self, exercise: &str, withheld: &Withheld) -> Option<Leak> {
-        let mut names = names(withheld);
+        let mut names = hidden_names(withheld);
         names.retain(|(name, _)| compounds(name).all(|word| self.compounds.contains(word)));
         find_name(exercise, self.files, &names)
     }
@@ -149,7 +151,8 @@ fn numbered(files: &Files) -> impl Iterator<Item = (&str, usize, &str)> {
     })
 }
 
-/// Imports tell nothing, and those of a starter are rewritten when some are not needed. One may have several lines.
+/// Skips `use` items, including multi-line ones. They reveal nothing, and a pruned import may match
+/// a line of a hidden test by chance.
 fn without_imports<'a>(
     lines: impl Iterator<Item = (&'a str, usize, &'a str)>,
 ) -> impl Iterator<Item = (&'a str, usize, &'a str)> {
@@ -161,8 +164,8 @@ fn without_imports<'a>(
     })
 }
 
-/// The names that appear nowhere, and what they are.
-fn names(withheld: &Withheld) -> Vec<(String, String)> {
+/// Returns the names that no exported file may contain, each with a description of what it names.
+fn hidden_names(withheld: &Withheld) -> Vec<(String, String)> {
     let tests = withheld
         .tests
         .iter()

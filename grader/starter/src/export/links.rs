@@ -1,4 +1,4 @@
-//! Links to what a workspace lacks, such as the lesson of an exercise that is not exported.
+//! Removes links to pages that a workspace lacks, such as the lessons of omitted exercises.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -8,8 +8,8 @@ use pulldown_cmark::{Event, Options, Parser, Tag};
 use crate::markdown::{label, plain, replaced};
 use rules::source::Files;
 
-/// Turns each link into plain text whose target the course at `root` has, and the workspace's `files` do not. An update
-/// that adds the target brings the link back.
+/// Replaces a link with its text if the target exists in the course at `root`, but not in `files`.
+/// The link comes back when an update adds its target.
 pub(super) fn unlink_left_out(files: &mut Files, root: &Path) {
     let paths = files.keys().flat_map(|path| Path::new(path).ancestors());
     let exported: BTreeSet<PathBuf> = paths.map(Path::to_owned).collect();
@@ -22,7 +22,10 @@ pub(super) fn unlink_left_out(files: &mut Files, root: &Path) {
             };
             let target = plain(&folder.join(dest_url.split('#').next()?));
             let is_left_out = !exported.contains(&target) && root.join(&target).exists();
-            let label = label(&text[place.clone()]).filter(|_| is_left_out)?;
+            if !is_left_out {
+                return None;
+            }
+            let label = label(&text[place.clone()])?;
             Some((place, label.to_owned()))
         });
         *text = replaced(text, edits.collect());

@@ -7,10 +7,9 @@ use toml_edit::{DocumentMut, Item, Table, Value};
 
 pub(super) const LOCK: &str = "Cargo.lock";
 
-/// Lets cargo drop from the copied lock file what the workspace does not need. Versions stay as
-/// they are. If cargo cannot do it here, it will at the students' first build: that is no fault.
-/// Returns the checksum that the file has afterwards.
-pub(super) fn settle(workspace: &Path) -> Option<String> {
+/// Asks cargo to remove unused packages from the lock file, and returns the file's new checksum.
+/// Versions do not change. A failure is ignored, since the student's first build does the same.
+pub(super) fn prune(workspace: &Path) -> Option<String> {
     let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
     let _ = Command::new(cargo)
         .args(["update", "--workspace", "--offline", "--quiet"])
@@ -30,7 +29,7 @@ pub(super) fn with_own_versions(own: &str, base: &str, new: &str) -> Option<Stri
     let base: DocumentMut = base.parse().ok()?;
     let mut new: DocumentMut = new.parse().ok()?;
 
-    // A version that came from the course follows the course, as long as that has one.
+    // If the student never changed the course's version of a library, let the course upgrade it.
     let mut kept = libraries_of_projects(&own, &base);
     kept.retain(|library| {
         let is_same = |other: &Table| {

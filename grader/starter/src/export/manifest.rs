@@ -1,4 +1,4 @@
-//! The manifests of the students' workspace, derived from ours.
+//! Derives the manifests of a student's workspace from those of the course.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -28,11 +28,11 @@ pub(super) struct Member {
     pub(super) used: Used,
 }
 
-/// What of an exercise's manifest stays with us: benchmarks, whose sources students do not get.
-const WITHHELD: &str = "bench";
+/// The table of benchmarks is removed, because students do not get their sources.
+const BENCHMARKS: &str = "bench";
 
-/// The lints of the students' workspace, in place of ours. A starter would else begin with a
-/// warning for every parameter.
+/// Returns the lint settings for students, without which a starter would warn about every
+/// parameter.
 fn lints() -> String {
     let allowed = UNKEPT_LINTS.map(|lint| format!("{lint} = \"allow\"\n"));
     format!(
@@ -48,24 +48,22 @@ const PROFILE: &str = "
 \"*\" = { debug = false }
 ";
 
-/// Where a manifest or one of its targets lists dependencies.
+/// The tables in which a manifest lists dependencies.
 const DEPENDENCIES: [&str; 3] = ["dependencies", "dev-dependencies", "build-dependencies"];
 
 pub(super) fn read(path: &Path) -> Result<DocumentMut, ManifestError> {
-    let fault = |fault: String| ManifestError {
+    let invalid = |fault: String| ManifestError {
         path: path.to_owned(),
         fault,
     };
     rules::text::read(path)
-        .map_err(|error| fault(format!("cannot be read: {error}")))?
+        .map_err(|error| invalid(format!("cannot be read: {error}")))?
         .parse()
-        .map_err(|error| fault(format!("is not TOML: {error}")))
+        .map_err(|error| invalid(format!("is not TOML: {error}")))
 }
 
-/// The manifest of the students' workspace: ours, less what the exported crates do not use. `crates` are the names of
-/// the packages in `crates/`, and `tools` the folders of the other members. Of those, `cargo test` runs only the
-/// simulations, which hold the stories. It also leaves out the crates whose manifests in `files` name the Kafka
-/// client, which does not build on Windows: the workspace may be used on another system than it was made on.
+/// Returns the workspace's root manifest, with only the dependencies that are `used`. `crates`
+/// names the packages in `crates/`, and `tools` lists the folders of the other members.
 pub(super) fn workspace(
     root: DocumentMut,
     used: &Used,
@@ -73,9 +71,12 @@ pub(super) fn workspace(
     tools: &[String],
     files: &Files,
 ) -> String {
-    // With a pattern, any other folder in `crates/` would stop every command of cargo.
+    // We avoid `crates/*`, with which a stray folder would break every cargo command.
     let crates: Vec<String> = crates.iter().map(|name| format!("crates/{name}")).collect();
     let mut lists = vec![("members", [&crates, tools].concat())];
+
+    // A plain `cargo test` runs the exercises and their simulations. It skips crates that use the
+    // Kafka client, which does not build on Windows, where any workspace may end up.
     if !tools.is_empty() {
         let simulations = tools.iter().filter(|it| it.ends_with("/simulation"));
         let needs_kafka = |folder: &String| {
@@ -93,14 +94,16 @@ pub(super) fn workspace(
         ));
     }
     format!(
-        "# If you delete the folder of an exercise or a project, delete its lines in this file too.\n{}{}",
+        "# If you delete the folder of an exercise or a project, delete its lines in this file \
+         too.\n{}{}",
         with_members(root, used, &lists, tools, &lints()),
         tool_profiles(tools)
     )
 }
 
-/// The manifest of the workspace that `check` builds in. Its libraries are built as in the students' workspace, so that
-/// both share them. No lint is off: `check` itself leaves out the warnings that a `todo!()` causes.
+/// The manifest of the workspace that `check` builds in. Its libraries are built as in the
+/// students' workspace, so that both share them. No lint is off: `check` itself leaves out the
+/// warnings that a `todo!()` causes.
 pub(super) fn workspace_for_check(root: DocumentMut, used: &Used, tools: &[String]) -> String {
     let members = ("members", vec!["crates/*".to_owned()]);
     with_members(root, used, &[members], tools, "\n[workspace.lints]\n")
@@ -135,30 +138,29 @@ fn with_members(
             .and_then(Item::as_table_like_mut)
         {
             retain(dependencies, |name| used.contains(name));
-            // The comments above them group what is no longer there.
-            let names: Vec<String> = names(dependencies);
-            for name in &names {
-                if let Some(mut key) = dependencies.key_mut(name) {
-                    key.leaf_decor_mut().clear();
-                }
-                // Wherever a package lies in the course, students have it in one of two folders.
-                if let Some(path) = dependencies.get_mut(name).and_then(path_of) {
-                    let tool = format!("tools/{name}");
-                    let is_tool = tools.contains(&tool);
-                    let decor = path.decor().clone();
-                    *path = if is_tool {
-                        tool
-                    } else {
-                        format!("crates/{name}")
-                    }
-                    .into();
-                    *path.decor_mut() = decor;
-                }
-            }
+            relocate_dependencies(dependencies, tools);
         }
     }
     let profile = if tools.is_empty() { "" } else { PROFILE };
     format!("{}\n{lints}{profile}", root.to_string().trim()).replace("\n\n\n", "\n\n")
+}
+
+/// Points each path dependency at its folder in the workspace, in `tools/` or `crates/`.
+fn relocate_dependencies(dependencies: &mut dyn TableLike, tools: &[String]) {
+    for (mut name, dependency) in dependencies.iter_mut() {
+        // The comment above an entry may describe dependencies that were removed.
+        name.leaf_decor_mut().clear();
+
+        if let Some(path) = path_of(dependency) {
+            let mut folder = format!("tools/{}", name.get());
+            if !tools.contains(&folder) {
+                folder = format!("crates/{}", name.get());
+            }
+            let decor = path.decor().clone();
+            *path = folder.into();
+            *path.decor_mut() = decor;
+        }
+    }
 }
 
 fn path_of(dependency: &mut Item) -> Option<&mut toml_edit::Value> {
@@ -168,7 +170,7 @@ fn path_of(dependency: &mut Item) -> Option<&mut toml_edit::Value> {
         .as_value_mut()
 }
 
-/// The lines that continue [`PROFILE`].
+/// Returns the entries for the tools and simulations in the table that [`PROFILE`] opens.
 fn tool_profiles(tools: &[String]) -> String {
     let names = tools.iter().filter_map(|it| it.strip_prefix("tools/"));
     let lines = names.map(|name| format!("{name} = {{ debug = false, incremental = false }}\n"));
@@ -185,8 +187,8 @@ pub(super) fn rust_version(root: &DocumentMut) -> Option<String> {
     Some(shared.get("rust-version")?.as_str()?.to_owned())
 }
 
-/// The exercise's manifest, less benchmarks and the dependencies of our tests alone. `root` is the
-/// workspace's, and `exported` names the packages of this checkout that students get.
+/// Returns an exercise's manifest without benchmarks, or dependencies that only hidden tests use.
+/// `root` is the course's root manifest, and `exported` names the packages that students get.
 pub(super) fn member(
     exercise: &Exercise,
     public: &Files,
@@ -196,11 +198,12 @@ pub(super) fn member(
     let allowed = &exercise.spec.dependencies;
 
     let (path, mut manifest) = read_in(&exercise.folder)?;
-    // With an explicit path, cargo still starts `reset` after the file was deleted.
+    // With an explicit path, cargo can still run `reset` after a student has deleted the file.
     manifest.entry("lib").or_insert_with(toml_edit::table)["path"] = toml_edit::value(ROOT_FILE);
-    // The examples in a starter's comments are not graded, and a correct solution need not pass them.
+    // The examples in a starter's comments are not graded, and a correct solution need not pass
+    // them.
     manifest["lib"]["doctest"] = toml_edit::value(false);
-    cut((path, manifest), root, exported, |name| {
+    for_students((path, manifest), root, exported, |name| {
         let path = format!("{}::", name.replace('-', "_"));
         allowed.iter().any(|allowed| allowed == name)
             || public.values().any(|it| it.contains(&path))
@@ -213,7 +216,7 @@ pub(super) fn support(
     root: &DocumentMut,
     exported: &Used,
 ) -> Result<Member, ManifestError> {
-    cut(read_in(folder)?, root, exported, |_| true)
+    for_students(read_in(folder)?, root, exported, |_| true)
 }
 
 /// The manifest of a library in `tools/` that simulations use. It comes without its tests.
@@ -222,10 +225,11 @@ pub(super) fn simulator(
     root: &DocumentMut,
     exported: &Used,
 ) -> Result<Member, ManifestError> {
-    cut(read_in(folder)?, root, exported, |_| false)
+    for_students(read_in(folder)?, root, exported, |_| false)
 }
 
-/// The manifest of a package of the students' commands, which comes without its tests and its optional features.
+/// The manifest of a package of the students' commands, which comes without its tests and its
+/// optional features.
 pub(super) fn tool(
     folder: &Path,
     root: &DocumentMut,
@@ -242,7 +246,7 @@ pub(super) fn tool(
             optional.iter().all(|(other, _)| other != name)
         });
     }
-    // The sources still ask for the features by name.
+    // Keep the features' names, because `cfg` attributes still refer to them.
     if let Some(features) = manifest
         .get_mut("features")
         .and_then(Item::as_table_like_mut)
@@ -251,7 +255,7 @@ pub(super) fn tool(
             .iter_mut()
             .for_each(|(_, enables)| *enables = toml_edit::value(Array::new()));
     }
-    cut((path, manifest), root, exported, |_| false)
+    for_students((path, manifest), root, exported, |_| false)
 }
 
 fn read_in(folder: &Path) -> Result<(PathBuf, DocumentMut), ManifestError> {
@@ -259,13 +263,15 @@ fn read_in(folder: &Path) -> Result<(PathBuf, DocumentMut), ManifestError> {
     read(&path).map(|manifest| (path, manifest))
 }
 
-fn cut(
+/// Removes the benchmarks and the dev-dependencies that are not `allowed`, and checks that students
+/// get every local package that remains.
+fn for_students(
     (path, mut manifest): (PathBuf, DocumentMut),
     root: &DocumentMut,
     exported: &Used,
     allowed: impl Fn(&str) -> bool,
 ) -> Result<Member, ManifestError> {
-    manifest.remove(WITHHELD);
+    manifest.remove(BENCHMARKS);
     strip_dev_dependencies(manifest.as_table_mut(), &allowed);
     let mut used = used_by(manifest.as_table());
     if let Some(targets) = manifest.get_mut("target").and_then(Item::as_table_like_mut) {
@@ -276,7 +282,7 @@ fn cut(
             }
         }
     }
-    if let Some(name) = local(&manifest, root, &used, exported) {
+    if let Some(name) = unexported_dependency(&manifest, root, &used, exported) {
         return Err(ManifestError {
             path,
             fault: format!(
@@ -336,10 +342,11 @@ pub(super) fn dependency_names(manifest: &DocumentMut) -> Vec<String> {
     let all = tables
         .flat_map(dependencies)
         .chain(dependencies(manifest.as_table()));
-    Vec::from_iter(all.map(|(name, _)| name).collect::<Used>())
+    let names: BTreeSet<String> = all.map(|(name, _)| name).collect();
+    names.into_iter().collect()
 }
 
-/// Those dependencies that take their version from the workspace.
+/// Returns the dependencies that `table` inherits from the workspace.
 fn used_by(table: &dyn TableLike) -> Used {
     let inherited = |item: &Item| item.get("workspace").and_then(Item::as_bool) == Some(true);
     dependencies(table)
@@ -349,8 +356,8 @@ fn used_by(table: &dyn TableLike) -> Used {
         .collect()
 }
 
-/// A dependency that is a folder of this checkout and not exported.
-fn local(
+/// Finds a path dependency that students would not receive.
+fn unexported_dependency(
     manifest: &DocumentMut,
     root: &DocumentMut,
     used: &Used,

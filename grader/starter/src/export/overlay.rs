@@ -1,20 +1,22 @@
-//! A workspace remembers the overlay that it was exported with, so that an update does not undo the instructor's specs.
+//! A workspace remembers the overlay that it was exported with, so that an update does not undo the
+//! instructor's specs.
 
 use std::path::Path;
 
-use super::destination::seen_from;
+use super::destination::relative_path;
 use course::{Course, CourseError};
 use rules::exported::Record;
 
-/// The course's overlay as seen from the workspace: students get the record, so it names no more folders than it must.
-/// An empty overlay counts as none.
+/// Returns the overlay's path, or `None` if there is no overlay or it is empty. The path is
+/// relative to the workspace, so that students see as little as possible of the instructor's
+/// folders.
 pub(super) fn path_to_record(course: &Course, workspace: &Path) -> Option<String> {
     let overlay = course.overlay()?;
     std::fs::read_dir(overlay).ok()?.next()?.ok()?;
-    seen_from(workspace, overlay)
+    relative_path(workspace, overlay)
 }
 
-/// The course with the overlay of the record, unless it has one already.
+/// Applies the recorded overlay to the course, unless the user has named one.
 pub(super) fn recall(
     course: &Course,
     record: &Record,

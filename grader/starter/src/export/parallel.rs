@@ -1,9 +1,9 @@
-//! Most of an export is parsing, and a learner waits for it.
+//! Spreads an export over several threads, since parsing all exercises takes a while.
 
-/// As much as a main thread has: the parser is recursive.
+/// The parser is recursive, so each worker gets a stack as large as the main thread's.
 const STACK_BYTES: usize = 8 << 20;
 
-/// Does `work` on all processors. The error is that of the first item that has one.
+/// Maps `items` in parallel. If several fail, returns the error of the earliest item.
 pub(super) fn try_map<T: Send, R: Send, E: Send>(
     items: impl IntoIterator<Item = T>,
     work: impl Fn(T) -> Result<R, E> + Sync,

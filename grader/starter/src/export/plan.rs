@@ -1,5 +1,5 @@
-//! What an update does with each file. It compares three versions: the one that was exported, the one in the workspace,
-//! and the course's.
+//! Decides what an update does with each file, by comparing three versions: the previous export's,
+//! the student's, and the course's current one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::ErrorKind;
@@ -20,15 +20,15 @@ const SETTINGS: [&str; 4] = [
     "rustfmt.toml",
     ".vscode/settings.json",
 ];
-/// The words that are followed by the name of an item.
-const DECLARING: [&str; 8] = [
+/// The keywords that are followed by an item's name.
+const ITEM_KEYWORDS: [&str; 8] = [
     "fn", "struct", "enum", "trait", "type", "const", "static", "mod",
 ];
 
-/// All paths are seen from the workspace.
+/// The changes that an update will make. Paths are relative to the workspace.
 #[derive(Debug, Default)]
 pub(super) struct Plan {
-    /// Edited files that are replaced or removed.
+    /// Edited files that must be backed up, because they will be replaced or removed.
     pub(super) copy: Vec<String>,
     pub(super) write: Vec<String>,
     pub(super) remove: Vec<String>,
@@ -43,9 +43,9 @@ pub(super) struct Plan {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum State {
     Missing,
-    /// It is the course's version.
+    /// The file already matches the course's current version.
     Current,
-    /// It is the version that was exported.
+    /// The file still matches the previous export.
     Untouched,
     Edited,
 }
@@ -56,26 +56,26 @@ struct File<'a> {
     /// The course's version; `None` if the course no longer has the file.
     new: Option<&'a str>,
     was_exported: bool,
-    /// Whether the course's version is another than the one that was exported.
+    /// Whether the course has changed the file since the previous export.
     has_changed: bool,
 }
 
 impl File<'_> {
     /// Whether the student has edited or deleted it.
-    fn is_students(&self) -> bool {
+    fn is_changed_by_student(&self) -> bool {
         self.state == State::Edited || self.state == State::Missing && self.was_exported
     }
 }
 
 impl Plan {
-    /// How the workspace gets the course's `files`, of these `exercises`.
+    /// Plans an update to the course's current `files`, which contain these `exercises`.
     pub(super) fn of(
         workspace: &Path,
         earlier: &Earlier,
         exercises: &[String],
         files: &Files,
     ) -> Result<Self, ExportError> {
-        // A package that is no longer exported stays whole: a student's work in it needs its manifest.
+        // Leave a withdrawn package alone, since the student's work in it needs its other files.
         let is_exported = |path: &&String| {
             let package = path
                 .strip_prefix("crates/")
@@ -88,10 +88,13 @@ impl Plan {
         for path in paths {
             rest.push(compare(workspace, path, earlier, files)?);
         }
+
         let mut plan = Self {
             manifest: merge::manifest(workspace, earlier, files),
             ..Self::default()
         };
+
+        // The sources of a started exercise depend on each other, so they are planned together.
         for name in exercises {
             let sources = format!("crates/{name}/src/");
             let is_source = |file: &File<'_>| file.path.starts_with(&sources);
@@ -104,19 +107,23 @@ impl Plan {
                 plan.add_started(&started, is_safe);
             }
         }
-        // Whether the lock file is needed anew depends on the manifests.
+
+        // Plan the lock file last, because it must be rewritten if any manifest is.
         rest.sort_by_key(|file| file.path == LOCK);
-        rest.iter().for_each(|file| plan.add_given(file));
+        for file in &rest {
+            plan.add_given(file);
+        }
         Ok(plan)
     }
 
-    /// The sources of an exercise that the student has begun. No edited one is ever replaced.
+    /// Plans the sources of an exercise that the student has started. Edited ones are never
+    /// replaced.
     fn add_started(&mut self, sources: &[File<'_>], can_be_mixed: bool) {
         for file in sources {
             if file.state == State::Current || !file.has_changed {
                 continue;
             }
-            if can_be_mixed && !file.is_students() {
+            if can_be_mixed && !file.is_changed_by_student() {
                 self.renew(file);
             } else {
                 self.held_back.push(file.path.to_owned());
@@ -170,11 +177,12 @@ fn compare<'a>(
     let new = files.get(path).map(String::as_str);
     let new_sum = new.map(|text| checksum(text.as_bytes()));
     let exported = earlier.record.files.get(path);
-    let pruned = earlier.record.pruned_lock.as_ref().filter(|_| path == LOCK);
+    let pruned = earlier.record.pruned_lock.as_ref();
     let bytes = read_at_most(&workspace.join(path), LARGEST_FILE);
     let state = match bytes.map(|bytes| checksum(&bytes)) {
         Ok(sum) if Some(&sum) == new_sum.as_ref() => State::Current,
-        Ok(sum) if [exported, pruned].contains(&Some(&sum)) => State::Untouched,
+        Ok(sum) if Some(&sum) == exported => State::Untouched,
+        Ok(sum) if path == LOCK && Some(&sum) == pruned => State::Untouched,
         Ok(_) => State::Edited,
         Err(error) if error.kind() == ErrorKind::NotFound => State::Missing,
         Err(error) => {
@@ -191,8 +199,9 @@ fn compare<'a>(
     })
 }
 
-/// Whether the untouched sources of an exercise can be renewed beside the student's. They cannot if items have moved
-/// between files, or if a renewed file would need an item that the starter has gained in a file of the student's.
+/// Whether an exercise's untouched sources can be updated while the edited ones stay. This would
+/// break the build if items have moved between files, or if an updated file needs a new item from
+/// an edited one.
 fn can_be_mixed(workspace: &Path, exercise: &str, sources: &[File<'_>], earlier: &Earlier) -> bool {
     let Some(package) = earlier.given.packages.get(exercise) else {
         return false;
@@ -204,20 +213,21 @@ fn can_be_mixed(workspace: &Path, exercise: &str, sources: &[File<'_>], earlier:
         .collect();
     let renewed = sources
         .iter()
-        .filter(|it| it.has_changed && !it.is_students());
+        .filter(|it| it.has_changed && !it.is_changed_by_student());
     let needed: BTreeSet<&str> = renewed.filter_map(|it| it.new).flat_map(words).collect();
+
     sources.iter().all(|file| {
         let before = declared(old.get(file.path).copied().unwrap_or_default());
         let after = declared(file.new.unwrap_or_default());
         let is_lacking =
-            file.is_students() && after.difference(&before).any(|it| needed.contains(it));
+            file.is_changed_by_student() && after.difference(&before).any(|it| needed.contains(it));
         let is_taken = !file.was_exported
             && (file.state == State::Edited || workspace.join(other_path(file.path)).exists());
         before.is_subset(&after) && !is_lacking && !is_taken
     })
 }
 
-/// The second path at which the module in this file could lie.
+/// Converts between a module's two possible paths, `name.rs` and `name/mod.rs`.
 fn other_path(path: &str) -> String {
     match path.strip_suffix("/mod.rs") {
         Some(stem) => format!("{stem}.rs"),
@@ -228,7 +238,7 @@ fn other_path(path: &str) -> String {
 /// The names of the items in a starter's file.
 fn declared(text: &str) -> BTreeSet<&str> {
     let pairs = words(text).zip(words(text).skip(1));
-    let names = pairs.filter(|(word, _)| DECLARING.contains(word));
+    let names = pairs.filter(|(word, _)| ITEM_KEYWORDS.contains(word));
     names.map(|(_, name)| name).collect()
 }
 

@@ -1,4 +1,4 @@
-//! The text that students read first.
+//! Generates the workspace's README.
 
 use super::exercise::first_page;
 use crate::chapter::{self, GLOSSARY};
@@ -7,7 +7,7 @@ use rules::outline::{Chapter, Placement, Step, working_time};
 use rules::policy::{RULES, Rule};
 use rules::source::Files;
 
-/// The README of the students' workspace. `files` has its chapters and its glossary.
+/// Returns the README's text. `files` must contain the chapters and the glossary.
 pub(super) fn text(
     course: &Course,
     exercises: &[Exercise],
@@ -36,7 +36,8 @@ pub(super) fn text(
     } else {
         String::new()
     };
-    let hand_in = if is_learners {
+
+    let final_step = if is_learners {
         "**Get your grade** for the exercise with `cargo xtask grade`, as often as you like"
             .to_owned()
     } else if has_commands {
@@ -80,7 +81,7 @@ compiles but does nothing yet, and a few tests to start with. You need {rust}.
    The tests in `public/` help you get started, but they do not cover everything. Your grade comes
    from hidden tests that check the rules in the handout, so write some tests of your own in
    `src/`.
-4. {hand_in}.
+4. {final_step}.
    {graded}
 
 Do not use `unsafe`, files, processes or environment variables, and use the network only if the
@@ -102,11 +103,12 @@ If your code is refused, change the line that the message names, and try again.
 }
 
 const FOR_LEARNERS: &str = "\
-| `grade` | Runs the hidden tests, shows the report, and records the grade. It uses the course that this workspace was started from. |
+| `grade` | Runs the hidden tests, shows the report, and records the grade. It uses the course \
+  that this workspace was started from. |
 | `solution` | After a pass, puts the reference solution beside your code. |
 | `book --open` | Opens the lessons and handouts in your browser. It needs mdBook. |";
-const FOR_A_CLASS: &str = "| `submit` | Writes your submission as a zip file, including your own tests, and checks it. \
-     You upload the file yourself. |";
+const FOR_A_CLASS: &str = "| `submit` | Writes your submission as a zip file, including your own \
+                           tests, and checks it. You upload the file yourself. |";
 
 fn commands(example: &str, is_learners: bool) -> String {
     let finishing = if is_learners {
@@ -126,17 +128,28 @@ cargo xtask check {example}
 |---|---|
 | `list` | Shows the exercises with their numbers, and your projects. |
 | `next` | Shows the next exercise and what to read for it. |
-| `check` | Checks your code against the grader's rules and the prototype, compiles it as the grader does, and runs the public tests and the stories. It shows the first failure with the test's output, and the compiler's warnings. `--all` shows every failure. |
-| `replay TEST` | Reruns a failed test, a story or the seed from a report, and shows what your code prints and a backtrace. `--debugger gdb`, `lldb` or `editor` stops at your breakpoints. |
-| `watch` | Checks whenever you save a file, and shows which step of the lesson you are on. Its keys give hints, finish the exercise and move on to the next. |
-| `hint` | Gives one more hint for the first failing test. After a grade, name a section or a criterion of your report: `hint 1.4`, `hint merging`. |
-| `why` | Lists an exercise's stories, which are short scripted runs of a cluster. `why 1.5` shows what goes wrong without the rule in section 1.5 of the handout, and runs the same steps on your code. |
-| `play` | Runs a cluster of your code in which you control the network: you deliver, drop and delay its messages. A game that you save becomes a test. |
+| `check` | Checks your code against the grader's rules and the prototype, compiles it as the \
+  grader does, and runs the public tests and the stories. It shows the first failure with the \
+  test's output, and the compiler's warnings. `--all` shows every failure. |
+| `replay TEST` | Reruns a failed test, a story or the seed from a report, and shows what your \
+  code prints and a backtrace. `--debugger gdb`, `lldb` or `editor` stops at your breakpoints. |
+| `watch` | Checks whenever you save a file, and shows which step of the lesson you are on. Its \
+  keys give hints, finish the exercise and move on to the next. |
+| `hint` | Gives one more hint for the first failing test. After a grade, name a section or a \
+  criterion of your report: `hint 1.4`, `hint merging`. |
+| `why` | Lists an exercise's stories, which are short scripted runs of a cluster. `why 1.5` \
+  shows what goes wrong without the rule in section 1.5 of the handout, and runs the same steps on \
+  your code. |
+| `play` | Runs a cluster of your code in which you control the network: you deliver, drop and \
+  delay its messages. A game that you save becomes a test. |
 | `quiz` | Asks the questions of the handout, or of the chapter that you name. |
 {finishing}
-| `project NAME` | Creates a crate in `projects/`, in which you test a protocol of your own with the simulator. The guide is `docs/own-protocol.md`. |
-| `reset EXERCISE` | Restores the starter code, and saves your version in `.before-reset-1` inside the exercise's folder. |
-| `progress` | Shows your progress in each exercise. `--add report.json` records a grade, and `--json` is for scripts. |
+| `project NAME` | Creates a crate in `projects/`, in which you test a protocol of your own with \
+  the simulator. The guide is `docs/own-protocol.md`. |
+| `reset EXERCISE` | Restores the starter code, and saves your version in `.before-reset-1` \
+  inside the exercise's folder. |
+| `progress` | Shows your progress in each exercise. `--add report.json` records a grade, and \
+  `--json` is for scripts. |
 
 `docs/reference/workspace.md` describes these commands in full, and `docs/book/stories.md` explains
 the moves of `play`.
@@ -165,20 +178,23 @@ fn rule_row(rule: &Rule) -> String {
     )
 }
 
-/// One for each part that has an exported exercise. The chapters of other parts go into the next table, or the last.
+/// Returns a table for each part of the course that has an exported exercise. The chapters of other
+/// parts are added to the next table, or to the last one.
 fn tables(course: &Course, exercises: &[Exercise], files: &Files) -> String {
-    let (mut text, mut rows) = (String::new(), String::new());
+    let mut text = String::new();
+    let mut rows = String::new();
     let find = |place: &Placement| exercises.iter().find(|it| it.name == place.package);
     for (part, places) in course.outline().by_part() {
-        rows.extend(
-            course
-                .outline()
-                .steps(places)
-                .filter_map(|step| match step {
-                    Step::Exercise(place) => Some(exercise_row(find(place)?, place)),
-                    Step::Chapter(chapter) => Some(chapter_row(chapter, files)),
-                }),
-        );
+        for step in course.outline().steps(places) {
+            match step {
+                Step::Exercise(place) => {
+                    if let Some(exercise) = find(place) {
+                        rows += &exercise_row(exercise, place);
+                    }
+                }
+                Step::Chapter(chapter) => rows += &chapter_row(chapter, files),
+            }
+        }
         if places.iter().any(|place| find(place).is_some()) {
             text.extend(part.map(|it| format!("\n### {}\n\n{}\n", it.title, it.summary)));
             text += "\n| Exercise | Title | Difficulty | Time | To pass |\n|---|---|---|---|---|\n";

@@ -1,4 +1,4 @@
-//! The reference, for a learner who has passed.
+//! Gives the reference solution to a learner who has passed.
 
 use std::path::Path;
 
@@ -7,12 +7,12 @@ use super::{destination, tools};
 use course::Course;
 use rules::source::Files;
 
-/// Writes what is in the `src/` of the exercise's reference into the new folder `to`, without tests and without the marks
-/// for the starter. Git ignores the folder, so that a learner does not publish it by accident.
+/// Copies the reference's `src/` into the new folder `to`, without its tests and starter markers.
+/// Git ignores the folder, so that a learner does not publish it by accident.
 ///
 /// # Errors
 ///
-/// [`ExportError`]. The folder is left as it was found.
+/// Fails if the exercise is unknown or `to` cannot be used, in which case `to` is unchanged.
 pub fn write_solution(course: &Course, name: &str, to: &Path) -> Result<(), ExportError> {
     destination::check(course.root(), to)?;
     let mut files = Files::from([(".gitignore".to_owned(), "*\n".to_owned())]);

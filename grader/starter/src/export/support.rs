@@ -1,5 +1,4 @@
-//! Packages that are no exercise, and that students get because their own are built with them or run by
-//! them.
+//! Exports the support packages: libraries that exercises depend on, and programs that run them.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -9,12 +8,12 @@ use super::exercise::read_below;
 use course::{Course, CourseError, Exercise};
 use rules::source::Files;
 
-/// What tests share. Students get it only as a tool, for simulations.
+/// The test library is not a support package. Students get it in `tools/`, for simulations.
 const WITHHELD: &str = "testbed";
 /// Tests of data that the references have stored, which a student's solution need not read.
 const STORED_DATA: &str = "tests/stored";
 
-/// Their folders by name.
+/// Returns the folder of each support package that the `exercises` need, by name.
 pub(super) fn packages(
     course: &Course,
     exercises: &[Exercise],
@@ -36,7 +35,7 @@ pub(super) fn packages(
     Ok(named.collect())
 }
 
-/// All files of such a package, by their path inside its folder.
+/// Reads a support package's files, and replaces its `Cargo.toml` with `manifest`.
 pub(super) fn files(folder: &Path, manifest: String) -> Result<Files, ExportError> {
     let mut files = files_below(folder)?;
     files.insert("Cargo.toml".to_owned(), manifest);
@@ -63,6 +62,6 @@ mod tests {
         }
         std::fs::write(folder.path().join("lib.rs"), "").unwrap();
         let files = super::files(folder.path(), String::new()).unwrap();
-        assert_eq!(Vec::from_iter(files.keys()), ["Cargo.toml", "lib.rs"]);
+        assert_eq!(files.keys().collect::<Vec<_>>(), ["Cargo.toml", "lib.rs"]);
     }
 }

@@ -1,7 +1,7 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use super::{ExportError, Files, chosen, destination, export, update, workspace};
+use super::{ExportError, Files, destination, export, select_exercises, update, workspace};
 use crate::fixtures::{folder_with, run, write};
 use course::Course;
 
@@ -130,10 +130,15 @@ fn starter(text: &str) -> Files {
 }
 
 fn exported(course: &Course, starter: Files) -> Result<Files, ExportError> {
-    workspace(course, &chosen(course, &[]).unwrap(), &[starter], false)
+    workspace(
+        course,
+        &select_exercises(course, &[]).unwrap(),
+        &[starter],
+        false,
+    )
 }
 
-/// The export of the tiny course, after these files were written into it.
+/// Writes these files into the tiny course, and exports it.
 fn exported_with(changes: &[(&str, &str)]) -> Result<Files, ExportError> {
     let (_folder, course) = course();
     for (path, text) in changes {
@@ -258,7 +263,7 @@ fn a_test_dependency_that_public_tests_use_stays() {
 }
 
 #[test]
-fn a_dependency_that_students_do_not_get_is_a_fault() {
+fn a_dependency_that_students_do_not_get_is_an_error() {
     let (_folder, course) = course();
     write(course.root(), "crates/testbed/Cargo.toml", "");
     for line in [
@@ -267,11 +272,11 @@ fn a_dependency_that_students_do_not_get_is_a_fault() {
     ] {
         let manifest = format!("{MANIFEST}\n[dependencies]\n{line}\n");
         write(course.root(), "crates/quorum/Cargo.toml", &manifest);
-        let fault = exported(&course, starter(STARTER)).unwrap_err();
-        assert!(matches!(fault, ExportError::Manifest(_)), "{fault}");
+        let error = exported(&course, starter(STARTER)).unwrap_err();
+        assert!(matches!(error, ExportError::Manifest(_)), "{error}");
         assert!(
-            fault.to_string().contains("`testbed`") && !fault.is_usage(),
-            "{fault}"
+            error.to_string().contains("`testbed`") && !error.is_usage(),
+            "{error}"
         );
     }
 }
@@ -279,34 +284,37 @@ fn a_dependency_that_students_do_not_get_is_a_fault() {
 #[test]
 fn a_package_of_the_students_commands_that_is_missing_is_named() {
     let rules = "[package]\nname = \"rules\"\n";
-    let fault = exported_with(&[("crates/rules/Cargo.toml", rules)])
+    let error = exported_with(&[("crates/rules/Cargo.toml", rules)])
         .unwrap_err()
         .to_string();
-    assert!(fault.contains("has no member `student`"), "{fault}");
+    assert!(error.contains("has no member `student`"), "{error}");
 }
 
 #[test]
-fn a_starter_that_tells_the_solution_is_a_fault() {
+fn a_starter_that_reveals_the_solution_is_an_error() {
     let (_folder, course) = course();
-    let fault = exported(&course, starter(REFERENCE)).unwrap_err();
+    let error = exported(&course, starter(REFERENCE)).unwrap_err();
     assert!(
-        matches!(&fault, ExportError::Leak(leak) if leak.line == 12),
-        "{fault}"
+        matches!(&error, ExportError::Leak(leak) if leak.line == 12),
+        "{error}"
     );
-    assert!(!fault.is_usage());
+    assert!(!error.is_usage());
 }
 
 #[test]
 fn the_readme_lists_the_exercises_and_how_to_work_on_them() {
     let readme = &exported_with(&[]).unwrap()["README.md"];
-    for said in [
+    for expected in [
         "# Votes",
         "Rust 1.88 or newer",
         "cargo test -p quorum",
         "| `quorum` | [Majorities](crates/quorum/README.md) | 2/10 | 30 min | 70 of 100 points |",
         "| `fn-pointer` | A function pointer type that might hide",
     ] {
-        assert!(readme.contains(said), "{said} is missing:\n{readme}");
+        assert!(
+            readme.contains(expected),
+            "{expected} is missing:\n{readme}"
+        );
     }
     assert!(
         readme
@@ -320,16 +328,18 @@ fn the_readme_lists_the_exercises_and_how_to_work_on_them() {
 fn exercises_are_chosen_by_name_or_number_each_once() {
     let (_folder, course) = course();
     let names = ["ex99".to_owned(), "quorum".to_owned()];
-    assert_eq!(chosen(&course, &names).unwrap().len(), 1);
-    let fault = ExportError::from(chosen(&course, &["later".to_owned()]).unwrap_err());
-    assert!(fault.is_usage(), "{fault}");
+    assert_eq!(select_exercises(&course, &names).unwrap().len(), 1);
+    let error = ExportError::from(select_exercises(&course, &["later".to_owned()]).unwrap_err());
+    assert!(error.is_usage(), "{error}");
 }
 
 #[track_caller]
 fn check_destination(course: &Course, to: &Path, expect: Result<(), &str>) {
     match (destination::check(course.root(), to), expect) {
         (Ok(()), Ok(())) => {}
-        (Err(fault), Err(said)) if fault.to_string().contains(said) => assert!(fault.is_usage()),
+        (Err(error), Err(expected)) if error.to_string().contains(expected) => {
+            assert!(error.is_usage())
+        }
         (outcome, _) => panic!("{}: {outcome:?}, not {expect:?}", to.display()),
     }
 }
@@ -354,8 +364,8 @@ fn only_a_new_or_empty_folder_outside_of_the_checkout_is_written_to() {
         Err("is inside the checkout"),
     );
     check_destination(&course, &inside("target/students"), Ok(()));
-    let fault = export(&course, &[], &to("full")).unwrap_err();
-    assert!(matches!(fault, ExportError::Destination { .. }), "{fault}");
+    let error = export(&course, &[], &to("full")).unwrap_err();
+    assert!(matches!(error, ExportError::Destination { .. }), "{error}");
     assert_eq!(
         std::fs::read_to_string(to("full/notes.txt")).unwrap(),
         "mine"
@@ -366,7 +376,7 @@ fn only_a_new_or_empty_folder_outside_of_the_checkout_is_written_to() {
 #[test]
 fn a_write_that_fails_leaves_the_folder_as_it_was() {
     let elsewhere = tempfile::tempdir().unwrap();
-    // A file where a folder must be: the second write fails.
+    // The second write fails, because its folder is a file.
     let files: Files = [("a", "1"), ("a/b", "2")]
         .map(|(p, t)| (p.to_owned(), t.to_owned()))
         .into();
@@ -375,8 +385,8 @@ fn a_write_that_fails_leaves_the_folder_as_it_was() {
         if there {
             std::fs::create_dir(&to).unwrap();
         }
-        let fault = destination::write(&to, &files).unwrap_err();
-        assert!(matches!(fault, ExportError::Write { .. }), "{fault}");
+        let error = destination::write(&to, &files).unwrap_err();
+        assert!(matches!(error, ExportError::Write { .. }), "{error}");
         assert_eq!(to.exists(), there);
         assert!(!to.join("a").exists());
     }
@@ -409,14 +419,14 @@ fn a_derived_starter_is_exported_and_builds() {
 
 #[test]
 fn a_hint_that_names_a_hidden_test_keeps_the_tools_from_being_exported() {
-    let fault = exported_with(&[(
+    let error = exported_with(&[(
         "spec/quorum.json",
         &SPEC.replace("\"count\"", "\"see votes::half\""),
     )])
     .unwrap_err();
     assert!(
-        matches!(&fault, ExportError::Leak(leak) if leak.path == "tools/course.json"),
-        "{fault}"
+        matches!(&error, ExportError::Leak(leak) if leak.path == "tools/course.json"),
+        "{error}"
     );
 }
 

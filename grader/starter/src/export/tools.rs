@@ -1,4 +1,4 @@
-//! The folder `tools/` of the students' workspace: their commands as source, and the data that these read.
+//! Assembles `tools/`, which holds the source of the workspace's commands and the data they read.
 
 use std::path::Path;
 
@@ -17,19 +17,19 @@ use rules::source::{Files, ROOT_FILE, SourceTree, read_modules};
 
 /// The packages of the students' commands.
 const COMMANDS: [&str; 2] = ["student", "rules"];
-/// What runs them in a learner's workspace, so that the course can build them.
+/// The package that lets a learner's workspace reuse the checkout's build of the commands.
 const LAUNCHER: &str = "launcher";
 /// The packages that simulations need.
 const SIMULATOR: [&str; 2] = ["testbed", "spacetime"];
 /// The package behind `play` and `why`, for the simulations that use it.
 const STORIES: &str = "stories";
-/// Its folders with the files of `play --web`, and with the code that a new project begins with.
+/// The folders of [`STORIES`] that hold the page of `play --web` and the project template.
 const ASSETS: [&str; 2] = ["page", "examples"];
 
 /// What goes into `tools/`.
 #[derive(Default)]
 pub(super) struct Tools {
-    /// By their path in the workspace.
+    /// The files, keyed by their paths in the workspace.
     pub(super) files: Files,
     pub(super) packages: Vec<&'static str>,
     /// The dependencies of the workspace that these packages and the simulations use.
@@ -37,12 +37,13 @@ pub(super) struct Tools {
 }
 
 impl Tools {
-    /// A course that holds only exercises, and none of the grader's packages, has no commands to export.
+    /// A course that holds only exercises, and none of the grader's packages, has no commands to
+    /// export.
     pub(super) fn has_commands(&self) -> bool {
         self.packages.contains(&COMMANDS[0])
     }
 
-    /// What is added to cargo's settings for `cargo xtask`.
+    /// Returns the part of `.cargo/config.toml` that defines `cargo xtask`.
     pub(super) fn alias(&self) -> String {
         let mut programs = [LAUNCHER, COMMANDS[0]].into_iter();
         match programs.find(|name| self.packages.contains(name)) {
@@ -78,6 +79,8 @@ pub(super) fn of(
         packages,
         used: Used::new(),
     };
+
+    // Collect the simulations' dependencies, which may include the story runner.
     let exported: Used = tools
         .packages
         .iter()
@@ -98,17 +101,20 @@ pub(super) fn of(
     if has_projects || tools.used.contains(STORIES) {
         tools.packages.push(STORIES);
     }
+
+    // Copy each package, without its tests.
     let members = parallel::try_map(tools.packages.clone(), |name| {
         let folder = course.find_package(name)?.ok_or_else(|| ManifestError {
             path: course.root().join("Cargo.toml"),
             fault: format!(
-                "has no member `{name}`, which the students' workspace needs; restore the package, and list \
-                 its folder in `members`"
+                "has no member `{name}`, which the students' workspace needs; restore the \
+                 package, and list its folder in `members`"
             ),
         })?;
-        let member = match COMMANDS.contains(&name) {
-            true => manifest::tool(&folder, root_manifest, &exported)?,
-            false => manifest::simulator(&folder, root_manifest, &exported)?,
+        let member = if COMMANDS.contains(&name) {
+            manifest::tool(&folder, root_manifest, &exported)?
+        } else {
+            manifest::simulator(&folder, root_manifest, &exported)?
         };
         let mut files = sources(&folder)?;
         for inside in ASSETS
@@ -130,7 +136,7 @@ pub(super) fn of(
     Ok(tools)
 }
 
-/// The catalogue, the outline and the contracts.
+/// Generates the files that the commands read: the catalogue, the outline and the contracts.
 fn data(course: &Course, exercises: &[Exercise], starters: &[Files]) -> Result<Files, ExportError> {
     let mut files = Files::new();
     let entries = parallel::try_map(exercises.iter().zip(starters), |(exercise, starter)| {
@@ -155,6 +161,7 @@ fn data(course: &Course, exercises: &[Exercise], starters: &[Files]) -> Result<F
         title: course.title().to_owned(),
         exercises: entries,
     };
+
     if !course.outline().parts.is_empty() || !course.outline().chapters.is_empty() {
         let mut outline = course.outline().clone();
         outline.plans.clear();
@@ -175,7 +182,7 @@ fn data(course: &Course, exercises: &[Exercise], starters: &[Files]) -> Result<F
     Ok(files)
 }
 
-/// The sources of a package without its tests, of which those of the policy are a list of ways to cheat.
+/// Reads a package's sources without their tests. Those of the policy would show ways to cheat.
 pub(super) fn sources(folder: &Path) -> Result<Files, ExportError> {
     let root = if folder.join(ROOT_FILE).is_file() {
         ROOT_FILE
@@ -198,13 +205,14 @@ pub(super) fn sources(folder: &Path) -> Result<Files, ExportError> {
         .collect())
 }
 
+/// Removes the empty lines that blanking the tests has left, but keeps the author's other ones.
 fn without_blanked_lines(original: &str, blanked: &str) -> String {
     let mut text = String::new();
-    let mut is_behind_a_test = false;
+    let mut is_after_test = false;
     for (before, line) in original.lines().zip(blanked.lines()) {
         let is_empty = line.trim().is_empty();
-        is_behind_a_test = is_empty && (is_behind_a_test || before != line);
-        if !is_behind_a_test {
+        is_after_test = is_empty && (is_after_test || before != line);
+        if !is_after_test {
             text += line;
             text.push('\n');
         }

@@ -1,7 +1,7 @@
-//! An export over an earlier one. It loses nothing that a student has written.
+//! Updates an existing workspace without losing anything that the student has written.
 //!
-//! Each file is replaced in one step, after all copies are made and before the record is renewed. So an update that is
-//! interrupted can be run again.
+//! An update makes its backups first, then replaces each file atomically, and writes the new record
+//! last. If it is interrupted, it can simply be run again.
 
 use std::path::{Path, PathBuf};
 
@@ -15,44 +15,50 @@ use rules::catalogue;
 use rules::exported::{Given, Record, is_same_code};
 use rules::source::Files;
 
-/// All that an update did. Paths are seen from the workspace.
+/// A summary of an update. Paths are relative to the workspace.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Renewal {
-    /// The exercises that were there, in course order.
+    /// The exercises that the workspace already had, in course order.
     pub updated: Vec<String>,
     /// The exercises that are new in the workspace.
     pub added: Vec<String>,
     /// The files that were written or removed.
     pub renewed: Vec<String>,
-    /// Each replaced file that was edited, or cannot be shown to be untouched, and its copy.
+    /// The path of each replaced file that may have been edited, and the path of its backup.
     pub copies: Vec<(String, String)>,
-    /// Sources of begun exercises that stay as they are, although the starter has changed.
+    /// Source files that were not updated, because the student has started the exercise.
     pub held_back: Vec<String>,
-    /// Edited files and folders of exercises that the course no longer has. They stay.
+    /// Edited files and exercise folders that were left in place, although the course dropped them.
     pub obsolete: Vec<String>,
     /// The exercises whose contract has changed.
     pub changed_contracts: Vec<String>,
     /// The exercises whose public tests or contract have changed.
     pub changed_tests: Vec<String>,
-    /// The folders of the projects that left cargo's workspace, because a new package has their name.
+    /// The folders of the projects that left cargo's workspace, because a new package has their
+    /// name.
     pub excluded_projects: Vec<String>,
     /// The overlay that was used.
     pub overlay: Option<PathBuf>,
 }
 
-/// Brings the workspace to the course's `files`. Of the `exercises` in them, those that are `present` were there before.
+/// Updates the workspace to the course's `files`, which contain these `exercises`. `present` lists
+/// the exercises that the workspace already has.
 pub(super) fn apply(
     workspace: &Path,
     earlier: &Earlier,
-    (exercises, present): (&[String], &[String]),
+    exercises: &[String],
+    present: &[String],
     files: &Files,
     overlay: Option<String>,
 ) -> Result<Renewal, ExportError> {
     let mut plan = Plan::of(workspace, earlier, exercises, files)?;
+
+    // Prepare the new record and the summary while the old files are still there.
     let mut record = earlier.record.clone();
     record.set_files(files);
-    (record.is_unfinished, record.overlay) = (false, overlay);
+    record.is_unfinished = false;
+    record.overlay = overlay;
     if record.course.is_some() {
         record.left_out.extend(earlier.starters.keys().cloned());
         record.left_out.retain(|name| !exercises.contains(name));
@@ -66,17 +72,18 @@ pub(super) fn apply(
     renewal.obsolete.append(&mut plan.obsolete);
     renewal.held_back = of_changed_starters(plan.held_back, earlier, files);
     renewal.excluded_projects = plan.manifest.excluded_projects;
-    renewal.copies = keep_copies(workspace, &plan.copy)?;
+    renewal.copies = back_up(workspace, &plan.copy)?;
 
-    // A reconstructed record cannot be made again from a workspace that is half renewed.
+    // Save what we have inferred, which a half-updated workspace would no longer reveal.
     let mut interim = earlier.record.clone();
     interim.left_out.clone_from(&record.left_out);
     write_record(workspace, &interim)?;
-    // A second run needs the earlier versions of these two.
+
+    // Write these two files last, because resuming an update needs their old versions.
     let is_data = |path: &String| [catalogue::PATH, Given::PATH].contains(&path.as_str());
     plan.write.sort_by_key(is_data);
     for path in &plan.remove {
-        remove(workspace, path).map_err(fault(workspace, path))?;
+        remove(workspace, path).map_err(update_error(workspace, path))?;
     }
     for path in &plan.write {
         let merged = match path.as_str() {
@@ -85,10 +92,11 @@ pub(super) fn apply(
             _ => None,
         };
         let text = merged.as_ref().unwrap_or(&files[path]);
-        replace(&workspace.join(path), text).map_err(fault(workspace, path))?;
+        replace(&workspace.join(path), text).map_err(update_error(workspace, path))?;
     }
+
     if plan.write.iter().any(|path| path == LOCK) {
-        record.pruned_lock = lock::settle(workspace);
+        record.pruned_lock = lock::prune(workspace);
     }
     write_record(workspace, &record)?;
     renewal.renewed = [plan.write, plan.remove].concat();
@@ -100,7 +108,7 @@ fn merged_lock(workspace: &Path, earlier: &Earlier, files: &Files) -> Option<Str
     lock::with_own_versions(&own, earlier.given.root.get(LOCK)?, &files[LOCK])
 }
 
-/// What changes for the exercises that are `present`, and which the course no longer has.
+/// Summarises which exercises have a new contract or new tests, and which were withdrawn.
 fn describe(
     workspace: &Path,
     earlier: &Earlier,
@@ -140,7 +148,7 @@ fn earlier_tests(earlier: &Earlier, name: &str) -> Option<String> {
     }
 }
 
-/// Lets the results of earlier checks hold if only comments have changed in the exercise's tests and prototype.
+/// Keeps earlier check results valid if only comments have changed in the tests and prototype.
 fn carry_over_results(
     workspace: &Path,
     earlier: &Earlier,
@@ -152,6 +160,7 @@ fn carry_over_results(
     let Some(before) = before else {
         return;
     };
+
     let mut equivalent = Files::new();
     for (path, new) in files {
         if Record::is_test_of(name, path) {
@@ -161,7 +170,7 @@ fn carry_over_results(
         }
     }
     let tests = files.keys().filter(|path| Record::is_test_of(name, path));
-    // The checksum shows that these files are all that were exported, and untouched.
+    // A matching checksum proves that we compared exactly the files of the previous export.
     let mut found = Record::default();
     found.set_files(&equivalent);
     if equivalent.len() == tests.count() && found.tests_of(name) == before {
@@ -176,7 +185,8 @@ fn is_equivalent(path: &str, old: &str, new: &str) -> bool {
     old == new || path.ends_with(".rs") && is_same_code(old, new)
 }
 
-/// Without a record, only the catalogue knows whether the starter of a source has changed.
+/// Keeps only the `sources` of exercises whose starter has changed. We compare the catalogues,
+/// since the workspace may have no record.
 fn of_changed_starters(mut sources: Vec<String>, earlier: &Earlier, files: &Files) -> Vec<String> {
     for (name, starter) in earlier::starters(&files[catalogue::PATH]) {
         if earlier
@@ -190,8 +200,9 @@ fn of_changed_starters(mut sources: Vec<String>, earlier: &Earlier, files: &File
     sources
 }
 
-/// Copies the files into a new folder. Its name begins with a dot, so that the grader finds no second solution in it.
-fn keep_copies(workspace: &Path, paths: &[String]) -> Result<Vec<(String, String)>, ExportError> {
+/// Backs up the files in a new folder. Its name begins with a dot, so that the grader does not
+/// mistake it for a second solution.
+fn back_up(workspace: &Path, paths: &[String]) -> Result<Vec<(String, String)>, ExportError> {
     let folder = (1..=u32::MAX)
         .map(|number| format!(".before-update-{number}"))
         .find(|folder| workspace.join(folder).symlink_metadata().is_err())
@@ -199,9 +210,9 @@ fn keep_copies(workspace: &Path, paths: &[String]) -> Result<Vec<(String, String
     let copy = |path: &String| {
         let kept = format!("{folder}/{path}");
         let to = workspace.join(&kept);
-        std::fs::create_dir_all(to.parent().expect("it lies in the folder"))
+        std::fs::create_dir_all(to.parent().expect("it is in the folder"))
             .and_then(|()| std::fs::copy(workspace.join(path), &to))
-            .map_err(fault(workspace, path))?;
+            .map_err(update_error(workspace, path))?;
         Ok((path.clone(), kept))
     };
     paths.iter().map(copy).collect()
@@ -224,14 +235,15 @@ pub(super) fn record_text(record: &Record) -> String {
 }
 
 pub(super) fn write_record(workspace: &Path, record: &Record) -> Result<(), ExportError> {
-    let (path, text) = (workspace.join(Record::PATH), record_text(record));
+    let path = workspace.join(Record::PATH);
+    let text = record_text(record);
     if read_text(&path).is_some_and(|old| old == text) {
         return Ok(());
     }
-    replace(&path, &text).map_err(fault(workspace, Record::PATH))
+    replace(&path, &text).map_err(update_error(workspace, Record::PATH))
 }
 
-fn fault(workspace: &Path, path: &str) -> impl FnOnce(std::io::Error) -> ExportError {
+fn update_error(workspace: &Path, path: &str) -> impl FnOnce(std::io::Error) -> ExportError {
     let path = workspace.join(path);
     move |error| ExportError::Update { path, error }
 }

@@ -1,20 +1,20 @@
-//! One way in which a handout falls short.
+//! The problems that checks of a handout report.
 
 use std::fmt;
 
-/// One way in which a handout falls short.
+/// A problem in a handout, with advice for its author.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HandoutBreach {
-    /// The line, counted from 1; none where something is missing.
+    /// The line number, counted from 1, or `None` if the problem is that something is missing.
     pub line: Option<usize>,
     /// What is wrong.
     pub message: String,
-    /// How to mend it.
+    /// How to fix it.
     pub remedy: String,
 }
 
 impl HandoutBreach {
-    /// Something wrong at `line`.
+    /// Reports a problem at `line`.
     pub fn at(line: usize, message: impl Into<String>, remedy: impl Into<String>) -> Self {
         Self {
             line: Some(line),
@@ -23,7 +23,7 @@ impl HandoutBreach {
         }
     }
 
-    /// Something that the handout lacks.
+    /// Reports that the handout lacks something.
     pub fn missing(message: impl Into<String>, remedy: impl Into<String>) -> Self {
         Self {
             line: None,

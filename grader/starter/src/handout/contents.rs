@@ -1,12 +1,12 @@
-//! What a handout is made of. All lines are counted from 1.
+//! The elements of a parsed handout. Line numbers are counted from 1.
 
-/// A heading and what stands under it, down to the next heading of any level.
+/// A heading and the content below it, up to the next heading of any level.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Passage {
-    /// The heading; none for what stands ahead of the first.
+    /// The heading, or `None` for the content before the first one.
     pub heading: Option<Heading>,
-    /// The running text as a reader sees it: lists, tables and inline code included, code blocks
-    /// not; a line break after each paragraph, item and cell.
+    /// The plain text, including lists, tables and inline code, but not code blocks. Each
+    /// paragraph, list item and table cell ends with a line break.
     pub prose: String,
     /// Code blocks.
     pub blocks: Vec<Block>,
@@ -18,7 +18,7 @@ pub struct Passage {
     pub bold: Vec<Span>,
     /// Links and images.
     pub links: Vec<Link>,
-    /// Boxes of task lists that are ticked.
+    /// The line numbers of ticked boxes in task lists.
     pub ticked: Vec<usize>,
 }
 
@@ -27,54 +27,54 @@ pub struct Passage {
 pub struct Heading {
     /// 1 for `#`, 2 for `##`, and so on.
     pub level: u8,
-    /// Its text as a reader sees it.
+    /// The heading's text, without markup.
     pub text: String,
-    /// Where it stands.
+    /// The heading's line number.
     pub line: usize,
 }
 
 /// A code block.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Block {
-    /// The words behind the fence, such as `["rust", "ignore"]`; empty if there are none.
+    /// The words after the opening fence, such as `["rust", "ignore"]`.
     pub language: Vec<String>,
-    /// Its text.
+    /// The code between the fences.
     pub code: String,
-    /// Where its fence stands.
+    /// The line number of the opening fence.
     pub line: usize,
-    /// Where its first line of code stands.
+    /// The line number at which the code begins.
     pub code_line: usize,
 }
 
 /// A table.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Table {
-    /// The cells, row by row, the head first.
+    /// The cells of each row, beginning with the header.
     pub rows: Vec<Vec<String>>,
-    /// Where each row stands.
+    /// The line number of each row.
     pub lines: Vec<usize>,
 }
 
-/// A piece of a line.
+/// A piece of inline code or bold text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Span {
-    /// Its text.
+    /// The text, without markup.
     pub text: String,
-    /// Where it stands.
+    /// The line on which the span begins.
     pub line: usize,
 }
 
 /// A link or an image.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Link {
-    /// Where it leads.
+    /// The path or URL that the link points to.
     pub target: String,
-    /// Where it stands.
+    /// The line on which the link begins.
     pub line: usize,
 }
 
 impl Passage {
-    /// Whether it has a heading of which `holds` is true.
+    /// Whether the passage has a heading that satisfies `holds`.
     pub fn has_heading(&self, holds: impl FnOnce(&Heading) -> bool) -> bool {
         self.heading.as_ref().is_some_and(holds)
     }
@@ -85,7 +85,7 @@ impl Passage {
         self.prose.trim().is_empty() && self.blocks.is_empty() && self.tables.is_empty()
     }
 
-    /// The line of the heading, or the first.
+    /// Returns the heading's line number, or 1 if the passage has no heading.
     #[must_use]
     pub fn line(&self) -> usize {
         self.heading.as_ref().map_or(1, |heading| heading.line)
@@ -93,7 +93,7 @@ impl Passage {
 }
 
 impl Block {
-    /// Whether it is Rust, to be run or not.
+    /// Whether the block is marked as Rust, even if it is not meant to run.
     #[must_use]
     pub fn is_rust(&self) -> bool {
         self.language.first().is_some_and(|word| word == "rust")

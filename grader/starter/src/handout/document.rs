@@ -1,4 +1,4 @@
-//! A handout as a whole.
+//! Reads a handout, and finds its sections.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use super::contents::{Heading, Passage};
 use super::parse;
 
-/// The sections that a handout has, in this order, with their numbers where there is a gap.
+/// The sections of a handout, in order. These numbers skip 4; see [`Handout::has_gap`].
 pub const SECTIONS: [(u8, &str); 7] = [
     (1, "Context and task"),
     (2, "Did you know?"),
@@ -17,15 +17,15 @@ pub const SECTIONS: [(u8, &str); 7] = [
     (8, "Recap"),
 ];
 
-/// A handout, taken apart.
+/// A parsed handout.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Handout {
-    /// Where it was read from.
+    /// The file that the handout was read from.
     pub path: PathBuf,
-    /// Its text.
+    /// The Markdown source.
     pub text: String,
-    /// What stands under each heading, in the handout's order; ahead of the first heading stands
-    /// a passage without one, if there is anything.
+    /// The content under each heading, in order. Any content before the first heading forms a
+    /// passage of its own.
     pub passages: Vec<Passage>,
 }
 
@@ -36,7 +36,7 @@ pub struct Handout {
     path.display()
 )]
 pub struct HandoutError {
-    /// Where it should be.
+    /// The handout's expected path.
     pub path: PathBuf,
     /// Why it cannot be read.
     pub error: std::io::Error,
@@ -56,7 +56,7 @@ impl Handout {
         Ok(Self::from_markdown(text, path))
     }
 
-    /// Takes `text` apart; `path` only says where it comes from.
+    /// Parses `text`. The `path` is stored, but not read.
     #[must_use]
     pub fn from_markdown(text: String, path: &Path) -> Self {
         let passages = parse::passages(&text);
@@ -74,8 +74,8 @@ impl Handout {
             .filter_map(|passage| passage.heading.as_ref())
     }
 
-    /// Whether its sections are numbered 1 to 3 and 5 to 8. Section 4, the correction, stays with
-    /// the instructor; handouts without the gap number theirs from 1 to 7.
+    /// Whether the section numbers skip 4, which is reserved for the instructor's solution. Other
+    /// handouts number their sections from 1 to 7.
     #[must_use]
     pub fn has_gap(&self) -> bool {
         self.headings().any(|heading| {
@@ -87,13 +87,13 @@ impl Handout {
         })
     }
 
-    /// The number that a section has here which is `number` where there is a gap.
+    /// Converts a number from [`SECTIONS`] to this handout's numbering.
     pub fn number_here(&self, number: u8) -> u8 {
         number - u8::from(number > 4 && !self.has_gap())
     }
 
-    /// The passages of a level-2 section, by the number that it has where there is a gap, such as 3
-    /// for `## 3. Usage example`; none if there is no such section.
+    /// Returns the passages of the section that has this `number` in [`SECTIONS`]. The result is
+    /// empty if the section is missing.
     #[must_use]
     pub fn section(&self, number: u8) -> &[Passage] {
         let number = self.number_here(number);
@@ -116,7 +116,7 @@ impl Handout {
     }
 }
 
-/// The number of a section by its heading: 3 for `3. Usage example`.
+/// Parses the number in a section's heading, such as 3 in `3. Usage example`.
 pub fn section_number(heading: &str) -> Option<u8> {
     heading.split_once('.')?.0.parse().ok()
 }
@@ -127,9 +127,13 @@ pub fn anchors(page: &Handout) -> impl Iterator<Item = (&Heading, String)> {
     page.headings().map(move |heading| {
         let mut anchor = heading.text.to_lowercase().replace(' ', "-");
         anchor.retain(|letter| letter.is_alphanumeric() || matches!(letter, '-' | '_'));
-        match *(counts.entry(anchor.clone()).and_modify(|it| *it += 1)).or_insert(0) {
-            0 => (heading, anchor),
-            count => (heading, format!("{anchor}-{count}")),
+
+        // A repeated heading gets a numbered anchor.
+        let count = counts.entry(anchor.clone()).or_insert(0);
+        if *count > 0 {
+            anchor = format!("{anchor}-{count}");
         }
+        *count += 1;
+        (heading, anchor)
     })
 }

@@ -7,21 +7,21 @@ use super::document::Handout;
 /// A program that the handout shows.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Example {
-    /// Its text.
+    /// The program's source code.
     pub code: String,
-    /// The handout's line that its first line is.
+    /// The line of the handout on which the code begins.
     pub line: usize,
 }
 
-/// What rustdoc takes for an order not to run a block.
+/// The rustdoc attributes for blocks that are not expected to run successfully.
 const NOT_RUN: [&str; 4] = ["ignore", "no_run", "should_panic", "compile_fail"];
 
 impl Handout {
-    /// The one block of section 3 that is a whole program.
+    /// Returns the complete program in section 3.
     ///
     /// # Errors
     ///
-    /// [`HandoutBreach`] if there is none, or several, or if it is marked as one not to run.
+    /// Fails unless there is exactly one such program, and it is meant to run.
     pub fn usage_example(&self) -> Result<Example, HandoutBreach> {
         let section = self.section(3);
         let programs: Vec<&Block> = section

@@ -1,15 +1,14 @@
-//! From Markdown to passages.
+//! Splits Markdown into passages.
 
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
 
 use super::contents::{Block, Heading, Link, Passage, Span, Table};
 
-/// The passages of a Markdown text.
 pub(super) fn passages(text: &str) -> Vec<Passage> {
     let options = Options::ENABLE_TABLES | Options::ENABLE_TASKLISTS;
     let mut reader = Reader::new(text);
     for (event, range) in Parser::new_ext(text, options).into_offset_iter() {
-        reader.take(event, range.start);
+        reader.handle(event, range.start);
     }
     reader.finish()
 }
@@ -41,7 +40,7 @@ impl Reader {
         self.line_starts.partition_point(|start| *start <= byte)
     }
 
-    fn take(&mut self, event: Event<'_>, at: usize) {
+    fn handle(&mut self, event: Event<'_>, at: usize) {
         let line = self.line(at);
         match event {
             Event::Start(tag) => self.start(tag, line),
@@ -51,13 +50,13 @@ impl Reader {
                     text: text.to_string(),
                     line,
                 });
-                self.text(&text);
+                self.push_prose(&text);
             }
-            Event::Text(text) => self.words(&text, line),
-            // What Markdown takes for a tag is most often a type's argument, as in `Vec<u8>`.
-            Event::InlineHtml(text) | Event::Html(text) => self.text(&text),
-            Event::SoftBreak => self.text(" "),
-            Event::HardBreak => self.text("\n"),
+            Event::Text(text) => self.push_text(&text, line),
+            // What looks like an HTML tag is usually a generic argument, as in `Vec<u8>`.
+            Event::InlineHtml(text) | Event::Html(text) => self.push_prose(&text),
+            Event::SoftBreak => self.push_prose(" "),
+            Event::HardBreak => self.push_prose("\n"),
             Event::TaskListMarker(true) => self.current.ticked.push(line),
             _ => {}
         }
@@ -75,12 +74,11 @@ impl Reader {
             }
             Tag::CodeBlock(kind) => {
                 let language = language(&kind);
-                let (code, code_line) = (String::new(), line);
                 self.block = Some(Block {
                     language,
-                    code,
+                    code: String::new(),
                     line,
-                    code_line,
+                    code_line: line,
                 });
             }
             Tag::Table(_) => self.current.tables.push(Table::default()),
@@ -122,13 +120,13 @@ impl Reader {
                 }
             }
             TagEnd::Strong => self.current.bold.extend(self.bold.take()),
-            TagEnd::Paragraph | TagEnd::Item | TagEnd::HtmlBlock => self.text("\n"),
+            TagEnd::Paragraph | TagEnd::Item | TagEnd::HtmlBlock => self.push_prose("\n"),
             _ => {}
         }
     }
 
-    /// Text that may be a code block's.
-    fn words(&mut self, text: &str, line: usize) {
+    /// Appends text to the open code block, or else to the surrounding prose.
+    fn push_text(&mut self, text: &str, line: usize) {
         match &mut self.block {
             Some(block) => {
                 if block.code.is_empty() {
@@ -136,11 +134,11 @@ impl Reader {
                 }
                 block.code.push_str(text);
             }
-            None => self.text(text),
+            None => self.push_prose(text),
         }
     }
 
-    fn text(&mut self, text: &str) {
+    fn push_prose(&mut self, text: &str) {
         if let Some(bold) = &mut self.bold {
             bold.text.push_str(text);
         }
@@ -158,7 +156,7 @@ impl Reader {
             ..Passage::default()
         };
         if let Some(heading) = &next.heading {
-            // Inline code and links of the heading itself were met before it ended.
+            // The heading's own code and links were added to the previous passage, so move them.
             let line = heading.line;
             let moved = |span: &mut Span| span.line == line;
             next.code = self.current.code.extract_if(.., moved).collect();

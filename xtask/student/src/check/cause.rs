@@ -1,16 +1,15 @@
-//! Why a public test has failed.
+//! Works out why a public test has failed.
 
 use rules::rerun::{Finished, Program, Transcript};
 
 use crate::excerpt;
 
-/// The most lines of a message that are shown.
-const LINES: usize = 20;
+const MAX_MESSAGE_LINES: usize = 20;
 
 #[derive(Debug, PartialEq, Eq)]
 pub struct Cause {
     pub message: String,
-    /// As `file:line`, seen from the workspace.
+    /// The location as `file:line`, relative to the workspace.
     pub place: Option<String>,
     pub kind: Kind,
 }
@@ -26,31 +25,22 @@ pub enum Kind {
 }
 
 impl Cause {
-    /// A panic in the student's code comes first: the test's own panic, or its waiting in vain, only follows from it.
+    /// Explains a failed run. A panic in the student's code takes priority, because a later panic
+    /// or timeout in the test is only its consequence.
     pub fn of(finished: &Finished, transcript: &Transcript, program: &Program) -> Self {
         let own = transcript.students_panic();
-        let panic = own.or(transcript.panics.last().filter(|_| finished.has_ended));
-        let Some(panic) = panic.filter(|_| finished.crash().is_none()) else {
-            let (limit, mib) = (program.limit, program.memory_mib);
-            let message = match finished.crash() {
-                Some(crash) => crash.replace(
-                    "of memory",
-                    &format!("of memory (the grader allows {mib} MiB)"),
-                ),
-                None if finished.has_ended => format!("the test ended with {}", finished.status),
-                None => format!(
-                    "a call does not return, so the test was stopped after {limit:?}: look for an \
-                     endless loop, a lock that is taken twice, or a wait for a message that is \
-                     never sent"
-                ),
-            };
-            return Self {
-                message,
-                place: None,
-                kind: Kind::PanicOrHang,
-            };
+        let panic = if finished.crash().is_some() {
+            None
+        } else if finished.has_ended {
+            own.or(transcript.panics.last())
+        } else {
+            own
         };
-        let text = excerpt::message(&panic.message, LINES);
+        let Some(panic) = panic else {
+            return Self::without_panic(finished, program);
+        };
+
+        let text = excerpt::message(&panic.message, MAX_MESSAGE_LINES);
         let (kind, message) = match own {
             _ if text.starts_with("not yet implemented") => {
                 (Kind::Todo, "the test has reached a `todo!()`".to_owned())
@@ -67,9 +57,33 @@ impl Cause {
             kind,
         }
     }
+
+    /// Explains a crash, an early exit or a timeout.
+    fn without_panic(finished: &Finished, program: &Program) -> Self {
+        let limit = program.limit;
+        let mib = program.memory_mib;
+        let message = match finished.crash() {
+            Some(crash) => crash.replace(
+                "of memory",
+                &format!("of memory (the grader allows {mib} MiB)"),
+            ),
+            None if finished.has_ended => format!("the test ended with {}", finished.status),
+            None => format!(
+                "a call does not return, so the test was stopped after {limit:?}: look for an \
+                 endless loop, a lock that is taken twice, or a wait for a message that is \
+                 never sent"
+            ),
+        };
+        Self {
+            message,
+            place: None,
+            kind: Kind::PanicOrHang,
+        }
+    }
 }
 
-/// Public tests give `assert_eq!` the actual value first.
+/// Relabels the `left` and `right` of a failed `assert_eq!` as `got` and `expected`. Public tests
+/// always pass the actual value first.
 pub fn reword(message: &str) -> String {
     let Some(rest) = message.strip_prefix("assertion `left == right` failed") else {
         return message.to_owned();
@@ -88,16 +102,18 @@ mod tests {
     #[cfg(unix)]
     fn a_process_that_ends_without_a_panic_is_reported_with_its_status() {
         let mut program = super::Program::default();
-        (program.path, program.folder) = ("/bin/sh".into(), ".".into());
+        program.path = "/bin/sh".into();
+        program.folder = ".".into();
         program.arguments = vec!["-c".to_owned(), "echo term 3; exit 7".to_owned()];
-        (program.limit, program.memory_mib) = (std::time::Duration::from_secs(60), 512);
+        program.limit = std::time::Duration::from_secs(60);
+        program.memory_mib = 512;
         let rerun = program.run_whole().unwrap();
         let cause = super::Cause::of(&rerun.finished, &rerun.transcript, &program);
         assert_eq!(cause.message, "the test ended with exit status: 7");
     }
 
     #[test]
-    fn a_failed_comparison_says_what_came_and_what_was_expected() {
+    fn a_failed_comparison_labels_the_actual_and_expected_values() {
         let message =
             "assertion `left == right` failed: two ticks are two events\n  left: 1\n right: 2";
         let expected = "two ticks are two events\n     got: 1\nexpected: 2";

@@ -3,13 +3,13 @@
 use rules::catalogue::{Exercise, PublicTest};
 
 use super::cause::Cause;
-use crate::state::Share;
+use crate::state::Score;
 
 pub struct Checked {
     pub outcome: Outcome,
-    /// What else the student should know. A note of several lines is printed as it is.
+    /// Further remarks for the student. Notes with several lines are not wrapped.
     pub notes: Vec<String>,
-    /// The compiler's, about the student's code.
+    /// The compiler's warnings about the student's code.
     pub warnings: Vec<String>,
 }
 
@@ -29,17 +29,18 @@ impl Checked {
     }
 }
 
-/// The stage at which a check ended, with its faults.
+/// The stage at which a check ended, with the problems that it found.
 pub enum Outcome {
     /// A file is missing or cannot be read.
     Unreadable(Vec<String>),
     Refused(Vec<String>),
     PrototypeBroken(Vec<String>),
     DoesNotCompile(Vec<String>),
-    /// The grader can build the code, but not with the student's own solution of an earlier exercise.
+    /// The grader can build the code, but not with the student's own solution of an earlier
+    /// exercise.
     EarlierExerciseBroken(Vec<String>),
     Tested {
-        /// In the order of the handout.
+        /// The failed tests, in the order in which the student should work on them.
         failed: Vec<FailedTest>,
         /// Whether the sources differ from the starter.
         is_started: bool,
@@ -78,12 +79,12 @@ impl Outcome {
     }
 
     /// How many of the public tests pass.
-    pub fn share(&self, exercise: &Exercise) -> Share {
+    pub fn score(&self, exercise: &Exercise) -> Score {
         let total = exercise.public_tests.len();
         let passed = match self {
             Self::Tested { failed, .. } => total - failed.len(),
             _ => 0,
         };
-        Share { passed, total }
+        Score { passed, total }
     }
 }

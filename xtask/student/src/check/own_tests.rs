@@ -1,5 +1,5 @@
-//! The tests that the student has written or edited. They are built as `cargo test` builds them, apart from the solution:
-//! a fault in them never counts against it.
+//! Checks the tests that the student has written or edited. They get a separate build, like that of
+//! `cargo test`, so that an error in them never counts against the solution.
 
 use rules::catalogue::Exercise;
 use rules::rerun::IsObsolete;
@@ -7,13 +7,13 @@ use rules::source::Files;
 
 use super::outcome::FailedTest;
 use super::test_process::{self, TestBinary};
-use crate::cargo::{self, Build, CompileError};
+use crate::cargo::{self, Build, Diagnostic};
 use crate::exit::Failure;
 use crate::sources;
 use crate::terminal::wrap;
 use crate::workspace::Workspace;
 
-/// How the starter mounts the public tests, without white space.
+/// The starter's declaration of the public tests, with all whitespace removed.
 const MOUNT: &str = "#[cfg(test)]#[path=\"../public/mod.rs\"]modpublic;";
 
 pub struct OwnTests<'a> {
@@ -27,8 +27,8 @@ pub struct OwnTests<'a> {
 }
 
 impl OwnTests<'_> {
-    /// Returns notes for the student. A public test that has `failed` runs again if the student has edited the public
-    /// tests, so that the lines and the output are those of the student's version.
+    /// Builds the student's tests, and returns notes about them. If the public tests were edited,
+    /// the first failure is rerun, so that its line numbers and output match the student's version.
     pub fn check(
         &self,
         failed: &mut [FailedTest],
@@ -50,6 +50,7 @@ impl OwnTests<'_> {
         } else if !has_tests_folder && !self.has_tests_in_library() {
             return Ok(notes);
         }
+
         match cargo::build_tests(self.workspace.root(), package, has_tests_folder) {
             Ok(Build::Errors(errors)) => notes.extend(self.note_on(&errors)),
             Ok(Build::Binary(binary)) if !edited.is_empty() => {
@@ -78,7 +79,7 @@ impl OwnTests<'_> {
         pairs.any(|(all, solution)| dense(all).replace(MOUNT, "") != dense(solution))
     }
 
-    fn note_on(&self, errors: &[CompileError]) -> Option<String> {
+    fn note_on(&self, errors: &[Diagnostic]) -> Option<String> {
         let package = &self.exercise.spec.package;
         let first = errors.iter().find(|error| self.is_in_tests(error))?;
         let effect = match self.exercise.spec.student_tests_percent {
@@ -95,7 +96,8 @@ impl OwnTests<'_> {
         Some(format!("{}{}", wrap(&text, ""), first.rendered))
     }
 
-    fn is_in_tests(&self, error: &CompileError) -> bool {
+    /// Whether the error is on a line of this exercise that is not part of the solution.
+    fn is_in_tests(&self, error: &Diagnostic) -> bool {
         let folder = format!("crates/{}/", self.exercise.spec.package);
         error.file.strip_prefix(&folder).is_some_and(|path| {
             let index = error.line.checked_sub(1);

@@ -1,4 +1,4 @@
-//! The text of a check: one line for all stages, then the first fault.
+//! Formats the result of a check: a one-line summary, followed by the first problem.
 
 use rules::catalogue::Exercise;
 use rules::rerun::CAN_LIMIT_MEMORY;
@@ -9,11 +9,11 @@ use crate::excerpt::last_lines;
 use crate::terminal::{BAD, BOLD, FAINT, GOOD, wrap};
 use crate::workspace::Workspace;
 
-/// The most lines of a test's prints that are shown, and the most warnings.
-const PRINTED_LINES: usize = 20;
-const WARNINGS: usize = 3;
+/// The maximum number of lines that are shown of a test's output.
+const MAX_PRINTED_LINES: usize = 20;
+const MAX_WARNINGS: usize = 3;
 
-/// The findings, and what to do next.
+/// Returns the [`findings`], followed by advice on what to do next.
 pub fn report(workspace: &Workspace, exercise: &Exercise, checked: &Checked, all: bool) -> String {
     let advice = match &checked.outcome {
         outcome if outcome.is_success() => wrap(
@@ -51,22 +51,25 @@ pub fn report(workspace: &Workspace, exercise: &Exercise, checked: &Checked, all
     findings(exercise, checked, all) + &advice
 }
 
-/// The summary, the first fault or `all`, and the notes.
+/// Formats the summary, problems, warnings and notes. Unless `all` is set, only the first problem
+/// and the first few warnings are shown.
 pub fn findings(exercise: &Exercise, checked: &Checked, all: bool) -> String {
-    let (package, outcome) = (&exercise.spec.package, &checked.outcome);
+    let package = &exercise.spec.package;
+    let outcome = &checked.outcome;
     let mut text = format!("{}\n", summary(exercise, outcome));
-    let faults = faults(package, outcome, PRINTED_LINES);
-    let limit = |most: usize| if all { usize::MAX } else { most };
-    let shown = faults.len().min(limit(1));
-    text += &faults[..shown].concat();
-    if faults.len() > shown {
+    let problems = problems(package, outcome, MAX_PRINTED_LINES);
+    let limit = |max: usize| if all { usize::MAX } else { max };
+    let shown = problems.len().min(limit(1));
+    text += &problems[..shown].concat();
+    if problems.len() > shown {
         text += &format!(
             "To see {} more, run: cargo xtask check {package} --all\n",
-            faults.len() - shown
+            problems.len() - shown
         );
     }
+
     let warnings = &checked.warnings;
-    let shown = warnings.len().min(limit(WARNINGS));
+    let shown = warnings.len().min(limit(MAX_WARNINGS));
     text.extend(warnings[..shown].iter().map(|it| format!("{it}\n")));
     if let more @ 1.. = warnings.len() - shown {
         text += &format!("To see {more} more warnings, run: cargo xtask check {package} --all\n");
@@ -74,21 +77,24 @@ pub fn findings(exercise: &Exercise, checked: &Checked, all: bool) -> String {
     text + &notes(exercise, checked).concat()
 }
 
-/// Returns versions of the summary and the first fault, with less and less of the test's output.
+/// Returns versions of the summary and the first problem, with less and less of the test's output.
 pub fn first_finding(exercise: &Exercise, outcome: &Outcome) -> Vec<String> {
     let summary = summary(exercise, outcome);
     let version = |printed_lines| {
-        let faults = faults(&exercise.spec.package, outcome, printed_lines);
-        format!("{summary}\n{}", faults.first().map_or("", String::as_str))
+        let problems = problems(&exercise.spec.package, outcome, printed_lines);
+        format!("{summary}\n{}", problems.first().map_or("", String::as_str))
     };
-    (0..=PRINTED_LINES).rev().map(version).collect()
+    (0..=MAX_PRINTED_LINES).rev().map(version).collect()
 }
 
 /// Returns what else the student should know, such as the result of the stories.
 pub fn notes(exercise: &Exercise, checked: &Checked) -> Vec<String> {
-    let render = |note: &String| match note.contains('\n') {
-        true => format!("{note}\n"),
-        false => wrap(note, ""),
+    let render = |note: &String| {
+        if note.contains('\n') {
+            format!("{note}\n")
+        } else {
+            wrap(note, "")
+        }
     };
     let mut notes: Vec<String> = checked.notes.iter().map(render).collect();
     if checked.outcome.is_success() && !CAN_LIMIT_MEMORY {
@@ -101,14 +107,14 @@ pub fn notes(exercise: &Exercise, checked: &Checked) -> Vec<String> {
     notes
 }
 
-fn faults(package: &str, outcome: &Outcome, printed_lines: usize) -> Vec<String> {
+fn problems(package: &str, outcome: &Outcome, printed_lines: usize) -> Vec<String> {
     match outcome {
-        Outcome::Unreadable(faults)
-        | Outcome::Refused(faults)
-        | Outcome::PrototypeBroken(faults) => {
+        Outcome::Unreadable(problems)
+        | Outcome::Refused(problems)
+        | Outcome::PrototypeBroken(problems) => {
             let marked =
-                |fault: &String| format!("{BAD}✗{BAD:#} {}", wrap(fault, "  ").trim_start());
-            faults.iter().map(marked).collect()
+                |problem: &String| format!("{BAD}✗{BAD:#} {}", wrap(problem, "  ").trim_start());
+            problems.iter().map(marked).collect()
         }
         Outcome::DoesNotCompile(errors) | Outcome::EarlierExerciseBroken(errors) => {
             errors.iter().map(|it| format!("{it}\n")).collect()
@@ -117,15 +123,11 @@ fn faults(package: &str, outcome: &Outcome, printed_lines: usize) -> Vec<String>
             is_started: false, ..
         } => Vec::new(),
         Outcome::Tested { failed, .. } => {
-            // Tests that end in one panic have one fault.
+            // If several tests panic at the same place, report only the first.
             let mut places = std::collections::BTreeSet::new();
-            let is_new = |it: &&FailedTest| {
-                let place = it
-                    .cause
-                    .place
-                    .as_ref()
-                    .filter(|_| it.cause.kind == Kind::PanicOrHang);
-                place.is_none_or(|place| places.insert(place.clone()))
+            let is_new = |test: &&FailedTest| match &test.cause.place {
+                Some(place) if test.cause.kind == Kind::PanicOrHang => places.insert(place.clone()),
+                _ => true,
             };
             failed
                 .iter()
@@ -136,7 +138,7 @@ fn faults(package: &str, outcome: &Outcome, printed_lines: usize) -> Vec<String>
     }
 }
 
-/// The stages in one line, up to the first with a fault.
+/// Summarises the stages on one line, up to the first that failed.
 pub fn summary(exercise: &Exercise, outcome: &Outcome) -> String {
     let stages = match outcome {
         Outcome::Unreadable(_) => format!("{BAD}the sources cannot be read{BAD:#}"),
@@ -144,7 +146,8 @@ pub fn summary(exercise: &Exercise, outcome: &Outcome) -> String {
         Outcome::PrototypeBroken(_) => format!("rules ok, {BAD}differs from the prototype{BAD:#}"),
         Outcome::DoesNotCompile(_) => format!("{BAD}does not compile{BAD:#}"),
         Outcome::EarlierExerciseBroken(_) => format!(
-            "rules ok, prototype ok, compiles, {BAD}your earlier exercise keeps the public tests from running{BAD:#}"
+            "rules ok, prototype ok, compiles, {BAD}your earlier exercise keeps the public tests \
+             from running{BAD:#}"
         ),
         Outcome::Tested {
             is_started: false,
@@ -158,10 +161,10 @@ pub fn summary(exercise: &Exercise, outcome: &Outcome) -> String {
         Outcome::Tested { story_fails, .. } => {
             let stories = if *story_fails { ", a story fails" } else { "" };
             let style = if outcome.is_success() { GOOD } else { BAD };
-            let share = outcome.share(exercise);
+            let score = outcome.score(exercise);
             format!(
                 "rules ok, prototype ok, compiles, {style}public tests {} of {}{stories}{style:#}",
-                share.passed, share.total
+                score.passed, score.total
             )
         }
     };
@@ -172,10 +175,8 @@ fn failed_test(package: &str, failed: &FailedTest, printed_lines: usize) -> Stri
     let FailedTest { test, cause, .. } = failed;
     let function = test.name.rsplit("::").next().unwrap_or_default();
     let mut text = format!("{BAD}✗ {} (failed){BAD:#}", function.replace('_', " "));
-    if let Some(section) = test
-        .section
-        .as_ref()
-        .filter(|_| cause.kind != Kind::PanicOrHang)
+    if let Some(section) = &test.section
+        && cause.kind != Kind::PanicOrHang
     {
         text += &format!("  (handout {section})");
     }

@@ -1,4 +1,4 @@
-//! The grader's stages up to the binary: rules, prototype, compiler.
+//! Repeats the grader's first stages: checking the rules and the prototype, and compiling.
 
 use rules::catalogue::Exercise;
 use rules::contract::{self, Probes};
@@ -10,7 +10,7 @@ use super::outcome::{Checked, FailedTest, Outcome};
 use super::stage::{self, Earlier, Stage};
 use super::test_process::{self, TestBinary};
 use super::warnings;
-use crate::cargo::{self, Binary, Build, CompileError, Metadata};
+use crate::cargo::{self, Binary, Build, Diagnostic, Metadata};
 use crate::exit::Failure;
 use crate::sources;
 use crate::workspace::Workspace;
@@ -21,7 +21,7 @@ pub struct Solution<'a> {
     package: &'a str,
     given: &'a Given,
     metadata: Metadata,
-    /// The earlier exercises that it uses.
+    /// The earlier exercises that this one depends on.
     earlier: Vec<&'a str>,
 }
 
@@ -53,7 +53,7 @@ impl<'a> Solution<'a> {
         })
     }
 
-    /// The inner error says why the public tests cannot run.
+    /// Checks and compiles the `library`. The inner error explains why the public tests cannot run.
     pub fn compile(&self, library: &Files) -> Result<Result<Compiled, Checked>, Failure> {
         let tree = match SourceTree::parse(library) {
             Ok(tree) => tree.without_tests(),
@@ -62,6 +62,7 @@ impl<'a> Solution<'a> {
         if let Some(refused) = self.refusals(&tree, &self.given.packages[self.package].linked) {
             return Ok(Err(refused.into()));
         }
+
         let contract = self.workspace.contract(self.exercise)?;
         let breaches = contract::check(&tree, &contract);
         if !breaches.is_empty() {
@@ -71,24 +72,31 @@ impl<'a> Solution<'a> {
             });
             return Ok(Err(Outcome::PrototypeBroken(located.collect()).into()));
         }
-        let (tree, probes) = (tree.without_test_functions(), contract::probes(&contract));
+
+        // Rewrite the sources as the grader does.
+        let tree = tree.without_test_functions();
+        let probes = contract::probes(&contract);
         let mut admitted = policy::neutralise(&tree);
         if contract::shadows_trait_methods(&tree, &contract) {
             let tree = SourceTree::parse(&admitted).map_err(|errors| Failure::bug(&errors[0]))?;
             admitted = contract::hide_shadowing_methods(&tree, &contract);
         }
         let staged = stage::with_tests(admitted, &probes.code);
+
+        // Building against the starters of earlier exercises shows that only their prototypes are
+        // used. Running the tests then needs a second build, with the student's solutions.
         let binary = match self.stage().build(&staged, Earlier::Starters)? {
             Build::Errors(errors) => {
-                // A crate that the student has added to the manifest has a rule of its own.
+                // If the student has added a dependency, the policy gives the clearer message.
                 let outcome = self.refusals(&tree, &self.metadata.dependencies);
-                let outcome = outcome.unwrap_or_else(|| self.rejected(errors, &probes));
-                let notes = self.differences_from_home(&staged)?;
+                let outcome = outcome.unwrap_or_else(|| self.classify_errors(errors, &probes));
+                let notes = self.differences_from_cargo_test(&staged)?;
                 return Ok(Err(Checked::with_notes(outcome, notes)));
             }
             Build::Binary(binary) if self.earlier.is_empty() => Ok(binary),
             Build::Binary(_) => self.build_with_own(&staged)?,
         };
+
         let sources = tree.texts();
         Ok(match binary {
             Ok(binary) => Ok(Compiled {
@@ -106,7 +114,7 @@ impl<'a> Solution<'a> {
         })
     }
 
-    /// A note if a test has failed in the code of an earlier exercise.
+    /// Returns a note if a test failed inside the student's solution to an earlier exercise.
     pub fn note_on(&self, failed: &[FailedTest]) -> Option<String> {
         let mut places = failed.iter().filter_map(|it| it.cause.place.as_deref());
         let is_earlier = |place: &str| {
@@ -137,7 +145,8 @@ impl<'a> Solution<'a> {
         (!refusals.is_empty()).then(|| Outcome::Refused(located.collect()))
     }
 
-    /// The compiler explains a syntax error better than our parser.
+    /// Reports syntax errors in the compiler's words if possible, which are clearer than our
+    /// parser's.
     fn explain_syntax(&self, library: &Files, errors: &[SyntaxError]) -> Result<Checked, Failure> {
         let (mut files, _) = sources::test_files(&self.workspace.folder(self.exercise))?;
         files.extend(library.clone());
@@ -158,12 +167,16 @@ impl<'a> Solution<'a> {
         let has_tests = errors.iter().any(|it| library[&it.path].contains("test]"));
         let note = "A syntax error in one of your own tests also breaks your solution if both are \
                     in the same file.";
-        let notes = Vec::from_iter(has_tests.then(|| note.to_owned()));
+        let mut notes = Vec::new();
+        if has_tests {
+            notes.push(note.to_owned());
+        }
         Ok(Checked::with_notes(outcome, notes))
     }
 
-    /// Errors in `src/` come first: the others may only follow from them.
-    fn rejected(&self, mut errors: Vec<CompileError>, probes: &Probes) -> Outcome {
+    /// Classifies the compiler's errors. Those in `src/` come first, since they may cause the
+    /// others.
+    fn classify_errors(&self, mut errors: Vec<Diagnostic>, probes: &Probes) -> Outcome {
         let folder = format!("crates/{}", self.package);
         let sources = format!("{folder}/src/");
         let probe_file = format!("{folder}/{}", stage::PROBES);
@@ -184,7 +197,8 @@ impl<'a> Solution<'a> {
         Outcome::DoesNotCompile(errors.into_iter().map(|it| it.rendered).collect())
     }
 
-    /// The binary with the student's own earlier exercises, or what is wrong with them.
+    /// Builds against the student's own solutions to earlier exercises. The inner error lists the
+    /// problems that prevent this.
     fn build_with_own(&self, staged: &Files) -> Result<Result<Binary, Vec<String>>, Failure> {
         let mut own = Vec::new();
         for name in &self.earlier {
@@ -199,12 +213,13 @@ impl<'a> Solution<'a> {
         })
     }
 
-    /// Why code may compile with `cargo test`, and not for the grader.
-    fn differences_from_home(&self, staged: &Files) -> Result<Vec<String>, Failure> {
+    /// Returns notes on why the code might compile with `cargo test`, but not for the grader.
+    fn differences_from_cargo_test(&self, staged: &Files) -> Result<Vec<String>, Failure> {
         let mut notes = Vec::new();
         if !self.earlier.is_empty() && self.build_with_own(staged)?.is_ok() {
             notes.push(format!(
-                "{} Items that you have added there do not exist for the grader; move them into crates/{}.",
+                "{} Items that you have added there do not exist for the grader; move them into \
+                 crates/{}.",
                 self.grader_uses_references(),
                 self.package
             ));
@@ -219,7 +234,7 @@ impl<'a> Solution<'a> {
             notes.extend(counted.map(|path| {
                 format!(
                     "You have changed crates/{name}/{path}. The grader uses the original \
-                         file, and so does this check."
+                     file, and so does this check."
                 )
             }));
         }

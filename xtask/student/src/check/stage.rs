@@ -1,5 +1,5 @@
-//! A workspace below `target/check/`, in which sources are built with the given manifests, libraries and public tests.
-//! Nothing else that the student has changed reaches it.
+//! Builds the student's sources in a staging workspace below `target/check/`. It has the original
+//! manifests, libraries and public tests, so the student's changes to those have no effect.
 
 use std::path::{Path, PathBuf};
 
@@ -12,16 +12,17 @@ use crate::{sources, state};
 
 /// The module of the public tests.
 pub const PUBLIC: &str = "__public";
-/// The file of the code that compiles only if the prototype is kept.
+/// The file with the probes, which compile only if the code matches the prototype.
 pub const PROBES: &str = "prototype.rs";
 
-/// Cargo would take a staged package for the student's own, since it has the same path in its workspace, and each would
-/// overwrite the other's build. A different number of codegen units tells them apart, and changes no behaviour.
-const UNITS_OF_STAGED: u32 = 255;
-/// The same for the starters of earlier exercises.
-const UNITS_OF_STARTERS: u32 = 254;
+/// Cargo would take a staged package for the student's own, since it has the same path in its
+/// workspace, and each would overwrite the other's build. A different number of codegen units tells
+/// them apart, and changes no behaviour.
+const STAGED_CODEGEN_UNITS: u32 = 255;
+/// Keeps the builds of earlier exercises' starters apart from the staged solutions.
+const STARTER_CODEGEN_UNITS: u32 = 254;
 
-/// What a stage has in place of the earlier exercises that the exercise uses.
+/// Which version of the earlier exercises to build against.
 #[derive(Clone, Copy)]
 pub enum Earlier<'a> {
     /// Their starters, which have exactly the items of the prototypes.
@@ -33,11 +34,11 @@ pub enum Earlier<'a> {
 pub struct Stage<'a> {
     /// The students' workspace.
     pub root: &'a Path,
-    /// Cargo's target folder: the stage shares its compiled libraries.
+    /// The workspace's target folder, whose compiled libraries the stage reuses.
     pub target: &'a Path,
     pub given: &'a Given,
     pub package: &'a str,
-    /// The exercises among the packages that it uses.
+    /// The dependencies of `package` that are exercises themselves.
     pub earlier_exercises: &'a [&'a str],
 }
 
@@ -59,6 +60,8 @@ impl Stage<'_> {
             .arg(folder.join("Cargo.toml"));
         cargo.arg("--target-dir").arg(self.target);
         cargo.env("CARGO_ENCODED_RUSTFLAGS", "");
+
+        // Stage each package, overriding profile settings that would change its behaviour.
         let mut files = self.given.root.clone();
         let used = self.given.packages[self.package].uses.iter();
         for name in used.map(String::as_str).chain([self.package]) {
@@ -69,9 +72,9 @@ impl Stage<'_> {
             cargo.env(variable, value);
             let is_starter = replaced.is_none() && self.earlier_exercises.contains(&name);
             let units = if is_starter {
-                UNITS_OF_STARTERS
+                STARTER_CODEGEN_UNITS
             } else {
-                UNITS_OF_STAGED
+                STAGED_CODEGEN_UNITS
             };
             for setting in [
                 &format!("codegen-units={units}"),
@@ -84,7 +87,8 @@ impl Stage<'_> {
             let placed = package.into_iter();
             files.extend(placed.map(|(path, text)| (format!("crates/{name}/{path}"), text)));
         }
-        lay_out(&folder, &files)?;
+
+        sync_folder(&folder, &files)?;
         cargo::build_staged_tests(cargo, self.package, &folder)
     }
 
@@ -98,7 +102,8 @@ impl Stage<'_> {
     }
 }
 
-/// The sources with the public tests and the probes mounted behind their last line.
+/// Adds the modules of the public tests and the probes. They are declared at the end of the crate
+/// root, so that line numbers do not change.
 pub fn with_tests(mut sources: Files, probes: &str) -> Files {
     let mounts = format!(
         "\n#[cfg(test)] #[allow(warnings)] #[path = \"../public/mod.rs\"] mod {PUBLIC};\
@@ -112,8 +117,8 @@ pub fn with_tests(mut sources: Files, probes: &str) -> Files {
     sources
 }
 
-/// Cargo knows a changed file only by its time, but a changed variable by its value. So the crate reads a variable, which
-/// is returned with the checksum of the files.
+/// Makes the crate depend on an environment variable, and returns its name and a checksum to set it
+/// to. Cargo compares variables by value but files only by time, so this catches every change.
 fn track_by_content(package: &str, files: &mut Files) -> (String, String) {
     let variable = format!("CHECKSUM_OF_{}", package.replace('-', "_").to_uppercase());
     let all: String = files
@@ -126,9 +131,10 @@ fn track_by_content(package: &str, files: &mut Files) -> (String, String) {
     (variable, checksum(all.as_bytes()))
 }
 
-/// Makes the folder hold these files and no others. Those that are right already keep their times.
-fn lay_out(folder: &Path, files: &Files) -> Result<(), Failure> {
-    let fault =
+/// Writes these files and removes other sources. Unchanged files are not touched, to avoid a
+/// rebuild.
+fn sync_folder(folder: &Path, files: &Files) -> Result<(), Failure> {
+    let write_error =
         |path: &Path, error| Failure::setup(format!("cannot write {}: {error}", path.display()));
     let wanted: Vec<(PathBuf, &String)> = files
         .iter()
@@ -138,7 +144,7 @@ fn lay_out(folder: &Path, files: &Files) -> Result<(), Failure> {
         // Another command may be writing a temporary file here.
         let is_temporary = path.extension().is_some_and(|end| end == "tmp");
         if !is_temporary && wanted.iter().all(|(other, _)| *other != path) {
-            sources::remove(&path).map_err(|error| fault(&path, error))?;
+            sources::remove(&path).map_err(|error| write_error(&path, error))?;
         }
     }
     for (path, text) in wanted {

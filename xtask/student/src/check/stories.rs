@@ -1,4 +1,4 @@
-//! The stories of an exercise, and then its simulation with random faults, as the last stage of a check.
+//! The last stage of a check, which runs the stories and then the simulation with random faults.
 
 use std::time::Duration;
 
@@ -11,14 +11,14 @@ use super::test_process::{self, not_run};
 use crate::cargo::{self, Build};
 use crate::excerpt;
 use crate::exit::Failure;
+use crate::report_text::{self, FailedStory};
 use crate::workspace::Workspace;
 
-/// For all stories together. The program ends a single move that hangs much sooner, and names it.
+/// The limit for all stories together. The simulation itself reports a hanging move much sooner.
 const TIME_LIMIT: Duration = Duration::from_secs(120);
-/// The most lines of the program's report that are shown.
-const LINES_SHOWN: usize = 30;
-/// The same for a failed simulation: its first lines say what is wrong.
-const LINES_OF_SIMULATION: usize = 4;
+const MAX_REPORT_LINES: usize = 30;
+/// The first few lines of a failed simulation are enough to say what is wrong.
+const MAX_SIMULATION_LINES: usize = 4;
 
 #[derive(Default)]
 pub struct Stories {
@@ -26,19 +26,21 @@ pub struct Stories {
     pub notes: Vec<String>,
 }
 
-/// While a public test ends at a `todo!()`, in a panic or in a hang, the stories would too, so their program is not even built.
+/// Runs the stories. They are skipped while a public test panics, hangs or reaches a `todo!()`,
+/// because they would fail in the same way.
 pub fn check(
     workspace: &Workspace,
     exercise: &Exercise,
     failed: &[FailedTest],
     is_obsolete: IsObsolete<'_>,
 ) -> Result<Stories, Failure> {
-    let package = workspace.story_package(exercise);
-    let Some(package) =
-        package.filter(|_| failed.iter().all(|it| it.cause.kind == Kind::Assertion))
-    else {
+    let Some(package) = workspace.story_package(exercise) else {
         return Ok(Stories::default());
     };
+    if failed.iter().any(|test| test.cause.kind != Kind::Assertion) {
+        return Ok(Stories::default());
+    }
+
     let program = match cargo::build_program(workspace.root(), package, false)? {
         Build::Binary(it) => test_process::program(&it, workspace, exercise),
         Build::Errors(errors) => {
@@ -52,21 +54,24 @@ pub fn check(
             });
         }
     };
+
     let (all_pass, report) = run(&program, &["test"], is_obsolete)?;
     let shown = match report.last() {
         Some(count) if all_pass => count.clone(),
-        _ => excerpt::last_lines(&report, LINES_SHOWN).0,
+        _ => excerpt::last_lines(&report, MAX_REPORT_LINES).0,
     };
     let mut stories = Stories {
         one_fails: !all_pass,
         notes: vec![shown.trim_end().to_owned()],
     };
+
+    // Random faults are worth trying only once everything else passes.
     if all_pass
         && failed.is_empty()
         && let (false, mut report) = run(&program, &[], is_obsolete)?
         && !is_obsolete()
     {
-        report.truncate(LINES_OF_SIMULATION);
+        report.truncate(MAX_SIMULATION_LINES);
         stories.one_fails = true;
         stories.notes.push(format!(
             "A run with random faults fails:\n    {}\n    To see it: cargo xtask replay {}",
@@ -77,19 +82,18 @@ pub fn check(
     Ok(stories)
 }
 
-/// The command that shows a story which fails by its rule, if the student's code has one.
-pub fn failing(workspace: &Workspace, exercise: &Exercise) -> Option<String> {
+/// Finds a story whose rule the student's code breaks, if there is one.
+pub fn failing(workspace: &Workspace, exercise: &Exercise) -> Option<FailedStory> {
     let package = workspace.story_package(exercise)?;
     let Build::Binary(built) = cargo::build_program(workspace.root(), package, false).ok()? else {
         return None;
     };
     let program = test_process::program(&built, workspace, exercise);
     let (_, report) = run(&program, &["test"], &|| false).ok()?;
-    let command = |line: &String| Some(line[line.find("cargo xtask why")?..].to_owned());
-    report.iter().rev().find_map(command)
+    report_text::failed_story(&report)
 }
 
-/// Whether the program succeeds, and the lines of its report without the student's prints.
+/// Runs the simulation. Returns whether it passed, and its report without the student's own output.
 fn run(
     program: &Program,
     arguments: &[&str],

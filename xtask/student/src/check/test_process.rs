@@ -1,4 +1,5 @@
-//! Runs one test in a process of its own, so that a deadlock or a stack overflow hides no other result.
+//! Runs one test in a process of its own, so that a deadlock or a stack overflow hides no other
+//! result.
 
 use std::time::Duration;
 
@@ -11,10 +12,12 @@ use crate::cargo::Binary;
 use crate::exit::Failure;
 use crate::workspace::Workspace;
 
-/// The binary as a program that runs under the exercise's limits.
+/// Prepares the binary to run under the exercise's time and memory limits.
 pub fn program(binary: &Binary, workspace: &Workspace, exercise: &Exercise) -> Program {
-    let (mut program, limits) = (Program::default(), &exercise.spec.limits);
-    (program.path, program.crates) = (binary.path.clone(), binary.crates.clone());
+    let mut program = Program::default();
+    let limits = &exercise.spec.limits;
+    program.path = binary.path.clone();
+    program.crates = binary.crates.clone();
     program.folder = workspace.folder(exercise);
     program.limit = Duration::from_millis(limits.test_timeout_ms);
     program.memory_mib = limits.memory_mib;
@@ -46,7 +49,7 @@ impl TestBinary {
         program
     }
 
-    /// `None` if the test passes.
+    /// Runs one public test, and returns `None` if it passes.
     pub fn run(
         &self,
         test: &PublicTest,
@@ -59,6 +62,7 @@ impl TestBinary {
         if finished.has_passed() {
             return Ok(None);
         }
+
         let mut transcript = Transcript::read(&finished.output, &program.crates);
         let is_in_a_library = |place: &str| !place.starts_with("crates/");
         if finished.has_ended
@@ -67,7 +71,7 @@ impl TestBinary {
                 .iter()
                 .any(|it| is_in_a_library(&it.place))
         {
-            // Only a backtrace has the student's line.
+            // Run it again with a backtrace, to find the student's line that called the library.
             let again = program
                 .run_whole()
                 .map_err(|error| not_run(&program, &error))?;
@@ -75,6 +79,7 @@ impl TestBinary {
                 transcript = again.transcript;
             }
         }
+
         let cause = Cause::of(&finished, &transcript, &program);
         let prints = transcript.lines.into_iter().filter_map(|line| match line {
             Line::Print(text) => Some(format!("  │ {text}")),

@@ -1,22 +1,23 @@
-//! The compiler's warnings that can point to a mistake. `check` builds the sources without the student's tests and lint
-//! attributes, and a solution may be unfinished, so some warnings say nothing.
+//! Selects the compiler warnings that may point to a mistake. Others arise only because the
+//! solution is unfinished, or because `check` removes the student's tests and lint attributes.
 
 use rules::source::{Enclosing, Files, Place, ROOT_FILE};
 
-use crate::cargo::CompileError;
+use crate::cargo::Diagnostic;
 
 const TODO: &str = "todo!(";
 
-/// `library` has the sources of `package` as they are written, and `built` has them with the tests blanked.
+/// Returns the warnings to show. `library` has the sources as the student wrote them, and `built`
+/// has the same sources with the tests blanked out.
 pub fn worth_showing(
-    warnings: Vec<CompileError>,
+    warnings: Vec<Diagnostic>,
     package: &str,
     library: &Files,
     built: &Files,
 ) -> Vec<String> {
     let folder = format!("crates/{package}/");
     let is_unfinished = built.values().any(|text| text.contains(TODO));
-    let is_worth_it = |warning: &CompileError| {
+    let is_worth_it = |warning: &Diagnostic| {
         let path = warning.file.strip_prefix(&folder).unwrap_or_default();
         let (Some(text), Some(written)) = (built.get(path), library.get(path)) else {
             return false;

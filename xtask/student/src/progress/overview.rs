@@ -1,15 +1,15 @@
-//! What `progress` shows: as a table, or for scripts as JSON.
+//! Formats the student's progress as a table or as JSON.
 
 use std::collections::BTreeMap;
 
 use rules::catalogue::Exercise;
 use serde::Serialize;
 
-use crate::state::{Grade, Share, State};
+use crate::state::{Grade, Score, State};
 use crate::terminal::{BOLD, wrap};
 use crate::workspace::Workspace;
 
-/// Scripts rely on the fields: add to them, and change none.
+/// The output of `progress --json`. Scripts rely on it, so fields may be added but never changed.
 #[derive(Serialize)]
 pub struct Overview<'a> {
     schema_version: u32,
@@ -27,9 +27,9 @@ struct Row<'a> {
     part: Option<&'a str>,
     elective: bool,
     status: Status,
-    public: Option<Share>,
+    public: Option<Score>,
     graded: Option<Grade>,
-    quiz: Option<Share>,
+    quiz: Option<Score>,
     hints: BTreeMap<String, usize>,
     xp: u32,
 }
@@ -144,8 +144,8 @@ impl<'a> Overview<'a> {
     fn line(&self, workspace: &Workspace, row: &Row<'_>) -> String {
         let names = self.exercises.iter().map(|row| row.exercise.len());
         let width = names.max().unwrap_or(0);
-        let share = |share: Option<Share>| match share {
-            Some(Share { passed, total }) => format!("{passed}/{total}"),
+        let score = |score: Option<Score>| match score {
+            Some(Score { passed, total }) => format!("{passed}/{total}"),
             None => "-".to_owned(),
         };
         let remark = match row.status {
@@ -162,9 +162,9 @@ impl<'a> Overview<'a> {
         format!(
             "{:width$}   public {:5}   graded {:5}   quiz {:5}   {remark}",
             row.exercise,
-            share(row.public),
+            score(row.public),
             points.as_deref().unwrap_or("-"),
-            share(row.quiz),
+            score(row.quiz),
         )
     }
 }

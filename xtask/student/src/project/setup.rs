@@ -59,7 +59,8 @@ fn optimised(root: &Path, manifest: &str, package: &str) -> String {
 }
 
 /// Cargo sorts `Cargo.lock` by name, so a project and a new exercise may be inserted at the same
-/// line, which git reports as a conflict. A repository cannot ship the definition of a merge driver.
+/// line, which git reports as a conflict. A repository cannot ship the definition of a merge
+/// driver.
 fn define_merge_driver(root: &Path) {
     let git_config = |arguments: &[&str]| {
         let mut git = Command::new("git");

@@ -12,8 +12,8 @@ use crate::workspace::Workspace;
 use crate::{input, state, terminal};
 
 const LAUNCH_FILE: &str = ".vscode/launch.json";
-/// The first line of a launch file that may be replaced.
-const OURS: &str =
+/// The first line of a launch file that we have generated, and may therefore overwrite.
+const GENERATED_HEADER: &str =
     "// Written by `cargo xtask replay`, which replaces this file while it begins with this line.";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -42,15 +42,14 @@ impl Debugger {
             .with("RUST_BACKTRACE", 1)
             .with(STEP_SECONDS_VARIABLE, 0);
         // `check` compiles a copy of the sources, which has the same lines.
-        let (compiled, real) = (
-            &program.crates,
-            workspace.root().join(sources_folder(&program)),
-        );
+        let compiled = &program.crates;
+        let real = workspace.root().join(sources_folder(&program));
         let (name, flag, mapping, before_program) = match self {
             Self::Gdb => ("gdb", "-ex", "set substitute-path", "--args"),
             Self::Lldb => ("lldb", "-o", "settings set target.source-map", "--"),
-            Self::Editor => return for_an_editor(workspace, &program),
+            Self::Editor => return configure_editor(workspace, &program),
         };
+
         let works = |name: &str| {
             let mut command = Command::new(name);
             command
@@ -60,7 +59,8 @@ impl Debugger {
                 .stderr(Stdio::null());
             command.status().is_ok_and(|status| status.success())
         };
-        // Rust's wrappers show vectors, maps and strings as such, but `rust-lldb` fails if lldb cannot load Python scripts.
+        // Prefer Rust's wrappers, which pretty-print collections. We test them first, because
+        // `rust-lldb` fails if lldb cannot load Python scripts.
         let found = [format!("rust-{name}"), name.to_owned()]
             .into_iter()
             .find(|it| works(it));
@@ -70,7 +70,10 @@ impl Debugger {
                 choices(std::env::consts::OS).join(" or ")
             ))
         })?);
-        debugger.args((self == Self::Gdb).then_some("--quiet"));
+
+        if self == Self::Gdb {
+            debugger.arg("--quiet");
+        }
         if *compiled != real {
             debugger.args([flag, &format!("{mapping} {compiled:?} {real:?}")]);
         }
@@ -79,7 +82,8 @@ impl Debugger {
             .arg(&program.path)
             .args(&program.arguments);
         terminal::print(
-            "Set a breakpoint with `b FILE:LINE`, such as `b lib.rs:40`, and start with `run`. Then `bt` shows the calls.\n",
+            "Set a breakpoint with `b FILE:LINE`, such as `b lib.rs:40`, and start with `run`. \
+             Then `bt` shows the calls.\n",
         );
         hand_over_terminal(program.prepare(&mut debugger))
             .map_err(|error| Failure::setup(format!("{name} cannot be started: {error}")))?;
@@ -87,8 +91,8 @@ impl Debugger {
     }
 }
 
-/// The values of `--debugger` that work on a system, the usual one first. On macOS, gdb must be signed and lacks Apple's
-/// processors. On Windows, it does not read the debug information of Rust's usual toolchain.
+/// Returns the debuggers that work on a system, with the usual choice first. gdb does not support
+/// Apple silicon, and cannot read the debug information of Rust's default Windows toolchain.
 fn choices(system: &str) -> &'static [&'static str] {
     match system {
         "macos" => &["lldb", "editor"],
@@ -97,7 +101,8 @@ fn choices(system: &str) -> &'static [&'static str] {
     }
 }
 
-/// How to run the command `replay` in a debugger on a system, as [`std::env::consts::OS`] names it.
+/// Explains how to run the `replay` command in a debugger. `system` is a value of
+/// [`std::env::consts::OS`].
 pub fn advice(replay: &str, system: &str) -> String {
     let choices = choices(system);
     format!(
@@ -108,7 +113,8 @@ pub fn advice(replay: &str, system: &str) -> String {
     )
 }
 
-/// A terminal sends Ctrl-C to all its processes, and it would end this one. So the debugger takes this one's place.
+/// Replaces this process with the debugger. Otherwise, a Ctrl-C meant for the debugger would kill
+/// us.
 #[cfg(unix)]
 fn hand_over_terminal(debugger: &mut Command) -> std::io::Result<()> {
     use std::os::unix::process::CommandExt;
@@ -116,7 +122,7 @@ fn hand_over_terminal(debugger: &mut Command) -> std::io::Result<()> {
     Err(debugger.exec())
 }
 
-/// A console sends Ctrl-C to all its processes, and it would end this one. So this one ignores it, as cargo does.
+/// Runs the debugger while ignoring Ctrl-C, which a console sends to all of its processes.
 #[cfg(windows)]
 #[allow(unsafe_code)]
 fn hand_over_terminal(debugger: &mut Command) -> std::io::Result<()> {
@@ -128,13 +134,15 @@ fn hand_over_terminal(debugger: &mut Command) -> std::io::Result<()> {
     extern "system" fn ignore(_event: u32) -> i32 {
         1
     }
-    // SAFETY: the handler has the signature that Windows expects, touches nothing, and lives as long as the process.
+    // SAFETY: the handler has the signature that Windows expects, touches nothing, and lives as
+    // long as the process.
     unsafe { SetConsoleCtrlHandler(ignore, 1) };
     debugger.status().map(drop)
 }
 
-/// Writes a launch configuration for VS Code with CodeLLDB, unless the student has one. Other editors need the same facts.
-fn for_an_editor(workspace: &Workspace, program: &Program) -> Result<u8, Failure> {
+/// Prints a launch configuration, and saves it for VS Code unless the student has their own file.
+fn configure_editor(workspace: &Workspace, program: &Program) -> Result<u8, Failure> {
+    let sources = workspace.root().join(sources_folder(program));
     let configuration = json!({
         "name": "Replay",
         "type": "lldb",
@@ -143,15 +151,16 @@ fn for_an_editor(workspace: &Workspace, program: &Program) -> Result<u8, Failure
         "args": program.arguments,
         "env": BTreeMap::from_iter(program.environment.iter().cloned()),
         "cwd": program.folder,
-        "sourceMap": { program.crates.to_string_lossy(): workspace.root().join(sources_folder(program)) },
+        "sourceMap": { program.crates.to_string_lossy(): sources },
         "sourceLanguages": ["rust"],
     });
+
     let path = workspace.root().join(LAUNCH_FILE);
-    let is_ours =
-        !path.exists() || input::text_if_any(&path).is_some_and(|text| text.starts_with(OURS));
+    let is_ours = !path.exists()
+        || input::read_optional(&path).is_some_and(|text| text.starts_with(GENERATED_HEADER));
     let advice = if is_ours {
         let file = json!({ "version": "0.2.0", "configurations": [&configuration] });
-        state::replace(&path, format!("{OURS}\n{file:#}\n").as_bytes())?;
+        state::replace(&path, format!("{GENERATED_HEADER}\n{file:#}\n").as_bytes())?;
         format!(
             "This configuration was written to {LAUNCH_FILE}. In VS Code with the extension \
              CodeLLDB, set a breakpoint and press F5."
@@ -163,7 +172,8 @@ fn for_an_editor(workspace: &Workspace, program: &Program) -> Result<u8, Failure
         )
     };
     let advice = advice
-        + " In another editor, debug this program with these arguments and variables. After an edit, run this command again.";
+        + " In another editor, debug this program with these arguments and variables. After an \
+           edit, run this command again.";
     terminal::print(&format!(
         "{configuration:#}\n{}",
         terminal::wrap(&advice, "")

@@ -1,4 +1,4 @@
-//! The text of a replay: the calls with the student's prints between them, and then how the run ended.
+//! Formats a replay: the calls, the student's output between them, and how the run ended.
 
 use std::path::Path;
 
@@ -12,16 +12,15 @@ use crate::sources;
 use crate::terminal::{BAD, FAINT, wrap};
 use crate::workspace::Workspace;
 
-/// The most lines of a run that are shown.
-const LINES: usize = 40;
+const MAX_TRANSCRIPT_LINES: usize = 40;
 /// The maximum number of lines that are shown of a panic's message.
 const MAX_PANIC_LINES: usize = 20;
-/// The maximum number of lines that are shown of a failure, which may include a diagram and the state of each node.
+/// The maximum number of lines that are shown of a failure, which may include a diagram and the
+/// state of each node.
 const MAX_RESULT_LINES: usize = 150;
-/// The most calls of a backtrace that are shown.
-const FRAMES: usize = 8;
+const MAX_FRAMES: usize = 8;
 
-/// A print is marked with the node of the call above it.
+/// Formats the transcript, labelling each printed line with the node that was called last.
 pub fn lines(transcript: &Transcript) -> Vec<String> {
     let mut mark = String::new();
     let lines = transcript.lines.iter().filter_map(|line| match line {
@@ -35,32 +34,35 @@ pub fn lines(transcript: &Transcript) -> Vec<String> {
     lines.collect()
 }
 
-/// The end of a run, all of which is in the file `whole`.
-pub fn end_of(lines: &[String], whole: &str) -> String {
-    match last_lines(lines, LINES) {
+/// Formats the last lines of a run, and points to the file `transcript_path` for the rest.
+pub fn end_of(lines: &[String], transcript_path: &str) -> String {
+    match last_lines(lines, MAX_TRANSCRIPT_LINES) {
         (text, _) if text.is_empty() => text,
         (text, 0) => text + "\n",
         (text, skipped) => {
-            format!("{FAINT}… {skipped} earlier lines are in {whole}{FAINT:#}\n{text}\n")
+            format!("{FAINT}… {skipped} earlier lines are in {transcript_path}{FAINT:#}\n{text}\n")
         }
     }
 }
 
-/// Returns the shortened result of a run. With `has_all_lines`, as for a whole schedule, only long lines are shortened.
+/// Returns the shortened result of a run. With `has_all_lines`, as for a whole schedule, only long
+/// lines are shortened.
 pub fn result(rerun: &Rerun, has_all_lines: bool) -> String {
     let mut text = rerun.result.clone();
     if let Some(panic) = rerun.transcript.students_panic() {
         let shortened = excerpt::message(&panic.message, MAX_PANIC_LINES);
         text = text.replace(&panic.message, &shortened);
     }
-    let max_lines = match has_all_lines {
-        true => usize::MAX,
-        false => MAX_RESULT_LINES,
+    let max_lines = if has_all_lines {
+        usize::MAX
+    } else {
+        MAX_RESULT_LINES
     };
     excerpt::message(text.trim(), max_lines)
 }
 
-/// `has_own_result` says that the program's last words, which are its [`result`], tell more than a panic that it has caught.
+/// Explains how a run failed. `has_own_result` is set for programs that write their own report,
+/// which is then shown even after a panic.
 pub fn failure(
     workspace: &Workspace,
     package: &str,
@@ -70,9 +72,12 @@ pub fn failure(
 ) -> String {
     let folder = sources_folder(&rerun.program);
     let heading = |text: &str| format!("{BAD}✗{BAD:#} {}", wrap(text, "  ").trim_start());
-    let result = || match has_own_result {
-        true => format!("{result}\n"),
-        false => heading(&crate::check::reword(result)),
+    let result = || {
+        if has_own_result {
+            format!("{result}\n")
+        } else {
+            heading(&crate::check::reword(result))
+        }
     };
     if let Some(panic) = rerun.transcript.students_panic() {
         let message = excerpt::message(&panic.message, MAX_PANIC_LINES);
@@ -96,6 +101,8 @@ pub fn failure(
             rerun.program.limit
         ));
     }
+
+    // The run crashed or hung, so only a debugger can show where it was.
     let finished = &rerun.finished;
     let text = heading(&match finished.crash() {
         Some(crash) => format!("The last call does not return; {crash}"),
@@ -135,9 +142,9 @@ fn has_await(folder: &Path) -> bool {
 
 fn backtrace(workspace: &Workspace, folder: &str, frames: &[Place]) -> String {
     let mut text = String::new();
-    for (depth, frame @ Place { file, line, .. }) in frames.iter().take(FRAMES).enumerate() {
+    for (depth, frame @ Place { file, line, .. }) in frames.iter().take(MAX_FRAMES).enumerate() {
         let source =
-            input::text_if_any(&workspace.root().join(folder).join(file)).unwrap_or_default();
+            input::read_optional(&workspace.root().join(folder).join(file)).unwrap_or_default();
         let function = Enclosing::of(&source, frame).in_function();
         let code = source
             .lines()

@@ -1,4 +1,4 @@
-//! Reading and writing a file of the workspace.
+//! Reads the progress files, and writes files atomically.
 
 use std::fs::File;
 use std::io::{ErrorKind, Write};
@@ -11,14 +11,13 @@ use serde::de::DeserializeOwned;
 use crate::exit::Failure;
 use crate::{input, terminal};
 
-/// For the log, and for the files of the journal together, in bytes. A result takes less than 200.
-pub const LARGEST_RECORD: u64 = 32 << 20;
-/// For one file of JSON lines.
+/// The size limit for the log, and for the whole journal. One result takes less than 200 bytes.
+pub const MAX_RECORD_BYTES: u64 = 32 << 20;
+/// The maximum number of lines in one file.
 const MAX_LINES: usize = 250_000;
-/// In bytes.
 const MAX_LINE_BYTES: usize = 64 << 10;
 
-/// The text of a file, or why it is no text; `None` if there is no such file.
+/// Reads and decodes a file. Returns `None` if it does not exist.
 pub fn read(path: &Path, limit: u64) -> Result<Option<Result<String, Undecodable>>, Failure> {
     match input::read(path, limit)? {
         Ok(bytes) => Ok(Some(rules::text::decode(&bytes))),
@@ -30,10 +29,11 @@ pub fn read(path: &Path, limit: u64) -> Result<Option<Result<String, Undecodable
     }
 }
 
-/// As [`read`], for a file whose content must not be lost.
+/// Like [`read`], but a wrong encoding is an error, so that the file's results are not silently
+/// lost.
 pub fn read_text(root: &Path, name: &str, limit: u64) -> Result<Option<String>, Failure> {
-    read(&root.join(name), limit)?.transpose().map_err(|fault| {
-        let cause = match fault {
+    read(&root.join(name), limit)?.transpose().map_err(|error| {
+        let cause = match error {
             Undecodable::Utf16 => "is saved as UTF-16".to_owned(),
             Undecodable::NotUtf8 { line, .. } => format!("is not UTF-8 in line {line}"),
         };
@@ -43,7 +43,8 @@ pub fn read_text(root: &Path, name: &str, limit: u64) -> Result<Option<String>, 
     })
 }
 
-/// Each line of the file `name` that can be read, with its value. The first that cannot is named in a note.
+/// Parses the JSON lines of the file `name`, and returns each with its value. Invalid lines are
+/// skipped, with a note about the first one.
 pub fn json_lines<'a, T: DeserializeOwned>(
     name: &str,
     text: &'a str,
@@ -64,7 +65,7 @@ pub fn json_lines<'a, T: DeserializeOwned>(
             return Err(input::refuse(place(), &cause));
         }
         let line = line.trim();
-        if line.is_empty() || marker(line).is_some() {
+        if line.is_empty() || conflict_marker(line).is_some() {
             continue;
         }
         input::check_nesting(format_args!("line {number} of {name}"), line)?;
@@ -82,36 +83,36 @@ pub fn json_lines<'a, T: DeserializeOwned>(
     Ok(values)
 }
 
-/// The character of which a line that is one of git's conflict markers consists.
-pub fn marker(line: &str) -> Option<char> {
+/// If the line is one of git's conflict markers, returns its character, such as `<`.
+pub fn conflict_marker(line: &str) -> Option<char> {
     let sign = line.chars().next().filter(|sign| "<|=>".contains(*sign))?;
     let length = line.len() - line.trim_start_matches(sign).len();
     (length >= 7).then_some(sign)
 }
 
 /// The note for a file from which conflict markers were removed.
-pub fn resolved(name: &str) -> String {
+pub fn resolution_note(name: &str) -> String {
     format!(
         "{name} had a merge conflict, and now has the progress of both sides; run `git add {name}`"
     )
 }
 
-/// Writes a file so that it is either the old one or the new one, whenever the program ends.
+/// Writes a file atomically, so that an interruption leaves either the old or the new version.
 pub fn replace(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
     replace_with(path, |file| file.write_all(bytes))
 }
 
-/// As [`replace`], and also if the computer loses power.
+/// Like [`replace`], but also safe against a loss of power.
 pub fn replace_durably(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
     replace_with(path, |file| {
         file.write_all(bytes)?;
         match file.sync_all() {
-            // Some shared folders and network drives have no such call.
+            // Some shared folders and network drives do not support syncing.
             Err(error) if error.kind() == ErrorKind::Unsupported => Ok(()),
             result => result,
         }
     })?;
-    // The new name is a part of the folder, which Windows cannot open.
+    // Sync the folder to make the rename durable. Windows cannot open folders, so it skips this.
     if let Some(Ok(folder)) = path.parent().map(File::open) {
         let _ = folder.sync_all();
     }

@@ -1,10 +1,10 @@
-//! What git knows about the files of the progress.
+//! Asks git about the progress files.
 
 use std::io::Read;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use super::file::{LARGEST_RECORD, replace};
+use super::file::{MAX_RECORD_BYTES, replace};
 use crate::terminal;
 
 /// Exists once the reminder has been shown in this copy of the workspace. Git ignores it.
@@ -29,8 +29,8 @@ pub fn is_in_repository(folder: &Path) -> bool {
     folder.ancestors().any(|above| above.join(".git").exists())
 }
 
-/// What git prints in `folder`; `None` if it is missing or fails.
-pub fn ask(folder: &Path, arguments: &[&str]) -> Option<String> {
+/// Runs git in `folder` and returns its output, or `None` if git is missing or fails.
+pub fn output(folder: &Path, arguments: &[&str]) -> Option<String> {
     let mut git = Command::new("git");
     git.args(arguments).current_dir(folder).stdin(Stdio::null());
     let mut child = git
@@ -39,12 +39,14 @@ pub fn ask(folder: &Path, arguments: &[&str]) -> Option<String> {
         .spawn()
         .ok()?;
     let mut bytes = Vec::new();
-    // With more to say, git fails on the closed pipe.
+    // If the output exceeds the limit, the pipe is closed and git fails.
     let read = child
         .stdout
         .take()?
-        .take(LARGEST_RECORD)
+        .take(MAX_RECORD_BYTES)
         .read_to_end(&mut bytes);
-    let has_answered = child.wait().ok()?.success() && read.is_ok();
-    rules::text::decode(&bytes).ok().filter(|_| has_answered)
+    if !child.wait().ok()?.success() || read.is_err() {
+        return None;
+    }
+    rules::text::decode(&bytes).ok()
 }

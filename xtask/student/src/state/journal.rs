@@ -1,8 +1,8 @@
-//! `progress/CHECKSUM.jsonl`: the entries of the record, a line of JSON each.
+//! Stores the record in files called `progress/CHECKSUM.jsonl`, with one entry on each line.
 //!
-//! A file is named after its content, and never changes. So no merge has a conflict, with any tool and on any branch, and
-//! commands need no lock. To leave one file for each commit, and not for each command, a new file takes over the lines of
-//! those that git does not know yet. These are removed only when the new one is on the disk.
+//! Each file is named after its content and never changes, so merges cannot conflict and commands
+//! need no lock. To get one file per commit instead of one per command, a new file absorbs those
+//! that git does not track yet. They are deleted only once the new file is safely on disk.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::io::ErrorKind;
@@ -16,10 +16,10 @@ use crate::exit::Failure;
 use crate::input;
 
 const FOLDER: &str = "progress";
-const ENDING: &str = ".jsonl";
-/// A file with more bytes is not taken over, so that a command never writes much.
-const FULL: usize = 256 << 10;
-/// How often the folder is listed, if other commands keep replacing its files.
+const EXTENSION: &str = ".jsonl";
+/// Files of this size are no longer absorbed, which limits how much a command has to write.
+const MAX_ABSORBED_BYTES: usize = 256 << 10;
+/// How many times we list the folder while concurrent commands keep replacing its files.
 const MAX_LISTINGS: usize = 100;
 
 pub struct Journal {
@@ -28,7 +28,7 @@ pub struct Journal {
     files: BTreeMap<String, String>,
 }
 
-/// The files of a journal that the next one takes over.
+/// The journal's files that the next write will absorb.
 pub struct Uncommitted<'a> {
     folder: &'a Path,
     files: Vec<(&'a String, &'a String)>,
@@ -48,14 +48,14 @@ impl Journal {
                     continue;
                 }
                 let path = format!("{FOLDER}/{name}");
-                let Some(text) = file::read_text(root, &path, file::LARGEST_RECORD)? else {
-                    // Its lines are in a newer file by now.
+                let Some(text) = file::read_text(root, &path, file::MAX_RECORD_BYTES)? else {
+                    // Another command has just absorbed this file, so list the folder again.
                     is_complete = false;
                     continue;
                 };
                 size += text.len() as u64;
-                if size > file::LARGEST_RECORD {
-                    let limit = file::LARGEST_RECORD >> 20;
+                if size > file::MAX_RECORD_BYTES {
+                    let limit = file::MAX_RECORD_BYTES >> 20;
                     let cause = format!("with it, {FOLDER}/ is over the limit of {limit} MiB");
                     return Err(input::refuse(path, &cause));
                 }
@@ -81,14 +81,16 @@ impl Journal {
         Ok(entries)
     }
 
-    /// A file that was edited stays as it is, and so do all files if git does not answer.
+    /// Selects the files to absorb. Edited files are excluded, and so are all files if git fails.
     pub fn uncommitted(&self) -> Uncommitted<'_> {
         let mut files = Vec::new();
         if !self.is_empty()
             && let Some(tracked) = tracked(&self.folder)
         {
             files.extend(self.files.iter().filter(|(name, text)| {
-                !tracked.contains(*name) && text.len() < FULL && **name == name_for(text)
+                !tracked.contains(*name)
+                    && text.len() < MAX_ABSORBED_BYTES
+                    && **name == name_for(text)
             }));
         }
         let lines = files.iter().flat_map(|(_, text)| text.lines());
@@ -111,7 +113,7 @@ impl Uncommitted<'_> {
         if entries.is_empty() {
             return Ok(());
         }
-        // Two commands at once have both taken over the same lines.
+        // Remove duplicates, which arise when concurrent commands absorb the same file.
         let mut seen = HashSet::new();
         let lines = self.files.iter().flat_map(|(_, text)| text.lines());
         let mut text: String = lines
@@ -124,7 +126,7 @@ impl Uncommitted<'_> {
         }
         file::replace_durably(&self.folder.join(name_for(&text)), text.as_bytes())?;
         for (name, _) in self.files {
-            // A file that stays only repeats lines, and the next command tries again.
+            // A leftover file only holds duplicates, and the next command will try again.
             let _ = std::fs::remove_file(self.folder.join(name));
         }
         Ok(())
@@ -132,7 +134,7 @@ impl Uncommitted<'_> {
 }
 
 fn name_for(text: &str) -> String {
-    checksum(text.as_bytes()) + ENDING
+    checksum(text.as_bytes()) + EXTENSION
 }
 
 fn names(folder: &Path) -> Result<Vec<String>, Failure> {
@@ -146,18 +148,18 @@ fn names(folder: &Path) -> Result<Vec<String>, Failure> {
         let path = entry.map_err(unreadable)?.path();
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         // On some drives, macOS puts a binary `._NAME` beside each file.
-        if name.ends_with(ENDING) && !name.starts_with('.') && !path.ends_with(log::FILE) {
+        if name.ends_with(EXTENSION) && !name.starts_with('.') && !path.ends_with(log::FILE) {
             names.push(name.into_owned());
         }
     }
     Ok(names)
 }
 
-/// The names of the files in `folder` that are committed or staged; `None` if git does not tell.
+/// Returns the names of the committed or staged files in `folder`, or `None` if git fails.
 fn tracked(folder: &Path) -> Option<BTreeSet<String>> {
     if !git::is_in_repository(folder) {
         return Some(BTreeSet::new());
     }
-    let names = git::ask(folder, &["ls-files"])?;
+    let names = git::output(folder, &["ls-files"])?;
     Some(names.lines().map(str::to_owned).collect())
 }

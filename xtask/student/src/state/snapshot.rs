@@ -1,4 +1,4 @@
-//! `progress.json`, in which version 0.2.0 keeps the whole state, and which git cannot merge.
+//! Reads `progress.json`, the oldest format. It holds the whole state, so git cannot merge it.
 
 use std::fmt;
 use std::path::Path;
@@ -8,7 +8,7 @@ use serde::de::{Error, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 
-use super::file::{self, marker};
+use super::file::{self, conflict_marker};
 use super::git;
 use super::model::{Change, Progress, State};
 use super::record::Entry;
@@ -16,28 +16,29 @@ use crate::exit::Failure;
 use crate::{input, terminal};
 
 const FILE: &str = "progress.json";
-/// Where a damaged file is kept. Version 0.2.0 also moves a file with a merge conflict here.
+/// The new name of a damaged file. Old releases also move a file with a merge conflict here.
 const DAMAGED: &str = "progress.json.bad";
 const VERSION: u64 = 1;
-/// In bytes. The results of the whole course take 20 KiB.
-const LARGEST: u64 = 1 << 20;
-/// A conflict that was committed can become part of another. The limit keeps a hostile file from taking forever.
+/// The size limit, which is far above the 20 KiB that the whole course's results take.
+const MAX_BYTES: u64 = 1 << 20;
+/// A conflict that was committed can become part of another. The limit keeps a hostile file from
+/// taking forever.
 const MAX_NESTING: usize = 6;
 
 pub struct Snapshot {
-    /// The file does not tell when a result was reached, or what it has replaced. So an entry's id follows from the result.
+    /// The file's results. It stores neither ids nor times, so each id is a checksum of the result.
     pub entries: Vec<Entry>,
     /// The state of both sides together, if the file has a merge conflict.
     resolution: Option<State>,
 }
 
 impl Snapshot {
-    /// A file that is damaged, and not just by a merge conflict, is renamed.
+    /// Reads the snapshot. If it has damage other than a merge conflict, it is renamed and skipped.
     pub fn read(root: &Path) -> Result<Self, Failure> {
-        let kept = file::read(&root.join(DAMAGED), LARGEST)?.and_then(Result::ok);
+        let kept = file::read(&root.join(DAMAGED), MAX_BYTES)?.and_then(Result::ok);
         let mut changes = parse(&kept.unwrap_or_default(), 0).unwrap_or_default();
         let mut resolution = None;
-        if let Some(text) = file::read_text(root, FILE, LARGEST)? {
+        if let Some(text) = file::read_text(root, FILE, MAX_BYTES)? {
             input::check_nesting(FILE, &text)?;
             check_version(&text)?;
             let merged = has_conflict(&text).then(|| merge_in_progress(root));
@@ -49,7 +50,8 @@ impl Snapshot {
                 Err(error) => set_aside(root, &error)?,
             }
         }
-        // Only the last of the exercises that were used last counts.
+
+        // Each side of a conflict names a most recently used exercise. Keep only one.
         let is_use = |(_, change): &mut (String, Change)| *change == Change::Used {};
         let last = changes.extract_if(.., is_use).last();
         let mut entries = Vec::new();
@@ -73,7 +75,8 @@ impl Snapshot {
         self.resolution.is_some()
     }
 
-    /// The file then has only the better of two results, so the caller has stored both.
+    /// Rewrites a conflicted file with the better of each pair of results. The caller must already
+    /// have saved both sides in the journal.
     pub fn resolve_conflict(&self, root: &Path) -> Result<(), Failure> {
         #[derive(Serialize)]
         struct Versioned<'a> {
@@ -88,7 +91,7 @@ impl Snapshot {
             };
             let text = serde_json::to_string_pretty(&versioned).map_err(Failure::bug)? + "\n";
             file::replace_durably(&root.join(FILE), text.as_bytes())?;
-            terminal::note(&file::resolved(FILE));
+            terminal::note(&file::resolution_note(FILE));
         }
         Ok(())
     }
@@ -98,7 +101,8 @@ fn check_version(text: &str) -> Result<(), Failure> {
     let value: Value = serde_json::from_str(text).unwrap_or_default();
     match value["version"].as_u64() {
         Some(version) if version > VERSION => Err(Failure::setup(format!(
-            "{FILE} has version {version}, and this workspace reads version {VERSION}; get the newer workspace from your instructor"
+            "{FILE} has version {version}, and this workspace reads version {VERSION}; get the \
+             newer workspace from your instructor"
         ))),
         _ => Ok(()),
     }
@@ -122,15 +126,20 @@ fn set_aside(root: &Path, error: &serde_json::Error) -> Result<(), Failure> {
 }
 
 fn has_conflict(text: &str) -> bool {
-    text.lines().any(|line| marker(line) == Some('<'))
+    text.lines().any(|line| conflict_marker(line) == Some('<'))
 }
 
-/// The results of both sides of a merge that has stopped at the file, less those that one side has replaced. The file itself is
-/// a worse source: git merges by lines, and may have applied a change to the wrong exercise.
+/// Reads both sides of an unfinished merge from git's index, dropping results that either side has
+/// replaced. The file on disk is less reliable, because git merges by lines and may have applied a
+/// change to the wrong exercise.
 fn merge_in_progress(root: &Path) -> Option<Vec<(String, Change)>> {
     let stage = |number: u8| {
-        let text = git::ask(root, &["cat-file", "blob", &format!(":{number}:./{FILE}")])?;
-        parse(Some(&text).filter(|text| text.len() as u64 <= LARGEST)?, 0).ok()
+        let text = git::output(root, &["cat-file", "blob", &format!(":{number}:./{FILE}")])?;
+        parse(
+            Some(&text).filter(|text| text.len() as u64 <= MAX_BYTES)?,
+            0,
+        )
+        .ok()
     };
     let base = stage(1).unwrap_or_default();
     let ours = stage(2)?;
@@ -165,7 +174,8 @@ struct Stored {
     exercises: Results,
 }
 
-/// No map: if both computers began an exercise, git may have kept it twice, even without a conflict.
+/// The results of all exercises. This is a list, because a merge can leave duplicate keys in the
+/// JSON if both computers started the same exercise.
 #[derive(Default)]
 struct Results(Vec<(String, Change)>);
 
@@ -183,7 +193,7 @@ impl<'de> Visitor<'de> for Results {
     }
 
     fn visit_map<A: MapAccess<'de>>(mut self, mut map: A) -> Result<Self, A::Error> {
-        // A `Value` also takes a field that git has kept twice.
+        // Going through `Value` tolerates duplicate fields too.
         while let Some((exercise, value)) = map.next_entry::<String, Value>()? {
             let progress: Progress = serde_json::from_value(value).map_err(A::Error::custom)?;
             let changes = progress.changes().into_iter();
@@ -193,11 +203,13 @@ impl<'de> Visitor<'de> for Results {
     }
 }
 
-/// `text` with each outermost conflict replaced by the lines that follow its marker `side`.
+/// Resolves each outermost conflict in `text` by keeping the lines after the marker `side`.
 fn side_after(side: char, text: &str) -> String {
-    let (mut depth, mut section, mut lines) = (0_usize, side, Vec::new());
+    let mut depth = 0_usize;
+    let mut section = side;
+    let mut lines = Vec::new();
     for line in text.lines() {
-        let sign = marker(line);
+        let sign = conflict_marker(line);
         depth += usize::from(sign == Some('<'));
         match sign {
             Some('>') if depth == 1 => section = side,

@@ -1,5 +1,6 @@
-//! Random histories of three computers with wrong clocks, released versions among them, merged by git. A model knows which
-//! results each computer has received, and which were written with knowledge of which.
+//! Tests random histories in which three computers record results and merge them with git. Their
+//! clocks are wrong, and some run old releases. A model tracks which results each computer has
+//! received, and which ones it had seen when it wrote another.
 //!
 //! `SEEDS=5..100` in the environment tries other histories.
 
@@ -9,16 +10,17 @@ mod releases;
 use std::collections::BTreeSet;
 use std::fs;
 
-use super::{Change, Grade, Share, State, add_at, load};
+use super::{Change, Grade, Score, State, add_at, load};
 use computer::{Computer, Contents};
 
 const STEPS: usize = 60;
 const EXERCISES: [&str; 2] = ["clock", "quorum"];
 const KINDS: [Kind; 4] = [Kind::Grade, Kind::Quiz, Kind::Hints, Kind::Check];
-/// Few, so that computers often agree: in 1970, today, and far ahead.
+/// The possible clock readings: 1970, the present, and the far future. With so few, ties are
+/// common.
 const TIMES: [u64; 3] = [0, 1_800_000_000_000, 1 << 60];
-/// The values of results have this many digits, so that none is a part of another.
-const LEAST_VALUE: usize = 10_000_000;
+/// All results have the same number of digits, so that none is a substring of another.
+const MIN_VALUE: usize = 10_000_000;
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 enum Version {
@@ -38,7 +40,7 @@ enum Kind {
 impl Kind {
     /// A greater value is a better result.
     fn change(self, value: usize) -> Change {
-        let share = Some(Share {
+        let score = Some(Score {
             passed: value,
             total: 0,
         });
@@ -47,10 +49,10 @@ impl Kind {
                 points: value as f64,
                 passed: true,
             })),
-            Self::Quiz => Change::Quiz(share),
+            Self::Quiz => Change::Quiz(score),
             Self::Hints => Change::Hints([("1.2".to_owned(), value)].into()),
             Self::Check => Change::Check {
-                public: share,
+                public: score,
                 tests: None,
                 story_fails: false,
             },
@@ -61,15 +63,15 @@ impl Kind {
         let progress = state.of(exercise);
         match self {
             Self::Grade => progress.graded.map(|grade| grade.points as usize),
-            Self::Quiz => progress.quiz.map(|share| share.passed),
+            Self::Quiz => progress.quiz.map(|score| score.passed),
             Self::Hints => progress.hints.get("1.2").copied(),
-            Self::Check => progress.public.map(|share| share.passed),
+            Self::Check => progress.public.map(|score| score.passed),
         }
     }
 }
 
 #[derive(Debug)]
-struct Reached {
+struct RecordedResult {
     exercise: &'static str,
     kind: Kind,
     value: usize,
@@ -84,8 +86,8 @@ struct History {
     random: u64,
     computers: [Computer; 3],
     versions: [Version; 3],
-    results: Vec<Reached>,
-    /// For each computer, the results that have got there.
+    results: Vec<RecordedResult>,
+    /// The indices of the results that each computer has received.
     received: [BTreeSet<usize>; 3],
 }
 
@@ -118,7 +120,7 @@ impl History {
         }
     }
 
-    /// SplitMix64.
+    /// Draws a random number below `bound`, using SplitMix64.
     fn below(&mut self, bound: usize) -> usize {
         self.random = self.random.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut bits = self.random;
@@ -150,7 +152,7 @@ impl History {
         let kind = KINDS[self.below(KINDS.len() - usize::from(version == Version::Snapshot))];
         // The count of hints only grows.
         let merit = self.below(1000) * usize::from(kind != Kind::Hints);
-        let value = LEAST_VALUE + merit * 1000 + self.results.len();
+        let value = MIN_VALUE + merit * 1000 + self.results.len();
         let time = TIMES[self.below(3)];
         println!("computer {at}, {version:?}, time {time}: {exercise} {kind:?} {value}");
         let change = kind.change(value);
@@ -171,7 +173,7 @@ impl History {
             Version::Current => true,
         });
         self.received[at].insert(self.results.len());
-        self.results.push(Reached {
+        self.results.push(RecordedResult {
             exercise,
             kind,
             value,
@@ -197,7 +199,8 @@ impl History {
         self.computers[at].write(&first);
     }
 
-    /// One command ends before it has removed any file, and another in the middle of its temporary file.
+    /// One command ends before it has removed any file, and another in the middle of its temporary
+    /// file.
     fn write_and_crash(&mut self, at: usize) {
         println!("a crash:");
         let mut left = self.computers[at].contents();
@@ -249,18 +252,18 @@ impl History {
         }
     }
 
-    /// No result that still counts is better than the one shown. Without released versions, the best of them is shown.
+    /// Checks that the computer shows the best result that is not superseded. If an old release was
+    /// involved, it may show a better one that it has received.
     fn check(&self, at: usize) {
         let state = self.computers[at].shown();
         for (exercise, kind) in EXERCISES
             .iter()
             .flat_map(|one| KINDS.map(|kind| (*one, kind)))
         {
-            let mut results = Vec::from_iter(
-                self.received[at]
-                    .iter()
-                    .map(|place| (place, &self.results[*place])),
-            );
+            let mut results: Vec<_> = self.received[at]
+                .iter()
+                .map(|place| (place, &self.results[*place]))
+                .collect();
             results.retain(|(_, result)| result.exercise == exercise && result.kind == kind);
             let counting = results.iter().filter(|(place, result)| {
                 !result.is_erased

@@ -180,8 +180,7 @@ impl<'a> View<'a, '_> {
             Some(format!("public::{}", failure.test.name))
         } else if outcome.story_fails() {
             // Without a story, `replay` searches for the failing run with random faults.
-            let command = check::failing_story(self.workspace, self.exercise);
-            command.and_then(|command| command.split(' ').next_back().map(str::to_owned))
+            check::failing_story(self.workspace, self.exercise).map(|story| story.name)
         } else if let Some(test) = course::failed_test(self.workspace, self.exercise) {
             Some(test)
         } else {
@@ -243,7 +242,7 @@ impl<'a> View<'a, '_> {
                 screen.notes = check::notes(self.exercise, checked);
                 screen.add_warnings(&checked.warnings, outcome.is_success());
                 if let Outcome::Tested { is_started, .. } = outcome {
-                    tests = Some(outcome.share(self.exercise));
+                    tests = Some(outcome.score(self.exercise));
                     if !is_started {
                         let introduction = next::describe(self.workspace, self.exercise, &state);
                         screen.notes.insert(0, introduction);

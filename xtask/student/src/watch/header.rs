@@ -4,7 +4,7 @@ use rules::catalogue::Exercise;
 
 use crate::lesson::Step;
 use crate::progress;
-use crate::state::{Share, State};
+use crate::state::{Score, State};
 use crate::terminal::{BOLD, FAINT, GOOD};
 use crate::workspace::Workspace;
 
@@ -16,14 +16,14 @@ pub fn render(
     exercise: &Exercise,
     state: &State,
     step: Option<&Step>,
-    tests: Option<Share>,
+    tests: Option<Score>,
 ) -> String {
     let mut text = format!("{BOLD}{}{BOLD:#}\n", exercise.spec.title);
     if let Some(step) = step {
         text += &format!("{step}\n");
     }
     let (filled, count) = match tests {
-        Some(Share { passed, total }) => (
+        Some(Score { passed, total }) => (
             BAR_WIDTH * passed / total.max(1),
             format!("{passed} of {total} tests pass"),
         ),

@@ -5,20 +5,24 @@ use crate::workspace::Workspace;
 #[test]
 fn next_names_the_chapters_and_quiz_asks_their_questions() {
     let workspace = Workspace::with(|it| {
-        let chapters = r#""tiny", "chapters": [{"name": "votes", "before": "quorum"}, {"name": "ties", "after": "quorum"}],"#;
-        it.author("spec/course.json", |text| {
+        let chapters = r#""tiny", "chapters": [{"name": "votes", "before": "quorum"},
+            {"name": "ties", "after": "quorum"}],"#;
+        it.edit_course("spec/course.json", |text| {
             text.replace(r#""tiny","#, chapters)
         });
         for name in ["votes", "ties"] {
-            it.author(&format!("docs/book/{name}.md"), |_| {
+            it.edit_course(&format!("docs/book/{name}.md"), |_| {
                 format!("# On {name}\n")
             });
         }
-        it.author("docs/book/quizzes.json", |_| {
-            r#"{"votes": [{"question": "Who votes?", "choices": ["All", "One"], "answer": 0, "explanation": "Each has a say."}]}"#.to_owned()
+        it.edit_course("docs/book/quizzes.json", |_| {
+            r#"{"votes": [{"question": "Who votes?", "choices": ["All", "One"], "answer": 0,
+                "explanation": "Each has a say."}]}"#
+                .to_owned()
         });
     });
-    let order = "First    docs/book/votes.md\n  Handout  crates/quorum/README.md\n  Then     docs/book/ties.md";
+    let order = "First    docs/book/votes.md\n  Handout  crates/quorum/README.md\n  Then     \
+                 docs/book/ties.md";
     workspace.run("next").expect(0, &[order]);
 
     let progress = workspace.progress_files();

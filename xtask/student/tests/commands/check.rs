@@ -30,7 +30,7 @@ quorum: rules ok, prototype ok, compiles, public tests 1 of 2
 }
 
 #[test]
-fn one_fault_is_shown_unless_all_are_asked_for() {
+fn one_failure_is_shown_unless_all_are_asked_for() {
     let workspace = Workspace::new();
     workspace.solve("nodes");
     let first = workspace.run("check");
@@ -52,7 +52,7 @@ fn one_fault_is_shown_unless_all_are_asked_for() {
 }
 
 #[test]
-fn each_stage_before_the_tests_names_its_fault() {
+fn each_stage_before_the_tests_explains_its_error() {
     let workspace = Workspace::new();
     workspace.solve("std::fs::read(\"answer\").map_or(nodes, |it| it.len())");
     workspace.run("check").expect(
@@ -79,7 +79,8 @@ fn each_stage_before_the_tests_names_its_fault() {
 
 #[test]
 fn a_test_that_hangs_or_overflows_its_stack_hides_no_other_result() {
-    let workspace = Workspace::with(|it| it.author(SPEC, |spec| spec.replace("200000", "2000")));
+    let workspace =
+        Workspace::with(|it| it.edit_course(SPEC, |spec| spec.replace("200000", "2000")));
     workspace.solve("while nodes == 4 { eprintln!(\"again\"); } 2");
     workspace.run("check").expect(
         1,
@@ -126,8 +127,8 @@ fn the_graders_memory_limit_holds() {
     let taking =
         |mib| format!("std::hint::black_box(Vec::<u8>::with_capacity({mib} << 20)); nodes / 2 + 1");
     workspace.solve(&taking(700));
-    let fault = "ran out of memory (the grader allows 512 MiB)";
-    workspace.run("check").expect(1, &[fault]);
+    let message = "ran out of memory (the grader allows 512 MiB)";
+    workspace.run("check").expect(1, &[message]);
     workspace.solve(&taking(200));
     workspace.run("check").expect(0, &[]);
 }
@@ -161,26 +162,27 @@ fn the_students_manifests_settings_and_lint_levels_change_nothing() {
 #[test]
 fn a_breach_of_the_prototype_that_only_the_compiler_sees_is_found() {
     let workspace =
-        Workspace::with(|it| it.author(FIRST_STEPS, |_| "#[test] fn nothing() {}".to_owned()));
+        Workspace::with(|it| it.edit_course(FIRST_STEPS, |_| "#[test] fn nothing() {}".to_owned()));
     let made =
         "macro_rules! make { () => { pub fn majority(nodes: u8) -> u8 { nodes } } }\nmake!();";
     workspace.write(NODES, made);
-    let fault = "`majority` does not match the prototype";
+    let message = "`majority` does not match the prototype";
     workspace
         .run("check")
-        .expect(1, &["differs from the prototype", fault]);
+        .expect(1, &["differs from the prototype", message]);
 }
 
 #[test]
 fn an_inherent_method_does_not_stand_in_for_that_of_a_trait() {
-    let term = "#[derive(Debug)] pub struct Term(pub u8);\nimpl Clone for Term {\n    fn clone(&self) -> Self";
+    let term = "#[derive(Debug)] pub struct Term(pub u8);\nimpl Clone for Term {\n    fn \
+                clone(&self) -> Self";
     let workspace = Workspace::with(|it| {
-        it.author("spec/quorum.contract.rs", |text| {
+        it.edit_course("spec/quorum.contract.rs", |text| {
             format!("{text}{term};\n}}\n")
         });
-        it.author(LIB, |text| format!("{text}{term} {{ Self(self.0) }}\n}}\n"));
+        it.edit_course(LIB, |text| format!("{text}{term} {{ Self(self.0) }}\n}}\n"));
         let test = "#[test] fn copies() { assert_eq!(crate::Term(7).clone().0, 7); }";
-        it.author(FIRST_STEPS, |_| test.to_owned());
+        it.edit_course(FIRST_STEPS, |_| test.to_owned());
     });
     workspace.write(LIB, workspace.read(LIB).replace("todo!()", "Self(0)"));
     workspace.append(

@@ -1,12 +1,15 @@
-//! Several computers of one student.
+//! Simulates a student who works on several computers.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::workspace::{Answer, Workspace};
 
-/// A clone of the workspace. No configuration of git is shared between two of them, or comes from the machine.
-pub struct Computer<'a>(&'a Workspace, PathBuf);
+/// A clone of the workspace, isolated from the machine's git configuration.
+pub struct Computer<'a> {
+    workspace: &'a Workspace,
+    root: PathBuf,
+}
 
 impl<'a> Computer<'a> {
     pub fn two(workspace: &'a Workspace) -> [Self; 2] {
@@ -16,27 +19,27 @@ impl<'a> Computer<'a> {
         desktop.git("clone . ../laptop");
         [
             desktop,
-            Self(workspace, workspace.root().with_file_name("laptop")),
+            Self::at(workspace, workspace.root().with_file_name("laptop")),
         ]
     }
 
     pub fn at(workspace: &'a Workspace, root: PathBuf) -> Self {
-        Self(workspace, root)
+        Self { workspace, root }
     }
 
     pub fn root(&self) -> &Path {
-        &self.1
+        &self.root
     }
 
-    /// Whether git succeeds.
-    pub fn tries(&self, line: &str) -> bool {
+    /// Runs git, and returns whether it succeeded.
+    pub fn try_git(&self, line: &str) -> bool {
         let mut git = Command::new("git");
         git.args(["-c", "user.name=Ada", "-c", "user.email=ada@example.org"]);
         git.env("GIT_CONFIG_GLOBAL", "/dev/null")
             .env("GIT_CONFIG_NOSYSTEM", "1");
         let output = git
             .args(line.split(' '))
-            .current_dir(&self.1)
+            .current_dir(&self.root)
             .output()
             .unwrap();
         println!("git {line}: {output:?}");
@@ -45,7 +48,7 @@ impl<'a> Computer<'a> {
 
     #[track_caller]
     pub fn git(&self, line: &str) {
-        assert!(self.tries(line), "git {line}");
+        assert!(self.try_git(line), "git {line}");
     }
 
     pub fn commit(&self) {
@@ -59,7 +62,7 @@ impl<'a> Computer<'a> {
     }
 
     pub fn answer(&self, line: &str) -> Answer {
-        Answer::of(self.0.command(line).current_dir(&self.1))
+        Answer::of(self.workspace.command(line).current_dir(&self.root))
     }
 
     pub fn grade(&self, points: u8) {
@@ -79,6 +82,6 @@ impl<'a> Computer<'a> {
     }
 
     pub fn write(&self, path: impl AsRef<Path>, text: &str) {
-        std::fs::write(self.1.join(path), text).unwrap();
+        std::fs::write(self.root.join(path), text).unwrap();
     }
 }

@@ -1,4 +1,4 @@
-//! The commands as students get them: from source, in an export of the real course.
+//! Follows a learner through the real course, building the commands from source.
 
 use std::path::Path;
 use std::process::Command;
@@ -26,7 +26,8 @@ fn run(program: &str, folder: &Path, arguments: &[&str]) -> Answer {
 }
 
 #[test]
-#[ignore = "builds the commands, an exercise and its simulation from nothing, and needs Chromium and rustfmt; CI runs it"]
+#[ignore = "builds the commands, an exercise and its simulation from nothing, and needs Chromium \
+            and rustfmt; CI runs it"]
 fn a_learner_gets_from_start_to_the_solution() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path().join("my course");
@@ -98,11 +99,10 @@ fn a_learner_gets_from_start_to_the_solution() {
         .find(|(_, text)| text.contains(HEARTBEAT))
         .unwrap();
     let (before, after) = text.split_at(text.find(HEARTBEAT).unwrap());
-    let slip =
-        "{ println!(\"beat\"); let _ = std::time::Duration::ZERO - std::time::Duration::MAX;";
+    let bug = "{ println!(\"beat\"); let _ = std::time::Duration::ZERO - std::time::Duration::MAX;";
     std::fs::write(
         raft.join(path),
-        before.to_owned() + &after.replacen('{', slip, 1),
+        before.to_owned() + &after.replacen('{', bug, 1),
     )
     .unwrap();
     let place = format!(

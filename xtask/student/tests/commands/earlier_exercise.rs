@@ -12,7 +12,7 @@ fn solution(body: &str) -> String {
 fn workspace() -> Workspace {
     let workspace = Workspace::with(|it| {
         let mut spec = String::new();
-        it.author(SPEC, |text| {
+        it.edit_course(SPEC, |text| {
             spec = text.replace("quorum", "leases").replace("EX00", "EX01");
             text
         });
@@ -39,7 +39,7 @@ fn workspace() -> Workspace {
             ("crates/leases/public/grants.rs", test),
             ("crates/leases/hidden/mod.rs", ""),
         ] {
-            it.author(path, |_| text.to_owned());
+            it.edit_course(path, |_| text.to_owned());
         }
     });
     workspace.write(LEASES, solution("quorum::majority(nodes)"));
@@ -66,7 +66,7 @@ fn an_item_that_the_student_has_added_elsewhere_does_not_exist_for_the_grader() 
 }
 
 #[test]
-fn a_fault_of_the_earlier_exercise_costs_the_later_one_nothing() {
+fn a_bug_in_the_earlier_exercise_costs_the_later_one_nothing() {
     let workspace = workspace();
     let note = "The grader builds with the course's quorum, not with yours.";
     workspace

@@ -1,4 +1,4 @@
-//! `next`, and what only a learner's workspace has. `course.rs` tries them with the real grader.
+//! Tests `next` and the learner's commands with a fake grader. `course.rs` uses the real one.
 
 use crate::workspace::Workspace;
 
@@ -18,8 +18,8 @@ fn the_workspace_of_a_class_has_neither_grade_nor_solution() {
 #[test]
 fn next_and_progress_follow_the_outline() {
     let workspace = Workspace::with(|it| {
-        it.author("crates/quorum/LESSON.md", |_| "# Lesson\n".to_owned());
-        it.author("spec/course.json", |text| {
+        it.edit_course("crates/quorum/LESSON.md", |_| "# Lesson\n".to_owned());
+        it.edit_course("spec/course.json", |text| {
             text.replace(
                 r#""tiny","#,
                 r#""tiny", "parts": [{"title": "Votes", "summary": "Agree."}],"#,
@@ -69,14 +69,14 @@ fn a_learner_keeps_earlier_progress_and_is_not_done_without_a_grade() {
         .expect(3, &["is no longer at", "cargo xtask start"]);
 }
 
-/// In place of the course's program, a shell reads the file that is called like the verb.
+/// The course's program is `/bin/sh` here, so each command runs the script of the same name.
 #[cfg(unix)]
 #[test]
 fn a_failure_of_the_grader_records_no_grade_and_reuses_no_report() {
     let workspace = Workspace::new();
     workspace.start("/bin/sh".as_ref());
     let grade = |script: &str| {
-        workspace.author("grade-own", |_| script.to_owned());
+        workspace.edit_course("grade-own", |_| script.to_owned());
         workspace.run("grade")
     };
     let report = r#"echo '{"schema_version": 1, "verdicts":
@@ -91,11 +91,11 @@ fn a_failure_of_the_grader_records_no_grade_and_reuses_no_report() {
     workspace
         .run("solution")
         .expect(1, &["only after you pass"]);
-    workspace.author("hunt", |_| r#"echo "$@""#.to_owned());
+    workspace.edit_course("hunt", |_| r#"echo "$@""#.to_owned());
     workspace
         .run("hunt 3")
         .expect(0, &["quorum 3 --folder /", "my workspace"]);
-    workspace.author("book", |_| r#"echo "$@""#.to_owned());
+    workspace.edit_course("book", |_| r#"echo "$@""#.to_owned());
     workspace
         .run("book --open")
         .expect(0, &["--open --to /", "my workspace/target/book"]);

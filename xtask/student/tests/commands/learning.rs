@@ -29,7 +29,7 @@ fn each_call_shows_one_more_hint_for_the_first_failing_test() {
 #[test]
 fn a_test_gets_only_the_hints_that_it_selects() {
     let workspace = Workspace::with(|it| {
-        it.author(FIRST_STEPS, |text| {
+        it.edit_course(FIRST_STEPS, |text| {
             text.replace("1.2.", "1.2, hint 2.")
                 .replace("1.3.", "1.3, no hint.")
         });
@@ -67,7 +67,7 @@ fn progress_only_names_the_exercises_without_a_result() {
 fn the_number_of_an_exercise_is_not_taken_for_a_section_or_a_seed() {
     let workspace = Workspace::with(|it| {
         for path in [SPEC, "spec/course.json"] {
-            it.author(path, |text| text.replace("EX00", "5.2.11-a"));
+            it.edit_course(path, |text| text.replace("EX00", "5.2.11-a"));
         }
     });
     workspace
@@ -82,20 +82,21 @@ fn the_number_of_an_exercise_is_not_taken_for_a_section_or_a_seed() {
 #[test]
 fn an_exercise_is_ready_until_an_update_changes_its_tests() {
     let workspace = Workspace::new();
-    let (ready, outdated) = (["ready to submit"], ["tests have changed", "Next: quorum"]);
+    let ready = ["ready to submit"];
+    let outdated = ["tests have changed", "Next: quorum"];
     workspace.solve("nodes / 2 + 1");
     workspace.run("check").expect(0, &[]);
-    workspace.author("crates/quorum/README.md", |text| text + "\nCorrected.\n");
-    workspace.author(FIRST_STEPS, |text| text + "// Corrected.\n");
+    workspace.edit_course("crates/quorum/README.md", |text| text + "\nCorrected.\n");
+    workspace.edit_course(FIRST_STEPS, |text| text + "// Corrected.\n");
     workspace.update();
     workspace.run("progress").expect(0, &ready);
-    workspace.author(FIRST_STEPS, |text| text.replace("(4), 3", "(6), 4"));
+    workspace.edit_course(FIRST_STEPS, |text| text.replace("(4), 3", "(6), 4"));
     workspace.update();
     workspace.run("progress").expect(0, &outdated);
     workspace.run("check").expect(0, &[]);
     workspace.run("progress").expect(0, &ready);
 
-    // Version 0.2.0 wrote neither a record nor the checksum of the tests.
+    // Early releases wrote neither a record nor the checksum of the tests.
     std::fs::remove_file(workspace.root().join("tools/exported.json")).unwrap();
     std::fs::remove_dir_all(workspace.root().join("progress")).unwrap();
     let progress =
@@ -103,7 +104,7 @@ fn an_exercise_is_ready_until_an_update_changes_its_tests() {
     workspace.write("progress.json", progress);
     workspace.update();
     workspace.run("progress").expect(0, &ready);
-    workspace.author(FIRST_STEPS, |text| text.replace("(6), 4", "(8), 5"));
+    workspace.edit_course(FIRST_STEPS, |text| text.replace("(6), 4", "(8), 5"));
     workspace.update();
     workspace.run("progress").expect(0, &outdated);
 }
@@ -160,7 +161,8 @@ fn progress_is_shown_as_json_and_as_a_table() {
     let expected = serde_json::json!({
         "schema_version": 1,
         "exercises": [{
-            "id": "EX00", "exercise": "quorum", "part": null, "elective": false, "status": "not_passed",
+            "id": "EX00", "exercise": "quorum", "part": null, "elective": false,
+            "status": "not_passed",
             "public": {"passed": 1, "total": 2}, "graded": {"points": 60.0, "passed": false},
             "quiz": {"passed": 1, "total": 1}, "hints": {"1.2": 1}, "xp": 10,
         }],

@@ -1,4 +1,4 @@
-//! An input above its limit is refused by name, and stays as it is.
+//! Tests that oversized input is refused with a message that names it.
 
 use std::fs::File;
 
@@ -43,9 +43,9 @@ fn a_file_that_is_too_large_is_refused() {
             let limit = format!("limit of {mib} MiB");
             workspace.run(command).expect(2, &[path, &limit]);
             if path.starts_with("tools/") && mib == 16 && !path.contains("outline") {
-                let fault = workspace.try_update().unwrap_err();
-                let message = fault.to_string();
-                assert!(fault.is_usage() && message.contains(&limit), "{message}");
+                let error = workspace.try_update().unwrap_err();
+                let message = error.to_string();
+                assert!(error.is_usage() && message.contains(&limit), "{message}");
             }
         });
     }

@@ -1,4 +1,4 @@
-//! The students' commands, typed in an export of a tiny course.
+//! Runs the student's commands in workspaces that are exported from a tiny course.
 
 mod chapters;
 mod check;

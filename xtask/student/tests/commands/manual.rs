@@ -14,7 +14,8 @@ fn the_manual_shows_the_help_of_both_kinds_of_workspace() {
     workspace.start(&workspace.root().join("uninstalled"));
     workspace.update();
     let text = format!(
-        "## For a learner, after `start`\n\n{}\n\n## For a student in a class, after `export`\n\n{for_students}",
+        "## For a learner, after `start`\n\n{}\n\n## For a student in a class, after `export`\n\n\
+         {for_students}",
         help()
     );
     let checkout = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");

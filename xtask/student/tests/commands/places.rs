@@ -1,4 +1,4 @@
-//! Where the course is, which differs between computers and changes when the workspace moves.
+//! Tests that a workspace finds the course on each computer, and after it has moved.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -9,10 +9,11 @@ use rules::exported::{CourseLink, Record};
 use crate::computer::Computer;
 use crate::workspace::Workspace;
 
-/// A program that says its name in place of the course's.
+/// Creates a stand-in for the course's program, which prints `name`.
 fn program(workspace: &Workspace, name: &str) -> PathBuf {
     let path = workspace.root().with_file_name(format!("{name}-program"));
-    // A process that another test starts would keep a file of ours open, and Linux then refuses to run it.
+    // Let `cp` create the executable. If we wrote it, another test's child process could inherit
+    // the open file, and Linux would refuse to run it.
     let source = path.with_extension("sh");
     fs::write(&source, format!("#!/bin/sh\necho built by {name}\n")).unwrap();
     fs::set_permissions(&source, fs::Permissions::from_mode(0o755)).unwrap();
@@ -24,7 +25,7 @@ fn program(workspace: &Workspace, name: &str) -> PathBuf {
     path
 }
 
-/// What `start` of the release with the log has left in the tracked record.
+/// Imitates an earlier release's `start`, which stored the course's location in a tracked file.
 fn start_as_released(computer: &Computer<'_>, name: &str) {
     let path = computer.root().join(Record::PATH);
     let mut record: Record = serde_json::from_str(&fs::read_to_string(&path).unwrap()).unwrap();
@@ -41,7 +42,7 @@ fn each_computer_keeps_its_own_course_and_git_sees_none() {
     workspace.write(".gitignore", "# The learner's own.\n");
     workspace.start(&program(&workspace, "desktop"));
     let [desktop, laptop] = Computer::two(&workspace);
-    assert!(!desktop.tries("grep desktop-program"));
+    assert!(!desktop.try_git("grep desktop-program"));
     let lost = laptop.answer("book");
     lost.expect(3, &["does not know yet", "cargo xtask start"]);
 

@@ -140,7 +140,8 @@ fn the_instructors_next_exercise_is_pulled_without_a_conflict() {
     );
 }
 
-/// Follows the guide "Test your own protocol" in the workspace at `root`, which was made from the real course.
+/// Follows the guide "Test your own protocol" in the workspace at `root`, which was made from the
+/// real course.
 pub fn follows_the_guide(root: &Path) {
     let cargo = |line: &str| {
         let mut cargo = Command::new(env!("CARGO"));
@@ -167,7 +168,8 @@ pub fn follows_the_guide(root: &Path) {
         .split_once("```diff\n ")
         .expect("the guide has a diff");
     let mut diff = diff.lines();
-    let (context, added) = (diff.next().unwrap(), &diff.next().unwrap()[1..]);
+    let context = diff.next().unwrap();
+    let added = &diff.next().unwrap()[1..];
     let path = root.join("projects/tickets/src/main.rs");
     let correct = std::fs::read_to_string(&path).unwrap();
     std::fs::write(

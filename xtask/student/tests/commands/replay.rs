@@ -1,10 +1,11 @@
-//! `replay` of a public test, and what `check` says about a slip. `course.rs` replays hidden tests and stories.
+//! Tests `replay` of public tests, and reports of panics. `course.rs` covers hidden tests and
+//! stories.
 
 use crate::computer::Computer;
 use crate::workspace::{NODES, SPEC, Workspace};
 
 const REPLAY: &str = "replay quorum half_is_no_majority";
-/// It panics inside the standard library, on line 3.
+/// A function body whose call on line 3 panics inside the standard library.
 const UNDERFLOW: &str = "let second = std::time::Duration::from_secs(1);\n\
                          (second * 3 - second * nodes as u32).as_secs() as usize + 2";
 
@@ -12,10 +13,8 @@ const UNDERFLOW: &str = "let second = std::time::Duration::from_secs(1);\n\
 fn a_panic_in_a_library_has_the_students_line_and_no_hint() {
     let workspace = Workspace::new();
     workspace.solve(UNDERFLOW);
-    let (panic, place) = (
-        "panics: overflow when subtracting",
-        "at crates/quorum/src/nodes.rs:3",
-    );
+    let panic = "panics: overflow when subtracting";
+    let place = "at crates/quorum/src/nodes.rs:3";
     for (command, code) in [("check", 1), ("hint", 0)] {
         let answer = workspace.run(command);
         answer.expect(code, &[panic, place, REPLAY]);
@@ -75,7 +74,7 @@ fn huge_prints_and_panic_messages_are_shortened() {
 }
 
 #[test]
-fn what_cannot_be_replayed_is_told_apart() {
+fn replay_explains_why_it_cannot_run() {
     let workspace = Workspace::new();
     workspace
         .run("replay quorum votes::hidden")
@@ -90,7 +89,8 @@ fn what_cannot_be_replayed_is_told_apart() {
 
 #[test]
 fn an_editor_gets_the_run_unless_the_student_has_a_launch_file() {
-    let (workspace, launch) = (Workspace::new(), ".vscode/launch.json");
+    let workspace = Workspace::new();
+    let launch = ".vscode/launch.json";
     let command = format!("{REPLAY} --debugger editor");
     for _ in 0..2 {
         workspace
@@ -132,8 +132,9 @@ fn check_shows_the_warnings_that_no_todo_and_no_attribute_explains() {
     );
 }
 
-/// Gives the command the default action for Ctrl-C, as in a terminal. If the tests were started as a background job, they
-/// ignore the signal and their children inherit that. A shell cannot trap a signal that was ignored when it started.
+/// Gives the command the default action for Ctrl-C, as in a terminal. If the tests were started as
+/// a background job, they ignore the signal and their children inherit that. A shell cannot trap a
+/// signal that was ignored when it started.
 #[cfg(unix)]
 #[allow(unsafe_code)]
 fn reset_ctrl_c(command: &mut std::process::Command) {
@@ -144,7 +145,8 @@ fn reset_ctrl_c(command: &mut std::process::Command) {
     unsafe extern "C" {
         fn signal(number: i32, action: usize) -> usize;
     }
-    // SAFETY: `signal` may be called between `fork` and `exec`, and the default action installs no handler.
+    // SAFETY: `signal` may be called between `fork` and `exec`, and the default action installs no
+    // handler.
     unsafe {
         command.pre_exec(|| {
             signal(SIGINT, SIG_DFL);
@@ -153,12 +155,13 @@ fn reset_ctrl_c(command: &mut std::process::Command) {
     }
 }
 
-/// The command, where gdb is this shell script.
+/// Runs a command with this shell script in place of gdb.
 #[cfg(unix)]
 fn with_gdb(workspace: &Workspace, script: &str, line: &str) -> crate::workspace::Answer {
     use std::os::unix::process::CommandExt;
 
-    // A process that another test starts would keep a file of ours open, and Linux then refuses to run it.
+    // Let `cp` create the executable. If we wrote it, another test's child process could inherit
+    // the open file, and Linux would refuse to run it.
     workspace.write("bin/script", format!("#!/bin/sh\n{script}\n"));
     let folder = workspace.root().join("bin");
     let mut install = std::process::Command::new("sh");
@@ -173,7 +176,7 @@ fn with_gdb(workspace: &Workspace, script: &str, line: &str) -> crate::workspace
 #[cfg(unix)]
 #[test]
 fn ctrl_c_belongs_to_the_debugger() {
-    // As a terminal does, it sends the signal to the whole group, which is the command's own.
+    // Like a terminal, the script signals the whole process group, which holds only the command.
     let script = "[ $1 = --batch ] && exit; trap 'echo Quit' INT; kill -INT 0; echo '(gdb)'";
     let command = format!("{REPLAY} --debugger gdb");
     with_gdb(&Workspace::new(), script, &command).expect(0, &["Quit\n(gdb)"]);
@@ -193,9 +196,11 @@ fn a_gdb_that_may_not_trace_gives_no_diagnosis() {
 #[test]
 #[ignore = "needs gdb"]
 fn gdb_finds_a_hang_and_an_endless_recursion_and_stops_at_a_breakpoint() {
-    let workspace = Workspace::with(|it| it.author(SPEC, |spec| spec.replace("200000", "3000")));
+    let workspace =
+        Workspace::with(|it| it.edit_course(SPEC, |spec| spec.replace("200000", "3000")));
     workspace.solve("while nodes == 4 {} 2");
-    // The interrupt may find the loop at an instruction that the debug information gives to the function's first line.
+    // The interrupt may find the loop at an instruction that the debug information gives to the
+    // function's first line.
     let hang = workspace.run(REPLAY);
     let line = if hang.text.contains("nodes.rs:1,") {
         "nodes.rs:1, in `majority`"

@@ -1,4 +1,4 @@
-//! `reset`.
+//! Tests that `reset` restores the starter without losing the student's work.
 
 use verdict::submission::Submission;
 
@@ -12,7 +12,8 @@ fn the_starter_comes_back_and_every_version_of_the_student_is_kept() {
             .unwrap()
             .files
     };
-    let (starter, public) = (read("crates/quorum"), workspace.read(FIRST_STEPS));
+    let starter = read("crates/quorum");
+    let public = workspace.read(FIRST_STEPS);
     workspace
         .run("reset quorum")
         .expect(0, &["already contains the starter code"]);

@@ -19,23 +19,23 @@ fn with_a_story() -> Workspace {
     Workspace::with(|it| {
         let package = |name| format!("[package]\nname = \"{name}\"\nedition = \"2024\"\n");
         for name in ["testbed", "spacetime"] {
-            it.author(&format!("crates/{name}/Cargo.toml"), |_| package(name));
-            it.author(&format!("crates/{name}/src/lib.rs"), |_| String::new());
+            it.edit_course(&format!("crates/{name}/Cargo.toml"), |_| package(name));
+            it.edit_course(&format!("crates/{name}/src/lib.rs"), |_| String::new());
         }
-        it.author("crates/quorum/simulation/Cargo.toml", |_| {
+        it.edit_course("crates/quorum/simulation/Cargo.toml", |_| {
             package("quorum-simulation") + "[dependencies]\nquorum.path = \"..\"\n"
         });
-        it.author("crates/quorum/simulation/src/main.rs", |_| {
+        it.edit_course("crates/quorum/simulation/src/main.rs", |_| {
             PROGRAM.to_owned()
         });
-        it.author("crates/quorum/stories/nine.story", |_| {
+        it.edit_course("crates/quorum/stories/nine.story", |_| {
             "sections: 1.2\n".to_owned()
         });
     })
 }
 
 #[test]
-fn a_failing_story_means_not_ready_and_a_todo_waits_for_no_story() {
+fn stories_must_pass_but_are_skipped_while_a_todo_remains() {
     let workspace = with_a_story();
     workspace.solve("if nodes == 4 { 2 } else { todo!() }");
     workspace.run("check").expect(1, &["public tests 0 of 2"]);
@@ -86,7 +86,8 @@ fn restore(workspace: &Workspace, body: &str) {
 #[test]
 fn no_command_runs_code_that_was_replaced_by_an_older_file() {
     let workspace = with_a_story();
-    let (right, wrong) = ("nodes / 2 + 1", "nodes - 1");
+    let right = "nodes / 2 + 1";
+    let wrong = "nodes - 1";
     workspace.solve(wrong);
     for command in ["check", "why", "play", "replay nine"] {
         for (body, code) in [(wrong, 1), (right, 0)] {
@@ -183,7 +184,8 @@ fn a_workspace_is_renamed_with_its_builds() {
 
 #[test]
 fn a_saved_story_survives_an_update_and_a_reset() {
-    let (workspace, saved) = (with_a_story(), "crates/quorum/stories/mine.story");
+    let workspace = with_a_story();
+    let saved = "crates/quorum/stories/mine.story";
     workspace.write(saved, "timeout 1\n");
     workspace.solve("1");
     workspace.update();

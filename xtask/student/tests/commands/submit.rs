@@ -1,4 +1,4 @@
-//! `submit`.
+//! Tests the archive that `submit` writes, and its warnings.
 
 use verdict::submission::Submission;
 
@@ -8,7 +8,11 @@ use crate::workspace::{FIRST_STEPS, NODES, VOTES, Workspace};
 fn the_grader_reads_the_same_files_from_the_zip_as_from_the_folder() {
     let workspace = Workspace::new();
     workspace.solve("nodes / 2");
-    workspace.write(VOTES, "\u{feff}pub fn is_decided(votes: usize, nodes: usize) -> bool {\r\n votes * 2 > nodes }\r\n");
+    workspace.write(
+        VOTES,
+        "\u{feff}pub fn is_decided(votes: usize, nodes: usize) -> bool {\r\n \
+         votes * 2 > nodes }\r\n",
+    );
     workspace.write("crates/quorum/src/old.rs", "not even Rust");
     workspace.write("crates/quorum/notes.txt", "ask about 1.2");
     let left_out = "Left out, not graded: notes.txt.";
@@ -62,7 +66,7 @@ fn the_zip_has_the_students_own_tests_wherever_they_are() {
 fn an_own_test_that_does_not_compile_is_told_apart_from_the_solution() {
     let workspace = Workspace::new();
     let broken = "#[test] fn mine() { half_written(); }";
-    let told = |place: &str| {
+    let expect_error_at = |place: &str| {
         let parts = [
             "public tests 2 of 2",
             "Your own tests do not compile",
@@ -74,12 +78,12 @@ fn an_own_test_that_does_not_compile_is_told_apart_from_the_solution() {
     for test in [&format!("#[cfg(test)] mod tests {{ {broken} }}"), broken] {
         workspace.solve("nodes / 2 + 1");
         workspace.append(NODES, test);
-        told("src/nodes.rs:5");
+        expect_error_at("src/nodes.rs:5");
     }
     workspace.solve("nodes / 2 + 1");
     workspace.write("crates/quorum/tests/mine.rs", "#[test] fn mine( {");
-    told("tests/mine.rs:1");
+    expect_error_at("tests/mine.rs:1");
     workspace.write("crates/quorum/tests/mine.rs", "");
     workspace.append(FIRST_STEPS, broken);
-    told("public/first_steps.rs:15");
+    expect_error_at("public/first_steps.rs:15");
 }

@@ -1,12 +1,13 @@
-//! Progress that git merges.
+//! Tests that no progress is lost when git merges the work of two computers.
 
 use crate::computer::Computer;
 use crate::workspace::Workspace;
 
-/// As version 0.2.0 wrote it.
+/// Returns the text of a `progress.json`, as early releases wrote it.
 fn snapshot(points: u8, hints: u8) -> String {
     let state = serde_json::json!({"version": 1, "last": "quorum", "exercises": {"quorum": {
-        "public": null, "graded": {"points": points, "passed": points >= 70}, "hints": {"1.2": hints}, "quiz": null,
+        "public": null, "graded": {"points": points, "passed": points >= 70},
+        "hints": {"1.2": hints}, "quiz": null,
     }}});
     format!("{state:#}\n")
 }
@@ -66,7 +67,7 @@ fn two_branches_of_one_computer_merge_without_attributes() {
     desktop.grade(20);
     desktop.git("merge --no-edit attempt");
     desktop.run("progress", &["graded 90 "]);
-    assert!(!desktop.tries("grep merge=union -- *.gitattributes"));
+    assert!(!desktop.try_git("grep merge=union -- *.gitattributes"));
 }
 
 #[test]
@@ -102,12 +103,15 @@ fn commands_that_run_at_once_all_keep_their_results() {
     let report = r#"{"schema_version": 1, "verdicts":
         [{"exercise": "quorum", "outcome": "graded", "points": POINTS, "passed": true}]}"#;
     let points = 70..90;
-    let children = Vec::from_iter(points.clone().map(|points| {
-        let name = format!("{points}.json");
-        workspace.write(&name, report.replace("POINTS", &points.to_string()));
-        let mut command = workspace.command(&format!("progress --add {name}"));
-        command.spawn().unwrap()
-    }));
+    let children: Vec<_> = points
+        .clone()
+        .map(|points| {
+            let name = format!("{points}.json");
+            workspace.write(&name, report.replace("POINTS", &points.to_string()));
+            let mut command = workspace.command(&format!("progress --add {name}"));
+            command.spawn().unwrap()
+        })
+        .collect();
     for child in children {
         let output = child.wait_with_output().unwrap();
         assert!(output.status.success(), "{output:?}");
@@ -136,7 +140,7 @@ fn a_pass_from_a_computer_that_is_not_updated_counts_until_it_is_graded_again() 
 }
 
 #[test]
-fn a_result_outlasts_the_file_of_version_0_2_0() {
+fn a_result_survives_when_the_snapshot_is_overwritten() {
     let workspace = Workspace::new();
     workspace.write("progress.json", snapshot(80, 0));
     workspace.run("next quorum").expect(0, &[]);
@@ -159,7 +163,8 @@ fn lines_of_the_log_with_the_same_time_do_not_replace_each_other() {
         .expect(0, &["graded 100 ", "quiz 1/1"]);
 }
 
-/// A student has used each version in turn, and the journal supersedes a result of each. Never change the files.
+/// A student has used each version in turn, and the journal supersedes a result of each. Never
+/// change the files.
 #[test]
 fn the_files_of_all_versions_open_together() {
     let workspace = Workspace::new();
@@ -175,7 +180,7 @@ fn the_files_of_all_versions_open_together() {
 }
 
 #[test]
-fn a_computer_that_still_runs_the_last_release_merges_with_an_updated_one() {
+fn a_computer_that_still_runs_an_old_release_merges_with_an_updated_one() {
     let workspace = Workspace::new();
     workspace.write("progress.json", snapshot(10, 0));
     let [desktop, laptop] = Computer::two(&workspace);
@@ -189,7 +194,7 @@ fn a_computer_that_still_runs_the_last_release_merges_with_an_updated_one() {
 }
 
 #[test]
-fn a_conflict_in_the_file_of_the_last_release_opens_whole() {
+fn a_conflict_in_the_file_of_an_old_release_opens_whole() {
     for (style, name) in [
         ("merge", "progress.json"),
         ("diff3", "progress.json"),
@@ -202,8 +207,8 @@ fn a_conflict_in_the_file_of_the_last_release_opens_whole() {
             computer.write("progress.json", &snapshot(points, hints));
             computer.commit();
         }
-        assert!(!laptop.tries(&format!("-c merge.conflictStyle={style} pull --no-rebase")));
-        // The last release has moved such a file aside.
+        assert!(!laptop.try_git(&format!("-c merge.conflictStyle={style} pull --no-rebase")));
+        // An old release moves such a file aside.
         std::fs::rename(
             laptop.root().join("progress.json"),
             laptop.root().join(name),
@@ -228,10 +233,10 @@ fn a_result_that_git_has_put_under_another_exercise_comes_back() {
     let [desktop, laptop] = Computer::two(&workspace);
     desktop.write("progress.json", &snapshot(80, 0));
     desktop.commit();
-    // The laptop has begun anew, with another exercise.
+    // The laptop has started from scratch, with another exercise.
     laptop.write("progress.json", &file("clock", "clock"));
     laptop.commit();
-    assert!(!laptop.tries("pull --no-rebase"));
+    assert!(!laptop.try_git("pull --no-rebase"));
     let merged = std::fs::read_to_string(laptop.root().join("progress.json")).unwrap();
     assert!(!merged.contains("\"quorum\": {"), "{merged}");
     laptop.run("progress", &["graded 80 "]);
@@ -249,7 +254,7 @@ fn an_exercise_that_git_has_kept_twice_has_the_results_of_both() {
         .expect(0, &["graded 80 ", "quiz 1/1"]);
 }
 
-/// The log is the first of its format. Never change it.
+/// This log has the format that was released, so never change it.
 #[test]
 fn a_log_opens_with_conflict_markers_and_a_damaged_line_is_named_and_kept() {
     let workspace = Workspace::new();

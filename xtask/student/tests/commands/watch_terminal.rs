@@ -21,7 +21,7 @@ fn set_grade(workspace: &Workspace, points: u32) {
         "criteria": [{"name": "decisions", "points": points, "max": 100}],
     }]});
     let script = format!("echo {points} points; echo '{report}' >\"$3\"; {passed}");
-    workspace.author("grade-own", |_| script);
+    workspace.edit_course("grade-own", |_| script);
 }
 
 #[test]
@@ -71,7 +71,7 @@ fn a_learner_gets_from_the_starter_to_the_next_exercise() {
     workspace.solve("nodes / 2 + 1");
     terminal.expect(&["2 of 2 tests", "n grade and move on"]);
 
-    workspace.author("grade-own", |_| "exit 101".to_owned());
+    workspace.edit_course("grade-own", |_| "exit 101".to_owned());
     terminal.press("n");
     terminal.expect(&["not caused by your code", "Watching crates/quorum"]);
     set_grade(&workspace, 60);

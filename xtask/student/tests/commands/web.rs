@@ -53,7 +53,10 @@ pub fn shows_a_failed_run_until_the_project_is_corrected(
     let mut expect = |part: &str| {
         browser.visit("about:blank");
         browser.visit(&address);
-        browser.eval("new Promise(done => setInterval(() => document.querySelector('.ring, pre') && done(), 50))");
+        browser.eval(
+            "new Promise(done => setInterval(() => document.querySelector('.ring, pre') \
+             && done(), 50))",
+        );
         let text = browser.eval("document.body.textContent").to_string();
         assert!(text.contains(part), "expected `{part}` in {text}");
     };
@@ -69,10 +72,14 @@ pub fn shows_two_leaders_until_the_code_is_corrected(root: &Path, correct: impl 
     let page_after_loading = |browser: &mut Browser, address: &str, moves: &str| {
         browser.visit("about:blank");
         browser.visit(&format!("{address}#run=two-leaders&step=99{moves}"));
-        // Cargo takes as long as the machine makes it, so this wait has only the limit of the whole test.
-        browser.eval("new Promise(done => setInterval(() => document.querySelector('.ring, pre') && done(), 50))");
+        // The build can take any time on a busy machine, so this wait has no limit of its own.
         browser.eval(
-            "[...document.querySelectorAll('.finding, .problem, pre, .state dl > :first-child dd')].map(it => it.textContent.split(/[:,]/)[0])",
+            "new Promise(done => setInterval(() => document.querySelector('.ring, pre') \
+             && done(), 50))",
+        );
+        browser.eval(
+            "[...document.querySelectorAll('.finding, .problem, pre, .state dl > :first-child \
+             dd')].map(it => it.textContent.split(/[:,]/)[0])",
         )
     };
     assert_eq!(
@@ -80,12 +87,13 @@ pub fn shows_two_leaders_until_the_code_is_corrected(root: &Path, correct: impl 
         json!(["✗ One term had two leaders", "Leader", "Follower", "Leader"])
     );
     browser.assert_accessible();
-    // These members elect two leaders in bad weather, if not before.
+    // These members elect two leaders once random faults are on, if not before.
     browser.visit("about:blank");
     browser.visit(&address);
     let appears = |selector| {
         format!(
-            "new Promise(done => setInterval(() => document.querySelector('{selector}, pre') && done(), 50))"
+            "new Promise(done => setInterval(() => document.querySelector('{selector}, pre') && \
+             done(), 50))"
         )
     };
     browser.eval(&appears(".playground .ring"));

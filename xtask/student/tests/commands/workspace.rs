@@ -37,7 +37,7 @@ pub struct Workspace {
     folder: tempfile::TempDir,
 }
 
-/// The exit code, and both outputs.
+/// A command's exit code, and its standard output followed by its standard error.
 #[derive(Debug)]
 pub struct Answer {
     pub code: i32,
@@ -72,13 +72,11 @@ impl Workspace {
         Self::with(|_| {})
     }
 
-    /// An export of the course as `prepare` has changed it.
+    /// Lets `prepare` change the course, and then exports it.
     pub fn with(prepare: impl FnOnce(&Self)) -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let (tiny, course) = (
-            checkout().join("grader/tests/gate/course"),
-            folder.path().join("course"),
-        );
+        let tiny = checkout().join("grader/tests/gate/course");
+        let course = folder.path().join("course");
         for entry in walkdir::WalkDir::new(&tiny) {
             let from = entry.unwrap().into_path();
             let to = course.join(from.strip_prefix(&tiny).unwrap());
@@ -91,7 +89,7 @@ impl Workspace {
         std::fs::write(course.join(FIRST_STEPS), PUBLIC).unwrap();
         let spec = std::fs::read_to_string(course.join(SPEC)).unwrap();
         let spec = spec.replace("more than half?\"]", "more than half?\", \"Add one.\"]");
-        // No test must fail because the machine is busy.
+        // Raise the time limit, so that a busy machine cannot fail a test.
         let spec = spec.replace("\"test_timeout_ms\": 2000", "\"test_timeout_ms\": 200000");
         std::fs::write(course.join(SPEC), spec).unwrap();
         let workspace = Self { folder };
@@ -115,7 +113,7 @@ impl Workspace {
         self.start_at(&self.root(), program);
     }
 
-    /// The same for a clone.
+    /// Runs `start` on the clone at `root`.
     pub fn start_at(&self, root: &Path, program: &Path) {
         let course = Course::find(&self.folder.path().join("course")).unwrap();
         authoring::export::start(&course, root, Some(program)).unwrap();
@@ -131,7 +129,7 @@ impl Workspace {
     }
 
     /// Changes a file of the course, which need not exist.
-    pub fn author(&self, path: &str, change: impl FnOnce(String) -> String) {
+    pub fn edit_course(&self, path: &str, change: impl FnOnce(String) -> String) {
         let path = self.folder.path().join("course").join(path);
         let text = change(std::fs::read_to_string(&path).unwrap_or_default());
         std::fs::create_dir_all(path.parent().unwrap()).unwrap();
@@ -162,7 +160,11 @@ impl Workspace {
 
     /// Writes a solution in which `majority` has this body.
     pub fn solve(&self, body: &str) {
-        self.write(VOTES, "pub fn is_decided(votes: usize, nodes: usize) -> bool { votes >= crate::majority(nodes) }");
+        self.write(
+            VOTES,
+            "pub fn is_decided(votes: usize, nodes: usize) -> bool { votes >= \
+             crate::majority(nodes) }",
+        );
         self.write(
             NODES,
             format!("pub fn majority(nodes: usize) -> usize {{\n    {body}\n}}\n"),

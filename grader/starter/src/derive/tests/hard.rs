@@ -1,6 +1,6 @@
-//! A reference of signatures.
+//! A reference for testing placeholder bodies.
 
-/// Every sort of signature that has been troublesome.
+/// Functions with signatures for which a placeholder is hard to write.
 pub(super) const HARD: &str = r#"
 use std::cell::RefCell;
 use std::collections::{BTreeMap, HashMap};

@@ -1,4 +1,4 @@
-//! Which lines of the reference are the solution, and which everybody may see.
+//! Separates the reference's secret lines from those that students may see.
 
 use std::collections::BTreeSet;
 
@@ -10,9 +10,9 @@ use rules::source::{SourceFile, SourceTree};
 /// The lines of a reference, trimmed.
 #[derive(Default)]
 pub(super) struct Solution {
-    /// Those that students may see: outside of functions, or given.
+    /// The lines that are outside function bodies, or marked as given.
     pub(super) open: BTreeSet<String>,
-    /// Those inside functions and solution regions, with their file.
+    /// The lines inside function bodies and solution regions, each with its file's path.
     pub(super) secret: Vec<(String, String)>,
 }
 
@@ -42,7 +42,7 @@ pub(super) fn of(reference: &SourceTree) -> Solution {
     solution
 }
 
-/// The modules whose files are given whole, by a mark above their `mod` line.
+/// Returns the modules that have `// given` above their `mod` declaration.
 fn given_modules(reference: &SourceTree) -> Vec<Vec<String>> {
     let mut found = Vec::new();
     for file in reference.files() {
@@ -86,7 +86,7 @@ fn regions(lines: &[&str]) -> BTreeSet<usize> {
     found
 }
 
-/// Whether `// given` stands above `item`, or between its attributes and its first `keyword_line`.
+/// Whether `// given` appears above `item`, or between its attributes and `keyword_line`.
 fn is_given(lines: &[&str], item: &impl Spanned, keyword_line: usize) -> bool {
     let start = item.span().start().line;
     let above = lines[..start - 1].iter().rev().map(|line| line.trim());
@@ -104,8 +104,9 @@ struct Bodies<'a> {
 
 impl Bodies<'_> {
     fn body(&mut self, block: &syn::Block) {
-        let (open, close) = (block.span().start().line, block.span().end().line);
-        // The first line of a longer body is the signature's.
+        let open = block.span().start().line;
+        let close = block.span().end().line;
+        // In a multi-line body, the opening brace is on the signature's line, which is public.
         let from = if open == close { open } else { open + 1 };
         self.found.extend(from..=close);
     }

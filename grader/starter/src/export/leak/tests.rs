@@ -27,8 +27,8 @@ fn withheld() -> Withheld {
         reference: library(REFERENCE),
         hidden: files(&[(
             "hidden/votes.rs",
-            "use crate::majority_and_some_more;\nfn half() {\n    assert_eq!(majority(4), 3, \"half\");\n    \
-             let quorum = majority(3);\n}\n",
+            "use crate::majority_and_some_more;\nfn half() {\n    \
+             assert_eq!(majority(4), 3, \"half\");\n    let quorum = majority(3);\n}\n",
         )]),
         mutants: files(&[(
             "mutants/a-half-is-enough.rs",
@@ -38,7 +38,7 @@ fn withheld() -> Withheld {
     }
 }
 
-/// Where the leak is said to come from, with `line` in the starter.
+/// Puts `line` into a starter, and returns the origin of the leak that this causes, if any.
 fn origin(line: &str) -> Option<String> {
     let starter = files(&[("src/lib.rs", &format!("//! Quorums.\n{line}\n"))]);
     let open = files(&[("README.md", "    let quorum = majority(3);\n")]);
@@ -82,7 +82,7 @@ fn lines_of_hidden_tests_and_mutants_are_leaks() {
 }
 
 #[test]
-fn what_everybody_may_see_is_no_leak() {
+fn what_everybody_may_see_is_not_a_leak() {
     check("/// A majority of the nodes, whatever they say.", None);
     check("pub fn majority(nodes: usize) -> usize {", None);
     check("    nodes.saturating_add(1).saturating_sub(1)", None);
@@ -105,7 +105,7 @@ fn the_name_of_a_hidden_test_or_a_mutant_is_a_leak_anywhere() {
 }
 
 #[test]
-fn a_file_that_is_given_whole_is_no_leak() {
+fn a_file_that_is_given_whole_is_not_a_leak() {
     let mut withheld = withheld();
     let body = "pub fn frame() -> usize {\n    [1_usize, 2, 3, 4].iter().sum()\n}\n";
     for (mark, leaks) in [("", true), ("// given\n", false)] {

@@ -12,7 +12,8 @@ use rules::exported::is_supplied;
 use rules::source::Files;
 
 fn dead_links(files: &Files) -> Vec<String> {
-    let pages: BTreeMap<&Path, Handout> = (files.iter())
+    let pages: BTreeMap<&Path, Handout> = files
+        .iter()
         .filter(|(path, _)| path.ends_with(".md"))
         .map(|(path, text)| {
             (
@@ -57,7 +58,7 @@ fn assert_supplied(exercises: &[String], files: &Files) {
 
 #[track_caller]
 fn check(course: &Course, names: &[impl ToString]) -> Files {
-    let names = Vec::from_iter(names.iter().map(ToString::to_string));
+    let names: Vec<_> = names.iter().map(ToString::to_string).collect();
     let (exercises, files) = assemble(course, &names, false).unwrap();
     assert_supplied(&exercises, &files);
     assert_eq!(dead_links(&files), [""; 0], "in an export of {names:?}");
@@ -76,7 +77,7 @@ fn every_link_leads_somewhere_in_an_export_of_each_plan() {
     // Plans with the same exercises have the same export.
     let exercises = |plan| BTreeSet::from_iter(outline.exercises_of(plan).unwrap());
     for names in BTreeSet::from_iter(outline.plan_names().into_iter().map(exercises)) {
-        let names = Vec::from_iter(names);
+        let names: Vec<_> = names.into_iter().collect();
         let files = check(&course, &names);
         for name in names {
             let lesson = &files[&format!("crates/{name}/LESSON.md")];

@@ -44,7 +44,8 @@ impl Computer {
         }
     }
 
-    /// What this version would show. It reads a copy, since reading resolves conflicts.
+    /// Returns the state that the current release would show. Loading resolves conflicts, so it
+    /// uses a copy.
     pub fn shown(&self) -> State {
         state::load(Self::with(&self.contents()).root()).unwrap()
     }

@@ -1,4 +1,4 @@
-//! How the released versions write a result. Their faults are kept on purpose.
+//! Imitates how earlier releases write results, including their bugs.
 
 use std::fs;
 use std::path::Path;
@@ -14,7 +14,8 @@ fn parts(change: &Change) -> (String, Value) {
     object.into_iter().next().unwrap()
 }
 
-/// Version 0.2.0 moves a file with a conflict over the one that it has moved before, and begins anew.
+/// Loads the snapshot. A conflicted file overwrites the previous backup, and the state starts
+/// empty.
 pub fn open_snapshot(root: &Path) -> Value {
     let path = root.join("progress.json");
     let read = fs::read_to_string(&path).map(|text| serde_json::from_str(&text));
@@ -25,8 +26,8 @@ pub fn open_snapshot(root: &Path) -> Value {
     state.unwrap_or_else(|| json!({"version": 1, "exercises": {}}))
 }
 
-/// It writes one line, so that git sees a conflict whenever both sides have written. With many lines, git may apply a change to
-/// the wrong exercise without one, which no reader could undo.
+/// Writes the snapshot on one line, so that concurrent changes always conflict. With several lines,
+/// git could silently apply a change to the wrong exercise, which no reader could undo.
 pub fn write_snapshot(root: &Path, exercise: &str, change: &Change) {
     let mut state = open_snapshot(root);
     state["last"] = json!(exercise);
@@ -43,7 +44,8 @@ pub fn resolve_snapshot(root: &Path) {
         .unwrap();
 }
 
-/// It counts on from the latest time that it knows, and takes any line with a replaced time for replaced.
+/// Appends to the log with a time after the latest known one. Like the old release, it treats every
+/// line with a replaced timestamp as replaced.
 pub fn write_log(root: &Path, now: u64, exercise: &str, change: &Change) {
     let path = root.join("progress/log.jsonl");
     let text = fs::read_to_string(&path).unwrap_or_default();

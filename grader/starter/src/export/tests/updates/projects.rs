@@ -3,13 +3,13 @@
 use std::process::Command;
 
 use super::super::{MANIFEST, ROOT};
-use super::{NONE, Term};
+use super::{Fixture, NONE};
 use crate::export::Renewal;
 use rules::exported::{Record, with_project};
 
 const MEMBERS: &str = "members = [\n    \"crates/quorum\",\n]";
 
-impl Term {
+impl Fixture {
     fn write_project(&self, name: &str) {
         let manifest = format!("[package]\nname = '{name}'\nedition = '2024'\n");
         self.edit(&format!("projects/{name}/Cargo.toml"), &manifest);
@@ -27,7 +27,7 @@ impl Term {
 
     fn let_the_exercise_use(&self, library: &str) {
         let manifest = format!("{MANIFEST}\n[dependencies]\n{library}.workspace = true\n");
-        self.author("crates/quorum/Cargo.toml", &manifest);
+        self.edit_course("crates/quorum/Cargo.toml", &manifest);
     }
 
     /// Makes the record one of a release that did not store the manifest.
@@ -63,24 +63,28 @@ fn projects_stay_members_however_they_are_listed() {
         "members = [\n\"crates/quorum\", # done\n# \"projects/draft\",\n\"projects/chain\"\n]",
     ] {
         for is_from_a_release in [false, true] {
-            let term = Term::new();
+            let fixture = Fixture::new();
             if is_from_a_release {
-                term.forget_exported_manifest();
+                fixture.forget_exported_manifest();
             }
-            term.write_project("chain");
-            term.write_project("draft");
-            term.edit_manifest(|text| text.replace(MEMBERS, members).replace('\n', "\r\n"));
-            assert_eq!(term.update().renewed, NONE, "{members}");
+            fixture.write_project("chain");
+            fixture.write_project("draft");
+            fixture.edit_manifest(|text| text.replace(MEMBERS, members).replace('\n', "\r\n"));
+            assert_eq!(fixture.update().renewed, NONE, "{members}");
 
-            assert_eq!(term.export_another_exercise().copies, [], "{members}");
-            assert_eq!(term.members(""), ["chain", "later", "quorum"], "{members}");
-            let manifest = term.read("Cargo.toml");
+            assert_eq!(fixture.export_another_exercise().copies, [], "{members}");
+            assert_eq!(
+                fixture.members(""),
+                ["chain", "later", "quorum"],
+                "{members}"
+            );
+            let manifest = fixture.read("Cargo.toml");
             assert_eq!(manifest.matches("\r\n").count(), manifest.lines().count());
             assert_eq!(
                 manifest.contains("quorum\", # done"),
                 members.contains("# done")
             );
-            assert_eq!(term.update().renewed, NONE, "{members}");
+            assert_eq!(fixture.update().renewed, NONE, "{members}");
         }
     }
 }
@@ -88,25 +92,25 @@ fn projects_stay_members_however_they_are_listed() {
 #[test]
 fn own_settings_stay_while_those_of_the_course_change() {
     let profile = "\n# Mine.\n[profile.dev]\nopt-level = 2\n";
-    let term = Term::new();
-    term.let_the_exercise_use("serde");
-    term.update();
-    term.edit_manifest(|text| {
+    let fixture = Fixture::new();
+    fixture.let_the_exercise_use("serde");
+    fixture.update();
+    fixture.edit_manifest(|text| {
         let own = "serde = { version = \"1\", features = [\"rc\"] }\nitoa = '1' # Mine.";
         text.replace("serde = \"1\"", own)
             .replace("unused_variables = \"allow\"\n", "")
             + profile
     });
-    let edited = term.read("Cargo.toml");
+    let edited = fixture.read("Cargo.toml");
     let upgrade = |text: &str| text.replace("\"1\"", "\"1.0.200\"").replace("1.88", "1.85");
-    term.author("Cargo.toml", &upgrade(ROOT));
-    assert_eq!(term.update().copies, []);
-    assert_eq!(term.read("Cargo.toml"), upgrade(&edited));
+    fixture.edit_course("Cargo.toml", &upgrade(ROOT));
+    assert_eq!(fixture.update().copies, []);
+    assert_eq!(fixture.read("Cargo.toml"), upgrade(&edited));
 
-    term.author("crates/quorum/Cargo.toml", MANIFEST);
-    term.update();
+    fixture.edit_course("crates/quorum/Cargo.toml", MANIFEST);
+    fixture.update();
     assert_eq!(
-        term.read("Cargo.toml"),
+        fixture.read("Cargo.toml"),
         upgrade(&edited),
         "a project may inherit `serde`"
     );
@@ -114,13 +118,15 @@ fn own_settings_stay_while_those_of_the_course_change() {
 
 #[test]
 fn an_exercise_gets_the_version_that_it_needs_and_the_student_gets_a_copy() {
-    let term = Term::new();
-    term.edit_manifest(|text| text.replace("dependencies]\n", "dependencies]\nserde = \"0.9\"\n"));
-    term.let_the_exercise_use("serde");
-    term.update();
-    assert!(term.read("Cargo.toml").contains("serde = \"1\""));
+    let fixture = Fixture::new();
+    fixture
+        .edit_manifest(|text| text.replace("dependencies]\n", "dependencies]\nserde = \"0.9\"\n"));
+    fixture.let_the_exercise_use("serde");
+    fixture.update();
+    assert!(fixture.read("Cargo.toml").contains("serde = \"1\""));
     assert!(
-        term.read(".before-update-1/Cargo.toml")
+        fixture
+            .read(".before-update-1/Cargo.toml")
             .contains("serde = \"0.9\"")
     );
 }
@@ -131,42 +137,51 @@ fn a_deleted_project_or_a_name_clash_does_not_stop_cargo() {
         "'projects/*'",
         "'projects/chain', 'projects/deleted', 'projects/later'",
     ] {
-        let term = Term::new();
-        term.write_project("chain");
-        term.write_project("later");
+        let fixture = Fixture::new();
+        fixture.write_project("chain");
+        fixture.write_project("later");
         let members = format!("members = ['crates/quorum', {projects}]");
-        term.edit_manifest(|text| text.replace(MEMBERS, &members));
+        fixture.edit_manifest(|text| text.replace(MEMBERS, &members));
         assert_eq!(
-            term.export_another_exercise().excluded_projects,
+            fixture.export_another_exercise().excluded_projects,
             ["projects/later"]
         );
-        assert_eq!(term.members(""), ["chain", "later", "quorum"]);
-        assert_eq!(term.members("projects/later"), ["later"]);
-        assert_eq!(term.update().renewed, NONE);
+        assert_eq!(fixture.members(""), ["chain", "later", "quorum"]);
+        assert_eq!(fixture.members("projects/later"), ["later"]);
+        assert_eq!(fixture.update().renewed, NONE);
     }
 }
 
 #[test]
 fn a_manifest_with_conflict_markers_is_replaced_by_one_with_all_projects() {
-    let term = Term::new();
-    term.write_project("chain");
-    term.edit_manifest(|text| format!("<<<<<<< HEAD\n{text}"));
-    term.update();
-    assert_eq!(term.members(""), ["chain", "quorum"]);
-    assert!(term.read(".before-update-1/Cargo.toml").starts_with("<<<"));
+    let fixture = Fixture::new();
+    fixture.write_project("chain");
+    fixture.edit_manifest(|text| format!("<<<<<<< HEAD\n{text}"));
+    fixture.update();
+    assert_eq!(fixture.members(""), ["chain", "quorum"]);
+    assert!(
+        fixture
+            .read(".before-update-1/Cargo.toml")
+            .starts_with("<<<")
+    );
 }
 
 /// Earlier releases listed a project first, which is where `later` belongs in the alphabet.
 #[test]
 fn git_merges_a_new_exercise_with_a_project_at_the_top_of_the_list() {
-    let term = Term::new();
-    let base = term.read("Cargo.toml");
-    term.edit("base.toml", &base);
-    term.edit("own.toml", &with_project(&base, "chain").unwrap());
-    term.write_project("chain");
-    term.export_another_exercise();
+    let fixture = Fixture::new();
+    let base = fixture.read("Cargo.toml");
+    fixture.edit("base.toml", &base);
+    fixture.edit("own.toml", &with_project(&base, "chain").unwrap());
+    fixture.write_project("chain");
+    fixture.export_another_exercise();
     let mut git = Command::new("git");
     git.args(["merge-file", "Cargo.toml", "base.toml", "own.toml"]);
-    assert!(git.current_dir(term.path("")).status().unwrap().success());
-    assert_eq!(term.members(""), ["chain", "later", "quorum"]);
+    assert!(
+        git.current_dir(fixture.path(""))
+            .status()
+            .unwrap()
+            .success()
+    );
+    assert_eq!(fixture.members(""), ["chain", "later", "quorum"]);
 }

@@ -1,4 +1,4 @@
-//! What the crate says about its own types, for values of them.
+//! Indexes the crate's own types, so that placeholder bodies can construct them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,47 +7,47 @@ use rules::source::{SourceTree, attributes_of};
 
 use super::marks::{self_name, trait_name};
 
-/// The crate's types by name.
+/// The crate's types and `const` functions, by name.
 #[derive(Debug, Default)]
-pub(super) struct Book {
+pub(super) struct TypeIndex {
     pub(super) types: BTreeMap<String, Entry>,
     const_functions: BTreeSet<String>,
 }
 
-/// One type.
 #[derive(Debug, Clone)]
 pub(super) struct Entry {
     pub(super) module: Vec<String>,
-    /// Whether it derives or implements `Default`, whatever its parameters are.
+    /// Whether the type is known to implement `Default`.
     pub(super) default: bool,
-    /// Whether it has type parameters, of which a `Default` may ask more than is known.
+    /// Whether the type is generic, in which case its `Default` may have bounds that we cannot
+    /// check.
     generic: bool,
     pub(super) shape: Shape,
 }
 
-/// What a value of it is written like.
+/// The part of a type's definition that is needed to write a value of it.
 #[derive(Debug, Clone)]
 pub(super) enum Shape {
     Struct(syn::Fields),
-    /// The first variant without fields.
+    /// Holds the name of the first variant without fields, if there is one.
     Enum(Option<String>),
     Alias(Box<(syn::Generics, syn::Type)>),
 }
 
-impl Book {
+impl TypeIndex {
     pub(super) fn of(tree: &SourceTree) -> Self {
-        let mut book = Self::default();
-        let items = Vec::from_iter(tree.files().flat_map(items_of));
+        let mut type_index = Self::default();
+        let items: Vec<_> = tree.files().flat_map(items_of).collect();
         for (module, item) in &items {
-            book.add(module, item);
+            type_index.add(module, item);
         }
         // An `impl Default` may come before its type.
         for (_, item) in items {
             if let syn::Item::Impl(block) = item {
-                book.add_impl(block);
+                type_index.add_impl(block);
             }
         }
-        book
+        type_index
     }
 
     pub(super) fn has_const_function(&self, name: &str) -> bool {

@@ -1,0 +1,42 @@
+//! Extracts values from reports that other programs write for people.
+//!
+//! A workspace may be older than the course that grades it, so the phrases that are matched here
+//! must not change.
+
+/// A simulation's suggestion to look at a failed story.
+pub struct FailedStory {
+    /// The suggested `why` command.
+    pub command: String,
+    pub name: String,
+}
+
+/// Finds the last story that a simulation's report suggests looking at.
+pub fn failed_story(report: &[String]) -> Option<FailedStory> {
+    report.iter().rev().find_map(|line| {
+        let command = &line[line.find("cargo xtask why")?..];
+        let (_, name) = command.rsplit_once(' ')?;
+        Some(FailedStory {
+            command: command.to_owned(),
+            name: name.to_owned(),
+        })
+    })
+}
+
+/// Finds the seed in the report of a failed simulation.
+pub fn seed(report: &str) -> Option<&str> {
+    report.lines().find_map(|line| {
+        line.strip_prefix("seed ")?
+            .strip_suffix(" brings this run back")
+    })
+}
+
+/// Returns the hidden test that the grader's `remedy` for a finding suggests replaying.
+pub fn test_to_replay<'a>(remedy: &'a str, package: &str) -> Option<&'a str> {
+    remedy.strip_prefix(&format!("cargo xtask replay {package} "))
+}
+
+/// Returns a simulation's error message, which follows anything that the student's code printed.
+pub fn final_error(output: &str) -> &str {
+    let error = output.rsplit("\nerror: ").next().unwrap_or_default();
+    error.trim().trim_start_matches("error: ")
+}
