@@ -18,6 +18,7 @@ use platforms::table::Table;
 
 use self::earlier::Earlier;
 use self::stamp::Audience;
+use crate::message::one_line;
 use crate::reasons;
 use crate::run::Run;
 use crate::standings::{Absent, Entry, Standings};
@@ -344,7 +345,7 @@ fn markdown(parts: &[Part<'_>], reader: Reader) -> String {
             let mut head = format!("**Your grade: {}.**", part.grade());
             for reason in part.reasons() {
                 head.push(' ');
-                head.push_str(&report::sanitize::line(&reason));
+                head.push_str(&one_line(&reason));
             }
             texts.push(head);
         }

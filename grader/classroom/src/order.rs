@@ -111,7 +111,10 @@ impl Class<'_> {
 /// Fails if `rules` name an exercise that `course` lacks.
 pub(crate) fn check_names(rules: &Rules, course: &Course) -> Result<(), ClassError> {
     let unknown = rules.unknown_exercises(&course.written());
-    let unknown: Vec<String> = unknown.iter().map(|name| format!("`{name}`")).collect();
+    let unknown: Vec<String> = unknown
+        .iter()
+        .map(|name| format!("`{}`", name.escape_debug()))
+        .collect();
     match unknown.is_empty() {
         true => Ok(()),
         false => Err(ClassError::UnknownExercises(unknown.join(", "))),

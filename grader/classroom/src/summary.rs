@@ -5,16 +5,16 @@ use std::time::Duration;
 
 use gradebook::standing::Lateness;
 use gradebook::{Gradebook, GradebookError};
-use grader::report::sanitize;
 use grader::score::{Outcome, Status};
 use grader::tools::command;
 use platforms::person::{Id, IdKind, Person};
 
+use crate::message::{one_line, truncate};
 use crate::page::stats::median;
-use crate::reasons;
 use crate::run::{Question, Run};
 use crate::standings::{Entry, Standings};
 use crate::tables::key;
+use crate::{reasons, settings};
 
 /// More of one kind than this are counted, not listed.
 const MOST_LISTED: usize = 20;
@@ -23,6 +23,18 @@ const MOST_LISTED: usize = 20;
 /// exercise of the gradebook, as new rules hold for `all`.
 #[must_use]
 pub fn summary(run: &Run, standings: &[Standings], all: &[Standings], took: Duration) -> String {
+    summary_with_settings(run, standings, all, took, Vec::new())
+}
+
+/// Works like [`summary()`], and also lists the settings that are `ineffective`.
+#[must_use]
+pub fn summary_with_settings(
+    run: &Run,
+    standings: &[Standings],
+    all: &[Standings],
+    took: Duration,
+    ineffective: Vec<String>,
+) -> String {
     let known = match run.known {
         0 => String::new(),
         known => format!(", {known} of them from earlier runs"),
@@ -37,7 +49,7 @@ pub fn summary(run: &Run, standings: &[Standings], all: &[Standings], took: Dura
     for one in standings {
         text += &exercise(one);
     }
-    text + "\n" + &attention(needs_a_look(run, standings, all))
+    text + "\n" + &attention(needs_a_look(run, standings, all, ineffective))
 }
 
 /// The lines that name the students who have left, if there are any.
@@ -95,7 +107,7 @@ impl Group {
     fn text(&self) -> String {
         let mut text = format!("  {} ({})\n", self.what, self.lines.len());
         for one in self.lines.iter().take(MOST_LISTED) {
-            text += &format!("    {}\n", sanitize::line(one));
+            text += &format!("    {}\n", one_line(one));
         }
         let more = self.lines.len().saturating_sub(MOST_LISTED);
         if more > 0 {
@@ -105,12 +117,18 @@ impl Group {
     }
 }
 
-fn needs_a_look(run: &Run, standings: &[Standings], all: &[Standings]) -> Vec<Group> {
+fn needs_a_look(
+    run: &Run,
+    standings: &[Standings],
+    all: &[Standings],
+    ineffective: Vec<String>,
+) -> Vec<Group> {
     let question = |question: &Question| {
         let who: Vec<String> = question.people.iter().map(called).collect();
+        let label = truncate(&question.label);
         match who.as_slice() {
-            [] => format!("{}: {}", question.label, question.text),
-            who => format!("{} ({}): {}", question.label, who.join(", "), question.text),
+            [] => format!("{label}: {}", question.text),
+            who => format!("{label} ({}): {}", who.join(", "), question.text),
         }
     };
     let of_both = |test: &dyn Fn(&Standings, &Entry) -> Option<String>| -> Vec<String> {
@@ -170,6 +188,7 @@ fn needs_a_look(run: &Run, standings: &[Standings], all: &[Standings]) -> Vec<Gr
             "these extensions in the rules do not match exactly one student; check their ids",
             run.extended_strangers.clone(),
         ),
+        (settings::HEADING, ineffective),
         (
             "names are hidden, so these grades cannot be written to any file; show the names on the platform, \
              download again, and repeat the command",
@@ -196,10 +215,11 @@ fn needs_a_look(run: &Run, standings: &[Standings], all: &[Standings]) -> Vec<Gr
 
 /// A name, and what tells two people of that name apart.
 pub(crate) fn called(person: &Person) -> String {
-    match person.name.as_str() {
-        "" => key(person),
+    let id = truncate(&key(person));
+    match truncate(&person.name).as_str() {
+        "" => id,
         name if is_anonymous(person) => name.to_owned(),
-        name => format!("{name} ({})", key(person)),
+        name => format!("{name} ({id})"),
     }
 }
 
@@ -262,7 +282,7 @@ fn earlier_tests(run: &Run, standings: &Standings, entry: &Entry) -> Option<Stri
     (verdict.outcome == Outcome::Graded && !attempt.is_current && differ).then(|| {
         format!(
             "grade `{}` again with `{} grade {} --class DOWNLOAD`",
-            verdict.submission,
+            truncate(&verdict.submission),
             command(),
             verdict.exercise
         )
@@ -306,5 +326,26 @@ pub fn time(span: Duration) -> String {
         10..60 => format!("{seconds} s"),
         60..3600 => format!("{} min {} s", seconds / 60, seconds % 60),
         _ => format!("{} h {} min", seconds / 3600, seconds / 60 % 60),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Group, Person, attention, called};
+
+    #[test]
+    fn quoted_text_is_shortened_and_escaped_but_advice_is_complete() {
+        let advice = "check that the roster belongs to this assignment; ".repeat(8) + "then retry";
+        let person = Person {
+            name: "N".repeat(9_000),
+            ids: Vec::new(),
+        };
+        for quoted in ["Ada\n\u{1b}[2J", &called(&person), &person.name] {
+            let lines = vec![format!("{quoted}: {advice}")];
+            let text = attention(vec![Group { what: "ask", lines }]);
+            assert!(text.contains(&advice), "{text}");
+            assert!(text.len() < 2_200 && !text.contains('\u{1b}'), "{text}");
+            assert_eq!(text.lines().count(), 3);
+        }
     }
 }

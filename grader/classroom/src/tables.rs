@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use gradebook::rules::Scale;
 use gradebook::standing::Lateness;
 use gradebook::{Gradebook, GradebookError, Rules, Student, StudentKey, Ungraded};
-use grader::report::{junit, sanitize};
+use grader::report::junit;
 use grader::score::{Outcome, Points, Verdict};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
@@ -15,6 +15,7 @@ use platforms::note::Note;
 use platforms::person::{IdKind, Person};
 use platforms::table::{Table, TableError};
 
+use crate::message::one_line;
 use crate::reasons;
 use crate::standings::{Absent, Entry, Standings};
 
@@ -244,7 +245,7 @@ fn comment(entry: &Entry) -> String {
         lines.extend(findings.map(|finding| {
             let place = finding.place.as_ref();
             let place = place.map_or(String::new(), |place| format!("{place}: "));
-            sanitize::line(&format!("{place}{}", finding.message))
+            one_line(&format!("{place}{}", finding.message))
         }));
     }
     lines.join("\n")

@@ -28,6 +28,7 @@ use self::exercises::Exercises;
 use crate::deadlines::unmatched_extensions;
 use crate::error::ClassError;
 use crate::people;
+use crate::settings::ineffective_settings;
 use crate::summary::called;
 
 #[doc(hidden)]
@@ -120,6 +121,7 @@ enum Topic {
     OldGradebook,
     AwaitsCanvas,
     UnmatchedExtensions,
+    IneffectiveSettings,
     OtherOnPlatform,
     LateWithoutPenalty,
     UnknownIds,
@@ -242,6 +244,9 @@ impl<'a> Term<'a> {
             Exercises::new(gradebook, course, &weighting, &sources, rosters, &mut notes)?;
         for id in unmatched_extensions(gradebook, rules)? {
             notes.add(Topic::UnmatchedExtensions, id);
+        }
+        for line in ineffective_settings(gradebook, rules, course)? {
+            notes.add(Topic::IneffectiveSettings, line);
         }
         let mut rows = Vec::new();
         for student in &students {

@@ -174,6 +174,19 @@ impl Gradebook {
         self.select(sql, [], |row| row.get(0))
     }
 
+    /// Returns whether any attempt had this name in its download.
+    ///
+    /// # Errors
+    ///
+    /// The file cannot be read.
+    #[doc(hidden)]
+    pub fn has_submission(&self, label: &str) -> Result<bool, GradebookError> {
+        self.connection
+            .prepare_cached("SELECT 1 FROM attempt WHERE label = ?")
+            .and_then(|mut query| query.exists([label]))
+            .map_err(|error| self.fault(error))
+    }
+
     /// Whether a group of this name has handed in.
     ///
     /// # Errors

@@ -3,13 +3,15 @@
 
 mod error;
 mod file;
+mod lint;
+mod typos;
 
 use std::collections::BTreeMap;
 use std::path::Path;
 
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
-use jiff::{Timestamp, Zoned};
+use jiff::{Timestamp, ToSpan, Zoned};
 
 pub use error::RulesError;
 pub use file::{Counting, Late};
@@ -104,6 +106,8 @@ impl Rules {
     fn of(file: File) -> Result<Self, String> {
         let zone = file.time_zone.map(|name| {
             TimeZone::get(&name).map_err(|_| {
+                // Escaping reveals a non-breaking space in a name that looks correct.
+                let name = name.escape_debug();
                 format!("there is no time zone `{name}`; write it like `Europe/Berlin`")
             })
         });
@@ -215,6 +219,12 @@ impl Rules {
         self.choices.get(hand_in).map(String::as_str)
     }
 
+    /// Returns the names of the submissions that are listed under `[choose]`.
+    #[doc(hidden)]
+    pub fn submissions_with_choices(&self) -> impl Iterator<Item = &str> {
+        self.choices.keys().map(String::as_str)
+    }
+
     /// Whether somebody wrote down what full marks of an exercise are worth on the platform.
     #[must_use]
     pub fn has_maximum(&self, exercise: &str) -> bool {
@@ -270,6 +280,14 @@ impl Rules {
             }
         };
         local.to_zoned(self.zone()).map_err(wrong)
+    }
+}
+
+/// Moves a deadline to the end of its minute, because a student's clock shows 23:59 until then.
+pub(crate) fn end_of_minute(due: &Zoned) -> Zoned {
+    match due.second() {
+        0 => due.saturating_add(59.seconds()),
+        _ => due.clone(),
     }
 }
 

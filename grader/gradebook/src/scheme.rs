@@ -1,6 +1,7 @@
 //! How exercises and other results make the final mark: the table `[final]` of `class.toml`.
 
 mod exact;
+mod lint;
 mod mark;
 mod resolve;
 

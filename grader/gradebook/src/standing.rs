@@ -5,7 +5,7 @@ use jiff::{SignedDuration, Timestamp, ToSpan, Zoned};
 
 use crate::attempts::Attempt;
 use crate::corrections::Correction;
-use crate::rules::{COURSE_MAXIMUM, Conditions, Counting, Late};
+use crate::rules::{COURSE_MAXIMUM, Conditions, Counting, Late, end_of_minute};
 
 /// Where a student stands in one exercise.
 #[derive(Debug, Clone)]
@@ -205,14 +205,6 @@ fn late_days_used(attempt: &Attempt, lateness: Lateness, conditions: &Conditions
 fn extended(due: &Zoned, extension: Option<Timestamp>) -> Zoned {
     let later = extension.map(|time| time.to_zoned(due.time_zone().clone()));
     later.map_or_else(|| due.clone(), |later| later.max(due.clone()))
-}
-
-/// The clock of a student shows 23:59 until that minute is over.
-fn end_of_minute(due: &Zoned) -> Zoned {
-    match due.second() {
-        0 => due.saturating_add(59.seconds()),
-        _ => due.clone(),
-    }
 }
 
 /// When so much time has passed since `due`: a day ends when the clocks there show the same time again.

@@ -251,7 +251,7 @@ fn attempt(number: u32, points: f64, time: Option<&str>) -> Attempt {
     }
 }
 
-fn parsed(rules: &str) -> Rules {
+pub(crate) fn parsed(rules: &str) -> Rules {
     Rules::parse(rules, Path::new("class.toml")).unwrap()
 }
 
@@ -404,6 +404,7 @@ fn the_example_in_the_manual_is_understood() {
     let (_, rest) = manual.split_once("```toml\n").unwrap();
     let (example, _) = rest.split_once("```").unwrap();
     let rules = parsed(example);
+    assert_eq!(rules.ineffective_settings(), []);
     let due = |id| rules.conditions("raft-core", &[id]).due.unwrap();
     assert!(due("ada@example.org") > due("bob@example.org"));
     assert_eq!(rules.scale("vector-clock").maximum, 20.0);
@@ -777,4 +778,32 @@ fn attempts_share_a_score_only_if_each_of_their_tests_ended_alike() {
     );
     // Points from other tests than today's stay each attempt's own.
     assert_eq!(points(&|_| None), [0.0, 1.0, 2.0, 3.0]);
+}
+
+#[test]
+fn only_a_group_that_has_submitted_is_found_by_its_name() {
+    let (mut book, _folder) = new_gradebook();
+    let people = ["ada", "bob", "cy"].map(|name| person(name, &[(IdKind::Username, name)]));
+    deliver(&mut book, "Owls", "first", &people[..2]);
+    deliver(&mut book, "cy", "second", &people[2..]);
+    assert!(book.has_group(" owls ").unwrap());
+    assert!(!book.has_group("cy").unwrap());
+}
+
+/// Every release changes all fingerprints, because they cover the workspace's version.
+#[test]
+fn grading_the_same_code_under_a_new_fingerprint_keeps_the_attempt() {
+    let (mut book, _folder) = new_gradebook();
+    let ada = [person("Ada", &[(IdKind::Username, "ada")])];
+    let ada = book.enrol(&ada).unwrap()[0];
+    let first = handed_in("a", 90.0, Some("2026-10-05T20:00:00Z"));
+    let mut again = handed_in("a", 90.0, None);
+    again.fingerprint = "from the next release".to_owned();
+    record(&mut book, ada, first.clone());
+    record(&mut book, ada, again);
+
+    let attempts = book.attempts_of("quorum", ada).unwrap();
+    assert_eq!(attempts.len(), 1);
+    assert_eq!(attempts[0].handed_in_at, first.handed_in_at);
+    assert!(book.result(&first.fingerprint).unwrap().is_some());
 }

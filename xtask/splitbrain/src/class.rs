@@ -153,11 +153,13 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
         without_leavers(&standings, &left),
         without_leavers(&all, &left),
     );
-    output::print(&classroom::summary(
+    let ineffective = classroom::ineffective_settings(&gradebook, &rules, &course);
+    output::print(&classroom::summary_with_settings(
         &run,
         &of_run,
         &current,
         began.elapsed(),
+        ineffective.map_err(Failure::setup)?,
     ))?;
     output::print(&classroom::note_on_leavers(&gradebook).map_err(Failure::setup)?)?;
     for note in overlay_notes {

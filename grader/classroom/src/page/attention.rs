@@ -5,6 +5,7 @@ use maud::{Markup, html};
 
 use super::overview::{HandIn, Overview, Places, report_anchor};
 use super::text;
+use crate::message::one_line;
 
 /// Why a look is worth it, by outcome; an outcome that needs none is missing.
 const REASONS: [(Outcome, &str, &str); 6] = [
@@ -66,7 +67,7 @@ pub(super) fn section(overview: &Overview, places: &Places<'_>) -> Markup {
                 details.group open[remarked.len() <= SHOWN] {
                     summary { h3 { "No verdict yet, or a remark: " (remarked.len()) } }
                     ul { @for it in &remarked {
-                        li { (it.link(overview)) ": " (text(&it.hand_in.remarks.join(" "))) }
+                        li { (it.link(overview)) ": " (one_line(&it.hand_in.remarks.join(" "))) }
                     } }
                 }
             }

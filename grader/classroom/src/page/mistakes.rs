@@ -10,6 +10,7 @@ use maud::{Markup, html};
 
 use super::format::{count, prose};
 use super::text;
+use crate::message::one_line;
 
 const SHOWN: usize = 3;
 
@@ -41,7 +42,7 @@ pub(crate) fn section<'a>(verdicts: impl Iterator<Item = &'a Verdict>, folder: &
             ol { @for (title, (students, finding)) in mistakes.into_iter().take(SHOWN) { li {
                 p {
                     strong { (prose(&text(title))) } " (" (count(students, "student", "students")) ")"
-                    @for line in finding.message.lines() { br; (prose(&text(line))) }
+                    @for line in finding.message.lines() { br; (prose(&one_line(line))) }
                 }
                 (story(finding, folder))
             } } }

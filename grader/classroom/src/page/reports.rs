@@ -6,6 +6,7 @@ use maud::{Markup, PreEscaped, html};
 use super::format::number;
 use super::overview::{Exercise, HandIn, Overview, Places, anchor, report_anchor};
 use super::text;
+use crate::message::one_line;
 
 pub(super) fn section(overview: &Overview, places: &Places<'_>) -> Markup {
     let exercises = 0..overview.exercises.len();
@@ -71,9 +72,9 @@ fn changes(hand_in: &HandIn) -> Markup {
             p {
                 "Corrected by the instructor"
                 @if let Some(before) = correction.before { " from " (number(before)) " points" }
-                ": " (text(&correction.reason))
+                ": " (one_line(&correction.reason))
             }
         }
-        @for remark in &hand_in.remarks { p { (text(remark)) } }
+        @for remark in &hand_in.remarks { p { (one_line(remark)) } }
     }
 }

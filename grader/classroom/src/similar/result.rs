@@ -6,6 +6,7 @@ use grader::report::sanitize;
 use serde::{Deserialize, Serialize};
 
 use super::{Compared, SimilarError, corpus};
+use crate::message::one_line;
 
 const FILE: &str = "pairs.json";
 /// Some 500,000 pairs.
@@ -110,7 +111,7 @@ pub fn summary(compared: &Compared, folder: &Path) -> String {
         }
     }
     for line in &compared.left_out {
-        text += &format!("not compared: {}\n", sanitize::line(line));
+        text += &format!("not compared: {}\n", one_line(line));
     }
     let folder = folder.display();
     text + &format!(

@@ -10,6 +10,7 @@ use platforms::table::Table;
 use super::explanation::{explain, word};
 use super::{Row, Term, TermError, Topic};
 use crate::page::stats::median;
+use crate::settings;
 use crate::summary::{Group, attention, called};
 use crate::tables::{IDS, whose};
 use crate::upload::{Overwrite, saved_at};
@@ -236,6 +237,7 @@ impl Topic {
             Self::UnmatchedExtensions => {
                 "these extensions in the rules do not match exactly one student; check their ids"
             }
+            Self::IneffectiveSettings => settings::HEADING,
             Self::LateWithoutPenalty => {
                 "these late submissions count in full; to deduct points, set [late] and `due` and pass a roster \
                  with submission times, or use `correct`"

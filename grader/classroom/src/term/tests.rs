@@ -119,3 +119,22 @@ fn a_term_of_an_earlier_release_opens_whole_and_gives_its_marks() {
     let expected = export.replace(",91", ",87").replace(",55", ",49");
     assert_eq!(String::from_utf8(filled.bytes).unwrap(), expected);
 }
+
+#[test]
+fn settings_that_match_nothing_in_the_gradebook_or_the_course_are_reported() {
+    let sql = include_str!("tests/format-4/gradebook.sql");
+    let (gradebook, course, _folder) = open(&format!("{sql} UPDATE attempt SET label = 'ada';"));
+    for (text, expected) in [
+        ("choose = { ada = 'v2', adda = 'v2' }", "is called `adda`"),
+        ("final.groups = [{ items = ['quorun'] }]", "names `quorun`"),
+        (
+            "final.groups = [{ items = ['quorum'] }]\n\
+             final.excused = [{ student = 'zoe', from = ['quorum'] }]",
+            "has the id `zoe`",
+        ),
+    ] {
+        let rules = Rules::parse(text, Path::new("class.toml")).unwrap();
+        let lines = crate::ineffective_settings(&gradebook, &rules, &course).unwrap();
+        assert!(lines.len() == 1 && lines[0].contains(expected), "{lines:?}");
+    }
+}

@@ -2,6 +2,8 @@
 
 use std::path::PathBuf;
 
+use super::typos::Typo;
+
 /// Why the rules cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum RulesError {
@@ -14,7 +16,7 @@ pub enum RulesError {
         fault: std::io::Error,
     },
     /// It is not TOML, or says what nobody understands.
-    #[error("{} is not a valid rules file:\n{}", path.display(), with_short_lines(fault))]
+    #[error("{} is not a valid rules file:\n{}", path.display(), explain(fault))]
     NotUnderstood {
         /// The file.
         path: PathBuf,
@@ -31,15 +33,30 @@ pub enum RulesError {
     },
 }
 
-/// The parser quotes the whole line of a fault, however long it is.
-fn with_short_lines(fault: &toml::de::Error) -> String {
-    const LONGEST: usize = 400;
-    let text = fault.to_string();
-    let lines = text
-        .split('\n')
-        .map(|line| match line.char_indices().nth(LONGEST) {
-            Some((end, _)) => format!("{}…", line[..end].trim_end()),
-            None => line.to_owned(),
-        });
-    lines.collect::<Vec<_>>().join("\n")
+/// Renders the parser's error, followed by advice if the line has a common typing mistake.
+fn explain(error: &toml::de::Error) -> String {
+    let rendered = error.to_string();
+    let lines: Vec<String> = rendered.split('\n').map(truncate).collect();
+    let mut text = lines.join("\n");
+    if let Some(typo) = quoted_line(&rendered).and_then(|line| Typo::find(line, error.message())) {
+        text += &format!("help: {typo}\n");
+    }
+    text
+}
+
+/// Extracts the rejected line. The parser's error exposes it only as `12 | line` in its rendering.
+fn quoted_line(rendered: &str) -> Option<&str> {
+    rendered.lines().find_map(|line| {
+        let (number, source) = line.split_once(" | ")?;
+        number.parse::<usize>().is_ok().then_some(source)
+    })
+}
+
+/// Shortens a line, since the parser quotes the file's line however long it is.
+fn truncate(line: &str) -> String {
+    const MAX_CHARS: usize = 400;
+    match line.char_indices().nth(MAX_CHARS) {
+        Some((end, _)) => format!("{}…", line[..end].trim_end()),
+        None => line.to_owned(),
+    }
 }

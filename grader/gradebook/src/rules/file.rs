@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use jiff::SignedDuration;
+use platforms::note::excerpt;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 
@@ -95,7 +96,8 @@ fn duration<'de, D: Deserializer<'de>>(deserializer: D) -> Result<SignedDuration
     let text = String::deserialize(deserializer)?;
     let wrong = || {
         D::Error::custom(format!(
-            "`{text}` is not a time span; write it like 10m, 36h or 7d"
+            "`{}` is not a time span; write it like 10m, 36h or 7d",
+            excerpt(&text)
         ))
     };
     let duration = humantime::parse_duration(&text).map_err(|_| wrong())?;

@@ -137,7 +137,7 @@ impl Scheme {
         mark.rounded(&self.step, self.rounding)
     }
 
-    fn letter(&self, mark: &Exact) -> Option<String> {
+    pub(super) fn letter(&self, mark: &Exact) -> Option<String> {
         let reached = self.letters.iter().filter(|(_, edge)| *edge <= mark);
         let (letter, _) = reached.max_by_key(|(_, edge)| *edge)?;
         Some(letter.clone())

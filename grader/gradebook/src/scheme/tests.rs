@@ -299,6 +299,7 @@ fn the_example_in_the_manual_holds_for_the_course_and_each_plan_has_weights() {
     let weights = |text: &str| -> Vec<String> {
         let rules = Rules::parse(text, Path::new("class.toml")).unwrap();
         let weighting = rules.scheme().unwrap().resolve(&course).unwrap();
+        assert_eq!(weighting.ineffective_settings(), []);
         let heavy = weighting.items().filter(|item| item.weight != 1.into());
         heavy
             .map(|it| format!("{} {}", it.name, it.weight))
@@ -320,5 +321,42 @@ fn the_example_in_the_manual_holds_for_the_course_and_each_plan_has_weights() {
     ] {
         let (_, rest) = page.split_once("```toml\n").unwrap();
         assert_eq!(weights(rest.split_once("```").unwrap().0), expected);
+    }
+}
+
+#[test]
+fn a_setting_that_affects_no_mark_is_reported() {
+    let one = "items = ['a']";
+    let cases: &[(&str, &[&str], &str)] = &[
+        ("bonus-needs = 50", &[one], "`bonus-needs`"),
+        (
+            "step = 10\nletters = { A = 90, B = 85, F = 0 }",
+            &[one],
+            "letter `B`",
+        ),
+        ("", &["items = ['a'], weights.a = 60"], "`weights`"),
+        ("", &["plan = 'short', best = 2"], "`best`"),
+        ("letters.F = 0", &["items = ['a'], at-least = 0"], "raise"),
+        (
+            "letters.F = 0",
+            &["items = ['a'], at-least = 5"],
+            "no other",
+        ),
+        (
+            "excused = [{ student = 'ada', from = [] }]",
+            &[one],
+            "empty",
+        ),
+        (
+            "columns.quiz = { maximum = 5, blank-is-missing = true }",
+            &[one, "items = ['quiz'], bonus = true, weight = 5"],
+            "`blank-is-missing`",
+        ),
+    ];
+    for (settings, groups, expected) in cases {
+        let text = scheme(settings, groups);
+        let found = resolved(&text, |weighting| weighting.ineffective_settings()).unwrap();
+        assert_eq!(found.len(), 1, "{text}\n{found:?}");
+        assert!(found[0].to_string().contains(expected), "{found:?}");
     }
 }

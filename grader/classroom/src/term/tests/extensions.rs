@@ -206,3 +206,10 @@ fn only_a_worksheet_withdraws_an_extension_that_format_3_stored_with_an_attempt(
     let withdrawn = WORKSHEET.replace(" - Extension granted until: 2020-10-12 12:00", "");
     assert_eq!(after_grading_again(&edit, &withdrawn, "Bo"), (None, None));
 }
+
+#[test]
+fn an_extension_with_last_years_date_is_reported_and_changes_no_mark() {
+    let rules = "extensions = [{ student = 'ada@example.org', due = 2019-10-09 }]";
+    let says = "no effect (1)\n    the extension for `ada@example.org` until 2019-10-09";
+    check(&[], rules, None, "80 100 60 0 0", says);
+}
